@@ -1,129 +1,94 @@
-using System.Buffers.Binary;
-using System.Numerics;
+using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
+using Millrace.Core.Planes;
 
 namespace Millrace.Core.Jpeg;
 
 /// <summary>
-/// Makes coefficients of a block's pixels, and divides them by their steps. A wave of an even frequency is the same
-/// from both ends, one of an odd one turns its sign: so sums and differences of pixels do for half of them each.
+/// The forward DCT of a block and its quantization. It is the factorization of Arai, Agui and Nakajima, whose scale
+/// factors are part of the divisors.
 /// </summary>
 internal sealed class BlockQuantizer
 {
-    private const int Side = 8;
-    private const int Half = 4;
-    private const int AcMax = 1023;
+    private const int Side = Component.BlockSide;
 
-    /// <summary>Of two pixels.</summary>
-    private const float Middle = 256;
+    // 1.5 × 2^23. Adding it leaves no bits for a fraction, so it rounds, in the same way on every processor.
+    private const float NoFraction = 12_582_912;
 
-    // Of each pixel of the first half, how much the even frequencies have of it, then the odd ones.
-    private static readonly Vector128<float>[] Waves = Cosines();
+    private static readonly double[] Scales =
+        [.. Enumerable.Range(0, Side).Select(k => k == 0 ? Math.Sqrt(Side) : 4 * Math.Cos(k * Math.PI / 16))];
 
-    // Of each frequency, how much of it every row of the first half counts.
-    private static readonly float[] Down = [.. Enumerable.Range(0, Side * Half).Select(i => Wave(i % Half, i / Half))];
-
-    // By row, then the even frequencies and the odd ones: the place in the zigzag.
-    private static readonly byte[] Numbers = [.. Enumerable.Range(0, Side * Side)
-        .Select(i => (byte)Array.IndexOf(Zigzag.Places, (byte)Place(i)))];
-
-    private readonly Vector128<float>[] _shares = new Vector128<float>[2 * Side];
+    private readonly FloatSquare _factors;
+    private FloatSquare _rows;
+    private FloatSquare _columns;
 
     /// <param name="steps">Row by row.</param>
     public BlockQuantizer(byte[] steps)
     {
-        Span<float> shares = stackalloc float[Side * Side];
-        for (var i = 0; i < shares.Length; i++) shares[i] = 1f / steps[Place(i)];
-        for (var i = 0; i < _shares.Length; i++) _shares[i] = Vector128.Create<float>(shares[(i * Half)..]);
+        var factors = MemoryMarshal.Cast<Vector256<float>, float>((Span<Vector256<float>>)_factors);
+        for (var i = 0; i < steps.Length; i++)
+            factors[Transposed(i)] = (float)(1 / (steps[i] * Scales[i / Side] * Scales[i % Side]));
     }
 
-    /// <summary>Finds the coefficients.</summary>
+    /// <summary>Where <see cref="Quantize"/> puts each coefficient, by its number in the zigzag.</summary>
+    public static byte[] Places { get; } = [.. Zigzag.Places.Select(place => (byte)Transposed(place))];
+
+    // By column, then by a mask of its eight coefficients: the same mask in zigzag order.
+    private static ulong[] ZigzagMasks { get; } = MakeZigzagMasks();
+
+    /// <summary>Computes a block's coefficients. Those of 8-bit samples always fit a baseline JPEG.</summary>
     /// <param name="pixels">From the block's first one on.</param>
     /// <param name="stride">Bytes from one row to the next.</param>
-    /// <param name="coefficients">Set where they are not zero, in the order of the zigzag; the first always.</param>
-    /// <returns>A bit for each that is not zero but the first.</returns>
+    /// <param name="coefficients">Gets all 64, column by column.</param>
+    /// <returns>A bit in zigzag order for each that is not zero, but for the first.</returns>
     public ulong Quantize(ReadOnlySpan<byte> pixels, int stride, Span<short> coefficients)
     {
-        Span<Vector128<float>> rows = stackalloc Vector128<float>[2 * Side];
-        ReadOnlySpan<Vector128<float>> waves = Waves;
-        ReadOnlySpan<float> down = Down;
-        for (var y = 0; y < Side; y++)
+        for (var y = 0; y < Side; y++) _rows[y] = Packing.ToFloats(pixels[(y * stride)..]) - Vector256.Create(128f);
+        Transform(ref _rows);
+        _rows.Transpose(ref _columns);
+        Transform(ref _columns);
+        var target = MemoryMarshal.Cast<short, Vector128<short>>(coefficients)[..Side];
+        var (masks, zeros, magic) = (ZigzagMasks, 1UL, Vector256.Create(NoFraction));
+        for (var x = 0; x < Side; x++)
         {
-            var row = Vector128.CreateScalar(BinaryPrimitives.ReadUInt64LittleEndian(pixels[(y * stride)..])).AsByte();
-            var (first, last) = Vector128.Widen(Vector128.WidenLower(row));
-            var left = Vector128.ConvertToSingle(first.AsInt32());
-            var right = Vector128.Shuffle(Vector128.ConvertToSingle(last.AsInt32()), Vector128.Create(3, 2, 1, 0));
-            rows[2 * y] = Mix(left + right - Vector128.Create(Middle), waves);
-            rows[(2 * y) + 1] = Mix(left - right, waves[Half..]);
+            var whole = ((_columns[x] * _factors[x]) + magic).AsInt32() - magic.AsInt32();
+            target[x] = Packing.ToWords(whole);
+            zeros |= masks[(x << Side) + (int)Vector256.Equals(whole, default).ExtractMostSignificantBits()];
         }
-        Fold(rows);
-        coefficients[0] = 0;
-        var nonZero = 0UL;
-        for (var i = 0; i < 2 * Side; i++)
-        {
-            // Rows of even frequencies are made of the sums.
-            var (row, half) = (i / 2, i % 2);
-            var from = rows[((row % 2 * Side) + half)..];
-            var wave = down.Slice(row * Half, Half);
-            var sum = (from[0] * wave[0]) + (from[2] * wave[1]) + (from[4] * wave[2]) + (from[6] * wave[3]);
-            nonZero |= Take(sum * _shares[i], i * Half, coefficients);
-        }
-        return nonZero & ~1UL;
+        return ~zeros;
     }
 
-    private static Vector128<float> Mix(Vector128<float> pixels, ReadOnlySpan<Vector128<float>> waves) =>
-        (waves[0] * pixels[0]) + (waves[1] * pixels[1]) + (waves[2] * pixels[2]) + (waves[3] * pixels[3]);
-
-    // Rows from both ends to their sums, then their differences.
-    private static void Fold(Span<Vector128<float>> rows)
+    // Of all eight columns at once. Sums of mirrored rows make the even frequencies, their differences the odd ones.
+    private static void Transform(ref FloatSquare rows)
     {
-        for (var i = 0; i < Side; i++)
-        {
-            // Row by row its two halves.
-            var other = (2 * Side) - 2 - i + (2 * (i % 2));
-            (rows[i], rows[other]) = (rows[i] + rows[other], rows[i] - rows[other]);
-        }
-        // The differences came in the order of the last row to the middle one.
-        (rows[8], rows[14]) = (rows[14], rows[8]);
-        (rows[9], rows[15]) = (rows[15], rows[9]);
-        (rows[10], rows[12]) = (rows[12], rows[10]);
-        (rows[11], rows[13]) = (rows[13], rows[11]);
+        const float cos4 = 0.70710678f, cos6 = 0.38268343f, cos2 = 0.92387953f;
+        var (s0, s1, s2, s3) = (rows[0] + rows[7], rows[1] + rows[6], rows[2] + rows[5], rows[3] + rows[4]);
+        var (d0, d1, d2, d3) = (rows[0] - rows[7], rows[1] - rows[6], rows[2] - rows[5], rows[3] - rows[4]);
+        var (outer, inner, slope) = (s0 + s3, s1 + s2, s0 - s3);
+        var bend = (s1 - s2 + slope) * cos4;
+        rows[0] = outer + inner;
+        rows[4] = outer - inner;
+        rows[2] = slope + bend;
+        rows[6] = slope - bend;
+        var (near, middle, far) = (d3 + d2, (d2 + d1) * cos4, d1 + d0);
+        var (low, high) = ((far * cos2) + (near * cos6), (near * cos2) - (far * cos6));
+        rows[1] = d0 + middle + low;
+        rows[7] = d0 + middle - low;
+        rows[5] = d0 - middle + high;
+        rows[3] = d0 - middle - high;
     }
 
-    private static ulong Take(Vector128<float> values, int first, Span<short> coefficients)
+    private static int Transposed(int place) => (place % Side * Side) + (place / Side);
+
+    private static ulong[] MakeZigzagMasks()
     {
-        var whole = Rounding.ToInt32(values);
-        var which = ~Vector128.Equals(whole, Vector128<int>.Zero).ExtractMostSignificantBits() & 0xF;
-        var nonZero = 0UL;
-        for (; which != 0; which &= which - 1)
+        var masks = new ulong[Side << Side];
+        for (var number = 0; number < Places.Length; number++)
         {
-            var lane = BitOperations.TrailingZeroCount(which);
-            var number = Numbers[first + lane];
-            var value = whole.GetElement(lane);
-            coefficients[number] = (short)(number == 0 ? value : Math.Clamp(value, -AcMax, AcMax));
-            nonZero |= 1UL << number;
+            var (column, row) = Math.DivRem((int)Places[number], Side);
+            for (var mask = 0; mask < 1 << Side; mask++)
+                masks[(column << Side) + mask] |= (ulong)((mask >> row) & 1) << number;
         }
-        return nonZero;
-    }
-
-    // Row by row, of each the even frequencies first.
-    private static int Place(int index) => (index / Side * Side) + (index % Half * 2) + (index / Half % 2);
-
-    private static Vector128<float>[] Cosines()
-    {
-        var waves = new Vector128<float>[Side];
-        for (var i = 0; i < Side; i++)
-        {
-            var (pixel, isOdd) = (i % Half, i / Half);
-            waves[i] = Vector128.Create(
-                Wave(pixel, isOdd), Wave(pixel, 2 + isOdd), Wave(pixel, 4 + isOdd), Wave(pixel, 6 + isOdd));
-        }
-        return waves;
-    }
-
-    private static float Wave(int pixel, int frequency)
-    {
-        var wave = Math.Cos(((2 * pixel) + 1) * frequency * Math.PI / (2 * Side));
-        return (float)(wave * (frequency == 0 ? 1 : Math.Sqrt(2)) / Math.Sqrt(Side));
+        return masks;
     }
 }

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Numerics;
+using System.Runtime.CompilerServices;
 
 namespace Millrace.Core.Jpeg;
 
@@ -15,41 +16,44 @@ internal sealed class BlockTokens : IDisposable
     private const int BlockTokensMax = Component.BlockSize + 1;
     private const int LongRun = 0xF0;
     private const int ZerosMax = 15;
-    private const int ValueAt = 8;
-    private const int TableAt = 24;
-    private const int BlockEnd = 1 << 31;
+    private const int Symbols = 256;
 
-    private readonly int[][] _frequencies = [.. Enumerable.Range(0, Tables).Select(_ => new int[OptimalCodes.Room])];
+    // A token is value << 10 | table << 8 | symbol.
+    private const int ValueAt = 10;
+    private const int CodeMask = (1 << ValueAt) - 1;
+
+    private readonly int[] _frequencies = new int[Tables * Symbols];
     private int[] _tokens;
     private int _count;
 
     /// <param name="blocks">Blocks that will come.</param>
     public BlockTokens(int blocks) => _tokens = ArrayPool<int>.Shared.Rent(Math.Max(BlockTokensMax, blocks * 8));
 
-    /// <summary>How often each symbol of a table came.</summary>
-    public int[] Frequencies(int table) => _frequencies[table];
+    /// <summary>How often each symbol of a table came, and a last place for <see cref="OptimalCodes"/>.</summary>
+    public int[] Frequencies(int table) => [.. _frequencies.AsSpan(table * Symbols, Symbols), 0];
 
     /// <summary>Notes a block.</summary>
     /// <param name="isColor">Whether it is of Cb or Cr.</param>
     /// <param name="difference">Of its first coefficient to that of the block before.</param>
-    /// <param name="coefficients">In the order of the zigzag; the first does not count.</param>
+    /// <param name="coefficients">As <see cref="BlockQuantizer"/> leaves them; the first does not count.</param>
     /// <param name="nonZero">A bit for each that is not zero but the first.</param>
     public void Add(bool isColor, int difference, ReadOnlySpan<short> coefficients, ulong nonZero)
     {
         if (_count > _tokens.Length - BlockTokensMax) Grow();
-        var table = isColor ? 2 : 0;
-        Add(table, 0, difference);
+        var (tokens, count, places) = (_tokens, _count, BlockQuantizer.Places);
+        var ac = (isColor ? 3 : 1) * Symbols;
+        tokens[count++] = Token(ac - Symbols, difference);
         var before = 0;
         for (; nonZero != 0; nonZero &= nonZero - 1)
         {
             var at = BitOperations.TrailingZeroCount(nonZero);
             var zeros = at - before - 1;
-            for (; zeros > ZerosMax; zeros -= ZerosMax + 1) Add(table + 1, LongRun, 0);
-            Add(table + 1, zeros << 4, coefficients[at]);
+            for (; zeros > ZerosMax; zeros -= ZerosMax + 1) tokens[count++] = Token(ac | LongRun, 0);
+            tokens[count++] = Token(ac | (zeros << 4), coefficients[places[at]]);
             before = at;
         }
-        if (before < Component.BlockSize - 1) Add(table + 1, 0, 0);
-        _tokens[_count - 1] |= BlockEnd;
+        if (before < Component.BlockSize - 1) tokens[count++] = Token(ac, 0);
+        _count = count;
     }
 
     /// <summary>Writes all blocks; false where there is no room.</summary>
@@ -57,27 +61,30 @@ internal sealed class BlockTokens : IDisposable
     /// <param name="writer">Behind the scan's header.</param>
     public bool Write(HuffmanCodes[] codes, SequentialWriter writer)
     {
-        var isRoomy = writer.HasBlockRoom();
-        foreach (var token in _tokens.AsSpan(0, _count))
+        Span<BitString> all = stackalloc BitString[Tables * Symbols];
+        for (var i = 0; i < codes.Length * Symbols; i++)
+            all[i] = codes[i / Symbols][i % Symbols].Then(new BitString(0, i & 0xF));
+        for (var first = 0; first < _count; first += Component.BlockSize)
         {
-            if (!isRoomy) return false;
-            var symbol = token & 0xFF;
-            var size = symbol & 0xF;
-            var value = new BitString((token >> ValueAt) & ((1 << size) - 1), size);
-            writer.Put(codes[(token >> TableAt) & (Tables - 1)][symbol].Then(value));
-            if (token < 0) isRoomy = writer.HasBlockRoom();
+            if (!writer.HasBlockRoom()) return false;
+            foreach (var token in _tokens.AsSpan(first, Math.Min(Component.BlockSize, _count - first)))
+            {
+                var code = all[token & CodeMask];
+                writer.Put(new BitString(code.Bits | (token >> ValueAt), code.Length));
+            }
         }
-        return isRoomy;
+        return true;
     }
 
     public void Dispose() => ArrayPool<int>.Shared.Return(_tokens);
 
-    private void Add(int table, int run, int value)
+    // Counts it too.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private int Token(int tableAndRun, int value)
     {
         var size = SequentialWriter.Size(value);
-        var bits = (value + (value >> 31)) & ((1 << size) - 1);
-        _tokens[_count++] = run | size | (bits << ValueAt) | (table << TableAt);
-        _frequencies[table][run | size]++;
+        _frequencies[tableAndRun | size]++;
+        return tableAndRun | size | (((value + (value >> 31)) & ((1 << size) - 1)) << ValueAt);
     }
 
     private void Grow()

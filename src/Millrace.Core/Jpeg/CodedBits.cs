@@ -32,8 +32,8 @@ internal struct CodedBits
     public void Fill(ReadOnlySpan<byte> data)
     {
         // Bits past the count are the next ones already, and are laid over themselves.
-        _buffer |= BinaryPrimitives.ReadUInt64BigEndian(data[_position..]) >> _count;
-        _position += (Width - 1 - _count) >> 3;
+        _buffer |= BinaryPrimitives.ReadUInt64BigEndian(data.Slice(_position, sizeof(ulong))) >> _count;
+        _position += ((Width - 1) ^ _count) >> 3;
         _count |= Width - 8;
     }
 

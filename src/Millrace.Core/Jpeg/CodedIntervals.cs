@@ -11,11 +11,10 @@ internal sealed class CodedIntervals : IDisposable
     private const byte FirstRestart = 0xD0;
     private const byte EndOfImage = 0xD9;
     private const int Restarts = 8;
+    private const int McuBlocksMax = 6;
 
-    /// <summary>
-    /// Zeros behind the last byte: what an MCU of ten blocks takes at most, before somebody looks where it ended.
-    /// </summary>
-    private const int Padding = (10 * Component.BlockSize * 4) + CodedBits.PaddingBytes;
+    /// <summary>Zeros behind the last byte: the most that is read before the decoder checks where it is.</summary>
+    private const int Padding = (McuBlocksMax * BlockGroup.Length * 4) + CodedBits.PaddingBytes;
 
     private readonly byte[] _bytes;
     private readonly List<int> _ends = [];

@@ -3,126 +3,101 @@ using System.Runtime.CompilerServices;
 namespace Millrace.Core.Jpeg;
 
 /// <summary>
-/// A Huffman table of a sequential scan, made ready for one look a coefficient: how far it is, its value, its bits; and
-/// for several at one look where they are only passed over.
+/// What some bits of a sequential scan decode to: one or two coefficients, and maybe the end of their block. Distances
+/// count places of a <see cref="BlockGroup"/> from the coefficient before. A single coefficient is both first and last.
 /// </summary>
+/// <param name="Bits">Of all codes and values, at most 27.</param>
+/// <param name="ToFirst">Distance to the first coefficient.</param>
+/// <param name="ToLast">Distance to the last one, plus <see cref="EndOfBlock"/> where that follows.</param>
+/// <param name="First">Its value.</param>
+/// <param name="Last">Its value.</param>
+internal readonly record struct CodedStep(byte Bits, byte ToFirst, ushort ToLast, short First, short Last)
+{
+    /// <summary>Further than any coefficient.</summary>
+    public const int EndOfBlock = 2 * BlockGroup.Length;
+
+    /// <summary>Bits that are no code, or too few for one: further than any end of a block.</summary>
+    public static CodedStep None => new(0, 0, 4 * EndOfBlock, 0, 0);
+}
+
+/// <summary>The steps that the next bits of a scan begin with.</summary>
+[InlineArray(1 << Bits)]
+internal struct StepTable
+{
+    public const int Bits = 10;
+
+    private CodedStep _first;
+}
+
+/// <summary>A DC and an AC table of a sequential scan, prepared for up to three symbols with one lookup.</summary>
 internal sealed class CoefficientCodes
 {
-    /// <summary>How far the end of a block is: past every coefficient, wherever it is met.</summary>
-    public const int EndOfBlock = 128;
-
-    /// <summary>How far something is that is no code, or does not fit a block.</summary>
-    public const int None = 255;
-
-    private const int LookBits = 10;
-    private const int PassBits = 11;
     private const int SizeMax = 11;
-    private const int LongRun = 15;
+    private const int LongRun = 0xF0;
+    private const int Place = BlockGroup.Mcus;
 
-    private readonly HuffmanTable _table;
-    private readonly bool _isDc;
+    private readonly HuffmanTable _dc;
+    private readonly HuffmanTable _ac;
+    private readonly StepTable _fromDc;
+    private readonly StepTable _fromAc;
 
-    // Value << 16 | distance << 8 | bits; 0 where these bits do not tell it.
-    private readonly int[] _values = new int[1 << LookBits];
-
-    // Distance << 8 | bits.
-    private readonly ushort[] _passes = new ushort[1 << PassBits];
-
-    /// <param name="table">As DHT has it.</param>
-    /// <param name="isDc">Whether it is for the first coefficient, where a size of 0 is a value.</param>
-    public CoefficientCodes(HuffmanTable table, bool isDc)
+    public CoefficientCodes(HuffmanTable dc, HuffmanTable ac)
     {
-        (_table, _isDc) = (table, isDc);
-        Span<int> one = stackalloc int[1 << PassBits];
-        for (var i = 0; i < one.Length; i++) one[i] = FindWithin((uint)i << (32 - PassBits));
-        for (var i = 0; i < _values.Length; i++)
+        (_dc, _ac) = (dc, ac);
+        StepTable singles = default;
+        for (var i = 0; i < 1 << StepTable.Bits; i++) singles[i] = Single((uint)i << (32 - StepTable.Bits), false);
+        for (var i = 0; i < 1 << StepTable.Bits; i++)
         {
-            var found = one[i << (PassBits - LookBits)];
-            _values[i] = Bits(found) <= LookBits ? found : 0;
+            _fromDc[i] = Extend(Single((uint)i << (32 - StepTable.Bits), true), i, singles);
+            _fromAc[i] = Extend(singles[i], i, singles);
         }
-        for (var i = 0; i < _passes.Length && !isDc; i++) _passes[i] = Several(one, i);
     }
 
-    /// <summary>How many coefficients it leads on, itself included.</summary>
-    public static int Distance(int found) => (found >> 8) & 0xFF;
-
-    /// <summary>The value of the last one of them.</summary>
-    public static int Value(int found) => found >> 16;
-
-    /// <summary>Bits of code and value, 1 to 27.</summary>
-    public static int Bits(int found) => found & 0xFF;
-
-    /// <summary>Takes the next one.</summary>
+    /// <summary>Looks up the start of a block, without taking its bits.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public int Take(ref CodedBits bits)
-    {
-        var found = _values[bits.Look(LookBits)];
-        if (found == 0) found = Find(bits.Ahead);
-        bits.Skip(Bits(found));
-        return found;
-    }
+    public ref readonly CodedStep FromDc(CodedBits bits) => ref _fromDc[bits.Look(StepTable.Bits)];
 
-    /// <summary>Takes as many as one look tells, without their values.</summary>
-    /// <param name="bits">With 56 of them ready.</param>
-    /// <param name="from">The coefficient that is next, 1 to 63.</param>
-    /// <returns>
-    /// The one after them; where the block ends, 64 or <see cref="EndOfBlock"/> more than the one it ended at.
-    /// </returns>
+    /// <summary>Looks up what follows within a block, without taking its bits.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public int Pass(ref CodedBits bits, int from)
+    public ref readonly CodedStep FromAc(CodedBits bits) => ref _fromAc[bits.Look(StepTable.Bits)];
+
+    /// <summary>Decodes one symbol of any length. The end of a block and 16 zeros are coefficients of zero.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public CodedStep Single(uint ahead, bool isDc)
     {
-        int found = _passes[bits.Look(PassBits)];
-        var next = from + (found >> 8);
-        if (next > Component.BlockSize && (next < EndOfBlock || next >= EndOfBlock + Component.BlockSize))
+        var code = (isDc ? _dc : _ac).Find((int)(ahead >> 16));
+        var symbol = code & 0xFF;
+        if (code == 0) return CodedStep.None;
+        if (isDc ? symbol <= SizeMax : (symbol & 0xF) is > 0 and <= SizeMax || symbol == LongRun)
+            return Coefficient(code, ahead);
+        return symbol == 0 ? new((byte)(code >> 8), Place, Place + CodedStep.EndOfBlock, 0, 0) : CodedStep.None;
+    }
+
+    // T.81 F.2.2.1: a value whose first bit is 0 is negative.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static CodedStep Coefficient(int code, uint ahead)
+    {
+        var (length, distance, size) = (code >> 8, (((code >> 4) & 0xF) + 1) * Place, code & 0xF);
+        var rest = ahead << length;
+        var sign = ~(int)rest >> 31;
+        var value = (short)(((int)((rest ^ (uint)sign) >> 1 >> (31 - size)) ^ sign) - sign);
+        return new CodedStep((byte)(length + size), (byte)distance, (ushort)distance, value, value);
+    }
+
+    // Adds a second coefficient and the end of the block, as far as they lie within the index.
+    private static CodedStep Extend(CodedStep step, int index, in StepTable singles)
+    {
+        if (step.Bits > StepTable.Bits) return CodedStep.None;
+        var (bits, toLast, last) = ((int)step.Bits, (int)step.ToLast, step.Last);
+        while (toLast < CodedStep.EndOfBlock)
         {
-            // The look reaches into the next block, or tells nothing.
-            found = Find(bits.Ahead);
-            next = from + Distance(found);
+            ref readonly var next = ref singles[(index << bits) & ((1 << StepTable.Bits) - 1)];
+            if (next.Bits == 0 || bits + next.Bits > StepTable.Bits) break;
+            if (next.ToLast >= CodedStep.EndOfBlock) toLast += CodedStep.EndOfBlock;
+            else if (toLast == step.ToFirst) (toLast, last) = (toLast + next.ToLast, next.Last);
+            else break;
+            bits += next.Bits;
         }
-        bits.Skip(found & 0xFF);
-        return next;
-    }
-
-    private int Find(uint ahead)
-    {
-        var code = _table.Find((int)(ahead >> 16));
-        var (length, run, size) = (code >> 8, (code >> 4) & 0xF, code & 0xF);
-        if (code == 0 || size > SizeMax || (_isDc && run > 0)) return None << 8;
-        if (size > 0) return (Signed(ahead << length, size) << 16) | ((run + 1) << 8) | (length + size);
-        var distance = run switch
-        {
-            0 when _isDc => 1,
-            0 => EndOfBlock,
-            LongRun => LongRun + 1,
-            _ => None,
-        };
-        return (distance << 8) | length;
-    }
-
-    // As T.81 F.2.2.1 extends the first bits.
-    private static int Signed(uint ahead, int size)
-    {
-        var value = (int)(ahead >> (32 - size));
-        return value < 1 << (size - 1) ? value - (1 << size) + 1 : value;
-    }
-
-    // What these bits tell alone; no distance at all where they do not hold a whole code.
-    private int FindWithin(uint ahead) => _table.Find((int)(ahead >> 16)) >> 8 is 0 or > PassBits ? 0 : Find(ahead);
-
-    // Behind the first, only what lies wholly in the look.
-    private static ushort Several(ReadOnlySpan<int> one, int look)
-    {
-        var found = one[look];
-        if (Distance(found) is 0 or None) return None << 8;
-        var (distance, taken) = (Distance(found), Bits(found));
-        while (distance < EndOfBlock && taken < PassBits)
-        {
-            found = one[(look << taken) & (one.Length - 1)];
-            if (Distance(found) is 0 or None || taken + Bits(found) > PassBits) break;
-            if (distance + (Distance(found) & ~EndOfBlock) >= Component.BlockSize) break;
-            distance += Distance(found);
-            taken += Bits(found);
-        }
-        return (ushort)((distance << 8) | taken);
+        return new CodedStep((byte)bits, step.ToFirst, (ushort)toLast, step.First, last);
     }
 }

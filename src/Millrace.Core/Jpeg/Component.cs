@@ -45,6 +45,9 @@ internal sealed class Component
     /// <summary>Of each block, a bit for each coefficient of <see cref="Ac"/> that is not zero.</summary>
     public ulong[] NonZero { get; private set; } = [];
 
+    /// <summary>A bit for each coefficient whose value is needed; the others are not refined.</summary>
+    public ulong Wanted { get; set; } = ulong.MaxValue;
+
     /// <summary>Lowest bit that scans have told of each coefficient so far; none yet: -1.</summary>
     public int[] Precision { get; } = [.. Enumerable.Repeat(-1, BlockSize)];
 

@@ -59,8 +59,7 @@ internal sealed class HuffmanTable
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public int Read(ref ScanBits bits)
     {
-        int found = _brief[bits.Ahead >> (LengthMax - LookBits)];
-        if (found == 0) found = Long(bits.Ahead);
+        var found = Find(bits.Ahead);
         if (found == 0) found = Failed();
         bits.Skip(found >> 8);
         return found & 0xFF;
@@ -70,6 +69,7 @@ internal sealed class HuffmanTable
     /// The code that these bits begin with: its length, shifted by 8, and its symbol; 0 where it is none.
     /// </summary>
     /// <param name="ahead">16 bits.</param>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public int Find(int ahead)
     {
         int found = _brief[ahead >> (LengthMax - LookBits)];
@@ -84,6 +84,7 @@ internal sealed class HuffmanTable
         _brief.AsSpan(first, Math.Min(span, _brief.Length - first)).Fill((ushort)((length << 8) | symbol));
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private int Long(int ahead)
     {
         for (var length = LookBits + 1; length <= LengthMax; length++)

@@ -1,5 +1,3 @@
-using Millrace.Core.Planes;
-
 namespace Millrace.Core.Jpeg;
 
 /// <summary>An ordinary JPEG, in YCbCr or grey, whose planes can be decoded each at a size of its own.</summary>
@@ -17,10 +15,10 @@ internal interface IPlanarFrame
     /// <summary>What is told of its pixels.</summary>
     ApplicationSegments Applications { get; }
 
-    /// <summary>Decodes, once.</summary>
-    /// <param name="sides">Pixels on the side of each component's blocks, 1 to 8.</param>
-    /// <returns>
-    /// For each component one, to be disposed; null where anything is not in order: then it is for libjpeg to judge.
-    /// </returns>
-    Plane<short>[]? Decode(ReadOnlySpan<int> sides);
+    /// <summary>A component's quantization table, in zigzag order.</summary>
+    ushort[] StepsOf(int component);
+
+    /// <summary>Decodes each component into its target, once.</summary>
+    /// <returns>False where anything is wrong: then it is for libjpeg to judge.</returns>
+    bool Decode(ScaledComponent[] targets);
 }

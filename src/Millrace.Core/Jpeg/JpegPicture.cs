@@ -23,6 +23,9 @@ public sealed class JpegPicture
     /// <summary>The same where a block is one sample: its mean, which is a good reduction by itself.</summary>
     private const double MeanReserveMin = 1.6;
 
+    /// <summary>For scaling a plane. A large picture needs more if it is squeezed to a few long rows.</summary>
+    private const int BufferBytesMax = 16 << 20;
+
     private readonly IPlanarFrame _frame;
 
     private JpegPicture(IPlanarFrame frame) => _frame = frame;
@@ -58,7 +61,7 @@ public sealed class JpegPicture
     /// <param name="place">Top left of what is kept, in the scaled picture.</param>
     /// <param name="quality">1 to 100.</param>
     /// <param name="optimised">Whether Huffman codes are made for the picture.</param>
-    /// <returns>Null where not all of it decodes: then it is for libvips to judge.</returns>
+    /// <returns>Null where it is damaged or needs too much memory: then it is for libvips.</returns>
     public byte[]? ToJpeg(ScalePlan plan, (int X, int Y) place, int quality, bool optimised)
     {
         var sampling = quality < FineColorQuality && !IsGray ? 2 : 1;
@@ -69,11 +72,11 @@ public sealed class JpegPicture
     /// <param name="plan">What the upright picture is scaled and cropped to.</param>
     /// <param name="place">Top left of what is kept, in the scaled picture.</param>
     /// <param name="halvesColors">Whether the encoder keeps no more than a colour for four pixels.</param>
-    /// <returns>Row by row; null where not all of it decodes: then it is for libvips to judge.</returns>
+    /// <returns>Row by row; null where it is damaged or needs too much memory: then it is for libvips.</returns>
     public byte[]? ToPixels(ScalePlan plan, (int X, int Y) place, bool halvesColors = false) =>
         Use(plan, place, halvesColors && !IsGray ? 2 : 1, RgbPixels.Of);
 
-    private byte[]? Use(ScalePlan plan, (int X, int Y) place, int sampling, Func<Plane<byte>[], byte[]> make)
+    private byte[]? Use(ScalePlan plan, (int X, int Y) place, int sampling, Func<Plane[], byte[]> make)
     {
         var across = new Direction(Width, plan.ScaledWidth, place.X, plan.CropWidth, IsReversed(1, 4, 5, 8));
         var down = new Direction(Height, plan.ScaledHeight, place.Y, plan.CropHeight, IsReversed(1, 2, 5, 6));
@@ -94,37 +97,42 @@ public sealed class JpegPicture
     {
         public double Ratio => (double)Length / Scaled;
 
-        public Taps Taps(int samples, double density, int sampling)
+        public Taps Taps(int side, double density, int sampling)
         {
             var origin = IsReversed ? Length - (Start * Ratio) : Start * Ratio;
             var step = (IsReversed ? -sampling : sampling) * Ratio;
-            return new Taps(samples, origin * density, step * density, Component.Divided(Kept, sampling));
+            var samples = (int)Math.Ceiling(Length * density);
+            return new Taps(samples, side, origin * density, step * density, Component.Divided(Kept, sampling));
         }
     }
 
     private bool IsReversed(params ReadOnlySpan<int> straight) => !straight.Contains(Orientation);
 
-    private Plane<byte>[]? Scaled(Direction across, Direction down, int sampling)
+    private Plane[]? Scaled(Direction across, Direction down, int sampling)
     {
-        var sides = _frame.Sampling.Select((_, i) => Side(i, across, down, i == 0 ? 1 : sampling)).ToArray();
-        if (_frame.Decode(sides) is not { } decoded) return null;
-        var scaled = new Plane<byte>[decoded.Length];
-        for (var i = 0; i < scaled.Length; i++)
+        // Both colours have the same sampling.
+        var luma = ScalingOf(0, across, down, 1);
+        var color = IsGray ? luma : ScalingOf(1, across, down, sampling);
+        if (Math.Max(PlaneScaler.BufferBytes(luma), PlaneScaler.BufferBytes(color)) > BufferBytesMax) return null;
+        ScaledComponent[] components =
+            [.. _frame.Sampling.Select((_, i) => new ScaledComponent(_frame.StepsOf(i), i == 0 ? luma : color))];
+        try
         {
-            using var plane = decoded[i];
-            var (x, y) = Density(i, sides[i]);
-            var samples = i == 0 ? 1 : sampling;
-            scaled[i] = PlaneScaler.Scale(
-                plane, across.Taps(plane.Width, x, samples), down.Taps(plane.Height, y, samples));
-            if (IsTurned) scaled[i] = Transposed(scaled[i]);
+            if (!_frame.Decode(components)) return null;
+            return [.. components.Select(component => component.Scaler.TakeResult(IsTurned))];
         }
-        return scaled;
+        finally
+        {
+            foreach (var component in components) component.Dispose();
+        }
     }
 
-    private static Plane<byte> Transposed(Plane<byte> plane)
+    private Scaling ScalingOf(int component, Direction across, Direction down, int sampling)
     {
-        using var source = plane;
-        return source.Transpose();
+        var (side, blocks) = (Side(component, across, down, sampling), _frame.Sampling[component]);
+        var (x, y) = Density(component, side);
+        var layout = new McuLayout(PlanarFrames.Mcus(_frame).Across, blocks.Across * side, blocks.Down * side);
+        return new Scaling(side, layout, across.Taps(side, x, sampling), down.Taps(side, y, sampling));
     }
 
     // The smallest that leaves enough for scaling.

@@ -1,5 +1,3 @@
-using Millrace.Core.Planes;
-
 namespace Millrace.Core.Jpeg;
 
 /// <summary>What both kinds of ordinary JPEGs have in common.</summary>
@@ -26,21 +24,7 @@ internal static class PlanarFrames
     public static bool IsYcc(ApplicationSegments applications, IEnumerable<byte> numbers) =>
         applications.NameYcc || numbers.SequenceEqual<byte>([1, 2, 3]);
 
-    /// <summary>A plane with room for whole MCUs.</summary>
-    /// <param name="frame">What is decoded.</param>
-    /// <param name="component">Whose plane it is.</param>
-    /// <param name="side">Pixels on the side of its blocks.</param>
-    public static Plane<short> PlaneOf(IPlanarFrame frame, int component, int side)
-    {
-        var (one, first) = (frame.Sampling[component], frame.Sampling[0]);
-        var (mcuWidth, mcuHeight) = (Component.BlockSide * first.Across, Component.BlockSide * first.Down);
-        var (blocksWidth, blocksHeight) = (one.Across * side, one.Down * side);
-
-        // Rows are written in eights: the last block's reach past the row.
-        return new Plane<short>(
-            Component.Divided(frame.Width * blocksWidth, mcuWidth),
-            Component.Divided(frame.Height * blocksHeight, mcuHeight),
-            (Component.Divided(frame.Width, mcuWidth) * blocksWidth) + Component.BlockSide,
-            Component.Divided(frame.Height, mcuHeight) * blocksHeight);
-    }
+    public static (int Across, int Down) Mcus(IPlanarFrame frame) => (
+        Component.Divided(frame.Width, Component.BlockSide * frame.Sampling[0].Across),
+        Component.Divided(frame.Height, Component.BlockSide * frame.Sampling[0].Down));
 }

@@ -17,13 +17,14 @@ internal sealed class PlanesEncoder
         BlockCodes.Chrominance.DcCodes, BlockCodes.Chrominance.AcCodes,
     ];
 
-    private readonly Plane<byte>[] _planes;
+    private readonly Plane[] _planes;
     private readonly int _sampling;
     private readonly BlockQuantizer[] _quantizers;
     private readonly int[] _predicted;
     private readonly byte[][] _steps;
+    private readonly short[] _coefficients = new short[Component.BlockSize];
 
-    private PlanesEncoder(Plane<byte>[] planes, int sampling, int quality)
+    private PlanesEncoder(Plane[] planes, int sampling, int quality)
     {
         (_planes, _sampling) = (planes, planes.Length == 1 ? 1 : sampling);
         var tables = Enumerable.Range(0, Math.Min(2, planes.Length));
@@ -37,7 +38,7 @@ internal sealed class PlanesEncoder
     /// <param name="sampling">Samples of Y for one of Cb and Cr in each direction: 1 or 2.</param>
     /// <param name="quality">1 to 100, as libjpeg has it.</param>
     /// <param name="optimised">Whether Huffman codes are made for the picture: smaller by some 4 %.</param>
-    public static byte[] Encode(Plane<byte>[] planes, int sampling, int quality, bool optimised)
+    public static byte[] Encode(Plane[] planes, int sampling, int quality, bool optimised)
     {
         var encoder = new PlanesEncoder(planes, sampling, quality);
         var (width, height) = (planes[0].Width, planes[0].Height);
@@ -57,6 +58,7 @@ internal sealed class PlanesEncoder
 
     private void Quantize(BlockTokens tokens)
     {
+        foreach (var plane in _planes) plane.RepeatEdges();
         var mcu = Side * _sampling;
         var (across, down) = (Component.Divided(_planes[0].Width, mcu), Component.Divided(_planes[0].Height, mcu));
         for (var row = 0; row < down; row++)
@@ -71,32 +73,17 @@ internal sealed class PlanesEncoder
     private void QuantizeMcu(int index, int row, int column, BlockTokens tokens)
     {
         var blocks = index == 0 ? _sampling : 1;
-        Span<short> coefficients = stackalloc short[Component.BlockSize];
-        Span<byte> edge = stackalloc byte[Component.BlockSize];
+        var (plane, coefficients) = (_planes[index], _coefficients);
         for (var y = row * blocks; y < (row + 1) * blocks; y++)
         {
             for (var x = column * blocks; x < (column + 1) * blocks; x++)
             {
-                var pixels = Pixels(_planes[index], x * Side, y * Side, edge, out var stride);
-                var nonZero = _quantizers[index == 0 ? 0 : 1].Quantize(pixels, stride, coefficients);
+                var pixels = plane.RowAt(y * Side)[(x * Side)..];
+                var nonZero = _quantizers[index == 0 ? 0 : 1].Quantize(pixels, plane.Stride, coefficients);
                 tokens.Add(index > 0, coefficients[0] - _predicted[index], coefficients, nonZero);
                 _predicted[index] = coefficients[0];
             }
         }
-    }
-
-    // Beyond an edge stands what the edge has.
-    private static ReadOnlySpan<byte> Pixels(Plane<byte> plane, int left, int top, Span<byte> edge, out int stride)
-    {
-        stride = plane.Stride;
-        if (left + Side <= plane.Width && top + Side <= plane.Height) return plane.RowAt(top)[left..];
-        stride = Side;
-        for (var i = 0; i < edge.Length; i++)
-        {
-            var (y, x) = (Math.Min(top + (i / Side), plane.Height - 1), Math.Min(left + (i % Side), plane.Width - 1));
-            edge[i] = plane.RowAt(y)[x];
-        }
-        return edge;
     }
 
     private byte[] Headers(HuffmanCodes[] codes)

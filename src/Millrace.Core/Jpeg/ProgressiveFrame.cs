@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Millrace.Core.Planes;
 
 namespace Millrace.Core.Jpeg;
 
@@ -87,7 +86,9 @@ internal sealed class ProgressiveFrame : IPlanarFrame
     /// <summary>By what a component's coefficients are multiplied; null where that is not told.</summary>
     public ushort[]? StepsOf(Component component) => _steps[component.StepsNumber];
 
-    public Plane<short>[]? Decode(ReadOnlySpan<int> sides) => ProgressivePlanes.Decode(this, sides);
+    public ushort[] StepsOf(int component) => StepsOf(Components[component])!;
+
+    public bool Decode(ScaledComponent[] targets) => ProgressivePlanes.Decode(this, targets);
 
     private bool Read()
     {

@@ -68,7 +68,7 @@ internal sealed class ProgressiveScan(
                 bits.Fill(coded);
                 var size = tables[place.Index].Read(ref bits);
                 ref var predicted = ref _predicted[place.Index];
-                if (size > 0) predicted += bits.TakeSigned(size);
+                predicted += bits.TakeSigned(size);
                 if (predicted is < short.MinValue or > short.MaxValue) return false;
                 place.Dc[place.First + (i * place.Step)] = (short)(predicted << header.Lowest);
             }
@@ -135,87 +135,85 @@ internal sealed class ProgressiveScan(
     private bool RefineAc(Component component, int first, int count)
     {
         var coded = data.Span;
-        var (bits, empty) = (_bits, _emptyBlocks);
         var band = Upto(header.Last) & (ulong.MaxValue << header.First);
-        for (var block = first; block < first + count; block++)
+        var masks = component.NonZero.AsSpan(0, first + count);
+        var empty = _emptyBlocks;
+        for (var block = first; block < masks.Length; block++)
         {
-            var nonZero = component.NonZero[block];
-            var from = header.First;
-            var coefficients = component.AcOf(block);
             if (empty == 0)
             {
-                from = RefineCoded(ref bits, coded, coefficients, ref nonZero, ref empty);
-                if (from < 0) return false;
-                component.NonZero[block] |= nonZero;
+                empty = RefineBlock(coded, component, block, band);
+                if (empty < 0) return false;
+                continue;
             }
-            if (empty == 0) continue;
             empty--;
-            var rest = from < Component.BlockSize ? nonZero & band & (ulong.MaxValue << from) : 0;
-            if (rest != 0) Correct(ref bits, coded, coefficients, rest);
+            if ((masks[block] & band) != 0) Correct(ref _bits, coded, component, block, masks[block] & band);
         }
-        (_bits, _emptyBlocks) = (bits, empty);
-        return bits.Count >= 0;
+        _emptyBlocks = empty;
+        return _bits.Count >= 0;
     }
 
-    /// <summary>What a block's own symbols say.</summary>
-    /// <returns>Where they end: past the band, or where the rest is empty; -1 where they are not in order.</returns>
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private int RefineCoded(
-        ref ScanBits bits, ReadOnlySpan<byte> coded, Span<short> coefficients, ref ulong nonZero, ref int empty)
+    /// <summary>Reads a block that has symbols of its own.</summary>
+    /// <returns>How many blocks without any follow it; -1 where the symbols are wrong.</returns>
+    private int RefineBlock(ReadOnlySpan<byte> coded, Component component, int block, ulong band)
     {
-        var added = 0UL;
-        var k = header.First;
-        while (k <= header.Last)
+        var (bits, table, nonZero, empty) = (_bits, tables[0], component.NonZero[block], 0);
+        while (band != 0)
         {
             bits.Fill(coded);
-            var symbol = tables[0].Read(ref bits);
+            var symbol = table.Read(ref bits);
             var (run, size) = (symbol >> 4, symbol & 0xF);
+            var passed = band;
             if (size == 0 && run < LongRun)
             {
-                empty = (1 << run) + bits.Take(run);
-                break;
+                empty = (1 << run) + bits.Take(run) - 1;
             }
-            if (size > 1) return -1;
-            var value = size * ((2 * bits.Take(size)) - 1);
-            var (next, corrected) = Pass(nonZero, k, run);
-            if (corrected != 0) Correct(ref bits, coded, coefficients, corrected);
-            if (value != 0)
+            else
             {
-                if (next > header.Last) return -1;
-                coefficients[next] = (short)(value << header.Lowest);
-                added |= 1UL << next;
+                var next = NthBit(band & ~nonZero, run);
+                passed &= next ^ (next - 1);
+                if (size > (next == 0 ? 0 : 1)) return -1;
+                if (size == 1) Begin(component, block, next, bits.Take(1));
             }
-            k = next + 1;
+            Correct(ref bits, coded, component, block, nonZero & passed);
+            band ^= passed;
         }
-        nonZero |= added;
-        return k;
+        _bits = bits;
+        return empty;
     }
 
-    /// <summary>Goes past that many zeros to the next one, or past the band.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private (int Next, ulong Corrected) Pass(ulong nonZero, int from, int zeros)
+    private void Begin(Component component, int block, ulong bit, int sign)
     {
-        var behind = ulong.MaxValue << from;
-        var open = ~nonZero & behind;
-        for (; zeros > 0; zeros--) open &= open - 1;
-        var next = BitOperations.TrailingZeroCount(open);
-        return (next, nonZero & behind & Upto(Math.Min(next, header.Last)));
+        var place = (block * Component.BlockSize) + BitOperations.TrailingZeroCount(bit);
+        component.Ac[place] = (short)(((2 * sign) - 1) << header.Lowest);
+        component.NonZero[block] |= bit;
+    }
+
+    /// <summary>The set bit that has so many below it; 0 where there is none.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static ulong NthBit(ulong mask, int below)
+    {
+        for (; below > 0; below--) mask &= mask - 1;
+        return mask & (0 - mask);
     }
 
     private static ulong Upto(int last) => ulong.MaxValue >> (Component.BlockSize - 1 - last);
 
     /// <summary>Gives each of these coefficients its next bit.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private void Correct(ref ScanBits bits, ReadOnlySpan<byte> coded, Span<short> coefficients, ulong which)
+    private void Correct(ref ScanBits bits, ReadOnlySpan<byte> coded, Component component, int block, ulong which)
     {
-        for (; which != 0; which &= which - 1)
+        for (; (which & component.Wanted) != 0; which &= which - 1)
         {
             if (bits.Count <= 0) bits.Fill(coded);
 
-            // Without a branch on the bit, which nobody could foretell.
-            ref var coefficient = ref coefficients[BitOperations.TrailingZeroCount(which)];
+            // Without a branch on the bit, which cannot be predicted.
+            var place = (block * Component.BlockSize) + BitOperations.TrailingZeroCount(which);
+            ref var coefficient = ref component.Ac[place];
             coefficient += (short)(((coefficient >> 15) | 1) * (bits.Take(1) << header.Lowest));
         }
+        bits.Discard(BitOperations.PopCount(which), coded);
     }
 
     /// <summary>Where a block of an MCU has its first coefficient, and how much further on the next MCU's is.</summary>

@@ -60,6 +60,19 @@ internal struct ScanBits
         Count -= bits;
     }
 
+    /// <summary>Drops up to 63 bits, whether or not they are ready.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public void Discard(int bits, ReadOnlySpan<byte> data)
+    {
+        while (bits > Count && bits > 0)
+        {
+            Fill(data);
+            Skip(1);
+            bits--;
+        }
+        Skip(bits);
+    }
+
     /// <summary>Takes 0 to 16 bits as a number.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public int Take(int bits)
@@ -69,7 +82,7 @@ internal struct ScanBits
         return value;
     }
 
-    /// <summary>Takes 1 to 15 bits as a number with a sign, as T.81 F.2.2.1 extends it.</summary>
+    /// <summary>Takes 0 to 15 bits as a number with a sign, as T.81 F.2.2.1 extends it.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public int TakeSigned(int bits)
     {

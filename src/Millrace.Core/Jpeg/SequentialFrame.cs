@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Millrace.Core.Planes;
 
 namespace Millrace.Core.Jpeg;
 
@@ -50,7 +49,9 @@ internal sealed class SequentialFrame : IPlanarFrame
         return frame.Read() ? frame : null;
     }
 
-    public Plane<short>[]? Decode(ReadOnlySpan<int> sides) => SequentialPlanes.Decode(this, sides);
+    public ushort[] StepsOf(int component) => Components[component].Steps;
+
+    public bool Decode(ScaledComponent[] targets) => SequentialPlanes.Decode(this, targets);
 
     private bool Read()
     {

@@ -1,76 +1,96 @@
-using Millrace.Core.Planes;
-
 namespace Millrace.Core.Jpeg;
 
-/// <summary>Decodes a sequential JPEG to its planes, each as small as it is wanted.</summary>
+/// <summary>Decodes the scan of a sequential JPEG, eight MCUs at a time.</summary>
 internal sealed class SequentialPlanes
 {
-    private readonly SequentialFrame _frame;
     private readonly CodedIntervals _coded;
-    private readonly ComponentBlocks[] _components;
-    private readonly Dictionary<HuffmanTable, CoefficientCodes> _codes = [];
-    private readonly int _mcusAcross;
-    private readonly int _mcusDown;
+    private readonly McuBlock[] _blocks;
+    private readonly int[] _predicted;
+    private readonly int _intervalMcus;
+    private CodedBits _bits;
+    private int _interval = -1;
+    private int _mcusLeft;
+    private long _bitsEnd;
 
-    private SequentialPlanes(SequentialFrame frame, CodedIntervals coded, ReadOnlySpan<int> sides)
+    private SequentialPlanes(SequentialFrame frame, CodedIntervals coded)
     {
-        (_frame, _coded) = (frame, coded);
-        var first = frame.Components[0];
-        _mcusAcross = Component.Divided(frame.Width, Component.BlockSide * first.Across);
-        _mcusDown = Component.Divided(frame.Height, Component.BlockSide * first.Down);
-        _components = new ComponentBlocks[frame.Components.Length];
-        for (var i = 0; i < _components.Length; i++)
-            _components[i] = new ComponentBlocks(frame, i, sides[i], CodesOf);
+        (_coded, _predicted) = (coded, new int[frame.Components.Length]);
+        _intervalMcus = frame.RestartInterval == 0 ? int.MaxValue : frame.RestartInterval;
+        var codes = frame.Components.Select(one => (one.Dc, one.Ac)).Distinct()
+            .ToDictionary(tables => tables, tables => new CoefficientCodes(tables.Dc!, tables.Ac!));
+        _blocks =
+        [
+            .. frame.Components.SelectMany((one, index) => Enumerable.Range(0, one.Across * one.Down)
+                .Select(i => new McuBlock(index, i % one.Across, i / one.Across, codes[(one.Dc, one.Ac)]))),
+        ];
+        McuBlock.Link(_blocks);
     }
 
-    /// <summary>As <see cref="IPlanarFrame.Decode"/>.</summary>
-    public static Plane<short>[]? Decode(SequentialFrame frame, ReadOnlySpan<int> sides)
+    // Nothing is left of the interval but the bits that fill its last byte.
+    private bool IsAtEnd => _bitsEnd - _bits.Taken is >= 0 and < 8;
+
+    /// <inheritdoc cref="IPlanarFrame.Decode"/>
+    public static bool Decode(SequentialFrame frame, ScaledComponent[] targets)
     {
         using var coded = CodedIntervals.Read(frame.Coded.Span, frame.RestartInterval > 0);
-        if (coded is null) return null;
-        var planes = new SequentialPlanes(frame, coded, sides);
-        if (planes.Decode()) return [.. planes._components.Select(one => one.Plane)];
-        foreach (var component in planes._components) component.Plane.Dispose();
-        return null;
-    }
-
-    private CoefficientCodes CodesOf(HuffmanTable table, bool isDc)
-    {
-        if (!_codes.TryGetValue(table, out var codes)) _codes.Add(table, codes = new CoefficientCodes(table, isDc));
-        return codes;
-    }
-
-    private bool Decode()
-    {
-        var mcus = _mcusAcross * _mcusDown;
-        var interval = _frame.RestartInterval == 0 ? mcus : _frame.RestartInterval;
-        if (_coded.Ends.Count != Component.Divided(mcus, interval)) return false;
-        var start = 0;
-        for (var i = 0; i < _coded.Ends.Count; i++)
+        if (coded is null) return false;
+        var scan = new SequentialPlanes(frame, coded);
+        var (across, down) = PlanarFrames.Mcus(frame);
+        for (var row = 0; row < down; row++)
         {
-            var end = _coded.Ends[i];
-            var bits = new CodedBits(start);
-            if (!Decode(ref bits, i * interval, Math.Min(mcus, (i + 1) * interval), 8L * end)) return false;
-            // Nothing is left but what fills the last byte.
-            if (bits.Taken <= 8L * (end - 1) || bits.Taken > 8L * end) return false;
-            start = end;
+            if (!scan.DecodeRow(across, targets)) return false;
+        }
+        return scan.IsAtEnd && scan._interval == coded.Ends.Count - 1;
+    }
+
+    private bool DecodeRow(int mcus, ScaledComponent[] targets)
+    {
+        for (var first = 0; first < mcus; first += BlockGroup.Mcus)
+        {
+            if (!DecodeGroup(Math.Min(BlockGroup.Mcus, mcus - first))) return false;
+            foreach (var block in _blocks) targets[block.Component].Take(ref block.Group, first, block.X, block.Y);
+        }
+        foreach (var target in targets) target.Scaler.Advance();
+        return true;
+    }
+
+    private bool DecodeGroup(int mcus)
+    {
+        for (var mcu = 0; mcu < mcus;)
+        {
+            if (_mcusLeft == 0 && !Restart()) return false;
+            var end = mcu + Math.Min(mcus - mcu, _mcusLeft);
+            if (!_blocks[0].ReadMcus(ref _bits, _coded.Bytes, mcu, end)) return false;
+            if (_bits.Taken > _bitsEnd || !SumDifferences(mcu, end)) return false;
+            _mcusLeft -= end - mcu;
+            mcu = end;
         }
         return true;
     }
 
-    private bool Decode(ref CodedBits bits, int first, int last, long bitsMax)
+    private bool SumDifferences(int first, int end)
     {
-        foreach (var component in _components) component.Restart();
-        var data = _coded.Bytes;
-        for (var mcu = first; mcu < last; mcu++)
+        var (blocks, predicted) = (_blocks, _predicted);
+        for (var mcu = first; mcu < end; mcu++)
         {
-            var (row, column) = Math.DivRem(mcu, _mcusAcross);
-            foreach (var component in _components)
+            foreach (var block in blocks)
             {
-                if (!component.Decode(ref bits, data, row, column)) return false;
+                ref var place = ref block.Group[mcu];
+                var dc = predicted[block.Component] += place;
+                if (dc != (short)dc) return false;
+                place = (short)dc;
             }
-            if (bits.Taken > bitsMax) return false;
         }
+        return true;
+    }
+
+    private bool Restart()
+    {
+        if (!IsAtEnd || ++_interval == _coded.Ends.Count) return false;
+        _bits = new CodedBits((int)(_bitsEnd / 8));
+        _bits.Fill(_coded.Bytes);
+        (_bitsEnd, _mcusLeft) = (8L * _coded.Ends[_interval], _intervalMcus);
+        Array.Clear(_predicted);
         return true;
     }
 }

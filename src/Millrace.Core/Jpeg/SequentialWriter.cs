@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Numerics;
+using System.Runtime.CompilerServices;
 
 namespace Millrace.Core.Jpeg;
 
@@ -11,8 +12,8 @@ internal sealed class SequentialWriter(int expectedBytes, int bytesMax)
     private const int ZerosMax = 15;
     private const int Width = 64;
 
-    /// <summary>A block has 64 numbers of 27 bits at most, and each byte may need a zero behind it.</summary>
-    private const int BlockBytesMax = 64 * 27 / 8 * 2;
+    /// <summary>64 numbers of 27 bits and the bits that are pending; each byte may need a zero behind it.</summary>
+    private const int BlockBytesMax = ((64 * 27) + Width) / 8 * 2;
 
     private byte[] _bytes = new byte[Math.Min(expectedBytes, bytesMax)];
     private int _length;
@@ -95,6 +96,7 @@ internal sealed class SequentialWriter(int expectedBytes, int bytesMax)
         (Width / 2) - BitOperations.LeadingZeroCount((uint)((value ^ (value >> 31)) - (value >> 31)));
 
     /// <summary>Appends bits of a block that there is room for.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Put(BitString bits)
     {
         _free -= bits.Length;

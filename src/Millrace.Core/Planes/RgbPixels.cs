@@ -1,81 +1,75 @@
+using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
+using System.Runtime.Intrinsics;
 
 namespace Millrace.Core.Planes;
 
-/// <summary>Makes pixels of planes, as JFIF has them.</summary>
+/// <summary>Makes pixels of planes, as JFIF defines them.</summary>
 internal static class RgbPixels
 {
+    private const int Step = 8;
+    private const byte None = 0xFF;
+
     /// <summary>Pixels row by row: of three bytes, or of one where there is grey alone.</summary>
     /// <param name="planes">All of one size, or those of colours half as wide and high.</param>
-    public static byte[] Of(Plane<byte>[] planes)
+    public static byte[] Of(Plane[] planes)
     {
-        var (width, height) = (planes[0].Width, planes[0].Height);
-        var pixels = new byte[width * height * planes.Length];
-        var haveAllColors = (planes[^1].Width, planes[^1].Height) == (width, height);
-        for (var y = 0; y < height; y++)
+        var luma = planes[0];
+        var rowBytes = luma.Width * planes.Length;
+        var pixels = GC.AllocateUninitializedArray<byte>(rowBytes * luma.Height);
+        var shift = (planes[^1].Width, planes[^1].Height) == (luma.Width, luma.Height) ? 0 : 1;
+        var mixed = new byte[(luma.Stride * 3) + Step];
+        for (var y = 0; y < luma.Height; y++)
         {
-            var luma = planes[0];
-            var target = pixels.AsSpan(y * width * planes.Length, width * planes.Length);
-            if (planes.Length == 1) luma.Row(y).CopyTo(target);
-            else if (haveAllColors) Mix(luma.Row(y), planes[1].Row(y), planes[2].Row(y), target);
-            else MixPairs(luma.Row(y), planes[1].Row(y / 2), planes[2].Row(y / 2), target);
+            var row = luma.RowAt(y)[..luma.Stride];
+            if (planes.Length > 1)
+            {
+                Mix(row, planes[1].RowAt(y >> shift), planes[2].RowAt(y >> shift), shift, mixed);
+                row = mixed;
+            }
+            row[..rowBytes].CopyTo(pixels.AsSpan(y * rowBytes));
         }
         return pixels;
     }
 
-    private static void Mix(ReadOnlySpan<byte> luma, ReadOnlySpan<byte> blue, ReadOnlySpan<byte> red, Span<byte> target)
+    private static void Mix(
+        ReadOnlySpan<byte> luma, ReadOnlySpan<byte> blue, ReadOnlySpan<byte> red, int shift, Span<byte> target)
     {
-        var colors = Colors.All;
-        for (var x = 0; x < luma.Length; x++) Put(target.Slice(3 * x, 3), luma[x], colors.Of(blue[x], red[x]));
-    }
-
-    private static void MixPairs(
-        ReadOnlySpan<byte> luma, ReadOnlySpan<byte> blue, ReadOnlySpan<byte> red, Span<byte> target)
-    {
-        var colors = Colors.All;
-        for (var x = 0; x < luma.Length - 1; x += 2)
+        for (var x = 0; x < luma.Length; x += Step)
         {
-            var color = colors.Of(blue[x / 2], red[x / 2]);
-            var (one, other) = (luma[x], luma[x + 1]);
-            var two = target.Slice(3 * x, 6);
-            two[5] = Clamped(other + color.Blue);
-            two[4] = Clamped(other + color.Green);
-            two[3] = Clamped(other + color.Red);
-            two[2] = Clamped(one + color.Blue);
-            two[1] = Clamped(one + color.Green);
-            two[0] = Clamped(one + color.Red);
+            var y = Read(luma[x..], 0) + Vector256.Create(0.5f);
+            var cb = Read(blue[(x >> shift)..], shift) - Vector256.Create(128f);
+            var cr = Read(red[(x >> shift)..], shift) - Vector256.Create(128f);
+            var redGreen = Packing.ToBytes(Words(y + (cr * 1.402f)), Words(y - (cb * 0.344136f) - (cr * 0.714136f)));
+            Interleave(redGreen, Packing.ToBytes(Words(y + (cb * 1.772f)), default), target[(3 * x)..]);
         }
-        if (luma.Length % 2 == 1) Put(target[^3..], luma[^1], colors.Of(blue[luma.Length / 2], red[luma.Length / 2]));
     }
 
-    private static void Put(Span<byte> pixel, int luma, (int Red, int Green, int Blue) color)
+    // Eight samples, or four of which each counts twice.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector256<float> Read(ReadOnlySpan<byte> samples, int shift)
     {
-        pixel[2] = Clamped(luma + color.Blue);
-        pixel[1] = Clamped(luma + color.Green);
-        pixel[0] = Clamped(luma + color.Red);
+        if (shift == 0) return Packing.ToFloats(samples);
+        var four = Vector128.CreateScalar(BinaryPrimitives.ReadUInt32LittleEndian(samples)).AsByte();
+        return Packing.ToFloats(Vector128.Shuffle(
+            four, Vector128.Create(0, None, 0, None, 1, None, 1, None, 2, None, 2, None, 3, None, 3, None)).AsInt16());
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static byte Clamped(int value) => (byte)((uint)value <= byte.MaxValue ? value : ~(value >> 31));
+    private static Vector128<short> Words(Vector256<float> values) =>
+        Packing.ToWords(Vector256.ConvertToInt32Native(values));
 
-    /// <summary>What each sample of a colour adds to the luminance; to green two do, in 65,536ths.</summary>
-    private sealed class Colors
+    // Writes 24 bytes, and four more that the next pixels overwrite.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static void Interleave(Vector128<byte> redGreen, Vector128<byte> blue, Span<byte> target)
     {
-        private const int Middle = 128;
-        private const int Half = 1 << 15;
-
-        private readonly int[] _red = Shares(91_881, 16);
-        private readonly int[] _blue = Shares(116_130, 16);
-        private readonly int[] _greenOfBlue = Shares(-22_554, 0);
-        private readonly int[] _greenOfRed = Shares(-46_802, 0);
-
-        public static Colors All { get; } = new();
-
-        [MethodImpl(MethodImplOptions.AggressiveInlining)]
-        public (int Red, int Green, int Blue) Of(byte blue, byte red) =>
-            (_red[red], (_greenOfBlue[blue] + _greenOfRed[red] - Half) >> 16, _blue[blue]);
-
-        private static int[] Shares(int ofOne, int shift) =>
-            [.. Enumerable.Range(0, 256).Select(sample => ((ofOne * (sample - Middle)) + Half) >> shift)];
+        Four(redGreen, blue).CopyTo(target);
+        Four((redGreen.AsUInt64() >> 32).AsByte(), (blue.AsUInt64() >> 32).AsByte()).CopyTo(target[12..]);
     }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector128<byte> Four(Vector128<byte> redGreen, Vector128<byte> blue) =>
+        Vector128.Shuffle(redGreen, Vector128.Create(0, 8, None, 1, 9, None, 2, 10, None, 3, 11, None, 0, 0, 0, 0))
+        | Vector128.Shuffle(
+            blue, Vector128.Create(None, None, 0, None, None, 1, None, None, 2, None, None, 3, 0, 0, 0, 0));
 }

@@ -140,6 +140,30 @@ public sealed class JpegPictureTests
         for (var color = 0; color < 3; color++) Assert.InRange(Mean(all, color) - Mean(halved, color), -8, 8);
     }
 
+    [Theory]
+    [InlineData(100)]
+    [InlineData(300)]
+    [InlineData(700)]
+    [InlineData(1500)]
+    public void ToPixels_OfAProgressivePicture_AreThoseOfItsSequentialForm(int width)
+    {
+        var progressive = Corpus.Read("p15-greentock.jpg");
+
+        var pixels = Pixels(progressive, width, width * 3 / 4, out _);
+
+        Assert.NotNull(pixels);
+        Assert.True(pixels.SequenceEqual(Pixels(SequentialJpeg.Rewrite(progressive)!, width, width * 3 / 4, out _)));
+    }
+
+    [Fact]
+    public void ToPixels_WhenSqueezingWouldHoldAllRows_IsLeftAlone()
+    {
+        var large = Shrink(Photo, 3200)!;
+
+        Assert.NotNull(Pixels(large, 3000, 200, out _));
+        Assert.Null(Pixels(large, 3000, 2, out _));
+    }
+
     private static double Mean(byte[] pixels, int color) =>
         pixels.Where((_, i) => i % 3 == color).Average(sample => (double)sample);
 

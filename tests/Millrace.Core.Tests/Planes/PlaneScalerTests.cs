@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics;
 using CsCheck;
 using Millrace.Core.Planes;
 
@@ -5,79 +7,115 @@ namespace Millrace.Core.Tests.Planes;
 
 public sealed class PlaneScalerTests
 {
-    private const int Seed = 7;
+    private static readonly Gen<Axis> Axes = Gen.Select(
+        Gen.Int[1, 150], Gen.Int[1, 70], Gen.Int[1, 2], Gen.Bool,
+        (source, length, blocks, isReversed) => new Axis(source, length, blocks, isReversed));
 
     [Fact]
-    public void Scale_GivesTheBytesOfPlainArithmetic() =>
-        Gen.Select(Gen.Int[1, 90], Gen.Int[1, 90], Gen.Int[1, 70], Gen.Int[1, 70]).Sample(
-            (width, height, across, down) =>
+    public void TakeResult_HasTheBytesOfPlainArithmetic() => Gen.Select(Axes, Axes, Gen.Int[1, 8], Gen.Bool).Sample(
+        (across, down, side, isTransposed) =>
+        {
+            var random = new Random(across.Source);
+            var source = Enumerable.Range(0, down.Padded(side)).Select(_ => Noise(across, side, random)).ToArray();
+            var (horizontal, vertical) = (across.Taps(side), down.Taps(side));
+
+            using var scaled = Scale(source, across, down, side, isTransposed);
+
+            for (var y = 0; y < down.Length; y++)
             {
-                using var source = Noise(width, height);
-                var (x, y) = (Whole(width, across), Whole(height, down));
-
-                using var scaled = PlaneScaler.Scale(source, x, y);
-
-                for (var row = 0; row < down; row++) Assert.Equal(Plain(source, x, y, row), scaled.Row(row).ToArray());
-            },
-            iter: 300);
-
-    [Fact]
-    public void Scale_OfOneColor_KeepsIt()
-    {
-        using var source = new Plane<short>(200, 100);
-        for (var y = 0; y < source.Height; y++) source.Row(y).Fill((77 - 128) * 8);
-
-        using var scaled = PlaneScaler.Scale(source, Whole(200, 33), Whole(100, 41));
-
-        for (var y = 0; y < scaled.Height; y++) Assert.False(scaled.Row(y).ContainsAnyExcept((byte)77));
-    }
+                var line = source[0].Select((_, x) => Sum(vertical, y, i => source[i][x])).ToArray();
+                for (var x = 0; x < across.Length; x++)
+                {
+                    var expected = (byte)Math.Clamp(Sum(horizontal, x, i => line[i]) + 128.5f, 0, 255);
+                    Assert.Equal(expected, isTransposed ? scaled.Row(x)[y] : scaled.Row(y)[x]);
+                }
+            }
+        },
+        iter: 300);
 
     [Fact]
-    public void Scale_FromTheEnd_IsMirrored()
-    {
-        using var source = Noise(90, 60);
-
-        using var straight = PlaneScaler.Scale(source, Whole(90, 31), Whole(60, 20));
-        using var mirrored = PlaneScaler.Scale(source, new Taps(90, 90, -90.0 / 31, 31), new Taps(60, 60, -3, 20));
-
-        for (var y = 0; y < straight.Height; y++)
+    public void Taps_AreTheInverseDctAndThenLanczos() => Gen.Select(Axes, Gen.Int[1, 8]).Sample(
+        (axis, side) =>
         {
-            var expected = Enumerable.Reverse(straight.Row(straight.Height - 1 - y).ToArray());
-            var differences = expected.Zip(mirrored.Row(y).ToArray(), (one, other) => one - other);
-            Assert.All(differences, difference => Assert.InRange(difference, -1, 1));
-        }
+            var coefficients = Noise(axis, side, new Random(axis.Source));
+            var samples = Enumerable.Range(0, axis.Source).Select(i => Enumerable.Range(0, side).Sum(wave =>
+                coefficients[i - (i % side) + wave]
+                * (wave == 0 ? 1 : Math.Sqrt(2) * Math.Cos(((i % side) + 0.5) * wave * Math.PI / side)))).ToArray();
+            if (axis.IsReversed) Array.Reverse(samples);
+
+            var taps = axis.Taps(side);
+
+            for (var x = 0; x < axis.Length; x++)
+                Assert.Equal(Resample(samples, axis.Length, x), Sum(taps, x, i => coefficients[i]), tolerance: 0.01);
+        },
+        iter: 300);
+
+    [Fact]
+    public void BufferBytes_DoNotGrowWithThePicturesHeight()
+    {
+        var across = new Axis(800, 400, 2, false);
+
+        var low = PlaneScaler.BufferBytes(ScalingOf(across, across, 4));
+        var high = PlaneScaler.BufferBytes(ScalingOf(across, new Axis(16_000, 8_000, 2, false), 4));
+
+        Assert.Equal(low, high);
     }
 
-    private static Taps Whole(int source, int length) => new(source, 0, (double)source / length, length);
+    private static Scaling ScalingOf(Axis across, Axis down, int side) => new(
+        side, new McuLayout(across.Padded(side) / (across.Blocks * side), across.Blocks * side, down.Blocks * side),
+        across.Taps(side), down.Taps(side));
 
-    // Some of it is beyond black and white, as decoders give it.
-    private static Plane<short> Noise(int width, int height)
+    private static Plane Scale(float[][] source, Axis across, Axis down, int side, bool isTransposed)
     {
-        var plane = new Plane<short>(width, height);
-        var random = new Random(Seed);
-        for (var y = 0; y < height; y++)
+        var scaling = ScalingOf(across, down, side);
+        var (_, width, height) = scaling.Layout;
+        using var scaler = new PlaneScaler(scaling);
+        for (var y = 0; y < source.Length; y++)
         {
-            foreach (ref var eighths in plane.Row(y)) eighths = (short)random.Next(-1300, 1300);
+            var row = MemoryMarshal.Cast<Vector256<float>, float>(scaler.Input[(y % height * scaler.Stride)..]);
+            for (var x = 0; x < source[y].Length; x++)
+            {
+                var (mcu, column) = Math.DivRem(x, width);
+                row[(((mcu / 8 * width) + column) * 8) + (mcu % 8)] = source[y][x];
+            }
+            if ((y + 1) % height == 0) scaler.Advance();
         }
-        return plane;
+        return scaler.TakeResult(isTransposed);
     }
+
+    // Some of it is beyond black and white.
+    private static float[] Noise(Axis axis, int side, Random random) =>
+        [.. Enumerable.Range(0, axis.Padded(side)).Select(_ => random.Next(-1300, 1300) / 8f / side)];
 
     // The same sums in the same order, one at a time.
-    private static byte[] Plain(Plane<short> source, Taps across, Taps down, int row)
+    private static float Sum(Taps taps, int sample, Func<int, float> source)
     {
-        var line = new float[source.Width];
-        for (var i = 0; i < down.Count; i++)
+        var (index, sum) = (taps.IsReversed ? taps.Length - 1 - sample : sample, 0f);
+        for (var i = 0; i < taps.Weights(index).Length; i++)
+            sum += source(taps.First(index) + i) * taps.Weights(index)[i];
+        return sum;
+    }
+
+    private static double Resample(double[] samples, int length, int x)
+    {
+        var step = (double)samples.Length / length;
+        var (sum, weights) = (0.0, 0.0);
+        for (var i = -4 * samples.Length; i < 5 * samples.Length; i++)
         {
-            var samples = source.Row(down.First(row) + i);
-            for (var x = 0; x < line.Length; x++) line[x] += samples[x] / 8f * down.Weights(row)[i];
+            var distance = (i + 0.5 - ((x + 0.5) * step)) / Math.Max(1, step);
+            var weight = Math.Abs(distance) < 3 ? Sinc(distance) * Sinc(distance / 3) : 0;
+            (sum, weights) = (sum + (weight * samples[Math.Clamp(i, 0, samples.Length - 1)]), weights + weight);
         }
-        var result = new byte[across.Length];
-        for (var x = 0; x < result.Length; x++)
-        {
-            var sum = 128.5f;
-            for (var i = 0; i < across.Count; i++) sum += line[across.First(x) + i] * across.Weights(x)[i];
-            result[x] = (byte)Math.Clamp(sum, 0, 255);
-        }
-        return result;
+        return sum / weights;
+    }
+
+    private static double Sinc(double x) => x == 0 ? 1 : Math.Sin(Math.PI * x) / (Math.PI * x);
+
+    private sealed record Axis(int Source, int Length, int Blocks, bool IsReversed)
+    {
+        public int Padded(int side) => (Source + (Blocks * side) - 1) / (Blocks * side) * Blocks * side;
+
+        public Taps Taps(int side) =>
+            new(Source, side, IsReversed ? Source : 0, (IsReversed ? -1.0 : 1.0) * Source / Length, Length);
     }
 }
