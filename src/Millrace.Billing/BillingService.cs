@@ -84,7 +84,7 @@ public sealed class BillingService(
             if (!Declaration.TryRange(range, out var read)) return new([], [$"'{range}' is not FROM-TO, as 101-120."]);
             wanted = read;
         }
-        var (lost, refusal) = await new Declaring(store, _sealer, time).RunAsync(
+        var (lost, refusal) = await new LossDeclarer(store, _sealer, time).RunAsync(
             new Declaration(recorder, epoch, wanted, reason, operatorName), cancellationToken);
         return lost is null ? new([], [refusal!]) : new([Lost(lost)], []);
     }
@@ -131,9 +131,9 @@ public sealed class BillingService(
     {
         if (ledger is null) return new([], ["The settings name no ledger (Ledger)."]) { IsRefused = true };
         var tenants = new List<string>();
-        await foreach (var stretch in plans.ReadAsync(period.From, period.Until, cancellationToken))
+        await foreach (var planPeriod in plans.ReadAsync(period.From, period.Until, cancellationToken))
         {
-            if (tenants.Count == 0 || tenants[^1] != stretch.Tenant) tenants.Add(stretch.Tenant);
+            if (tenants.Count == 0 || tenants[^1] != planPeriod.Tenant) tenants.Add(planPeriod.Tenant);
         }
         var found = await new Reconciler(store, ledger, _sealer.Log, billing.Value)
             .RunAsync(period, tenants, cancellationToken);

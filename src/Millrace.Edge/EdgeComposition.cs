@@ -5,8 +5,6 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Microsoft.OpenApi;
 using Millrace.Core.Conversions;
@@ -37,8 +35,8 @@ public static class EdgeComposition
     private const string Section = "Edge:";
 
     /// <summary>
-    /// Adds all that the edge needs but a <see cref="IConverter"/>, which is registered beside it, and a word about
-    /// who its callers are, of <see cref="IdentityComposition"/>; also <see cref="ImageLimits"/> and
+    /// Adds all that the edge needs but a <see cref="IConverter"/>, which is registered beside it, and a source of
+    /// callers from <see cref="IdentityComposition"/>; also <see cref="ImageLimits"/> and
     /// <see cref="TimeProvider"/> unless they are there.
     /// </summary>
     public static IServiceCollection AddEdge(this IServiceCollection services)
@@ -54,22 +52,18 @@ public static class EdgeComposition
         services.AddTelemetryOptions();
         services.AddSingleton<RequestLog>();
         services.AddSingleton<ConversionProgress>();
-        services.AddSingleton<Trial>();
+        services.AddSingleton<ReadinessProbe>();
         services.AddSingleton<HealthEndpoints>();
-        services.TryAddSingleton<LiveAnswers>();
-        services.AddSingleton<AnswerCounting>();
         services.AddSingleton<ServiceEndpoint>();
-        services.AddSingleton<BodyReading>();
-        services.AddSingleton<AnswerRecord>();
-        services.AddSingleton<ConvertShell>();
+        services.AddSingleton<BodyReader>();
+        services.AddSingleton<RequestMetering>();
+        services.AddSingleton<ConvertErrorHandler>();
         services.AddSingleton<WrittenFormats>();
         services.AddSingleton<ConversionStage>();
         services.AddSingleton<ConvertEndpoint>();
         services.AddPictures();
         AddServing(services);
         AddDescription(services);
-        // The host's own lines about each request tell its whole URL, and cost more than all the edge's work on it.
-        services.AddLogging(logging => logging.AddFilter("Microsoft.AspNetCore.Hosting.Diagnostics", LogLevel.Warning));
         return services;
     }
 
@@ -78,18 +72,7 @@ public static class EdgeComposition
     {
         var requests = app.Services.GetRequiredService<RequestLog>();
         app.Use(next => context => requests.HandleAsync(context, next));
-        var counting = app.Services.GetRequiredService<AnswerCounting>();
-        app.Use(next => context => counting.HandleAsync(context, next));
-        var time = app.Services.GetRequiredService<TimeProvider>();
-        app.Use((context, next) =>
-        {
-            Identify(context, time);
-            return next(context);
-        });
-        var draining = app.Services.GetRequiredService<Draining>();
-        app.Use(next => context => draining.HandleAsync(context, next));
-        app.UseExceptionHandler();
-        app.UseStatusCodePages();
+        app.UseWebDefaults(new AnswerClassifier(), DescriptionRoutes.PagePath);
         PicturesComposition.Use(app);
         IdentityComposition.Use(app);
         var rates = app.Services.GetRequiredService<RateGate>();
@@ -109,9 +92,10 @@ public static class EdgeComposition
         JobsComposition.Map(routes, services);
         WebhooksComposition.Map(routes, services);
         UsageComposition.Map(routes, services);
-        routes.MapGet(ServiceDefinition.Path, services.GetRequiredService<ServiceEndpoint>().HandleAsync);
-        MapHealth(routes, services.GetRequiredService<HealthEndpoints>());
-        DescriptionRoutes.Map(routes);
+        var anonymous = routes.MapGroup("").AllowAnonymous();
+        anonymous.MapGet(ServiceDefinition.Path, services.GetRequiredService<ServiceEndpoint>().HandleAsync);
+        MapHealth(anonymous, services.GetRequiredService<HealthEndpoints>());
+        DescriptionRoutes.Map(anonymous);
     }
 
     private static void MapHealth(RouteGroupBuilder routes, HealthEndpoints health)
@@ -145,19 +129,10 @@ public static class EdgeComposition
 
     private static void AddServing(IServiceCollection services)
     {
-        services.AddSingleton(provider =>
-        {
-            var serving = provider.GetRequiredService<IOptions<ServingOptions>>().Value;
-            return new DrainTimes(serving.DrainDelay, serving.DrainTimeout);
-        });
-        services.AddSingleton<Draining>();
-        services.AddHostedService(provider => provider.GetRequiredService<Draining>());
+        services.AddWebDefaults<ServingOptions>(
+            new ProblemWriter(ProblemKinds.OfStatus), serving => new(serving.DrainDelay, serving.DrainTimeout));
         services.AddSingleton<IConfigureOptions<KestrelServerOptions>, KestrelLimits>();
-        services.AddSingleton<IConfigureOptions<HostOptions>, KestrelLimits>();
         services.AddSingleton<IMemoryPoolFactory<byte>, BlockPool>();
-        // Before AddProblemDetails: the first writer that can write does.
-        services.AddSingleton<IProblemDetailsWriter>(new ProblemWriter(ProblemKinds.OfStatus));
-        services.AddProblemDetails();
     }
 
     private static void AddDescription(IServiceCollection services) => services.AddOpenApi("v1", document =>
@@ -167,12 +142,4 @@ public static class EdgeComposition
         document.AddDocumentTransformer<InfoDescription>();
         document.AddDocumentTransformer<ServiceDescription>();
     });
-
-    /// <summary>Every answer tells its id, which also stands in the log lines of its request.</summary>
-    private static void Identify(HttpContext context, TimeProvider time)
-    {
-        context.TraceIdentifier = Guid.CreateVersion7(time.GetUtcNow()).ToString();
-        context.Response.Headers[ProblemWriter.JobHeader] = context.TraceIdentifier;
-        SafeHeaders.Set(context, context.Request.Path.StartsWithSegments(DescriptionRoutes.PagePath));
-    }
 }

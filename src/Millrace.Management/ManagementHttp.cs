@@ -1,12 +1,8 @@
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
-using Millrace.Core.Promises;
 using Millrace.Management.Answers;
 using Millrace.Management.Callers;
 using Millrace.Management.Description;
@@ -42,43 +38,25 @@ public static class ManagementHttp
         services.AddSingleton<IValidateOptions<OidcOptions>, OidcPlaces>();
         AddCallers(services, seed);
         services.AddSingleton<FeedEndpoints>();
-        services.TryAddSingleton<LiveAnswers>();
-        services.AddSingleton<AnswerCounting>();
-        services.AddSingleton(provider =>
-        {
-            var serving = provider.GetRequiredService<IOptions<ServingOptions>>().Value;
-            return new DrainTimes(serving.DrainDelay, serving.StopTimeout);
-        });
-        services.AddSingleton<Draining>();
-        services.AddHostedService(provider => provider.GetRequiredService<Draining>());
+        services.AddWebDefaults<ServingOptions>(
+            new ProblemWriter(ProblemKinds.OfStatus), serving => new(serving.DrainDelay, serving.StopTimeout));
         services.AddSingleton<HealthEndpoints>();
         services.AddSingleton<Api>();
         services.AddSingleton<IConfigureOptions<KestrelServerOptions>, KestrelLimits>();
-        services.AddSingleton<IConfigureOptions<HostOptions>, KestrelLimits>();
-        // Before AddProblemDetails: the first writer that can write does.
-        services.AddSingleton<IProblemDetailsWriter>(new ProblemWriter(ProblemKinds.OfStatus));
-        services.AddProblemDetails();
-        services.AddLogging(logging => logging.AddFilter("Microsoft.AspNetCore.Hosting.Diagnostics", LogLevel.Warning));
         return services;
     }
 
     /// <summary>Maps every address of management, what guards them and the treatment of errors.</summary>
     public static WebApplication MapManagement(this WebApplication app)
     {
-        var counting = app.Services.GetRequiredService<AnswerCounting>();
-        app.Use(next => context => counting.HandleAsync(context, next));
-        var time = app.Services.GetRequiredService<TimeProvider>();
         var gate = app.Services.GetRequiredService<CallerGate>();
         app.Use(next => context =>
         {
-            Identify(context, time);
+            context.Response.Headers.CacheControl = "no-store";
             return next(context);
         });
-        var draining = app.Services.GetRequiredService<Draining>();
-        app.Use(next => context => draining.HandleAsync(context, next));
-        app.UseExceptionHandler();
-        app.UseStatusCodePages();
-        app.Use(next => context => gate.HandleAllAsync(context, next));
+        app.UseWebDefaults(new AnswerClassifier(), DescriptionRoutes.PagePath);
+        app.Use(next => context => gate.HandleAsync(context, next));
         var routes = new RouteTable(app);
         app.Services.GetRequiredService<FeedEndpoints>().Map(routes);
         app.Services.GetRequiredService<Api>().Map(routes);
@@ -146,14 +124,5 @@ public static class ManagementHttp
     {
         services.AddOptions<TOptions>().BindConfiguration(Section + section).ValidateOnStart();
         services.AddSingleton<IValidateOptions<TOptions>, TValidator>();
-    }
-
-    /// <summary>Every answer tells its id, which also stands in the log lines of its request.</summary>
-    private static void Identify(HttpContext context, TimeProvider time)
-    {
-        context.TraceIdentifier = Guid.CreateVersion7(time.GetUtcNow()).ToString();
-        context.Response.Headers[ProblemWriter.JobHeader] = context.TraceIdentifier;
-        context.Response.Headers.CacheControl = "no-store";
-        SafeHeaders.Set(context, context.Request.Path.StartsWithSegments(DescriptionRoutes.PagePath));
     }
 }

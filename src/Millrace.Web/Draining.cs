@@ -39,7 +39,9 @@ public sealed partial class Draining : IHostedLifecycleService, IDisposable
     /// </summary>
     public CancellationToken Closing => _closing.Token;
 
-    /// <summary>Serves a request; while this process leaves, its client is told to connect anew for the next.</summary>
+    /// <summary>
+    /// Serves a request; while this process leaves, its client is told to connect again for the next.
+    /// </summary>
     public Task HandleAsync(HttpContext context, RequestDelegate next)
     {
         if (IsLeaving) context.Response.Headers.Connection = "close";

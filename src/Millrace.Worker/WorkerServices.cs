@@ -19,7 +19,7 @@ namespace Millrace.Worker;
 public static class WorkerServices
 {
     /// <summary>Beyond the drain timeout: for results to be given back, and leases that are not done.</summary>
-    private static readonly TimeSpan LastWords = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan CleanupTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>
     /// Adds a kernel pool that starts and stops with the host, and the <see cref="ConvertImage"/> that uses it; also
@@ -115,7 +115,7 @@ public static class WorkerServices
 
     private static void LetDrain(HostOptions host, IOptions<KernelPoolOptions> pool)
     {
-        var needed = pool.Value.DrainTimeout + LastWords;
+        var needed = pool.Value.DrainTimeout + CleanupTimeout;
         if (host.ShutdownTimeout < needed) host.ShutdownTimeout = needed;
     }
 }

@@ -67,6 +67,7 @@ internal sealed class EdgeServer : IAsyncDisposable
         services(builder.Services);
         var app = builder.Build();
         app.MapEdge().MapMillraceTelemetry(isForClients: true);
+        app.Services.GetService<Action<WebApplication>>()?.Invoke(app);
         await app.StartAsync(TestContext.Current.CancellationToken);
         return new EdgeServer(app, log);
     }

@@ -133,15 +133,15 @@ internal sealed class Scenario : IDisposable
             .FirstOrDefault(left => left is not null);
     }
 
-    private string? Unended(EdgePost edge)
+    private string? Unended(EdgeHost edge)
     {
         if (edge.Now is not { } now) return "an edge that does not run";
-        if (now.Parts.Open.Count > 0) return $"{now.Parts.Open.Count} open conversions at {now.Process.Name}";
+        if (now.Parts.Dispatcher.Count is > 0 and var open) return $"{open} open conversions at {now.Process.Name}";
         var (ours, theirs) = (now.Parts.Known.Table?.Digest, _region.Management.Digest);
         return ours == theirs ? null : $"another table at {now.Process.Name}: {ours}, {theirs}";
     }
 
-    private static string? Unended(WorkerPost worker)
+    private static string? Unended(WorkerHost worker)
     {
         if (worker.Now is not { } now) return "a worker that does not run";
         return now.Health.InHand > 0 ? $"{now.Health.InHand} leases at {now.Process.Name}" : null;

@@ -49,7 +49,7 @@ internal static class AlertsCheck
     private static Task<RoleProcess> StartBillingAsync(
         RunningRegion region, EngineThread thread, CancellationToken cancellationToken)
     {
-        var office = new BillOffice(
+        var office = new BillingRunner(
             region, RegionSettings.Files(region.Options.ObjectsPath), Path.Combine(region.Folder, "billing"),
             TimeProvider.System.GetUtcNow());
         return RoleProcess.StartAsync(office.Role(FreeAddress()), thread, cancellationToken);

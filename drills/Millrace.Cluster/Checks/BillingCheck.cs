@@ -63,7 +63,7 @@ internal static class BillingCheck
     /// <summary>Who bills.</summary>
     private sealed class JudgedOffice(Ground ground, Verdict verdict, CancellationToken cancelled)
     {
-        private readonly BillOffice _office = new(
+        private readonly BillingRunner _office = new(
             ground.Region, ground.Region.Store!.Settings, ground.Region.Folder, ground.Time.GetUtcNow());
 
         /// <summary>Bills the month twice, and holds it against what tenants have counted.</summary>
@@ -105,7 +105,7 @@ internal static class BillingCheck
         {
             // What is younger than Archive:RestoredFor, by the store's clock, may have been restored and stays: at the
             // end of a month that is all of it.
-            var later = _office.At.AddDays(BillOffice.HotDays + RestoredDays + 1);
+            var later = _office.At.AddDays(BillingRunner.HotDays + RestoredDays + 1);
             if (!await WellAsync("days are packed away", later, "archive", "run")) return;
             var hot = await ground.Region.Store!.CountAsync("usage/raw/", cancelled);
             verdict.Expect(hot == 0, $"{hot} segments and manifests are left in the hot store");

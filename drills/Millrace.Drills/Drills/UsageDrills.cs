@@ -102,7 +102,7 @@ internal static class UsageDrills
     }
 
     // The month cannot be sealed first; what is missing is named, and declared.
-    private static async Task DeclareAsync(Scene scene, BillOffice office, CancellationToken cancellationToken)
+    private static async Task DeclareAsync(Scene scene, BillingRunner office, CancellationToken cancellationToken)
     {
         if (!scene.Told.TryGetValue("epoch", out var epoch)) return;
         var seal = await office.SealAsync(cancellationToken);

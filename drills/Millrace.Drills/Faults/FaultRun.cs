@@ -3,7 +3,7 @@ using Millrace.Drills.History;
 namespace Millrace.Drills.Faults;
 
 /// <summary>Makes faults, with what they leave in the history.</summary>
-internal sealed class FaultRun(HistoryBook book, Action<string> say, TimeProvider time)
+internal sealed class FaultRun(HistoryRecorder book, Action<string> say, TimeProvider time)
 {
     private const string Nemesis = "nemesis";
 

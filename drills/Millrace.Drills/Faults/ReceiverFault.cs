@@ -4,7 +4,7 @@ using Millrace.Region.Load;
 namespace Millrace.Drills.Faults;
 
 /// <summary>A tenant's receiver of webhooks hangs or fails; healed by listening.</summary>
-internal sealed class ReceiverFault(WebhookEar ear, string receiver, EarMood mood) : IFault
+internal sealed class ReceiverFault(RecordingReceiver ear, string receiver, EarMood mood) : IFault
 {
     private int _before;
 

@@ -18,7 +18,7 @@ namespace Millrace.Drills.Loading;
 /// <param name="time">Of all waits.</param>
 /// <param name="stop">The drill is over.</param>
 internal sealed class DurableJobs(
-    ApiClient client, HistoryBook book, string? receiver, TimeProvider time, CancellationToken stop)
+    ApiClient client, HistoryRecorder book, string? receiver, TimeProvider time, CancellationToken stop)
 {
     private const int SubmitsMax = 40;
     private const int AgainEvery = 10;

@@ -8,12 +8,12 @@ namespace Millrace.Drills.Loading;
 internal sealed class Hearing : IDisposable
 {
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(500);
-    private readonly WebhookEar _ear;
-    private readonly HistoryBook _book;
+    private readonly RecordingReceiver _ear;
+    private readonly HistoryRecorder _book;
     private readonly TimeProvider _time;
     private readonly ConcurrentDictionary<string, bool> _jobs = new();
 
-    public Hearing(WebhookEar ear, HistoryBook book, TimeProvider time)
+    public Hearing(RecordingReceiver ear, HistoryRecorder book, TimeProvider time)
     {
         (_ear, _book, _time) = (ear, book, time);
         ear.MessageHeard += Hear;

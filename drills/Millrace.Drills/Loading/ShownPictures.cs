@@ -5,7 +5,7 @@ using Millrace.Drills.History;
 namespace Millrace.Drills.Loading;
 
 /// <summary>Pictures asked for by URL, each in the history with its begin and its end.</summary>
-internal sealed class ShownPictures(ApiClient client, HistoryBook book, CancellationToken cancellationToken)
+internal sealed class ShownPictures(ApiClient client, HistoryRecorder book, CancellationToken cancellationToken)
 {
     private int _processes;
 

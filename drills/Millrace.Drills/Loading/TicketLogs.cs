@@ -14,7 +14,7 @@ internal sealed class TicketLogs
         _logs = [.. paths.Select(path => (path, new FileInfo(path).Length))];
 
     /// <summary>Adds what has been written since.</summary>
-    public void ReadInto(HistoryBook book)
+    public void ReadInto(HistoryRecorder book)
     {
         foreach (var (path, from) in _logs)
         {
@@ -34,7 +34,7 @@ internal sealed class TicketLogs
     private static bool IsTimed(TicketTrace trace) =>
         trace.At <= TimeProvider.System.GetUtcNow() + AheadMax;
 
-    private static void Add(HistoryBook book, string process, TicketTrace trace) => book.AppendAt(
+    private static void Add(HistoryRecorder book, string process, TicketTrace trace) => book.AppendAt(
         new HistoryEntry
         {
             Process = process,

@@ -35,7 +35,7 @@ internal sealed record Drill(string Name, string Promise, Func<Scene, Cancellati
     public bool IsBilled { get; init; }
 
     /// <summary>What an operator does before the month is billed; null: nothing.</summary>
-    public Func<Scene, BillOffice, CancellationToken, Task>? BeforeBillAsync { get; init; }
+    public Func<Scene, BillingRunner, CancellationToken, Task>? BeforeBillAsync { get; init; }
 
     /// <summary>Whether it lasts for what is left of --minutes.</summary>
     public bool IsAsLongAsTold { get; init; }

@@ -45,7 +45,7 @@ internal sealed class DrillBill(
             await Shell.RunAsync($"cp -al {Path.Combine(region.Options.ObjectsPath, "contents")} {objects}");
             foreach (var month in Months())
             {
-                var office = new BillOffice(
+                var office = new BillingRunner(
                     region.Region, RegionSettings.Files(objects), Path.Combine(folder, $"{month:yyyy-MM}"), month);
                 if (!await BillAsync(office, bills, cancellationToken)) return;
             }
@@ -70,7 +70,7 @@ internal sealed class DrillBill(
     private DateTimeOffset Latest() => scene.Time.GetUtcNow() + AheadMax;
 
     private async Task<bool> BillAsync(
-        BillOffice office, Dictionary<(string Run, string Tenant), TenantBill> bills,
+        BillingRunner office, Dictionary<(string Run, string Tenant), TenantBill> bills,
         CancellationToken cancellationToken)
     {
         // Once: what it does counts for every month.
@@ -90,7 +90,7 @@ internal sealed class DrillBill(
     }
 
     // The books are new, and know nothing of what was lost in a drill before this one.
-    private async Task<bool> PrepareAsync(BillOffice office, CancellationToken cancellationToken)
+    private async Task<bool> PrepareAsync(BillingRunner office, CancellationToken cancellationToken)
     {
         foreach (var (edge, epoch) in lostBefore)
         {

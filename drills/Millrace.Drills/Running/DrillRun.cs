@@ -36,7 +36,7 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
         var callers = await region.CallersAsync(
             $"{drill.Name} {seed}", Callers, cancellationToken,
             drill.WantsWebhooks ? name => region.ListeningTenantAsync(name, cancellationToken) : null);
-        var book = new HistoryBook(lines, time);
+        var book = new HistoryRecorder(lines, time);
         foreach (var (name, hash) in region.Oracle)
             book.Append(new() { F = Operation.Oracle, Image = name, Sha256 = hash, Type = EntryType.Ok });
         var logs = new TicketLogs(region.Region.Edges.Concat(region.Region.Workers).Select(role => role.Start.LogPath));
@@ -66,7 +66,7 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
     }
 
     private Scene Stage(
-        HistoryBook book, ApiClient client, IReadOnlyList<Caller> callers, HaProxy? balancer,
+        HistoryRecorder book, ApiClient client, IReadOnlyList<Caller> callers, HaProxy? balancer,
         CancellationToken cancellationToken) => new()
         {
             Region = region,
@@ -127,7 +127,7 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
         await durable;
     }
 
-    private async Task ShowAsync(HistoryBook book, Pump converting, DurableJobs jobs, CancellationToken stop)
+    private async Task ShowAsync(HistoryRecorder book, Pump converting, DurableJobs jobs, CancellationToken stop)
     {
         var seen = 0;
         using var depth = new QueueDepth();

@@ -15,7 +15,7 @@ internal sealed class Scene
 
     public required FaultRun Faults { get; init; }
 
-    public required HistoryBook Book { get; init; }
+    public required HistoryRecorder Book { get; init; }
 
     public required Conversions Conversions { get; init; }
 

@@ -17,7 +17,7 @@ internal sealed class RegionEngines : IAsyncDisposable
     public RegionStore? Store { get; private set; }
 
     /// <summary>Null without durable jobs or webhooks.</summary>
-    public WebhookEar? Ear { get; private set; }
+    public RecordingReceiver? Ear { get; private set; }
 
     /// <summary>The usage ledger; null without one.</summary>
     public RegionLedger? Ledger { get; private set; }
@@ -57,6 +57,6 @@ internal sealed class RegionEngines : IAsyncDisposable
     private async Task StartEarAsync(RegionOptions options, CancellationToken cancellationToken)
     {
         if (options is { Webhooks: true, HasStore: true })
-            Ear = await WebhookEar.StartAsync(options.Root, options.EarHost, cancellationToken);
+            Ear = await RecordingReceiver.StartAsync(options.Root, options.EarHost, cancellationToken);
     }
 }

@@ -58,14 +58,14 @@ internal static class RegionSettings
         return metering;
     }
 
-    private static JsonArray Endpoints(WebhookEar ear) =>
+    private static JsonArray Endpoints(RecordingReceiver ear) =>
     [
         .. Enumerable.Range(0, Tenants).Select(number => new JsonObject
         {
             ["Tenant"] = $"tenant-{number}",
             ["Name"] = "ear",
             ["Url"] = ear.Address,
-            ["Secrets"] = new JsonArray(WebhookEar.Secret),
+            ["Secrets"] = new JsonArray(RecordingReceiver.Secret),
         }),
     ];
 }

@@ -33,7 +33,7 @@ internal sealed class RunningRegion : IAsyncDisposable
     public RegionStore? Store => _engines.Store;
 
     /// <summary>Hears the webhooks of all tenants; null in a region without durable jobs.</summary>
-    public WebhookEar? Ear => _engines.Ear;
+    public RecordingReceiver? Ear => _engines.Ear;
 
     /// <summary>The usage ledger; null in a region without one.</summary>
     public RegionLedger? Ledger => _engines.Ledger;

@@ -59,7 +59,7 @@ internal sealed class Biller(
         Period period, List<Freeze> before, CancellationToken cancellationToken)
     {
         var previous = await PeriodText.ReadCloseAsync(store, period.Before, cancellationToken);
-        var (stretches, prices) = await StretchesAsync(period, cancellationToken);
+        var (planPeriods, prices) = await PlanPeriodsAsync(period, cancellationToken);
         var lost = await new EpochReports(store, null, options).LostAsync(cancellationToken);
         var freeze = new Freeze
         {
@@ -72,7 +72,7 @@ internal sealed class Biller(
             SealsThrough = log.Seals.Count,
             Seals = PeriodRules.Seals(period, log, before),
             Prices = prices,
-            Stretches = stretches,
+            Stretches = planPeriods,
             Lost = [.. lost.Where(each => each.Epoch < period.Until.ToUnixTimeMilliseconds())],
         };
         var bytes = PeriodText.Write(freeze);
@@ -82,23 +82,23 @@ internal sealed class Biller(
         return (await FrozenAsync(period, cancellationToken))!.Value;
     }
 
-    private async Task<(List<FrozenPlanPeriod> Stretches, List<PlanPrices> Prices)> StretchesAsync(
+    private async Task<(List<FrozenPlanPeriod> Stretches, List<PlanPrices> Prices)> PlanPeriodsAsync(
         Period period, CancellationToken cancellationToken)
     {
-        var (stretches, prices) = (new List<FrozenPlanPeriod>(), new List<PlanPrices>());
+        var (planPeriods, prices) = (new List<FrozenPlanPeriod>(), new List<PlanPrices>());
         var places = new Dictionary<(string Plan, int Version), int>();
-        await foreach (var stretch in plans.ReadAsync(period.From, period.Until, cancellationToken))
+        await foreach (var planPeriod in plans.ReadAsync(period.From, period.Until, cancellationToken))
         {
-            if (!places.TryGetValue((stretch.Plan, stretch.Version), out var place))
+            if (!places.TryGetValue((planPeriod.Plan, planPeriod.Version), out var place))
             {
-                places[(stretch.Plan, stretch.Version)] = place = prices.Count;
-                prices.Add(stretch.Prices);
+                places[(planPeriod.Plan, planPeriod.Version)] = place = prices.Count;
+                prices.Add(planPeriod.Prices);
             }
-            var from = stretch.From > period.From ? stretch.From : period.From;
-            var until = stretch.Until is { } end && end < period.Until ? end : period.Until;
-            stretches.Add(new(stretch.Tenant, stretch.Plan, stretch.Version, from, until, place));
+            var from = planPeriod.From > period.From ? planPeriod.From : period.From;
+            var until = planPeriod.Until is { } end && end < period.Until ? end : period.Until;
+            planPeriods.Add(new(planPeriod.Tenant, planPeriod.Plan, planPeriod.Version, from, until, place));
         }
-        return (stretches, prices);
+        return (planPeriods, prices);
     }
 
     private async Task<Close> CloseAsync(

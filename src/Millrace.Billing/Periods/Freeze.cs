@@ -39,7 +39,7 @@ internal sealed record Freeze
     /// <summary>Every version of a plan that somebody had.</summary>
     public required IReadOnlyList<PlanPrices> Prices { get; init; }
 
-    /// <summary>Who had which and when, within the month; by tenant and time.</summary>
+    /// <summary>The month's plan periods, by tenant and time. The name is part of the stored form.</summary>
     public required IReadOnlyList<FrozenPlanPeriod> Stretches { get; init; }
 
     /// <summary>Losses that were declared of what could be of this month.</summary>
@@ -57,7 +57,7 @@ internal sealed record Freeze
 /// <param name="Sums">Hash of its sums; null when it has none.</param>
 internal sealed record BilledSeal(long Number, DateTimeOffset Hour, string? Sums);
 
-/// <summary>A stretch of a plan.</summary>
+/// <summary>A plan period as it is stored.</summary>
 /// <param name="Tenant">Whose.</param>
 /// <param name="Plan">Its name.</param>
 /// <param name="Version">From 1.</param>

@@ -50,10 +50,10 @@ internal sealed record InvoiceLine
 
     public required int PlanVersion { get; init; }
 
-    /// <summary>The stretch's beginning within that month.</summary>
+    /// <summary>The plan period's beginning within that month.</summary>
     public required DateTimeOffset From { get; init; }
 
-    /// <summary>The stretch's end, which is not in it.</summary>
+    /// <summary>The plan period's end, which is not in it.</summary>
     public required DateTimeOffset Until { get; init; }
 
     /// <summary>What was counted; null for the monthly price.</summary>

@@ -18,7 +18,7 @@ internal static class InvoiceLabels
         _ => throw new ArgumentOutOfRangeException(nameof(line), line.Kind, "not a kind of line"),
     };
 
-    /// <summary>The days and hours of a stretch, UTC.</summary>
+    /// <summary>The days and hours of a plan period, UTC.</summary>
     public static string Span(InvoiceLine line) =>
         FormattableString.Invariant($"{Moment(line.From)} to {Moment(line.Until)}");
 

@@ -31,7 +31,7 @@ internal sealed class InvoiceRun(
         _reading.Remove(freeze.Seals.Concat(before.SelectMany(each => each.Seals)));
         foreach (var (tenant, ofTenant) in used.OrderBy(each => each.Key, StringComparer.Ordinal))
         {
-            if (ofTenant.GetValueOrDefault(UseReading.NoStretch) is { Answers: > 0 } none)
+            if (ofTenant.GetValueOrDefault(UseReading.NoPlanPeriod) is { Answers: > 0 } none)
                 unrated.Add(new(tenant, freeze.Period, none.Answers));
         }
         var number = freeze.FirstNumber;
@@ -52,16 +52,16 @@ internal sealed class InvoiceRun(
     private IEnumerable<(string Tenant, List<Row> Rows)> LinesByTenant(
         Dictionary<string, SortedDictionary<int, UsedUnits>> used, Dictionary<string, List<Row>> late)
     {
-        var stretches = freeze.Stretches.Index().ToLookup(each => each.Item.Tenant, StringComparer.Ordinal);
-        var tenants = stretches.Select(each => each.Key).Concat(late.Keys).Distinct()
+        var planPeriods = freeze.Stretches.Index().ToLookup(each => each.Item.Tenant, StringComparer.Ordinal);
+        var tenants = planPeriods.Select(each => each.Key).Concat(late.Keys).Distinct()
             .Order(StringComparer.Ordinal);
         foreach (var tenant in tenants)
         {
             var ofTenant = used.GetValueOrDefault(tenant);
-            var rows = stretches[tenant].SelectMany(stretch => Rows(
-                freeze, stretch.Item,
+            var rows = planPeriods[tenant].SelectMany(planPeriod => Rows(
+                freeze, planPeriod.Item,
                 (prices, share) => Rater.Rate(
-                    prices, share, ofTenant?.GetValueOrDefault(stretch.Index) ?? UsedUnits.None)));
+                    prices, share, ofTenant?.GetValueOrDefault(planPeriod.Index) ?? UsedUnits.None)));
             var all = rows.Concat(late.GetValueOrDefault(tenant) ?? []).ToList();
             if (all.Count > 0) yield return (tenant, all);
         }
@@ -92,37 +92,37 @@ internal sealed class InvoiceRun(
         Dictionary<string, List<Row>> rows, List<UnratedUse> unrated, Freeze then, string tenant,
         SortedDictionary<int, UsedUnits> more, SortedDictionary<int, UsedUnits>? billed)
     {
-        foreach (var (stretch, units) in more)
+        foreach (var (planPeriod, units) in more)
         {
-            if (stretch == UseReading.NoStretch)
+            if (planPeriod == UseReading.NoPlanPeriod)
             {
                 unrated.Add(new(tenant, then.Period, units.Answers));
                 continue;
             }
-            var known = billed?.GetValueOrDefault(stretch) ?? UsedUnits.None;
+            var known = billed?.GetValueOrDefault(planPeriod) ?? UsedUnits.None;
             if (!rows.TryGetValue(tenant, out var ofTenant)) rows[tenant] = ofTenant = [];
             ofTenant.AddRange(Rows(
-                then, then.Stretches[stretch],
+                then, then.Stretches[planPeriod],
                 (prices, share) => Rater.RateLate(prices, share, known, known.With(units))));
         }
     }
 
     private static IEnumerable<Row> Rows(
-        Freeze month, FrozenPlanPeriod stretch, Func<PlanPrices, Share, IEnumerable<RatedLine>> rate)
+        Freeze month, FrozenPlanPeriod planPeriod, Func<PlanPrices, Share, IEnumerable<RatedLine>> rate)
     {
-        var prices = month.Prices[stretch.Prices];
+        var prices = month.Prices[planPeriod.Prices];
         var period = month.ToPeriod();
         var share = new Share(
-            (long)(stretch.Until - stretch.From).TotalMilliseconds,
+            (long)(planPeriod.Until - planPeriod.From).TotalMilliseconds,
             (long)(period.Until - period.From).TotalMilliseconds);
         return rate(prices, share).Select(rated => new Row(prices.Currency, rated, new InvoiceLine
         {
             Kind = rated.Kind,
             Period = month.Period,
-            Plan = stretch.Plan,
-            PlanVersion = stretch.Version,
-            From = stretch.From,
-            Until = stretch.Until,
+            Plan = planPeriod.Plan,
+            PlanVersion = planPeriod.Version,
+            From = planPeriod.From,
+            Until = planPeriod.Until,
             Unit = rated.Unit,
             Units = rated.Units,
             PerUnits = rated.PerUnits,

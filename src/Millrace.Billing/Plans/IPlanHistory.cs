@@ -7,7 +7,7 @@ namespace Millrace.Billing.Plans;
 public interface IPlanHistory
 {
     /// <summary>
-    /// Every stretch in which one tenant had one version of one plan, of those that touch a span of time; in ordinal
+    /// Every period in which one tenant had one version of one plan, of those that touch a span of time; in ordinal
     /// order of tenants, each in the order of time, without overlaps.
     /// </summary>
     /// <param name="from">The span's beginning.</param>

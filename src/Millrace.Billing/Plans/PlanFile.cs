@@ -13,9 +13,9 @@ namespace Millrace.Billing.Plans;
 public sealed class PlanFile : IPlanHistory
 {
     private const int BytesMax = 256 * 1024 * 1024;
-    private readonly List<PlanPeriod> _stretches;
+    private readonly List<PlanPeriod> _planPeriods;
 
-    private PlanFile(List<PlanPeriod> stretches) => _stretches = stretches;
+    private PlanFile(List<PlanPeriod> planPeriods) => _planPeriods = planPeriods;
 
     /// <summary>Reads a file.</summary>
     /// <exception cref="IOException">It cannot be read.</exception>
@@ -51,10 +51,10 @@ public sealed class PlanFile : IPlanHistory
         DateTimeOffset from, DateTimeOffset until, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         await Task.CompletedTask;
-        foreach (var stretch in _stretches)
+        foreach (var planPeriod in _planPeriods)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            if (stretch.From < until && (stretch.Until is not { } end || end > from)) yield return stretch;
+            if (planPeriod.From < until && (planPeriod.Until is not { } end || end > from)) yield return planPeriod;
         }
     }
 }

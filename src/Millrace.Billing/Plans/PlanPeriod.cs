@@ -34,11 +34,11 @@ public sealed record PlanChoice(string Plan, DateTimeOffset From, DateTimeOffset
 /// <param name="Prices">What it costs.</param>
 public sealed record PriceVersion(int Version, DateTimeOffset From, PlanPrices Prices);
 
-/// <summary>Makes stretches of who chose what and what it cost. Pure.</summary>
+/// <summary>Makes plan periods of who chose what and what it cost. Pure.</summary>
 public static class PlanPeriods
 {
     /// <summary>
-    /// A tenant's stretches, in the order of time. A choice that was made before the next one ends with it; before a
+    /// A tenant's plan periods, in the order of time. A choice that was made before the next one ends with it; before a
     /// plan's first version its first version holds.
     /// </summary>
     /// <param name="tenant">Whose.</param>
@@ -50,8 +50,8 @@ public static class PlanPeriods
         for (var i = 0; i < choices.Count; i++)
         {
             var until = Earlier(choices[i].Until, i + 1 < choices.Count ? choices[i + 1].From : null);
-            foreach (var stretch in Of(tenant, choices[i] with { Until = until }, versions(choices[i].Plan)))
-                yield return stretch;
+            foreach (var planPeriod in Of(tenant, choices[i] with { Until = until }, versions(choices[i].Plan)))
+                yield return planPeriod;
         }
     }
 

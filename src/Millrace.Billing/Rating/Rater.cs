@@ -5,12 +5,12 @@ using Millrace.Core.Plans;
 namespace Millrace.Billing.Rating;
 
 /// <summary>
-/// What use costs. Pure and exact: nothing is rounded here but units, down. A stretch that is a part of its month has
-/// that part of the monthly price, of the included units, and of the borders of the tiers.
+/// What use costs. Pure and exact: nothing is rounded here but units, down. A plan period that is a part of its month
+/// has that part of the monthly price, of the included units, and of the borders of the tiers.
 /// </summary>
 internal static class Rater
 {
-    /// <summary>All lines of a stretch: the monthly price, then each charge by its tiers.</summary>
+    /// <summary>All lines of a plan period: the monthly price, then each charge by its tiers.</summary>
     public static IEnumerable<RatedLine> Rate(PlanPrices prices, Share share, UsedUnits used)
     {
         if (prices.MonthlyMicros > 0)
@@ -25,7 +25,7 @@ internal static class Rater
     }
 
     /// <summary>What more use costs than less, charge by charge: for what came late.</summary>
-    /// <param name="prices">Of the stretch.</param>
+    /// <param name="prices">Of the plan period.</param>
     /// <param name="share">Its part of its month.</param>
     /// <param name="before">What was billed.</param>
     /// <param name="now">What was used; at least that.</param>

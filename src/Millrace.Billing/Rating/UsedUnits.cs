@@ -3,7 +3,7 @@ using Millrace.Core.Usage;
 
 namespace Millrace.Billing.Rating;
 
-/// <summary>What was used in a stretch, in the units of prices.</summary>
+/// <summary>What was used in a plan period, in the units of prices.</summary>
 internal sealed record UsedUnits
 {
     private readonly long[] _units = new long[Enum.GetValues<UsageUnit>().Length];

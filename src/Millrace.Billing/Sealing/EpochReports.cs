@@ -17,20 +17,21 @@ internal sealed class EpochReports(IObjectStore store, IUsageLedger? ledger, Bil
     /// <param name="cancellationToken">Ends it.</param>
     /// <exception cref="ObjectStoreException">The store cannot.</exception>
     /// <exception cref="UsageLedgerException">The ledger cannot.</exception>
-    /// <exception cref="InvalidDataException">A word cannot be read.</exception>
+    /// <exception cref="InvalidDataException">A checkpoint cannot be read.</exception>
     public async Task<List<EpochStatus>> ReadAsync(DateTimeOffset endedAfter, CancellationToken cancellationToken)
     {
         var standings = new SortedDictionary<EpochId, EpochStatus>();
-        foreach (var word in await RawAsync(cancellationToken))
+        foreach (var checkpoint in await RawAsync(cancellationToken))
         {
-            // Its end stands apart from its word, which a late word may have replaced.
-            var id = new EpochId(word.Recorder, word.Epoch);
-            if (!standings.TryGetValue(id, out var known) || word.IsPast(known.Raw!))
-                standings[id] = new EpochStatus { Id = id, Raw = word };
+            // Its end stands apart from its checkpoint, which a late checkpoint may have replaced.
+            var id = new EpochId(checkpoint.Recorder, checkpoint.Epoch);
+            if (!standings.TryGetValue(id, out var known) || checkpoint.IsPast(known.Raw!))
+                standings[id] = new EpochStatus { Id = id, Raw = checkpoint };
         }
         if (ledger is not null)
         {
-            await foreach (var word in ledger.EpochsAsync(endedAfter, cancellationToken)) Add(standings, word);
+            await foreach (var checkpoint in ledger.EpochsAsync(endedAfter, cancellationToken))
+                Add(standings, checkpoint);
         }
         return [.. standings.Values];
     }
@@ -48,33 +49,33 @@ internal sealed class EpochReports(IObjectStore store, IUsageLedger? ledger, Bil
         return lost;
     }
 
-    private static void Add(SortedDictionary<EpochId, EpochStatus> standings, UsageEpoch word)
+    private static void Add(SortedDictionary<EpochId, EpochStatus> standings, UsageEpoch checkpoint)
     {
-        var id = new EpochId(word.Recorder, word.Epoch);
+        var id = new EpochId(checkpoint.Recorder, checkpoint.Epoch);
         var known = standings.GetValueOrDefault(id) ?? new EpochStatus { Id = id };
-        standings[id] = known with { Ledger = word };
+        standings[id] = known with { Ledger = checkpoint };
     }
 
     private async Task<UsageEpoch[]> RawAsync(CancellationToken cancellationToken)
     {
         var keys = new List<ObjectKey>();
         await foreach (var head in store.ListAsync(UsageKeys.Epochs, null, cancellationToken)) keys.Add(head.Key);
-        var words = new UsageEpoch?[keys.Count];
+        var checkpoints = new UsageEpoch?[keys.Count];
         await BoundedParallel.RunAsync(keys.Count, options.StoreParallelism, ReadAsync, cancellationToken);
-        foreach (var (key, word) in keys.Zip(words))
+        foreach (var (key, checkpoint) in keys.Zip(checkpoints))
         {
-            if (word is { HasEnded: true }) _ended[key] = word;
+            if (checkpoint is { HasEnded: true }) _ended[key] = checkpoint;
         }
-        return [.. words.OfType<UsageEpoch>()];
+        return [.. checkpoints.OfType<UsageEpoch>()];
 
-        async Task ReadAsync(int index, CancellationToken token) => words[index] =
+        async Task ReadAsync(int index, CancellationToken token) => checkpoints[index] =
             _ended.TryGetValue(keys[index], out var ended) ? ended : await RawAsync(keys[index], token);
     }
 
     private async Task<UsageEpoch?> RawAsync(ObjectKey key, CancellationToken cancellationToken)
     {
         if (await StoredText.ReadAsync(store, key, UsageText.BytesMax, cancellationToken) is not { } text) return null;
-        var (word, reason) = UsageText.ReadEpoch(text);
-        return word ?? throw new InvalidDataException($"'{key}': {reason}");
+        var (checkpoint, reason) = UsageText.ReadEpoch(text);
+        return checkpoint ?? throw new InvalidDataException($"'{key}': {reason}");
     }
 }

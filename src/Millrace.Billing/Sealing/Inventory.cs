@@ -55,7 +55,7 @@ internal sealed class InventoryReader(
     {
         var from = From();
 
-        // Words first: what they say is delivered was there before they were read.
+        // Checkpoints first: what they say is delivered was there before they were read.
         var epochs = await _words.ReadAsync(from - SealStep.Afterlife, cancellationToken);
         var lost = await _words.LostAsync(cancellationToken);
         var segments = await _listing.ListAsync(from, cancellationToken);
@@ -102,7 +102,7 @@ internal sealed class InventoryReader(
         return keys;
     }
 
-    // A segment that its epoch's word does not tell of yet belongs to a later word.
+    // A segment that its epoch's checkpoint does not tell of yet belongs to a later checkpoint.
     private EpochStatus Count(EpochStatus epoch, List<FoundSegment> open, IReadOnlyList<LostRecords> lost)
     {
         var ofEpoch = lost.Where(each => each.Recorder == epoch.Id.Recorder && each.Epoch == epoch.Id.Epoch).ToList();

@@ -7,7 +7,8 @@ namespace Millrace.Billing.Sealing;
 internal static class SealStep
 {
     /// <summary>
-    /// How long after its last word an epoch that has ended may still have had records: it died between two words.
+    /// How long after its last checkpoint an epoch that has ended may still have had records: it died between two
+    /// checkpoints.
     /// </summary>
     public static readonly TimeSpan Afterlife = TimeSpan.FromDays(1);
 
@@ -75,13 +76,15 @@ internal sealed record EpochStatus
     /// <summary>Which.</summary>
     public required EpochId Id { get; init; }
 
-    /// <summary>Its word in the object store; null when there is none.</summary>
+    /// <summary>Its checkpoint in the object store; null when there is none.</summary>
     public UsageEpoch? Raw { get; init; }
 
-    /// <summary>Its word in the ledger; null when there is none, or no ledger.</summary>
+    /// <summary>Its checkpoint in the ledger; null when there is none, or no ledger.</summary>
     public UsageEpoch? Ledger { get; init; }
 
-    /// <summary>Records of it that are sealed or stand in segments that are not, and that its word tells of.</summary>
+    /// <summary>
+    /// Records of it that are sealed or stand in segments that are not, and that its checkpoint tells of.
+    /// </summary>
     public long Counted { get; init; }
 
     /// <summary>Records that are declared lost.</summary>
@@ -93,7 +96,7 @@ internal sealed record EpochStatus
     /// <summary>Which sequences are missing; null when that was not looked at.</summary>
     public IReadOnlyList<SequenceRange>? Missing { get; init; }
 
-    /// <summary>When it began, by either word.</summary>
+    /// <summary>When it began, by either checkpoint.</summary>
     public DateTimeOffset BeganAt => (Raw ?? Ledger)!.BeganAt;
 
     /// <summary>Whether nothing more comes.</summary>

@@ -198,10 +198,10 @@ internal sealed class Sealer : IDisposable
     private async Task<IReadOnlyList<PlanCut>> CutsAsync(DateTimeOffset hour, CancellationToken cancellationToken)
     {
         var cuts = new List<PlanCut>();
-        await foreach (var stretch in _plans.ReadAsync(hour, hour.AddHours(1), cancellationToken))
+        await foreach (var planPeriod in _plans.ReadAsync(hour, hour.AddHours(1), cancellationToken))
         {
-            if (stretch.From > hour) cuts.Add(new(stretch.Tenant, stretch.From));
-            if (stretch.Until is { } end && end < hour.AddHours(1)) cuts.Add(new(stretch.Tenant, end));
+            if (planPeriod.From > hour) cuts.Add(new(planPeriod.Tenant, planPeriod.From));
+            if (planPeriod.Until is { } end && end < hour.AddHours(1)) cuts.Add(new(planPeriod.Tenant, end));
         }
         return [.. cuts.Distinct().OrderBy(cut => cut.Tenant, StringComparer.Ordinal).ThenBy(cut => cut.At)];
     }

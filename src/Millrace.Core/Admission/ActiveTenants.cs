@@ -5,7 +5,7 @@ namespace Millrace.Core.Admission;
 /// others would say nothing, so they are forgotten, a few at each event.
 /// </summary>
 /// <param name="idleMax">
-/// Tenants without a place that are remembered; beyond them the one whose bucket is full soonest begins anew. At least
+/// Tenants without a place that are remembered; beyond them the one whose bucket is full soonest begins again. At least
 /// 1.
 /// </param>
 internal sealed class ActiveTenants(int idleMax)

@@ -116,8 +116,8 @@ public readonly record struct DispatchState
             : without.Retry();
     }
 
-    /// <summary>The worker brought no outcome, gave it up or took its leave: its claim ends, others try.</summary>
-    public DispatchStep Spoilt(Guid worker) => Of(worker) is null ? new DispatchStep(this) : Without(worker).Retry();
+    /// <summary>The worker brought no outcome, gave it up or signed off: its claim ends, others try.</summary>
+    public DispatchStep Abandoned(Guid worker) => Of(worker) is null ? new DispatchStep(this) : Without(worker).Retry();
 
     /// <summary>A strike is stored, or could not be; either way it counts here.</summary>
     /// <param name="verdict">What the ledger says of the image now.</param>

@@ -10,7 +10,7 @@ namespace Millrace.Core.Dispatch;
 public sealed class HedgeClock(HedgeRules rules)
 {
     private readonly RecentTimes[] _lanes = [new(), new()];
-    private readonly Savings _saved = new(rules.Share, rules.SavedMax);
+    private readonly RetryBudget _saved = new(rules.Share, rules.SavedMax);
 
     /// <summary>A ticket went out, which is no hedge: it earns its share of one.</summary>
     public void Sent() => _saved.Earn();
@@ -33,12 +33,12 @@ public sealed class HedgeClock(HedgeRules rules)
     /// <returns>False when too little is saved.</returns>
     public bool TryTake() => _saved.TryTake();
 
-    /// <summary>The latest times, and their 95th percentile, reckoned anew now and then.</summary>
+    /// <summary>The latest times, and their 95th percentile, computed again now and then.</summary>
     private sealed class RecentTimes
     {
         private const int Kept = 512;
         private const int Enough = 100;
-        private const int ReckonedEvery = 32;
+        private const int ComputedEvery = 32;
         private const double Quantile = 0.95;
 
         private readonly TimeSpan[] _times = new TimeSpan[Kept];
@@ -49,10 +49,10 @@ public sealed class HedgeClock(HedgeRules rules)
         public void Add(TimeSpan took)
         {
             _times[_count++ % Kept] = took;
-            if (_count >= Enough && (Slow is null || _count % ReckonedEvery == 0)) Slow = Reckon();
+            if (_count >= Enough && (Slow is null || _count % ComputedEvery == 0)) Slow = Compute();
         }
 
-        private TimeSpan Reckon()
+        private TimeSpan Compute()
         {
             var known = _times[..(int)Math.Min(_count, Kept)];
             Array.Sort(known);

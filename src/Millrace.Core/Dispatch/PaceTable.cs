@@ -22,20 +22,20 @@ public sealed class PaceTable
     /// <summary>How often a worker that is slow is let through, to show that it has recovered.</summary>
     public static readonly TimeSpan RecheckEvery = TimeSpan.FromSeconds(2);
 
-    private static readonly TimeSpan ReckonedEvery = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ComputedEvery = TimeSpan.FromSeconds(1);
 
     /// <summary>Workers that went are remembered with their failures, up to so many.</summary>
     private const int GoneMax = 1000;
 
     private readonly Dictionary<Guid, WorkerPace> _workers = [];
-    private TimeSpan? _reckonedAt;
+    private TimeSpan? _computedAt;
 
     /// <summary>A worker's session has begun.</summary>
     public void Join(Guid worker)
     {
         if (_workers.TryGetValue(worker, out var known)) known.Lives = true;
         else _workers.Add(worker, new WorkerPace());
-        _reckonedAt = null;
+        _computedAt = null;
     }
 
     /// <summary>A worker's session has ended; its failures are remembered for when it comes back.</summary>
@@ -44,7 +44,7 @@ public sealed class PaceTable
         if (_workers.TryGetValue(worker, out var known)) known.Lives = false;
         if (_workers.Count(pair => !pair.Value.Lives) > GoneMax)
             _workers.Remove(_workers.First(pair => !pair.Value.Lives).Key);
-        _reckonedAt = null;
+        _computedAt = null;
     }
 
     /// <summary>A worker has brought a result.</summary>
@@ -62,13 +62,13 @@ public sealed class PaceTable
     public void Failed(Guid worker, TimeSpan now)
     {
         if (_workers.TryGetValue(worker, out var pace)) pace.Fail(now);
-        _reckonedAt = null;
+        _computedAt = null;
     }
 
     /// <summary>Its time a megapixel as a multiple of the fleet's median; null while too little is known.</summary>
     public double? Ratio(Guid worker, TimeSpan now)
     {
-        Reckon(now);
+        Compute(now);
         return _workers.GetValueOrDefault(worker)?.Ratio;
     }
 
@@ -86,7 +86,7 @@ public sealed class PaceTable
     /// <summary>Whether others are served before it.</summary>
     public bool IsPassedOver(Guid worker, TimeSpan now)
     {
-        Reckon(now);
+        Compute(now);
         return _workers.GetValueOrDefault(worker)?.IsPassedOver ?? false;
     }
 
@@ -102,13 +102,13 @@ public sealed class PaceTable
         return true;
     }
 
-    private void Reckon(TimeSpan now)
+    private void Compute(TimeSpan now)
     {
-        if (_reckonedAt is { } at && now - at < ReckonedEvery) return;
-        _reckonedAt = now;
+        if (_computedAt is { } at && now - at < ComputedEvery) return;
+        _computedAt = now;
         var living = _workers.Values.Where(pace => pace.Lives).ToArray();
         var medians = Enum.GetValues<ImageFormat>().ToDictionary(format => format, format => Median(living, format));
-        foreach (var pace in living) pace.Reckon(medians, now);
+        foreach (var pace in living) pace.Compute(medians, now);
         var worst = living.Where(pace => pace.IsSlow || pace.Failures >= FailuresMax)
             .OrderByDescending(pace => (pace.Ratio ?? 1) + pace.Failures).Take(living.Length / 3).ToHashSet();
         foreach (var pace in living) pace.IsPassedOver = worst.Contains(pace);

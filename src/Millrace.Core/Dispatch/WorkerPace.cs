@@ -25,7 +25,7 @@ internal sealed class WorkerPace
 
     public TimeSpan AdmittedAt { get; set; }
 
-    /// <summary>Failures that still count, as last reckoned.</summary>
+    /// <summary>Failures that still count, as last computed.</summary>
     public double Failures { get; private set; }
 
     public double? Ratio { get; private set; }
@@ -49,7 +49,7 @@ internal sealed class WorkerPace
     public double? Own(ImageFormat format) =>
         _formats.TryGetValue(format, out var known) && known.Count >= Enough ? Math.Exp(known.Mean) : null;
 
-    public void Reckon(Dictionary<ImageFormat, double?> medians, TimeSpan now)
+    public void Compute(Dictionary<ImageFormat, double?> medians, TimeSpan now)
     {
         Failures = Faded(now);
         var logs = medians.Where(median => median.Value > 0 && Own(median.Key) > 0)

@@ -43,7 +43,7 @@ public sealed class IdentityTable
     }
 
     /// <summary>
-    /// Removed entries that are remembered, so that an older word about one cannot bring it back: some 200 bytes each.
+    /// Removed entries that are remembered, so that an older entry for one cannot bring it back: some 200 bytes each.
     /// A table filled from a snapshot begins without any.
     /// </summary>
     public int Gone => Volatile.Read(ref _gone);

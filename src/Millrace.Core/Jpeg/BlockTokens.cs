@@ -6,7 +6,7 @@ namespace Millrace.Core.Jpeg;
 
 /// <summary>
 /// The symbols of a picture's blocks, in order, and how often each comes: noted first, written once the codes are
-/// known. Lent by a pool: dispose it.
+/// known. Pooled: dispose it.
 /// </summary>
 internal sealed class BlockTokens : IDisposable
 {

@@ -4,7 +4,7 @@ namespace Millrace.Core.Jpeg;
 
 /// <summary>
 /// The bytes of a scan without stuffed zeros and restart markers, so that nobody has to look out for them between bits.
-/// Lent by a pool: dispose it once the scan is decoded.
+/// Pooled: dispose it once the scan is decoded.
 /// </summary>
 internal sealed class CodedIntervals : IDisposable
 {

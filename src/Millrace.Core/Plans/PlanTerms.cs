@@ -28,7 +28,7 @@ public sealed record PlanTerms
 /// </param>
 public sealed record PlanCharge(UsageUnit Unit, long IncludedUnits, long PerUnits, IReadOnlyList<PriceTier> Tiers);
 
-/// <summary>The price of a stretch of units.</summary>
+/// <summary>The price of a range of units.</summary>
 /// <param name="UpToUnits">Units a month, those included counted too, up to which it holds. Null: all above.</param>
 /// <param name="PriceMicros">For <see cref="PlanCharge.PerUnits"/> units, in millionths. At least 0.</param>
 public sealed record PriceTier(long? UpToUnits, long PriceMicros);

@@ -3,7 +3,7 @@ using Millrace.Core.Tickets;
 namespace Millrace.Core.Plans;
 
 /// <summary>
-/// What one tenant may, in the whole region: its plan's word, with its own exceptions already applied.
+/// What one tenant may, in the whole region: what its plan allows, with its own exceptions already applied.
 /// </summary>
 public sealed record TenantLimits
 {

@@ -11,7 +11,7 @@ public static class PoisonReports
         this IPoisonLedger ledger, Strike strike, CancellationToken cancellationToken) =>
         ledger.AddAsync(new PoisonEvent.Struck(strike), cancellationToken);
 
-    /// <summary>Forgets a fingerprint's strikes, on an operator's word; returns once that is stored.</summary>
+    /// <summary>Forgets a fingerprint's strikes, at an operator's request; returns once that is stored.</summary>
     /// <param name="ledger">The fleet's.</param>
     /// <param name="fingerprint">As listed.</param>
     /// <param name="operatorName">Who says so; kept with it.</param>

@@ -25,7 +25,7 @@ public enum AnswerKind
 /// <param name="Unheard">See <see cref="AnswerKind.Unheard"/>.</param>
 public readonly record struct AnswerCounts(long Good, long Bad, long Shed, long Unheard)
 {
-    /// <summary>Those that availability is reckoned from.</summary>
+    /// <summary>Those that availability is computed from.</summary>
     public long Judged => Good + Bad;
 
     /// <summary>The share of good answers, 0 to 1; null when there were none to judge.</summary>

@@ -1,17 +1,17 @@
 namespace Millrace.Core.Promises;
 
 /// <summary>
-/// Counts by equal stretches of time, of which the newest few are kept. Pure; bounded by its length. Times do not go
-/// back: what comes from before the oldest stretch that is kept is dropped.
+/// Counts by equal buckets of time, of which the newest few are kept. Pure; bounded by its length. Times do not go
+/// back: what comes from before the oldest bucket that is kept is dropped.
 /// </summary>
-/// <param name="stretch">Length of one stretch; each begins at a multiple of it since year 1.</param>
+/// <param name="bucket">Length of one bucket; each begins at a multiple of it since year 1.</param>
 /// <param name="length">How many are kept.</param>
-internal sealed class AnswerRing(TimeSpan stretch, int length)
+internal sealed class AnswerRing(TimeSpan bucket, int length)
 {
     private readonly Slot[] _slots = new Slot[length];
     private long _newest = -1;
 
-    /// <summary>Adds to the stretch in which a moment falls.</summary>
+    /// <summary>Adds to the bucket in which a moment falls.</summary>
     public void Add(DateTimeOffset at, AnswerCounts counts)
     {
         var index = IndexOf(at);
@@ -21,12 +21,12 @@ internal sealed class AnswerRing(TimeSpan stretch, int length)
         slot = slot.Index == index ? slot with { Counts = slot.Counts.Plus(counts) } : new(index, counts);
     }
 
-    /// <summary>Adds one answer to the stretch in which a moment falls.</summary>
+    /// <summary>Adds one answer to the bucket in which a moment falls.</summary>
     public void Add(DateTimeOffset at, AnswerKind kind) => Add(at, default(AnswerCounts).With(kind));
 
-    /// <summary>When the window begins: at the stretch that many whole ones before the present one.</summary>
+    /// <summary>When the window begins: at the bucket that many whole ones before the present one.</summary>
     public DateTimeOffset Begin(TimeSpan window, DateTimeOffset now) =>
-        At(IndexOf(now) - (window.Ticks / stretch.Ticks));
+        At(IndexOf(now) - (window.Ticks / bucket.Ticks));
 
     /// <summary>All from the beginning of the window to now.</summary>
     public AnswerCounts Sum(TimeSpan window, DateTimeOffset now)
@@ -40,15 +40,15 @@ internal sealed class AnswerRing(TimeSpan stretch, int length)
         return sum;
     }
 
-    /// <summary>The stretches that have counts and are kept at this time, the oldest first.</summary>
+    /// <summary>The buckets that have counts and are kept at this time, the oldest first.</summary>
     public IEnumerable<(DateTimeOffset From, AnswerCounts Counts)> Kept(DateTimeOffset now) => _slots
         .Where(slot => slot.Counts != default && slot.Index > IndexOf(now) - length && slot.Index <= IndexOf(now))
         .OrderBy(slot => slot.Index)
         .Select(slot => (At(slot.Index), slot.Counts));
 
-    private long IndexOf(DateTimeOffset at) => at.UtcTicks / stretch.Ticks;
+    private long IndexOf(DateTimeOffset at) => at.UtcTicks / bucket.Ticks;
 
-    private DateTimeOffset At(long index) => new(index * stretch.Ticks, TimeSpan.Zero);
+    private DateTimeOffset At(long index) => new(index * bucket.Ticks, TimeSpan.Zero);
 
     private readonly record struct Slot(long Index, AnswerCounts Counts);
 }

@@ -10,7 +10,7 @@ namespace Millrace.Core.Promises;
 /// <param name="Guarantees">What it promises.</param>
 public sealed record ServiceDefinition(string Role, string Scope, string Tenancy, ServiceGuarantees Guarantees)
 {
-    /// <summary>What its availability is reckoned from; null for one that answers nobody.</summary>
+    /// <summary>What its availability is computed from; null for one that answers nobody.</summary>
     public AvailabilityMeasure? Measure { get; init; }
 
     /// <summary>Where it is told.</summary>
@@ -74,7 +74,7 @@ public sealed record ServiceDefinition(string Role, string Scope, string Tenancy
 public sealed record ServiceGuarantees(
     string Availability, string Latency, string Throughput, string Consistency, string Durability);
 
-/// <summary>What a service's availability is reckoned from, a phrase each, and how much of it is promised.</summary>
+/// <summary>What a service's availability is computed from, a phrase each, and how much of it is promised.</summary>
 /// <param name="Counted">What is counted; good, unless it is one of the others.</param>
 /// <param name="Bad">What counts as failed.</param>
 /// <param name="Apart">What counts as neither.</param>

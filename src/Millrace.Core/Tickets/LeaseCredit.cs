@@ -27,10 +27,10 @@ public sealed class LeaseCredit(int tickets)
     public IDisposable Watch(Action changed)
     {
         lock (_lock) _changed += changed;
-        return new Watching(this, changed);
+        return new Subscription(this, changed);
     }
 
-    private sealed class Watching(LeaseCredit credit, Action changed) : IDisposable
+    private sealed class Subscription(LeaseCredit credit, Action changed) : IDisposable
     {
         public void Dispose()
         {

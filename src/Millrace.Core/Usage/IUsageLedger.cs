@@ -22,7 +22,7 @@ public interface IUsageLedger
     IAsyncEnumerable<UsageSum> ReadAsync(
         string tenant, DateTimeOffset from, DateTimeOffset until, CancellationToken cancellationToken);
 
-    /// <summary>Makes an epoch known, or tells how far it is. The furthest word holds.</summary>
+    /// <summary>Makes an epoch known, or tells how far it is. The furthest checkpoint holds.</summary>
     Task PutEpochAsync(UsageEpoch epoch, CancellationToken cancellationToken);
 
     /// <summary>Every epoch that was told, and how far each has been delivered.</summary>
@@ -45,12 +45,14 @@ public sealed record UsageEpoch(
     string Recorder, long Epoch, DateTimeOffset BeganAt, long Delivered, DateTimeOffset Reaches, bool HasEnded)
 {
     /// <summary>
-    /// How far the object store's clock is ahead of the recorder's, as last measured; null when it was not. The word in
-    /// the object store has it, a ledger may leave it out.
+    /// How far the object store's clock is ahead of the recorder's, as last measured; null when it was not. The
+    /// checkpoint in the object store has it, a ledger may leave it out.
     /// </summary>
     public TimeSpan? ClockOffset { get; init; }
 
-    /// <summary>Whether this word of an epoch is later than another: words of an epoch are in one order.</summary>
+    /// <summary>
+    /// Whether this checkpoint of an epoch is later than another: checkpoints of an epoch are in one order.
+    /// </summary>
     public bool IsPast(UsageEpoch other) =>
         (HasEnded, Delivered, Reaches).CompareTo((other.HasEnded, other.Delivered, other.Reaches)) > 0;
 }

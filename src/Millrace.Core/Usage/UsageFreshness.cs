@@ -14,11 +14,11 @@ public sealed record UsageFreshness(
     public const int NamedMax = 100;
 
     /// <summary>
-    /// How far back a recorder's word may reach before it counts as behind: six of the shipments that are usual.
+    /// How far back a recorder's checkpoint may reach before it counts as behind: six of the shipments that are usual.
     /// </summary>
     public static readonly TimeSpan Usual = TimeSpan.FromMinutes(1);
 
-    /// <summary>Judges by the words of epochs, of which ended ones may be left out.</summary>
+    /// <summary>Judges by the checkpoints of epochs, of which ended ones may be left out.</summary>
     /// <param name="epochs">As the ledger lists them, read before its sums are.</param>
     /// <param name="now">The time of the question.</param>
     public static UsageFreshness Of(IEnumerable<UsageEpoch> epochs, DateTimeOffset now)

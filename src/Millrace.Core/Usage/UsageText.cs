@@ -21,7 +21,7 @@ public static class UsageText
     public static byte[] Write(UsageManifest manifest) =>
         JsonSerializer.SerializeToUtf8Bytes(new ManifestForm(Version, manifest), UsageJson.Default.ManifestForm);
 
-    /// <summary>Writes an epoch's word. Equal words have equal text.</summary>
+    /// <summary>Writes an epoch's checkpoint. Equal checkpoints have equal text.</summary>
     public static byte[] Write(UsageEpoch epoch) =>
         JsonSerializer.SerializeToUtf8Bytes(new EpochForm(Version, epoch), UsageJson.Default.EpochForm);
 
@@ -37,7 +37,7 @@ public static class UsageText
         return isSound ? (manifest, "") : (null, "Its range, count or hash cannot be.");
     }
 
-    /// <summary>Reads an epoch's word; never throws.</summary>
+    /// <summary>Reads an epoch's checkpoint; never throws.</summary>
     /// <returns>Null when it is none, and one sentence on why.</returns>
     public static (UsageEpoch? Value, string Reason) ReadEpoch(ReadOnlySpan<byte> text)
     {
@@ -74,7 +74,7 @@ public static class UsageText
 /// <summary>A manifest as it is stored.</summary>
 internal sealed record ManifestForm(int V, UsageManifest? Manifest);
 
-/// <summary>An epoch's word as it is stored.</summary>
+/// <summary>An epoch's checkpoint as it is stored.</summary>
 internal sealed record EpochForm(int V, UsageEpoch? Epoch);
 
 /// <summary>Source-generated reading and writing.</summary>

@@ -4,7 +4,7 @@ namespace Millrace.Core.Webhooks;
 /// What is remembered of an endpoint between messages; all of it is stored, nothing is derived from tries. Pure: state
 /// in, state out.
 /// </summary>
-/// <param name="Url">The URL that it is remembered of: another URL begins anew.</param>
+/// <param name="Url">The URL that it is remembered of: another URL begins again.</param>
 /// <param name="FailingSince">The first failure after the last success; null while there is none.</param>
 /// <param name="OffSince">When it was turned off; null while it is on.</param>
 /// <param name="OffReason">Why, for its tenant; empty while it is on.</param>

@@ -59,7 +59,7 @@ public enum DeliveryState
     /// <summary>The receiver has it.</summary>
     Delivered = 1,
 
-    /// <summary>It was given up; a replay begins anew.</summary>
+    /// <summary>It was given up; a replay begins again.</summary>
     Failed = 2,
 }
 

@@ -9,7 +9,7 @@ namespace Millrace.Core.Webhooks;
 public sealed class WebhookObjects(IObjectStore store)
 {
     /// <summary>
-    /// The delivery of a job; null when there is none, or none that can be read: it is then begun anew, as messages
+    /// The delivery of a job; null when there is none, or none that can be read: it is then begun again, as messages
     /// may come twice.
     /// </summary>
     public async Task<WebhookDelivery?> DeliveryAsync(string tenant, Guid job, CancellationToken cancellationToken) =>

@@ -16,8 +16,8 @@ namespace Millrace.Edge.Convert;
 /// the earlier ones is given back in any case.
 /// </summary>
 internal sealed class ConvertEndpoint(
-    ConvertShell shell, BodyReading body, ConversionStage conversion, AdmissionGate gate,
-    EdgeMetrics metrics, ImageLimits limits, AnswerRecord usage, IOptions<ConvertOptions> options, TimeProvider time)
+    ConvertErrorHandler errors, BodyReader body, ConversionStage conversion, AdmissionGate gate,
+    EdgeMetrics metrics, ImageLimits limits, RequestMetering usage, IOptions<ConvertOptions> options, TimeProvider time)
 {
     /// <summary>Its address.</summary>
     public const string Path = "/v1/images:convert";
@@ -31,16 +31,16 @@ internal sealed class ConvertEndpoint(
     private readonly ConvertOptions _options = options.Value;
 
     /// <summary>Answers one request.</summary>
-    public Task HandleAsync(HttpContext context) => shell.AnswerAsync(
+    public Task HandleAsync(HttpContext context) => errors.AnswerAsync(
         context, CallOf(context),
         async (asked, call) => FormBody.Explain(
-            asked.Request, await AnswerAsync(asked, call, RequestOpening.Read(asked.Request, call, call.Limits))));
+            asked.Request, await AnswerAsync(asked, call, RequestHead.Read(asked.Request, call, call.Limits))));
 
     /// <summary>Tells of one image.</summary>
-    public Task HandleInfoAsync(HttpContext context) => shell.AnswerAsync(
+    public Task HandleInfoAsync(HttpContext context) => errors.AnswerAsync(
         context, CallOf(context),
         async (asked, call) => FormBody.Explain(
-            asked.Request, await AnswerAsync(asked, call, RequestOpening.ReadInfo(asked.Request, call, call.Limits))));
+            asked.Request, await AnswerAsync(asked, call, RequestHead.ReadInfo(asked.Request, call, call.Limits))));
 
     private ConvertCall CallOf(HttpContext context)
     {

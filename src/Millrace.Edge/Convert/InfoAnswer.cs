@@ -25,7 +25,7 @@ internal static class InfoAnswer
     /// <param name="call">Its header, bytes and hashes are known.</param>
     /// <param name="info">What was asked for.</param>
     /// <param name="found">What a kernel has answered.</param>
-    /// <exception cref="InvalidDataException">That is no word on an image.</exception>
+    /// <exception cref="InvalidDataException">It does not describe an image.</exception>
     public static byte[] Write(ConvertCall call, PictureInfoUrl info, ConvertedImage found) => InfoText.Write(
         info.Parts, call.Header!, call.BytesIn,
         ImageFacts.Read(found.Bytes.Span) ?? throw new InvalidDataException("A kernel has told nothing of an image."),

@@ -26,8 +26,7 @@ public static class DispatchComposition
         services.AddSingleton<EdgeAddress>();
         services.AddSingleton<Fleet>();
         services.AddSingleton<IWorkerBuilds>(provider => provider.GetRequiredService<Fleet>());
-        services.AddSingleton<Hedges>();
-        services.AddSingleton<OpenConversions>();
+        services.TryAddSingleton<IHedgingPolicy, HedgingPolicy>();
         services.AddSingleton<DispatchMetrics>();
         services.AddSingleton<TicketWriter>();
         services.AddSingleton<TicketTrace>();
@@ -64,15 +63,9 @@ public static class DispatchComposition
     public static IServiceCollection AddInProcessLink(
         this IServiceCollection services, Func<IServiceProvider, WorkerIdentity> worker)
     {
-        services.Configure<HedgeSwitch>(hedges => hedges.IsOff = true);
+        services.AddSingleton<IHedgingPolicy, NoHedging>();
         services.AddSingleton<IEdgeLink>(provider => new InProcessLink(
-            provider.GetRequiredService<OpenConversions>(), () => worker(provider)));
+            provider.GetRequiredService<Dispatcher>(), () => worker(provider)));
         return services;
     }
-}
-
-/// <summary>Whether hedging makes sense where this edge runs.</summary>
-internal sealed class HedgeSwitch
-{
-    public bool IsOff { get; set; }
 }

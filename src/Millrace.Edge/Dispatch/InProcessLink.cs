@@ -11,14 +11,14 @@ namespace Millrace.Edge.Dispatch;
 /// </summary>
 internal sealed class InProcessLink : IEdgeLink, IDisposable
 {
-    private readonly OpenConversions _open;
+    private readonly Dispatcher _open;
     private readonly Lazy<Membership> _member;
     private readonly ConcurrentDictionary<Guid, FetchReply> _reading = new();
 
     /// <summary>The worker joins the fleet with its first fetch.</summary>
     /// <param name="open">The edge's.</param>
     /// <param name="worker">Who the worker is, once its kernels have said what they are.</param>
-    public InProcessLink(OpenConversions open, Func<WorkerIdentity> worker)
+    public InProcessLink(Dispatcher open, Func<WorkerIdentity> worker)
     {
         _open = open;
         _member = new Lazy<Membership>(() => open.Fleet.Join(worker(), static () => { }));

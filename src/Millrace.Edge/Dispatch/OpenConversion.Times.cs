@@ -27,7 +27,7 @@ internal sealed partial class OpenConversion
     private static TimeSpan AnswerTime(TimeSpan remaining) =>
         remaining / 10 < AnswerTimeMax ? remaining / 10 : AnswerTimeMax;
 
-    private TimeSpan Now() => _all.Time.GetElapsedTime(_startedAt);
+    private TimeSpan Now() => _edge.Time.GetElapsedTime(_startedAt);
 
     private TimeSpan Remaining()
     {
@@ -47,8 +47,8 @@ internal sealed partial class OpenConversion
         lock (_lock)
         {
             if (!_state.IsStored || !_state.IsUnclaimed) return;
-            _unclaimedDue = Now() + _all.Options.QueueTimeout;
-            if (_state.MayRepeat && _all.Hedges.MayRepeat) _repeatDue = Now() + _all.Options.HedgeMin;
+            _unclaimedDue = Now() + _edge.Options.QueueTimeout;
+            if (_state.MayRepeat && _edge.Hedging.MayRepeat) _repeatDue = Now() + _edge.Options.HedgeMin;
         }
         Arm();
     }
@@ -56,12 +56,12 @@ internal sealed partial class OpenConversion
     /// <summary>Somebody has it: from here on it may take too long.</summary>
     private void PlanHedge()
     {
-        if (_all.Hedges.After(Lane) is not { } after) return;
+        if (_edge.Hedging.After(Lane) is not { } after) return;
         lock (_lock)
         {
             if (!_state.MayHedge || _hedgeDue != TimeSpan.MaxValue) return;
             // What waited long in the queue still gets some time with its first worker.
-            _hedgeDue = Later(after, Now() + _all.Options.HedgeMin);
+            _hedgeDue = Later(after, Now() + _edge.Options.HedgeMin);
         }
         Arm();
     }
@@ -98,7 +98,7 @@ internal sealed partial class OpenConversion
         if (now >= _deadline) return Change(state => state.DeadlinePassed());
         if (now >= _unclaimedDue)
         {
-            var isHealthy = _all.Tickets.IsHealthy(_cell);
+            var isHealthy = _edge.Tickets.IsHealthy(_cell);
             lock (_lock) _unclaimedDue = isHealthy ? TimeSpan.MaxValue : now + UnhealthyRecheck;
             // No worker can be blamed while the cell has no leader: that is a pause, inside the deadline.
             if (isHealthy) return Change(state => state.Unclaimed());
@@ -111,16 +111,16 @@ internal sealed partial class OpenConversion
     {
         lock (_lock) _hedgeDue = TimeSpan.MaxValue;
         // What has killed a kernel takes long because it is tried again, alone: no second worker is to try beside it.
-        var isClear = _all.Poison.Judge(Order) == PoisonVerdict.Clear;
+        var isClear = _edge.Poison.Judge(Order) == PoisonVerdict.Clear;
         return Change(state =>
-            isClear && state.MayHedge && _all.Hedges.TryTake() ? state.HedgeDue() : new DispatchStep(state));
+            isClear && state.MayHedge && _edge.Hedging.TryTake() ? state.HedgeDue() : new DispatchStep(state));
     }
 
     // While nobody has it, it is looked at again and again: others may pass it later.
     private DispatchStep RepeatDue(TimeSpan now)
     {
-        lock (_lock) _repeatDue = _state.MayRepeat ? now + _all.Options.HedgeMin : TimeSpan.MaxValue;
-        return Change(state => state.MayRepeat && _all.Hedges.TryRepeat(Lane, _cell, _storedAt)
+        lock (_lock) _repeatDue = _state.MayRepeat ? now + _edge.Options.HedgeMin : TimeSpan.MaxValue;
+        return Change(state => state.MayRepeat && _edge.Hedging.TryRepeat(Lane, _cell, _storedAt)
             ? state.Overtaken()
             : new DispatchStep(state));
     }
@@ -128,7 +128,7 @@ internal sealed partial class OpenConversion
     /// <summary>Its workers have said nothing for long: they are not waited for any more.</summary>
     private void Forget()
     {
-        _all.Remove(Order.Id);
+        _edge.Remove(Order.Id);
         Dispose();
         _permit.End(_sightEnd);
     }
@@ -136,11 +136,11 @@ internal sealed partial class OpenConversion
     private void Learn(Guid worker, ConversionOutcome outcome)
     {
         if (outcome.Image is not { } image) return;
-        _all.Hedges.Learn(Lane, Now());
+        _edge.Hedging.Learn(Lane, Now());
         var transform = Order.Request.Transform;
         var frames = Math.Min(Order.Header.Frames, transform.FramesUsedMax(Order.Header.Format));
         if (outcome.Timing.Attempts == 1)
-            _all.Fleet.Learn(worker, image.Format, outcome.Timing.Converted, Order.Header.PixelsOf(frames));
+            _edge.Fleet.Learn(worker, image.Format, outcome.Timing.Converted, Order.Header.PixelsOf(frames));
     }
 
     /// <summary>What an outcome says of its image. A success after a death proves nothing yet.</summary>

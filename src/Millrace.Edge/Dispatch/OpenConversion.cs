@@ -12,7 +12,7 @@ namespace Millrace.Edge.Dispatch;
 /// </summary>
 internal sealed partial class OpenConversion : IDisposable
 {
-    private readonly OpenConversions _all;
+    private readonly Dispatcher _edge;
     private readonly FirstSightPermit _permit;
     private readonly Lock _lock = new();
     private readonly TaskCompletionSource<ConversionOutcome> _answer =
@@ -29,14 +29,14 @@ internal sealed partial class OpenConversion : IDisposable
     private bool _closed;
 
     /// <summary>Nothing happens before <see cref="RunAsync"/>.</summary>
-    public OpenConversion(ConversionOrder order, FirstSightPermit permit, OpenConversions all)
+    public OpenConversion(ConversionOrder order, FirstSightPermit permit, Dispatcher edge)
     {
-        (Order, _permit, _all) = (order, permit, all);
+        (Order, _permit, _edge) = (order, permit, edge);
         _stopped = _stop.Token;
         Lane = LaneChoice.Of(order.Header, order.Request.Transform);
-        _startedAt = all.Time.GetTimestamp();
+        _startedAt = edge.Time.GetTimestamp();
         _deadline = order.Remaining - AnswerTime(order.Remaining);
-        _timer = all.Time.CreateTimer(
+        _timer = edge.Time.CreateTimer(
             static open => ((OpenConversion)open!).OnTime(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
@@ -61,7 +61,7 @@ internal sealed partial class OpenConversion : IDisposable
     public async Task<ConversionOutcome> RunAsync(int strikes, CancellationToken cancellationToken)
     {
         _strikesBefore = strikes;
-        _all.Add(this);
+        _edge.Add(this);
         try
         {
             Arm();
@@ -87,10 +87,10 @@ internal sealed partial class OpenConversion : IDisposable
             if (step.Answer == FetchAnswer.Granted)
             {
                 _readers++;
-                if (!_state.IsHedged) _all.Hedges.Claimed(Lane, _cell, _enqueuedAt);
+                if (!_state.IsHedged) _edge.Hedging.Claimed(Lane, _cell, _enqueuedAt);
             }
         }
-        _all.Trace.Fetched(Order.Id, worker, step.Answer);
+        _edge.Trace.Fetched(Order.Id, worker, step.Answer);
         if (step.Answer != FetchAnswer.Granted) return new FetchReply(step.Answer);
         PlanHedge();
         return new FetchReply(this, worker, step.Number, Remaining());
@@ -99,7 +99,7 @@ internal sealed partial class OpenConversion : IDisposable
     /// <summary>A kernel of the worker gets the image.</summary>
     public void Started(Guid worker)
     {
-        _all.Trace.Started(Order.Id, worker);
+        _edge.Trace.Started(Order.Id, worker);
         lock (_lock) _state = _state.Started(worker);
     }
 
@@ -108,7 +108,7 @@ internal sealed partial class OpenConversion : IDisposable
     /// <param name="number">Only the claim of that number; null for any.</param>
     public void GaveUp(Guid worker, int? number)
     {
-        _all.Trace.Ended(nameof(GaveUp), Order.Id, worker);
+        _edge.Trace.Ended(nameof(GaveUp), Order.Id, worker);
         lock (_lock) _state = _state.GaveUp(worker, number);
         WaitAnew();
         TidyUp();
@@ -125,33 +125,33 @@ internal sealed partial class OpenConversion : IDisposable
             (_state, isTaken) = _state.Delivered(worker);
             (_isTold, _sightEnd) = (true, SightEndOf(outcome));
         }
-        _all.Trace.Ended(isTaken ? "Delivered" : "DeliveredLate", Order.Id, worker);
+        _edge.Trace.Ended(isTaken ? "Delivered" : "DeliveredLate", Order.Id, worker);
         Learn(worker, outcome);
         if (isTaken)
         {
-            if (isHedge) _all.Metrics.HedgeWon();
+            if (isHedge) _edge.Metrics.HedgeWon();
             _answer.TrySetResult(outcome with { Timing = Timed(outcome.Timing) });
         }
         TidyUp();
         return isTaken;
     }
 
-    /// <summary>A worker brought what is no outcome, gave the image up, or took its leave.</summary>
-    public void Spoilt(Guid worker)
+    /// <summary>A worker brought what is no outcome, gave the image up, or signed off.</summary>
+    public void Abandoned(Guid worker)
     {
-        Act(Change(state => state.Spoilt(worker)), "no_outcome");
+        Act(Change(state => state.Abandoned(worker)), "no_outcome");
         TidyUp();
     }
 
     /// <summary>A worker was lost; where a kernel of it had the image, that may have been why.</summary>
     public async Task WorkerLostAsync(WorkerIdentity worker)
     {
-        _all.Trace.Ended("WorkerLost", Order.Id, worker.Instance);
+        _edge.Trace.Ended("WorkerLost", Order.Id, worker.Instance);
         var step = Change(state => state.WorkerLost(worker.Instance));
         if (step.IsStrike)
         {
             lock (_lock) _sightEnd = FirstSightEnd.Death;
-            var verdict = await _all.Poison.StrikeAsync(Order, worker);
+            var verdict = await _edge.Poison.StrikeAsync(Order, worker);
             step = Change(state => state.StrikeCounted(verdict));
         }
         Act(step, "worker_lost");
@@ -174,7 +174,7 @@ internal sealed partial class OpenConversion : IDisposable
     {
         lock (_lock)
         {
-            var step = _all.Distort(_state, happen(_state));
+            var step = _edge.Distort(_state, happen(_state));
             _state = step.State;
             return step;
         }
@@ -200,8 +200,8 @@ internal sealed partial class OpenConversion : IDisposable
     {
         if (step.End is { } failure) Fail(failure);
         if (step.Enqueue is not { } copy) return;
-        if (!copy.IsHedge) _all.Hedges.Sent();
-        _all.Metrics.Enqueued(Lane, copy, cause);
+        if (!copy.IsHedge) _edge.Hedging.Sent();
+        _edge.Metrics.Enqueued(Lane, copy, cause);
         var enqueue = EnqueueAsync(copy);
         lock (_lock) _enqueues.Add(enqueue);
     }
@@ -210,12 +210,12 @@ internal sealed partial class OpenConversion : IDisposable
     {
         try
         {
-            var ticket = _all.Tickets.Write(Order, Lane, copy, Remaining());
-            lock (_lock) (_cell, _enqueuedAt) = (ticket.Cell, _all.Time.GetTimestamp());
-            _all.Trace.Enqueueing(ticket);
-            var outcome = await _all.Queue.EnqueueAsync(ticket, _stopped);
-            if (outcome == EnqueueOutcome.Stored) _all.Trace.Stored(ticket);
-            lock (_lock) _storedAt = _all.Time.GetTimestamp();
+            var ticket = _edge.Tickets.Write(Order, Lane, copy, Remaining());
+            lock (_lock) (_cell, _enqueuedAt) = (ticket.Cell, _edge.Time.GetTimestamp());
+            _edge.Trace.Enqueueing(ticket);
+            var outcome = await _edge.Queue.EnqueueAsync(ticket, _stopped);
+            if (outcome == EnqueueOutcome.Stored) _edge.Trace.Stored(ticket);
+            lock (_lock) _storedAt = _edge.Time.GetTimestamp();
             Act(Change(state => After(state, copy, outcome)), "");
             WaitAnew();
         }
@@ -234,9 +234,9 @@ internal sealed partial class OpenConversion : IDisposable
 
     private void Fail(ConversionFailure failure)
     {
-        if (failure is ConversionFailure.QueueDeadline or ConversionFailure.QueueUnavailable) _all.Metrics.Expired();
-        if (failure is ConversionFailure.Quarantined) _all.Metrics.RefusedQuarantined();
-        _answer.TrySetResult(ConversionOutcome.Of(failure, Reasons.Of(failure), Timed(default)));
+        if (failure is ConversionFailure.QueueDeadline or ConversionFailure.QueueUnavailable) _edge.Metrics.Expired();
+        if (failure is ConversionFailure.Quarantined) _edge.Metrics.RefusedQuarantined();
+        _answer.TrySetResult(ConversionOutcome.Of(failure, Dispatcher.ReasonOf(failure), Timed(default)));
     }
 
     private async Task CloseAsync()
@@ -250,13 +250,13 @@ internal sealed partial class OpenConversion : IDisposable
         await Task.WhenAll(enqueues);
         if (isRead) Order.KeepSource?.Invoke();
         lock (_lock) _closed = true;
-        _timer.Change(_all.Options.AftermathMax, Timeout.InfiniteTimeSpan);
+        _timer.Change(_edge.Options.AftermathMax, Timeout.InfiniteTimeSpan);
         TidyUp();
     }
 
     /// <summary>
-    /// Ends its permit at the gate once a kernel's word on the image is there, and forgets it once nobody waits for it
-    /// and nobody has it.
+    /// Ends its permit at the gate once a kernel's outcome for the image is there, and forgets it once nobody waits for
+    /// it and nobody has it.
     /// </summary>
     private void TidyUp()
     {
@@ -270,7 +270,7 @@ internal sealed partial class OpenConversion : IDisposable
         }
         if (isOver)
         {
-            _all.Remove(Order.Id);
+            _edge.Remove(Order.Id);
             Dispose();
         }
         _permit.End(end);

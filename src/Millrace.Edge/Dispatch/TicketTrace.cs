@@ -27,7 +27,7 @@ internal sealed partial class TicketTrace(ILoggerFactory logs)
     public void Started(Guid job, Guid worker) => LogWorker(nameof(Started), job, worker, null);
 
     /// <summary>A worker's claim on it has ended.</summary>
-    /// <param name="how">Delivered, given up, lost or spoilt.</param>
+    /// <param name="how">Delivered, given up, lost or abandoned.</param>
     /// <param name="job">Whose ticket.</param>
     /// <param name="worker">Its instance.</param>
     public void Ended(string how, Guid job, Guid worker) => LogWorker(how, job, worker, null);

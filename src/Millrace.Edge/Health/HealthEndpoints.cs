@@ -8,7 +8,7 @@ namespace Millrace.Edge.Health;
 
 /// <summary>Answers whether this process lives and whether it should get traffic.</summary>
 internal sealed class HealthEndpoints(
-    ConversionProgress progress, Trial trial, Draining draining, IEnumerable<ReadinessCheck> parts,
+    ConversionProgress progress, ReadinessProbe trial, Draining draining, IEnumerable<ReadinessCheck> parts,
     IOptions<HealthOptions> options, KnownTenants? known = null)
 {
     // From the signal to stop on.
@@ -43,7 +43,7 @@ internal sealed class HealthEndpoints(
         {
             return Problem.Of(ProblemKinds.NotProgressing, $"No conversion has ended for {stalled.TotalSeconds:0} s.");
         }
-        if (progress.SucceededWithin(Trial.Lifetime)) return null;
+        if (progress.SucceededWithin(ReadinessProbe.Lifetime)) return null;
         var failure = await trial.RunAsync(cancellationToken);
         return failure is null ? null : Problem.Of(ProblemKinds.TrialFailed, failure);
     }

@@ -55,9 +55,9 @@ internal sealed record KnownCaller(Caller Caller, TimeSpan Took)
         ?? throw new InvalidOperationException($"{context.Request.Path} is mapped without RequiredScope.");
 }
 
-/// <summary>What an address demands of its callers. An address without it is everybody's.</summary>
+/// <summary>What an address demands of its callers.</summary>
 /// <param name="Scope">The scope, one.</param>
-internal sealed record RequiredScope(KeyScopes Scope);
+internal sealed record RequiredScope(KeyScopes Scope) : IAccessPolicy;
 
 /// <summary>Says what addresses demand, where they are mapped.</summary>
 internal static class RequiredScopes

@@ -3,7 +3,7 @@ using Millrace.Core.Identity;
 
 namespace Millrace.Edge.Identity;
 
-/// <summary>Finds out who sends a request: by its key, or without keys by its word.</summary>
+/// <summary>Finds out who sends a request: by its key, or without keys by a header.</summary>
 internal interface ICallerSource
 {
     /// <summary>Who sent a request, or why it is not known.</summary>

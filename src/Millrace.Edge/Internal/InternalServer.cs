@@ -56,7 +56,7 @@ internal sealed partial class InternalServer(
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>, BlockPool>();
 
         // Its end is the outer host's to say: a signal must not end the sessions of workers whose results are awaited.
-        builder.Services.AddSingleton<IHostLifetime, NoLifetime>();
+        builder.Services.AddSingleton<IHostLifetime, OuterHostLifetime>();
         var app = builder.Build();
         var secrets = AcceptedSecrets.Read(options.Value.SecretFile);
         var check = new BearerCheck(secrets, time, logs.CreateLogger<BearerCheck>());
@@ -94,12 +94,4 @@ internal sealed partial class InternalServer(
 
     [LoggerMessage(3045, LogLevel.Information, "Workers are heard at {Urls}, and told to come to {Advertised}.")]
     private partial void LogListening(string urls, string advertised);
-
-    /// <summary>Hears no signals.</summary>
-    private sealed class NoLifetime : IHostLifetime
-    {
-        public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-    }
 }

@@ -12,7 +12,7 @@ namespace Millrace.Edge.Internal;
 
 /// <summary>What operators ask of an edge: quarantined images, releases, its view of workers and queue.</summary>
 internal sealed partial class OperatorEndpoints(
-    IPoisonLedger ledger, IJobQueue queue, Fleet fleet, OpenConversions open, FirstSightGate gate,
+    IPoisonLedger ledger, IJobQueue queue, Fleet fleet, Dispatcher open, FirstSightGate gate,
     IOptions<DispatchOptions> options, TimeProvider time, ILogger<OperatorEndpoints> log, DeadJobs? dead = null)
 {
     /// <summary>Request header of a release: who says so.</summary>

@@ -10,7 +10,7 @@ namespace Millrace.Edge.Internal;
 /// <c>POST /internal/v1/results/{id}</c>, as <see cref="HandoverWire"/> has it: 204 when the caller gets it, 410 when
 /// nobody waits, 400 when it is no result (then others try), 412 without a session.
 /// </summary>
-internal sealed class ResultEndpoint(OpenConversions open, Fleet fleet, IOptions<InternalOptions> options)
+internal sealed class ResultEndpoint(Dispatcher open, Fleet fleet, IOptions<InternalOptions> options)
 {
     /// <summary>Answers one request.</summary>
     public async Task HandleAsync(HttpContext context)
@@ -32,7 +32,7 @@ internal sealed class ResultEndpoint(OpenConversions open, Fleet fleet, IOptions
         }
         catch (BadHttpRequestException exception)
         {
-            open.Spoilt(id, worker);
+            open.Abandoned(id, worker);
             return exception.StatusCode;
         }
         catch (Exception exception) when (exception is IOException or OperationCanceledException)
@@ -41,7 +41,7 @@ internal sealed class ResultEndpoint(OpenConversions open, Fleet fleet, IOptions
             fleet.Failed(worker);
             return StatusCodes.Status408RequestTimeout;
         }
-        open.Spoilt(id, worker);
+        open.Abandoned(id, worker);
         return StatusCodes.Status400BadRequest;
     }
 

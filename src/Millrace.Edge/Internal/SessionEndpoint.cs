@@ -12,7 +12,7 @@ namespace Millrace.Edge.Internal;
 /// one that is silent.
 /// </summary>
 internal sealed partial class SessionEndpoint(
-    OpenConversions open, Fleet fleet, IOptions<InternalOptions> options, TimeProvider time,
+    Dispatcher open, Fleet fleet, IOptions<InternalOptions> options, TimeProvider time,
     ILogger<SessionEndpoint> log,
     WorkerStores? stores = null)
 {

@@ -6,7 +6,7 @@ using Millrace.Edge.Dispatch;
 namespace Millrace.Edge.Internal;
 
 /// <summary>Fetch and give-up, as <see cref="HandoverWire"/> has them.</summary>
-internal sealed class SourceEndpoint(OpenConversions open, Fleet fleet)
+internal sealed class SourceEndpoint(Dispatcher open, Fleet fleet)
 {
     /// <summary><c>GET /internal/v1/sources/{id}</c>: a claim, answered with the bytes.</summary>
     public async Task FetchAsync(HttpContext context)

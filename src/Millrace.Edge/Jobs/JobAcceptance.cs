@@ -17,7 +17,7 @@ internal sealed partial class JobAcceptance(
     IObjectStore store, JobObjects objects, IJobQueue queue, IOptions<JobsOptions> options, TimeProvider time,
     ILogger<JobAcceptance> log, WorkerStores? workers = null)
 {
-    private static readonly TimeSpan LastWords = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CleanupTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan PendingRetry = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan FaultRetry = TimeSpan.FromSeconds(5);
 
@@ -137,7 +137,7 @@ internal sealed partial class JobAcceptance(
     /// <returns>False when a worker has begun it, so that it is accepted after all.</returns>
     private async Task<bool> UndoAsync(JobDraft draft, bool mayBeQueued)
     {
-        using var timeout = new CancellationTokenSource(LastWords, time);
+        using var timeout = new CancellationTokenSource(CleanupTimeout, time);
         try
         {
             // The claim stays for the sweep: a worker that has read the record must find it.
@@ -159,7 +159,7 @@ internal sealed partial class JobAcceptance(
     // The ticket is in the queue or it is not: this says it sooner to the next request of the key.
     private async Task MarkAsync(JobDraft draft, string key, IdempotencyEntry entry)
     {
-        using var timeout = new CancellationTokenSource(LastWords, time);
+        using var timeout = new CancellationTokenSource(CleanupTimeout, time);
         try
         {
             await objects.PutAsync(draft.Tenant, key, entry, PutMode.Replace, timeout.Token);

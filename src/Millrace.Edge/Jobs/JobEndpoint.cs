@@ -13,21 +13,21 @@ namespace Millrace.Edge.Jobs;
 /// exist.
 /// </summary>
 internal sealed partial class JobEndpoint(
-    JobShell shell, JobViews views, JobList list, JobObjects objects, IJobQueue queue, IOptions<JobsOptions> options,
-    TimeProvider time, ILogger<JobEndpoint> log)
+    JobErrorHandler errors, JobViews views, JobList list, JobObjects objects, IJobQueue queue,
+    IOptions<JobsOptions> options, TimeProvider time, ILogger<JobEndpoint> log)
 {
     private const int LimitDefault = 20;
     private const int LimitMax = 100;
     private static readonly TimeSpan NextPoll = TimeSpan.FromSeconds(1);
 
     /// <summary>Answers with a job; or sends a caller who does not ask for JSON to its only result.</summary>
-    public Task GetAsync(HttpContext context) => shell.AnswerAsync(context, JobCall.Look, AnswerAsync);
+    public Task GetAsync(HttpContext context) => errors.AnswerAsync(context, JobCall.Look, AnswerAsync);
 
     /// <summary>Answers with the tenant's jobs, newest first.</summary>
-    public Task ListAsync(HttpContext context) => shell.AnswerAsync(context, JobCall.Look, AnswerListAsync);
+    public Task ListAsync(HttpContext context) => errors.AnswerAsync(context, JobCall.Look, AnswerListAsync);
 
     /// <summary>Cancels a job that no worker has begun.</summary>
-    public Task CancelAsync(HttpContext context) => shell.AnswerAsync(context, JobCall.Cancel, AnswerCancelAsync);
+    public Task CancelAsync(HttpContext context) => errors.AnswerAsync(context, JobCall.Cancel, AnswerCancelAsync);
 
     private async Task<Problem?> AnswerAsync(HttpContext context)
     {
@@ -64,7 +64,7 @@ internal sealed partial class JobEndpoint(
         if (limit is < 1 or > LimitMax) return Bad("limit", $"a number from 1 to {LimitMax}");
         var cursor = query["cursor"].ToString();
         if (cursor.Length > 0 && JobKeys.ReadId(cursor) is null) return Bad("cursor", "next of an earlier answer");
-        var page = await list.ReadAsync(JobShell.TenantOf(context), cursor, limit, context.RequestAborted);
+        var page = await list.ReadAsync(JobErrorHandler.TenantOf(context), cursor, limit, context.RequestAborted);
         await JobAnswer.WriteAsync(context, page.Jobs, page.Next);
         return null;
     }
@@ -110,7 +110,7 @@ internal sealed partial class JobEndpoint(
     {
         var text = context.Request.RouteValues["id"] as string;
         var view = Guid.TryParseExact(text, "D", out var id)
-            ? await views.FindAsync(JobShell.TenantOf(context), id, context.RequestAborted)
+            ? await views.FindAsync(JobErrorHandler.TenantOf(context), id, context.RequestAborted)
             : null;
         return (view, view is null ? Problem.Of(ProblemKinds.JobNotFound) : null);
     }

@@ -124,7 +124,7 @@ internal static class JobForm
             if (_transforms.Count == JobRecord.TransformsMax)
                 return JobRequest.Bad(field, "it is one too many", $"at most {JobRecord.TransformsMax} transforms");
             if (Parse(value) is not { } parsing) return JobRequest.Bad(field, "it is no transform", TransformAllowed);
-            if (parsing.Refusal is { } refusal) return RequestOpening.Of(refusal) with { Closes = true };
+            if (parsing.Refusal is { } refusal) return RequestHead.Of(refusal) with { Closes = true };
             _transforms.Add((name, parsing.Transform!));
             return null;
         }

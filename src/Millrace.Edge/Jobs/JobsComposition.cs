@@ -31,11 +31,11 @@ public static class JobsComposition
         services.AddOutbound();
         services.TryAddSingleton<JobObjects>();
         services.AddSingleton<JobMetrics>();
-        services.AddSingleton<JobShell>();
+        services.AddSingleton<JobErrorHandler>();
         services.AddSingleton<JobViews>();
         services.AddSingleton<JobList>();
         services.AddSingleton<JobDrafts>();
-        services.AddSingleton<CutCheck>();
+        services.AddSingleton<TruncationCheck>();
         services.AddSingleton<SourceFetching>();
         services.AddSingleton<SourceReading>();
         services.AddSingleton<OpenJobs>();

@@ -16,7 +16,7 @@ internal static class JsonBody
     /// <param name="cancellationToken">The time for the body is over, or the client has hung up.</param>
     /// <exception cref="OperationCanceledException">The client has hung up.</exception>
     public static async Task<(ReadOnlyMemory<byte> Text, Problem? Problem)> ReadAsync(
-        HttpContext context, BodyReading body, CancellationToken cancellationToken)
+        HttpContext context, BodyReader body, CancellationToken cancellationToken)
     {
         if (context.Request.ContentLength > BytesMax) return (default, TooLong());
         var text = new MemoryStream();

@@ -12,17 +12,17 @@ namespace Millrace.Edge.Jobs;
 /// <c>GET</c> and <c>HEAD /v1/jobs/{id}/result[/{name}]</c>: a stored result, whole or in part; or the problem that the
 /// interactive call would have told.
 /// </summary>
-internal sealed class ResultEndpoint(JobShell shell, JobViews views, IObjectStore store, TimeProvider time)
+internal sealed class ResultEndpoint(JobErrorHandler errors, JobViews views, IObjectStore store, TimeProvider time)
 {
     private static readonly TimeSpan NextPoll = TimeSpan.FromSeconds(1);
 
     /// <summary>Answers one request.</summary>
-    public Task HandleAsync(HttpContext context) => shell.AnswerAsync(context, JobCall.Fetch, AnswerAsync);
+    public Task HandleAsync(HttpContext context) => errors.AnswerAsync(context, JobCall.Fetch, AnswerAsync);
 
     private async Task<Problem?> AnswerAsync(HttpContext context)
     {
         var view = Guid.TryParseExact(context.Request.RouteValues["id"] as string, "D", out var id)
-            ? await views.FindAsync(JobShell.TenantOf(context), id, context.RequestAborted)
+            ? await views.FindAsync(JobErrorHandler.TenantOf(context), id, context.RequestAborted)
             : null;
         if (view is null) return Problem.Of(ProblemKinds.JobNotFound);
         if (NameOf(context, view.Record) is not { } name) return NoResult(view.Record);

@@ -7,7 +7,7 @@ namespace Millrace.Edge.Jobs;
 /// next: until then sweeps leap over it, so that they cost what expires and not what is kept. It stands in memory
 /// alone: an edge that has started looks at everything once. Pure.
 /// </summary>
-/// <param name="rangesMax">Beyond it all is forgotten, and looked at anew; one takes some 300 bytes.</param>
+/// <param name="rangesMax">Beyond it all is forgotten, and looked at again; one takes some 300 bytes.</param>
 internal sealed class SeenJobs(int rangesMax = 100_000)
 {
     /// <summary>Objects of one range, about: what is looked at again when one of its jobs wants something.</summary>

@@ -18,10 +18,9 @@ namespace Millrace.Edge.Jobs;
 /// checks the image, accepts, answers. Nothing is stored of what is refused.
 /// </summary>
 internal sealed class SubmitEndpoint(
-    JobShell shell, BodyReading body, SourceReading sources, JobDrafts drafts, CutCheck cut, JobAcceptance acceptance,
-    JobViews views,
-    WebhookDestinations destinations, AdmissionGate gate, OpenJobs open, ImageLimits limits,
-    IOptions<ConvertOptions> convert, IOptions<JobsOptions> options, TimeProvider time)
+    JobErrorHandler errors, BodyReader body, SourceReading sources, JobDrafts drafts, TruncationCheck cut,
+    JobAcceptance acceptance, JobViews views, WebhookDestinations destinations, AdmissionGate gate, OpenJobs open,
+    ImageLimits limits, IOptions<ConvertOptions> convert, IOptions<JobsOptions> options, TimeProvider time)
 {
     private const string Json = "application/json";
 
@@ -30,7 +29,7 @@ internal sealed class SubmitEndpoint(
     private static readonly TimeSpan FirstPoll = TimeSpan.FromSeconds(1);
 
     /// <summary>Answers one request.</summary>
-    public Task HandleAsync(HttpContext context) => shell.AnswerAsync(context, JobCall.Submit, AnswerAsync);
+    public Task HandleAsync(HttpContext context) => errors.AnswerAsync(context, JobCall.Submit, AnswerAsync);
 
     private async Task<Problem?> AnswerAsync(HttpContext context)
     {
@@ -91,7 +90,7 @@ internal sealed class SubmitEndpoint(
         var problem = JobRequest.Split(request, out var query, out var webhook, out var keep)
             ?? CheckWebhook(asked, webhook)
             ?? JobRequest.Check(keep, options.Value.KeepMin, asked.KeepMax)
-            ?? RequestOpening.Read(request, call, call.Limits, query);
+            ?? RequestHead.Read(request, call, call.Limits, query);
         if (problem is null) wish = new([(JobTransform.DefaultName, call.Transform)], null, webhook, keep);
         return problem;
     }

@@ -19,14 +19,14 @@ namespace Millrace.Edge.Jobs;
 /// is read first, as its length comes with its end. Not resumable: what breaks off is sent again from its beginning.
 /// </summary>
 internal sealed class UploadEndpoint(
-    JobShell shell, IObjectStore store, BodyReading body, AdmissionGate gate, ImageLimits limits,
+    JobErrorHandler errors, IObjectStore store, BodyReader body, AdmissionGate gate, ImageLimits limits,
     IOptions<JobsOptions> options, IOptions<ConvertOptions> convert, TimeProvider time)
 {
     /// <summary>Its address.</summary>
     public const string Path = "/v1/uploads";
 
     /// <summary>Answers one request.</summary>
-    public Task HandleAsync(HttpContext context) => shell.AnswerAsync(context, JobCall.Upload, AnswerAsync);
+    public Task HandleAsync(HttpContext context) => errors.AnswerAsync(context, JobCall.Upload, AnswerAsync);
 
     private async Task<Problem?> AnswerAsync(HttpContext context)
     {

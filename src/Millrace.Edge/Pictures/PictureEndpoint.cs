@@ -16,8 +16,8 @@ namespace Millrace.Edge.Pictures;
 /// request has its own record, whoever made what it is answered with.
 /// </summary>
 internal sealed class PictureEndpoint(
-    ConvertShell shell, SourceInspection inspection, SharedWork shared, PictureWorks works, EdgeMetrics metrics,
-    PictureSources sources, PictureMarks marks, PictureRefreshing refreshing, ImageLimits limits, AnswerRecord usage,
+    ConvertErrorHandler errors, SourceInspection inspection, SharedWork shared, PictureWorks works, EdgeMetrics metrics,
+    PictureSources sources, PictureMarks marks, PictureRefreshing refreshing, ImageLimits limits, RequestMetering usage,
     IOptions<PicturesOptions> options, TimeProvider time)
 {
     /// <summary>Answers one request, which <see cref="PictureGate"/> has let pass.</summary>
@@ -31,7 +31,7 @@ internal sealed class PictureEndpoint(
             Authenticated = known.Took,
             Limits = PlanRefusal.Smaller(limits, known.Caller.Limits),
         };
-        return shell.AnswerAsync(context, call, AnswerAsync);
+        return errors.AnswerAsync(context, call, AnswerAsync);
     }
 
     private async Task<Problem?> AnswerAsync(HttpContext context, ConvertCall call)

@@ -42,7 +42,7 @@ internal sealed class PictureGate(
             ? ReadInfo(path[PictureInfoReader.Prefix.Length..], owner, out problem)
             : Read(context.Request.Headers, path, owner, out problem);
         if (request is null) return ProblemWriter.WriteAsync(context, problem!);
-        AnswerCounting.Include(context);
+        AnswerClassifier.Include(context);
         context.Features.Set(request);
         context.Features.Set(new KnownCaller(owner.Caller, time.GetElapsedTime(began)));
         return next(context);

@@ -6,11 +6,11 @@ using Millrace.Edge.Pictures.Cache;
 namespace Millrace.Edge.Pictures;
 
 /// <summary>
-/// Makes kept pictures anew whose sources may have changed, behind the answers that show the old ones: each once at a
+/// Makes kept pictures again whose sources may have changed, behind the answers that show the old ones: each once at a
 /// time. What is converted for it is recorded as any picture that is made. Safe for any number of threads.
 /// </summary>
 internal sealed partial class PictureRefreshing(
-    PictureWorks works, PictureCache cache, AnswerRecord usage, TimeProvider time, ILogger<PictureRefreshing> log)
+    PictureWorks works, PictureCache cache, RequestMetering usage, TimeProvider time, ILogger<PictureRefreshing> log)
     : IAsyncDisposable
 {
     // Further ones are begun by whoever asks next.

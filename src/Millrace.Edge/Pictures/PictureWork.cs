@@ -50,7 +50,7 @@ internal sealed class PictureWork : IAsyncDisposable
 
     /// <summary>
     /// Whether there is nothing to wait for: its source was looked at, and nobody wanted more. Who comes now looks
-    /// anew.
+    /// again.
     /// </summary>
     public bool IsOver => !_made.IsValueCreated && _seen is { IsValueCreated: true, Value.IsCompleted: true };
 

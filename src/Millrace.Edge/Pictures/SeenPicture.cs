@@ -32,7 +32,7 @@ internal sealed class SeenPicture(ConvertCall call, HeldBytes held) : IDisposabl
     public KeptPicture? Kept { get; private set; }
 
     /// <summary>
-    /// Whether the picture that is kept may have changed: it is shown all the same, and made anew behind the answer.
+    /// Whether the picture that is kept may have changed: it is shown all the same, and made again behind the answer.
     /// </summary>
     public bool IsStale { get; init; }
 

@@ -139,7 +139,7 @@ internal sealed class SourceInspection(
     private bool HoldsOnError(KnownSource source) =>
         SourceTerms.HoldOnError(source.Version, caching.Value, time.GetUtcNow());
 
-    // The source that a picture was made of, by its latest word.
+    // The source that a picture was made of, as last reported.
     private static KnownSource OfKept(KeptPicture kept, KnownSource latest) =>
         latest.Hash.AsSpan().SequenceEqual(kept.Source.Hash) ? latest : kept.Source;
 

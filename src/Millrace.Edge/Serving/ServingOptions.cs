@@ -4,7 +4,7 @@ using Microsoft.Extensions.Options;
 namespace Millrace.Edge.Serving;
 
 /// <summary>How connections are treated. Configuration section <c>Edge:Serving</c>.</summary>
-public sealed record ServingOptions
+public sealed record ServingOptions : IServerLimits
 {
     /// <summary>Open connections. 1 to 1,000,000; default 10,000. What comes beyond is closed at once.</summary>
     [Range(1, 1_000_000)]

@@ -56,12 +56,4 @@ internal sealed partial class MetricsServer(
 
     [LoggerMessage(3092, LogLevel.Information, "Metrics are answered at {Urls}, and nowhere else.")]
     private partial void LogListening(string urls);
-
-    /// <summary>Hears no signals: its end is the outer host's to say.</summary>
-    private sealed class OuterHostLifetime : IHostLifetime
-    {
-        public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-    }
 }

@@ -97,7 +97,7 @@ public static class TelemetryComposition
             {
                 if (isForClients) branch.Use(next => context => hiding.HandleAsync(context, next));
             },
-            optionsName: null).DisableHttpMetrics();
+            optionsName: null).DisableHttpMetrics().AllowAnonymous();
     }
 
     /// <summary>Adds <see cref="TelemetryOptions"/>, once.</summary>

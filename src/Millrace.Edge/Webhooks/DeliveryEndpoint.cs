@@ -14,7 +14,8 @@ namespace Millrace.Edge.Webhooks;
 /// <c>POST /v1/webhooks/deliveries/{id}:replay</c>. A delivery's id is its job's; another tenant's does not exist.
 /// </summary>
 internal sealed partial class DeliveryEndpoint(
-    JobShell shell, IObjectStore store, WebhookObjects objects, TimeProvider time, ILogger<DeliveryEndpoint> log)
+    JobErrorHandler errors, IObjectStore store, WebhookObjects objects, TimeProvider time,
+    ILogger<DeliveryEndpoint> log)
 {
     /// <summary>Address of all deliveries.</summary>
     public const string Path = "/v1/webhooks/deliveries";
@@ -24,10 +25,10 @@ internal sealed partial class DeliveryEndpoint(
     private const string Replay = ":replay";
 
     /// <summary>Answers with the tenant's deliveries, those of the newest jobs first.</summary>
-    public Task ListAsync(HttpContext context) => shell.AnswerAsync(context, JobCall.Webhooks, AnswerListAsync);
+    public Task ListAsync(HttpContext context) => errors.AnswerAsync(context, JobCall.Webhooks, AnswerListAsync);
 
     /// <summary>Answers with a delivery and its tries.</summary>
-    public Task GetAsync(HttpContext context) => shell.AnswerAsync(context, JobCall.Webhooks, async inner =>
+    public Task GetAsync(HttpContext context) => errors.AnswerAsync(context, JobCall.Webhooks, async inner =>
     {
         var (delivery, problem) = await FindAsync(inner, Text(inner));
         if (delivery is null) return problem;
@@ -36,7 +37,7 @@ internal sealed partial class DeliveryEndpoint(
     });
 
     /// <summary>Has a message sent once more, whatever became of it before.</summary>
-    public Task ReplayAsync(HttpContext context) => shell.AnswerAsync(context, JobCall.Webhooks, async inner =>
+    public Task ReplayAsync(HttpContext context) => errors.AnswerAsync(context, JobCall.Webhooks, async inner =>
     {
         if (!Text(inner).EndsWith(Replay, StringComparison.Ordinal)) return Problem.Of(ProblemKinds.NotFound);
         var (delivery, problem) = await FindAsync(inner, Text(inner)[..^Replay.Length]);
@@ -50,7 +51,7 @@ internal sealed partial class DeliveryEndpoint(
 
     private async Task<Problem?> AnswerListAsync(HttpContext context)
     {
-        var tenant = JobShell.TenantOf(context);
+        var tenant = JobErrorHandler.TenantOf(context);
         var query = context.Request.Query;
         var text = query["limit"].ToString();
         var limit = LimitDefault;
@@ -83,7 +84,7 @@ internal sealed partial class DeliveryEndpoint(
 
     private async Task<(WebhookDelivery? Delivery, Problem? Problem)> FindAsync(HttpContext context, string text)
     {
-        var tenant = JobShell.TenantOf(context);
+        var tenant = JobErrorHandler.TenantOf(context);
         var delivery = Guid.TryParseExact(text, "D", out var id)
             ? await objects.DeliveryAsync(tenant, id, context.RequestAborted)
             : null;

@@ -2,7 +2,7 @@ using Millrace.Core.Identity;
 
 namespace Millrace.Identity.Copies;
 
-/// <summary>The lines of a copy, without making each anew: one buffer, as long as the longest line.</summary>
+/// <summary>The lines of a copy, without making each again: one buffer, as long as the longest line.</summary>
 internal sealed class CopyLines(Stream stream)
 {
     private const int FirstBytes = 1 << 20;

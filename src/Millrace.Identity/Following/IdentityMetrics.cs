@@ -33,7 +33,7 @@ internal sealed class IdentityMetrics
         _copies = meter.CreateCounter<long>("millrace.identity.copies", "{copy}", "Copies on disk, by outcome.")
             .FromZero("outcome", "read", "refused", "written", "failed");
         meter.CreateObservableGauge(
-            "millrace.identity.age", () => Age(known), "s", "Time since the last word of management.");
+            "millrace.identity.age", () => Age(known), "s", "Time since the last contact with management.");
         meter.CreateObservableGauge(
             "millrace.identity.behind", () => Behind(known), "{revision}", "Revisions known of and not here yet.");
         meter.CreateObservableUpDownCounter(
@@ -80,7 +80,7 @@ internal sealed class IdentityMetrics
     private static long Behind(KnownTenants known) => Math.Max(0, known.Head - (known.Table?.Reaches ?? 0));
 }
 
-/// <summary>Why all tenants and keys are read anew.</summary>
+/// <summary>Why all tenants and keys are read again.</summary>
 internal enum SnapshotCause
 {
     /// <summary>The process knew none.</summary>

@@ -13,8 +13,8 @@ public sealed record IdentityOptions
     public string Folder { get; init; } = "";
 
     /// <summary>
-    /// From which age on what is known serves nobody any more (503), counted from the last word of management. 1 s to
-    /// 365 days; null, the default: for as long as management is away.
+    /// From which age on what is known serves nobody any more (503), counted from the last contact with management. 1 s
+    /// to 365 days; null, the default: for as long as management is away.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:01", "365.00:00:00")]
     public TimeSpan? MaxStaleness { get; init; }

@@ -29,8 +29,8 @@ public sealed class KnownTenants(IOptions<IdentityOptions> options, TimeProvider
     public TimeSpan? MaxStaleness => _rules.AgeMax;
 
     /// <summary>
-    /// Time since the last word of management; null until there is a table. It goes by the monotonic clock, but for the
-    /// time before this process started.
+    /// Time since the last contact with management; null until there is a table. It goes by the monotonic clock, but
+    /// for the time before this process started.
     /// </summary>
     public TimeSpan? Age
     {

@@ -15,7 +15,7 @@ namespace Millrace.Ledger.Dynamo;
 /// </summary>
 public sealed class DynamoLedger : IUsageLedger, IUsageRows, IDisposable
 {
-    // The furthest word holds: words of an epoch are in one order.
+    // The furthest checkpoint holds: checkpoints of an epoch are in one order.
     private const string Further = "attribute_not_exists(pk) OR f < :f OR (f = :f AND d < :d) "
         + "OR (f = :f AND d = :d AND t < :t)";
 
@@ -128,7 +128,7 @@ public sealed class DynamoLedger : IUsageLedger, IUsageRows, IDisposable
         }
         catch (ConditionalCheckFailedException)
         {
-            // This word, by a try whose answer was lost, or a further one is there.
+            // This checkpoint, by a try whose answer was lost, or a further one is there.
         }
         return Progress.Done;
     }

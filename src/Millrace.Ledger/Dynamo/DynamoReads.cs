@@ -16,7 +16,7 @@ internal sealed class DynamoReads(AmazonDynamoDBClient client, StoreRetries trie
 
     /// <summary>
     /// The items of a tenant's day, by minute. Read consistently: what a put has returned for is in it, so that the
-    /// words of epochs that were read before hold for it.
+    /// checkpoints of epochs that were read before hold for it.
     /// </summary>
     /// <param name="tenant">Whose.</param>
     /// <param name="minutes">All of one day.</param>
@@ -54,7 +54,7 @@ internal sealed class DynamoReads(AmazonDynamoDBClient client, StoreRetries trie
         }
     }
 
-    /// <summary>All epochs. May be some time old: an older word is true too.</summary>
+    /// <summary>All epochs. May be some time old: an older checkpoint is true too.</summary>
     public IAsyncEnumerable<Dictionary<string, AttributeValue>> EpochsAsync(CancellationToken cancellationToken) =>
         ItemsAsync(Request(DynamoItems.Epochs, All), "list epochs", cancellationToken);
 

@@ -23,7 +23,7 @@ internal sealed class LedgerTables : IDisposable
             "INSERT OR REPLACE INTO usage VALUES ($tenant, $minute, $key, $lane, $class, $a, $b, $i, $o, $p)",
             "$tenant", "$minute", "$key", "$lane", "$class", "$a", "$b", "$i", "$o", "$p");
 
-        // The furthest word holds: words of an epoch are in one order.
+        // The furthest checkpoint holds: checkpoints of an epoch are in one order.
         _putEpoch = new Statement(
             connection,
             """
@@ -95,7 +95,7 @@ internal sealed class LedgerTables : IDisposable
             sum.Billable, sum.BytesIn, sum.BytesOut, sum.Pixels);
     }
 
-    /// <summary>Writes an epoch's word, unless a further one is there.</summary>
+    /// <summary>Writes an epoch's checkpoint, unless a further one is there.</summary>
     public void Put(UsageEpoch epoch) => _putEpoch.Run(
         epoch.Recorder, epoch.Epoch, epoch.BeganAt.ToUnixTimeMilliseconds(), epoch.Delivered,
         epoch.Reaches.ToUnixTimeMilliseconds(), epoch.HasEnded ? 1 : 0);

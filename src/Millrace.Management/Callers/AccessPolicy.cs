@@ -5,7 +5,7 @@ namespace Millrace.Management.Callers;
 /// <summary>Who may call an address. Every address has one; what has none is refused.</summary>
 /// <param name="Of">Which kind of caller.</param>
 /// <param name="Role">Of an operator: the least role.</param>
-internal sealed record AccessPolicy(CallerKind Of, OperatorRole Role = default)
+internal sealed record AccessPolicy(CallerKind Of, OperatorRole Role = default) : IAccessPolicy
 {
     /// <summary>Everybody: health, description.</summary>
     public static AccessPolicy Everybody { get; } = new(CallerKind.Everybody);

@@ -1,5 +1,4 @@
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Routing;
 
 namespace Millrace.Management.Callers;
 
@@ -18,15 +17,6 @@ internal sealed class CallerGate(
             ? next(context)
             : trouble.GuardAsync(context, () => CheckAsync(context, access, next));
     }
-
-    /// <summary>
-    /// As <see cref="HandleAsync"/>, and refuses an address that says of nobody that they may call it. What the
-    /// framework answers by itself, 405 with <c>Allow</c>, is no address: it is everybody's.
-    /// </summary>
-    public Task HandleAllAsync(HttpContext context, RequestDelegate next) =>
-        context.GetEndpoint() is RouteEndpoint endpoint && endpoint.Metadata.GetMetadata<AccessPolicy>() is null
-            ? throw new InvalidOperationException($"{endpoint.DisplayName} is mapped without an access policy.")
-            : HandleAsync(context, next);
 
     private async Task CheckAsync(HttpContext context, AccessPolicy access, RequestDelegate next)
     {

@@ -6,7 +6,7 @@ using Millrace.Management.Operators;
 
 namespace Millrace.Management.Callers;
 
-/// <summary>Knows operators: by a token of the database, by the owner's file, or by the word of an issuer.</summary>
+/// <summary>Knows operators: by a token of the database, by the owner's file, or by an issuer's token.</summary>
 internal sealed class OperatorCallers
 {
     private readonly OperatorTokens _tokens;

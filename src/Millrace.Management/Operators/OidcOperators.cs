@@ -9,7 +9,7 @@ using Microsoft.IdentityModel.Tokens;
 namespace Millrace.Management.Operators;
 
 /// <summary>
-/// Takes an issuer's word about operators. Its keys are fetched when they are first needed and again when a token is
+/// Accepts an issuer's tokens for operators. Its keys are fetched when they are first needed and again when a token is
 /// signed with another; an issuer that is away leaves those known who were signed with keys that are.
 /// </summary>
 internal sealed partial class OidcOperators : IDisposable

@@ -4,14 +4,14 @@ using Microsoft.Extensions.Options;
 namespace Millrace.Management.Operators;
 
 /// <summary>
-/// Whose word about operators is taken. Configuration section <c>Management:Oidc</c>. Any issuer of OpenID Connect
+/// Whose tokens for operators are accepted. Configuration section <c>Management:Oidc</c>. Any issuer of OpenID Connect
 /// that signs with keys of its own will do.
 /// </summary>
 public sealed record OidcOptions
 {
     /// <summary>
     /// The issuer, for example <c>https://login.example.org/realms/ops</c>; its discovery document stands below
-    /// <c>/.well-known/openid-configuration</c>. https, or http on loopback. Empty, the default: no issuer's word is
+    /// <c>/.well-known/openid-configuration</c>. https, or http on loopback. Empty, the default: no issuer's token is
     /// taken.
     /// </summary>
     public string Issuer { get; init; } = "";

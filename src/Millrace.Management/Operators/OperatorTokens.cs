@@ -43,7 +43,7 @@ public sealed class OperatorTokens
         return outcome.Value;
     }
 
-    /// <summary>Makes the first owner's token anew: that before, if there is one, is worth nothing any more.</summary>
+    /// <summary>Makes the first owner's token again: that before, if there is one, is worth nothing any more.</summary>
     /// <exception cref="ManagementStoreException">The database cannot do it now.</exception>
     public async Task<string> ResetAsync(CancellationToken cancellationToken)
     {

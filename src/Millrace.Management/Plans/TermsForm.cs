@@ -85,7 +85,7 @@ internal sealed record ChargeForm
         : null;
 }
 
-/// <summary>The price of a stretch of units.</summary>
+/// <summary>The price of a range of units.</summary>
 internal sealed record TierForm
 {
     [Description("Units a month, those included counted too, up to which it holds; absent: all above.")]

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Options;
 namespace Millrace.Management.Serving;
 
 /// <summary>How management's connections are treated. Configuration section <c>Management:Serving</c>.</summary>
-public sealed record ServingOptions
+public sealed record ServingOptions : IServerLimits
 {
     /// <summary>
     /// Open connections; each edge holds two or three. 1 to 100,000; default 2,000. What comes beyond is closed at

@@ -97,7 +97,7 @@ internal sealed class DatabaseConnector
         var connection = new NpgsqlConnectionStringBuilder(store.Postgres)
         {
             CommandTimeout = Seconds(store),
-            // A peer that is gone without a word is noticed within the time of a statement.
+            // A peer that is gone silently is noticed within the time of a statement.
             KeepAlive = Seconds(store),
             IncludeErrorDetail = false,
             // Nothing of ours is left in a session, and behind a pooler the next one may be somebody else's.

@@ -65,7 +65,7 @@ public sealed record StoreOptions
     [Range(typeof(TimeSpan), "00:00:00.050", "00:00:10")]
     public TimeSpan PollInterval { get; init; } = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>After this without a word an edge no longer counts as alive. 3 s to 10 min; default 60 s.</summary>
+    /// <summary>After this without contact an edge no longer counts as alive. 3 s to 10 min; default 60 s.</summary>
     [Range(typeof(TimeSpan), "00:00:03", "00:10:00")]
     public TimeSpan ReaderLifetime { get; init; } = TimeSpan.FromSeconds(60);
 

@@ -16,15 +16,15 @@ internal sealed class BufferedRecords(int max)
     /// <summary>Keeps a record, if the disk still fails.</summary>
     /// <param name="record">What happened.</param>
     /// <param name="isNeeded">Whether the disk fails; asked at one moment with the keeping.</param>
-    public Holding Add(UsageRecord record, Func<bool> isNeeded)
+    public BufferOutcome Add(UsageRecord record, Func<bool> isNeeded)
     {
         lock (_lock)
         {
-            if (!isNeeded()) return Holding.Over;
-            if (_records.Count >= max) return Holding.Full;
+            if (!isNeeded()) return BufferOutcome.Over;
+            if (_records.Count >= max) return BufferOutcome.Full;
             _records.Enqueue(record);
             _count = _records.Count;
-            return Holding.Held;
+            return BufferOutcome.Held;
         }
     }
 
@@ -57,7 +57,7 @@ internal sealed class BufferedRecords(int max)
 }
 
 /// <summary>What became of a record that was to wait.</summary>
-internal enum Holding
+internal enum BufferOutcome
 {
     /// <summary>It waits.</summary>
     Held,

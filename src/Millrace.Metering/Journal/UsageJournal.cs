@@ -13,13 +13,13 @@ namespace Millrace.Metering.Journal;
 public sealed partial class UsageJournal : IUsageRecorder, IDisposable
 {
     /// <summary>How long a caller waits for the next file when this one is full before it was expected to be.</summary>
-    private static readonly TimeSpan RoomPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RoomTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>
     /// How long a caller waits for another's copy: it takes a microsecond, but a page that the system has to make
-    /// writable anew waits for the file system, and so for a disk that hangs.
+    /// writable again waits for the file system, and so for a disk that hangs.
     /// </summary>
-    private static readonly TimeSpan GatePatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan GateTimeout = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();
     private readonly ManualResetEventSlim _prepared = new();
@@ -100,9 +100,9 @@ public sealed partial class UsageJournal : IUsageRecorder, IDisposable
             if (_trouble is null && TryWrite(record)) return true;
             switch (_held.Add(record, () => _trouble is not null))
             {
-                case Holding.Held: return true;
-                case Holding.Full: return false;
-                case Holding.Over: break;
+                case BufferOutcome.Held: return true;
+                case BufferOutcome.Full: return false;
+                case BufferOutcome.Over: break;
             }
         }
         return false;
@@ -195,7 +195,7 @@ public sealed partial class UsageJournal : IUsageRecorder, IDisposable
     /// <summary>A whole round went well.</summary>
     internal void Succeed() => Volatile.Write(ref _failing, null);
 
-    /// <summary>Counts the bytes of all files anew: of this epoch and of those before that are still here.</summary>
+    /// <summary>Counts the bytes of all files again: of this epoch and of those before that are still here.</summary>
     internal void Recount()
     {
         var before = EpochFolder.All(Path.GetDirectoryName(Epoch.Path)!).Sum(epoch =>
@@ -207,7 +207,7 @@ public sealed partial class UsageJournal : IUsageRecorder, IDisposable
     internal void Close()
     {
         // One that hangs was acknowledged to nobody.
-        var isMine = _gate.TryEnter(GatePatience);
+        var isMine = _gate.TryEnter(GateTimeout);
         _closed = true;
         if (isMine) _gate.Exit();
     }
@@ -224,7 +224,7 @@ public sealed partial class UsageJournal : IUsageRecorder, IDisposable
 
     private bool TryWrite(UsageRecord record)
     {
-        if (!_gate.TryEnter(GatePatience))
+        if (!_gate.TryEnter(GateTimeout))
         {
             Break("take a record", "the disk hangs.");
             return false;
@@ -252,7 +252,7 @@ public sealed partial class UsageJournal : IUsageRecorder, IDisposable
     {
         if (Volatile.Read(ref _failing) is not null) return false;
         Full.Set();
-        return _prepared.Wait(RoomPatience) && Volatile.Read(ref _failing) is null;
+        return _prepared.Wait(RoomTimeout) && Volatile.Read(ref _failing) is null;
     }
 
     // Within the gate. The next file was made before; that the thread did not make it is the disk's fault.

@@ -11,7 +11,7 @@ namespace Millrace.Metering.Shipping;
 /// </summary>
 internal sealed class SegmentColumns(EpochName epoch)
 {
-    /// <summary>Key of the file's own word on which records are in it.</summary>
+    /// <summary>Key of the file's metadata on which records are in it.</summary>
     public const string RecordsKey = "millrace.records";
 
     /// <summary>Numbers that are near those before them, or have far fewer bits than room.</summary>

@@ -48,7 +48,7 @@ internal sealed record ShipProgress(long Done, DateTimeOffset Reaches, ShipCut? 
     /// <summary>What the store is told.</summary>
     /// <param name="name">Whose it is.</param>
     /// <param name="hasEnded">Whether it is told the end.</param>
-    public UsageEpoch Word(EpochName name, bool hasEnded) =>
+    public UsageEpoch Checkpoint(EpochName name, bool hasEnded) =>
         new(name.Recorder, name.Epoch, name.BeganAt, Done, Reaches, hasEnded);
 
     /// <summary>What of an epoch no store needs any more.</summary>
@@ -63,5 +63,7 @@ internal sealed record ShipProgress(long Done, DateTimeOffset Reaches, ShipCut? 
 /// <summary>Some consecutive records of an epoch that are shipped together.</summary>
 /// <param name="First">Sequence of the first.</param>
 /// <param name="Last">Sequence of the last.</param>
-/// <param name="Reaches">Nothing after that is of a time before this; the epoch's word when it is shipped.</param>
+/// <param name="Reaches">
+/// Nothing after that is of a time before this; the epoch's checkpoint when it is shipped.
+/// </param>
 internal sealed record ShipCut(long First, long Last, DateTimeOffset Reaches);

@@ -147,8 +147,8 @@ internal sealed partial class ShippingLoop(
 
     private Task TellAsync(EpochJournal epoch, bool hasEnded, CancellationToken cancellationToken)
     {
-        var word = epoch.Progress.Word(epoch.Name, hasEnded);
-        return WithinAsync(token => delivery.TellAsync(word, token), cancellationToken);
+        var checkpoint = epoch.Progress.Checkpoint(epoch.Name, hasEnded);
+        return WithinAsync(token => delivery.TellAsync(checkpoint, token), cancellationToken);
     }
 
     private async Task WithinAsync(Func<CancellationToken, Task> act, CancellationToken cancellationToken)

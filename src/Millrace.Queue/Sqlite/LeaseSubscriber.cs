@@ -2,7 +2,7 @@ using Millrace.Core.Tickets;
 
 namespace Millrace.Queue.Sqlite;
 
-/// <summary>One stream of leases: its credit and what it holds. Guarded by the desk's lock.</summary>
+/// <summary>One stream of leases: its credit and what it holds. Guarded by the dispatcher's lock.</summary>
 /// <param name="wanted">The lanes that it takes.</param>
 /// <param name="credit">How many it may hold.</param>
 internal sealed class LeaseSubscriber(IReadOnlyList<Lane> wanted, LeaseCredit credit)

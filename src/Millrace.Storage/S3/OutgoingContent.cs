@@ -32,7 +32,7 @@ internal sealed class OutgoingContent(Stream source, long length, SilenceLimit s
     /// <summary>Whether it can be read more than once.</summary>
     public bool CanGoBack => source.CanSeek;
 
-    /// <summary>Begins anew.</summary>
+    /// <summary>Begins again.</summary>
     public void GoBack()
     {
         source.Position -= _position;

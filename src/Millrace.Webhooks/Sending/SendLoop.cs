@@ -15,7 +15,7 @@ namespace Millrace.Webhooks.Sending;
 internal sealed partial class SendLoop : IHostedService, IDisposable
 {
     private static readonly TimeSpan Drain = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan LastWords = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CleanupTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LastBackoff = TimeSpan.FromSeconds(5);
 
@@ -64,7 +64,7 @@ internal sealed partial class SendLoop : IHostedService, IDisposable
         var rest = Task.WhenAll(_held.Keys.Select(held => held.Task));
         await EndsAsync(rest, Drain, cancellationToken);
         await _breakOff.CancelAsync();
-        await EndsAsync(rest, LastWords, CancellationToken.None);
+        await EndsAsync(rest, CleanupTimeout, CancellationToken.None);
     }
 
     /// <summary>Ends the stream where the host did not: it never came up, and the queue goes next.</summary>

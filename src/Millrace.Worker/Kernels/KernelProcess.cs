@@ -47,7 +47,7 @@ internal sealed class KernelProcess : IAsyncDisposable
         _status = new LiveFile(string.Create(CultureInfo.InvariantCulture, $"/proc/{child.ProcessId}/status"));
         (_group, _killsBefore) = (group, group.Kills);
         _processor = new ProcessorTime(child.ProcessId);
-        _death = new Lazy<Task<KernelDeath>>(BuryAsync);
+        _death = new Lazy<Task<KernelDeath>>(TerminateAsync);
         _drained = _stderr.DrainAsync(child.Errors);
         _nextHeader = FillAsync(_received);
     }
@@ -57,7 +57,7 @@ internal sealed class KernelProcess : IAsyncDisposable
     /// <summary>What it said when it was ready.</summary>
     public KernelHello Hello { get; private set; } = new("unknown", []);
 
-    /// <summary>What its sandbox lacks, by its own word and by the system's.</summary>
+    /// <summary>What its sandbox lacks, as it and the system report.</summary>
     public IReadOnlyList<string> Missing => [.. Hello.Missing.Union(SandboxProof.Missing(ProcessId, _status))];
 
     /// <summary>Images it was given.</summary>
@@ -151,7 +151,7 @@ internal sealed class KernelProcess : IAsyncDisposable
         }
         catch (ObjectDisposedException)
         {
-            // It was buried meanwhile.
+            // It was terminated meanwhile.
         }
         finally
         {
@@ -275,7 +275,7 @@ internal sealed class KernelProcess : IAsyncDisposable
         }
         catch (Exception closed) when (closed is SocketException or ObjectDisposedException)
         {
-            // Reset by its death, or closed by us at its burial.
+            // Reset by its death, or closed by us when it was terminated.
         }
         _closed |= target.Length > 0;
         return target.Length == 0;
@@ -288,7 +288,7 @@ internal sealed class KernelProcess : IAsyncDisposable
         return work;
     }
 
-    private async Task<KernelDeath> BuryAsync()
+    private async Task<KernelDeath> TerminateAsync()
     {
         // A kernel whose socket is closed may still be dying of its signal: it is given a moment to finish, so that the
         // signal and not our kill is what we read.

@@ -21,7 +21,7 @@ internal sealed partial class LeaseHandler(
 {
     private static readonly TimeSpan LongestWait = TimeSpan.FromHours(1);
 
-    // A ticket whose time is up by its own word still gets the question to its edge, as the clocks may differ.
+    // A ticket whose own deadline has passed still gets the question to its edge, as the clocks may differ.
     private static readonly TimeSpan ShortestWait = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ForeignTold = TimeSpan.FromMinutes(1);
 

@@ -20,7 +20,7 @@ internal sealed partial class LeaseLoop(
     private static readonly TimeSpan LastBackoff = TimeSpan.FromSeconds(5);
 
     // What kernels held past the drain timeout is dead when they are; its leases then go back.
-    private static readonly TimeSpan LastWords = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CleanupTimeout = TimeSpan.FromSeconds(5);
 
     private readonly CancellationTokenSource _stop = new();
     private readonly ConcurrentDictionary<Held, bool> _held = new();
@@ -44,7 +44,7 @@ internal sealed partial class LeaseLoop(
         if (await EndsAsync(rest, pool.DrainTimeout, cancellationToken)) return;
         LogDrainedLate(health.InHand);
         await pool.StopAsync(CancellationToken.None);
-        await EndsAsync(rest, LastWords, CancellationToken.None);
+        await EndsAsync(rest, CleanupTimeout, CancellationToken.None);
     }
 
     /// <summary>Ends the stream where the host did not: it never came up, and the queue goes next.</summary>

@@ -241,7 +241,7 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
 
         public async ValueTask DisposeAsync()
         {
-            await pool._supervisor.BuryAsync(kernel);
+            await pool._supervisor.TerminateAsync(kernel);
             // The next is started once this one is gone: its image needs the processor.
             pool._supervisor.PrepareAlone();
         }

@@ -109,7 +109,7 @@ internal sealed partial class KernelSupervisor(
     }
 
     /// <summary>
-    /// Has a kernel that is dead, or has served its time, buried and replaced; once, however often it is said.
+    /// Has a kernel that is dead, or has served its time, terminated and replaced; once, however often it is said.
     /// </summary>
     public void Leave(KernelProcess kernel)
     {
@@ -128,7 +128,7 @@ internal sealed partial class KernelSupervisor(
 
     /// <summary>
     /// A fresh kernel beside the others, for one image: that which was prepared, or one that is started now. Its taker
-    /// has it buried.
+    /// has it terminated.
     /// </summary>
     /// <exception cref="KernelStartException">It does not start, or the supervisor is closed.</exception>
     public async Task<KernelProcess> TakeAloneAsync(CancellationToken cancellationToken)
@@ -140,12 +140,12 @@ internal sealed partial class KernelSupervisor(
         if (!_stop.IsCancellationRequested) return kernel;
 
         // The closing supervisor may have missed it.
-        await BuryAsync(kernel);
+        await TerminateAsync(kernel);
         throw new KernelStartException("The pool is closed.");
     }
 
     /// <summary>Ends a kernel and reaps it; its death is counted and told.</summary>
-    public async Task BuryAsync(KernelProcess kernel)
+    public async Task TerminateAsync(KernelProcess kernel)
     {
         var death = await kernel.EndAsync();
         if (!_living.TryRemove(kernel, out _)) _alone.TryRemove(kernel, out _);
@@ -172,7 +172,7 @@ internal sealed partial class KernelSupervisor(
             await foreach (var kernel in _leaving.Reader.ReadAllAsync(cancellationToken))
             {
                 var isOrdinary = _living.ContainsKey(kernel);
-                await BuryAsync(kernel);
+                await TerminateAsync(kernel);
                 if (!isOrdinary)
                 {
                     PrepareAlone();

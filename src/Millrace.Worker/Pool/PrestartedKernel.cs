@@ -32,11 +32,11 @@ internal sealed partial class PrestartedKernel(ILogger logger)
     /// <returns>The one that waits, which is its taker's now; null when none does, or it is dead.</returns>
     public KernelProcess? Take() => Take(isDead: false);
 
-    /// <returns>The one that waited, for its burial; null when none does, or it lives.</returns>
+    /// <returns>The one that waited, to be terminated; null when none does, or it lives.</returns>
     public KernelProcess? TakeDead() => Take(isDead: true);
 
     /// <summary>Starts no more.</summary>
-    /// <returns>The last one, for its burial; null when there is none.</returns>
+    /// <returns>The last one, to be terminated; null when there is none.</returns>
     public async Task<KernelProcess?> CloseAsync()
     {
         Task starting;

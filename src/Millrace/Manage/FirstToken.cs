@@ -27,7 +27,7 @@ internal sealed class FirstToken(FirstOperator maker, FirstSecret file) : IHoste
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            // The seal's folder may be mounted read-only: then it is told now, or made anew.
+            // The seal's folder may be mounted read-only: then it is told now, or made again.
         }
         return Task.CompletedTask;
     }

@@ -65,7 +65,7 @@ internal static class ManageCommand
             parsed.GetRequiredValue(Urls), settings, FromCommandLine(parsed),
             parsed.GetRequiredValue(Log) == "json");
         if (parsed.GetValue(ResetToken)) return await ResetAsync(builder, cancellationToken);
-        AnswerKeeping.Add(builder, ServiceDefinition.Management);
+        AnswerCountStore.Add(builder, ServiceDefinition.Management);
         var first = FirstToken.FileOf(builder.Configuration);
         builder.Services.AddFirstOperator();
         builder.Services.AddSingleton(first).AddSingleton<FirstToken>();

@@ -70,7 +70,7 @@ internal static class EdgeCommand
         builder.Services.AddRabbitQueue(RandomNumberGenerator.GetInt32(int.MaxValue));
         Ledgers.AddToEdge(builder);
         UsageRecording.Add(builder, "edge", parsed.GetValue(Name));
-        AnswerKeeping.Add(builder, ServiceDefinition.Edge);
+        AnswerCountStore.Add(builder, ServiceDefinition.Edge);
         builder.Services.AddEdge();
         AddCallers(builder.Services, parsed.GetValue(Open));
         builder.Services.AddEdgeDispatch();

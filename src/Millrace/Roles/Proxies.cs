@@ -6,7 +6,7 @@ using IPNetwork = System.Net.IPNetwork;
 
 namespace Millrace.Roles;
 
-/// <summary>Whose word about the caller is taken. Configuration section <c>Proxies</c>, of every role.</summary>
+/// <summary>Whose headers about the caller are trusted. Configuration section <c>Proxies</c>, of every role.</summary>
 internal sealed record ProxyOptions
 {
     /// <summary>

@@ -6,7 +6,7 @@ namespace Millrace.Roles;
 
 /// <summary>
 /// Tells systemd, where it started this process, that the service is ready, stops, and still runs (sd_notify). Units of
-/// type <c>notify</c> wait for the first; with <c>WatchdogSec=</c> a process that stands still is started anew.
+/// type <c>notify</c> wait for the first; with <c>WatchdogSec=</c> a process that stands still is started again.
 /// </summary>
 internal sealed class SupervisorNotice : IDisposable
 {
@@ -24,7 +24,7 @@ internal sealed class SupervisorNotice : IDisposable
         _socket = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
         var watchdog = Environment.GetEnvironmentVariable("WATCHDOG_USEC");
         if (!long.TryParse(watchdog, CultureInfo.InvariantCulture, out var limit)) return;
-        // The timer's thread is of the pool that serves requests: where that is stuck, no word goes out.
+        // The timer's thread is of the pool that serves requests: where that is stuck, no notification goes out.
         var interval = TimeSpan.FromMicroseconds(limit / 3.0);
         _watchdog = time.CreateTimer(_ => Tell("WATCHDOG=1"), null, interval, interval);
     }

@@ -62,7 +62,7 @@ internal static class WebhooksCommand
                 builder.Configuration,
                 "The settings name no object store, where the jobs stand that webhooks tell of.");
         }
-        AnswerKeeping.Add(builder, ServiceDefinition.Webhooks);
+        AnswerCountStore.Add(builder, ServiceDefinition.Webhooks);
         builder.Services.AddRabbitQueue(RandomNumberGenerator.GetInt32(int.MaxValue));
         if (!parsed.GetValue(Open)) AddEndpoints(builder.Services);
         builder.Services.AddWebhookSender(RandomNumberGenerator.GetInt32(int.MaxValue));

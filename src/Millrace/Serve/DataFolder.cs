@@ -98,11 +98,11 @@ internal sealed class DataFolder : IDisposable
                 + "without --open.");
     }
 
-    /// <summary>Leaves word for operators where management is.</summary>
+    /// <summary>Writes down for operators where management is.</summary>
     public void TellManagement(string address) =>
         WholeFile.Write(Path.Combine(_path, ManagementName), address, WholeFile.Readable);
 
-    /// <summary>Leaves word for operators where this server hears them.</summary>
+    /// <summary>Writes down for operators where this server hears them.</summary>
     public void TellOperators(string address) =>
         WholeFile.Write(Path.Combine(_path, AddressName), address, WholeFile.Readable);
 

@@ -2,6 +2,7 @@ using Millrace.Core.Identity;
 using Millrace.Manage;
 using Millrace.Management;
 using Millrace.Roles;
+using Millrace.Web;
 
 namespace Millrace.Serve;
 
@@ -67,13 +68,5 @@ internal sealed class EmbeddedManagement : IAsyncDisposable
             // It is stopped after the edge, which alone asks it then.
             ["Management:Serving:DrainDelay"] = "00:00:00",
         };
-    }
-
-    /// <summary>Hears no signals: its end is the outer host's to say.</summary>
-    private sealed class OuterHostLifetime : IHostLifetime
-    {
-        public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
     }
 }

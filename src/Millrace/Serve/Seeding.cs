@@ -35,7 +35,7 @@ internal static class Seeding
 
     /// <summary>
     /// Makes them, where there is no plan and no tenant yet. Started again half way, it goes on: a key that nobody was
-    /// shown is made anew.
+    /// shown is made again.
     /// </summary>
     /// <param name="management">Where.</param>
     /// <param name="key">Gets the key.</param>

@@ -62,7 +62,7 @@ internal static class Server
         builder.WebHost.UseUrls(arguments.Urls);
         ConsoleLog.Use(builder.Logging, arguments.JsonLog, LogLevel.Information);
         Settings.AddLimits(builder.Services);
-        AnswerKeeping.Add(builder, ServiceDefinition.Edge, ServiceDefinition.Worker, ServiceDefinition.Webhooks);
+        AnswerCountStore.Add(builder, ServiceDefinition.Edge, ServiceDefinition.Worker, ServiceDefinition.Webhooks);
         builder.Services.AddKernelPool();
         ObjectStores.Add(builder);
         Originals.Add(builder);

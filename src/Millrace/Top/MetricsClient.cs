@@ -35,7 +35,8 @@ internal sealed class MetricsClient : IDisposable
                 return Failed(member, "has no metrics there: name the address that its --metrics-urls has");
             if (!answer.IsSuccessStatusCode) return Failed(member, $"answers {(int)answer.StatusCode}");
             return MetricsText.IsMetrics(text)
-                ? new MemberPage(member, _time.GetTimestamp(), MetricsText.Read(text, Watched.Prefixes), Failure: null)
+                ? new MemberPage(
+                    member, _time.GetTimestamp(), MetricsText.Read(text, MetricNames.Prefixes), Failure: null)
                 : Failed(member, "answers with something else than metrics: is it a member of Millrace?");
         }
         catch (HttpRequestException exception)

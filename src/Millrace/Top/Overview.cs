@@ -37,15 +37,16 @@ internal sealed record Overview
     /// <param name="time">By which both were read.</param>
     public static Overview Of(IReadOnlyList<MemberPage> before, IReadOnlyList<MemberPage> now, TimeProvider time)
     {
-        var rises = now.Select((page, member) => Rise.Between(before.ElementAtOrDefault(member), page, time)).ToList();
-        var known = rises.OfType<Rise>().ToList();
-        var buckets = Sums(known.SelectMany(rise => ForClients(rise, Watched.RequestBuckets)), "le");
+        var rises = now.Select((page, member) => CounterDeltas.Between(before.ElementAtOrDefault(member), page, time))
+            .ToList();
+        var known = rises.OfType<CounterDeltas>().ToList();
+        var buckets = Sums(known.SelectMany(rise => ForClients(rise, MetricNames.RequestBuckets)), "le");
         return new Overview
         {
             At = time.GetUtcNow(),
             Requests = known.Count == 0
                 ? null
-                : Sums(known.SelectMany(rise => ForClients(rise, Watched.Requests)), Status),
+                : Sums(known.SelectMany(rise => ForClients(rise, MetricNames.Requests)), Status),
             P50 = Quantile.Of(0.5, buckets),
             P99 = Quantile.Of(0.99, buckets),
             Queue = [.. Lanes.All.Select(lane => LaneOf(lane.Name(), now)).OfType<LaneState>()],
@@ -54,22 +55,22 @@ internal sealed record Overview
         };
     }
 
-    private static MemberState StateOf(MemberPage page, Rise? rise) => new()
+    private static MemberState StateOf(MemberPage page, CounterDeltas? rise) => new()
     {
         Address = page.Address,
         Role = RoleOf(page),
         Failure = page.Failure,
-        Requests = rise is null ? null : ForClients(rise, Watched.Requests).Sum(each => each.Amount),
-        InHand = page.Sum(Watched.InHand),
-        Kernels = page.Sum(Watched.Kernels),
-        Deaths = page.Sum(Watched.Kernels) is null ? null : DeathsOf(page).Sum(each => each.Amount),
-        Processors = rise?.Of(Watched.Processor).Sum(each => each.PerSecond),
-        MemoryBytes = page.Sum(Watched.Memory) + (page.Sum(Watched.KernelMemory) ?? 0),
+        Requests = rise is null ? null : ForClients(rise, MetricNames.Requests).Sum(each => each.Amount),
+        InHand = page.Sum(MetricNames.InHand),
+        Kernels = page.Sum(MetricNames.Kernels),
+        Deaths = page.Sum(MetricNames.Kernels) is null ? null : DeathsOf(page).Sum(each => each.Amount),
+        Processors = rise?.Of(MetricNames.Processor).Sum(each => each.PerSecond),
+        MemoryBytes = page.Sum(MetricNames.Memory) + (page.Sum(MetricNames.KernelMemory) ?? 0),
     };
 
     private static string? RoleOf(MemberPage page)
     {
-        var name = page.Samples.FirstOrDefault(sample => sample.Name == Watched.Info) is { Labels: not null } info
+        var name = page.Samples.FirstOrDefault(sample => sample.Name == MetricNames.Info) is { Labels: not null } info
             ? info["service_name"]
             : "";
         return name.Length == 0 ? null : name.StartsWith(NamePrefix, StringComparison.Ordinal)
@@ -78,7 +79,7 @@ internal sealed record Overview
     }
 
     // Members ask one another too, and supervisors ask them all.
-    private static IEnumerable<(Sample Series, double Amount)> ForClients(Rise rise, string name) =>
+    private static IEnumerable<(Sample Series, double Amount)> ForClients(CounterDeltas rise, string name) =>
         from each in rise.Of(name)
         let route = each.Series["http_route"]
         where !route.StartsWith("/internal", StringComparison.Ordinal)
@@ -87,7 +88,7 @@ internal sealed record Overview
 
     private static IEnumerable<(Sample Series, double Amount)> DeathsOf(MemberPage page) =>
         from sample in page.Samples
-        where sample.Name == Watched.KernelDeaths && sample[Cause] != Retired && sample.Value > 0
+        where sample.Name == MetricNames.KernelDeaths && sample[Cause] != Retired && sample.Value > 0
         select (sample, sample.Value);
 
     // All members look at one queue, each at another moment.
@@ -96,7 +97,9 @@ internal sealed record Overview
         double? Longest(string name) => pages.SelectMany(page => page.Samples)
             .Where(sample => sample.Name == name && sample["lane"] == lane).Max(sample => (double?)sample.Value);
 
-        return Longest(Watched.QueueDepth) is { } depth ? new(lane, depth, Longest(Watched.QueueAge) ?? 0) : null;
+        return Longest(MetricNames.QueueDepth) is { } depth
+            ? new(lane, depth, Longest(MetricNames.QueueAge) ?? 0)
+            : null;
     }
 
     private static SortedDictionary<string, double> Sums(

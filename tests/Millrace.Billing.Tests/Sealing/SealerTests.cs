@@ -345,7 +345,7 @@ public sealed class SealerTests : IDisposable
     private async Task<(LostRecords? Lost, string? Refusal)> DeclareAsync(TestRecorder edge, SequenceRange? range)
     {
         using var sealer = _office.NewSealer();
-        return await new Declaring(_office.Store, sealer, _office.Time).RunAsync(
+        return await new LossDeclarer(_office.Store, sealer, _office.Time).RunAsync(
             new Declaration(edge.Name, edge.Epoch, range, "its disk burned", "ada"),
                 TestContext.Current.CancellationToken);
     }

@@ -213,7 +213,7 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
         return TellAsync(ledger, strike with { Tenant = tenant ?? $"tenant-{strike.Id}" });
     }
 
-    /// <summary>Releases on an operator's word.</summary>
+    /// <summary>Releases at an operator's request.</summary>
     protected static Task<bool> ReleaseAsync(IPoisonLedger ledger, Fingerprint fingerprint) =>
         ledger.ReleaseAsync(fingerprint, "operator", TimeProvider.System.GetUtcNow(), CancellationToken.None).Within();
 

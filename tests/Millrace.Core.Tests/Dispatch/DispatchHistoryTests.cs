@@ -83,7 +83,7 @@ public sealed class DispatchHistoryTests
             switch (kind)
             {
                 case 5: Take(State.WorkerLost(worker)); break;
-                case 6: Take(State.Spoilt(worker)); break;
+                case 6: Take(State.Abandoned(worker)); break;
                 case 7: Strike(IsRare(worker) ? PoisonVerdict.Quarantined : PoisonVerdict.Suspect); break;
                 case 8: Hedge(); break;
                 case 9: State = State.Stored(latest); break;

@@ -8,7 +8,7 @@ public sealed class HistoryBookTests
     public void Append_WritesALineThatReadsAsTheSameEntry()
     {
         using var lines = new StringWriter();
-        var book = new HistoryBook(lines, TimeProvider.System);
+        var book = new HistoryRecorder(lines, TimeProvider.System);
 
         book.Append(new() { Process = "client-1", F = Operation.Submit, Key = "k", Type = EntryType.Info, Units = 2 });
         book.Append(new() { Process = "client-1", F = Operation.Submit, Key = "k", Type = EntryType.Info });

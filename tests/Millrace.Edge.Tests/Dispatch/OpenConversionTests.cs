@@ -122,7 +122,7 @@ public sealed class OpenConversionTests
         Assert.Equal(1, all.Fleet.Pace(Bob)!.Value, tolerance: 0.001);
     }
 
-    private static async Task MakeAsync(OpenConversions all, int number, Guid worker, ImageHeader header)
+    private static async Task MakeAsync(Dispatcher all, int number, Guid worker, ImageHeader header)
     {
         var conversion = await RunAsync(all, number, header);
         conversion.Fetch(worker, isHedge: false);
@@ -131,7 +131,7 @@ public sealed class OpenConversionTests
             worker, ConversionOutcome.Of(image, new(TimeSpan.Zero, TimeSpan.FromMilliseconds(50), Attempts: 1)));
     }
 
-    private static async Task<OpenConversion> RunAsync(OpenConversions all, int number, ImageHeader? header = null)
+    private static async Task<OpenConversion> RunAsync(Dispatcher all, int number, ImageHeader? header = null)
     {
         var order = Order(number);
         if (header is not null) order = order with { Header = header };
@@ -152,7 +152,7 @@ public sealed class OpenConversionTests
         Remaining = TimeSpan.FromSeconds(10),
     };
 
-    private static OpenConversions NoneOpen(TimeProvider time, IJobQueue queue)
+    private static Dispatcher NoneOpen(TimeProvider time, IJobQueue queue)
     {
         var services = new ServiceCollection();
         services.AddEdgeDispatch();
@@ -162,7 +162,7 @@ public sealed class OpenConversionTests
         services.AddLogging();
         services.AddSingleton<Microsoft.Extensions.Configuration.IConfiguration>(
             new Microsoft.Extensions.Configuration.ConfigurationBuilder().Build());
-        return services.BuildServiceProvider().GetRequiredService<OpenConversions>();
+        return services.BuildServiceProvider().GetRequiredService<Dispatcher>();
     }
 
     /// <summary>Stores tickets at once; only one of its two cells is healthy.</summary>

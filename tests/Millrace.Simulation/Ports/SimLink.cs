@@ -9,14 +9,14 @@ using Millrace.Worker.Edges;
 namespace Millrace.Simulation.Ports;
 
 /// <summary>An edge's side of the sessions, and where it is found.</summary>
-internal sealed record EdgeDoor(SimProcess Process, OpenConversions Open, Fleet Fleet);
+internal sealed record EdgeListener(SimProcess Process, Dispatcher Open, Fleet Fleet);
 
 /// <summary>
 /// A worker's line to the edges: a session with each, and calls for bytes and results beside it. The wire is simulated,
 /// the edge's conversions and fleet behind it are the product's.
 /// </summary>
 internal sealed class SimLink(
-    SimProcess process, Wire wire, Func<string, EdgeDoor?> find, WorkerIdentity identity, EdgeClocks clocks,
+    SimProcess process, Wire wire, Func<string, EdgeListener?> find, WorkerIdentity identity, EdgeClocks clocks,
     PlantedBug bug, Action<Ticket, SimProcess> started) : IEdgeLink
 {
     private const int SessionTriesMax = 2;
@@ -27,11 +27,11 @@ internal sealed class SimLink(
 
     public async Task<Fetched> FetchAsync(Ticket ticket, CancellationToken cancellationToken)
     {
-        if (Door(ticket) is not { } door) return new Fetched(FetchAnswer.Gone);
+        if (Listener(ticket) is not { } listener) return new Fetched(FetchAnswer.Gone);
         try
         {
-            return await InSessionAsync(ticket, door, token => wire.CallAsync(
-                process, door.Process, "fetch", () => Task.FromResult(Fetch(door, ticket)), Patience, token),
+            return await InSessionAsync(ticket, listener, token => wire.CallAsync(
+                process, listener.Process, "fetch", () => Task.FromResult(Fetch(listener, ticket)), Patience, token),
                 cancellationToken);
         }
         catch (Exception exception) when (exception is IOException or OperationCanceledException)
@@ -52,20 +52,21 @@ internal sealed class SimLink(
     public async Task<bool> DeliverAsync(
         Ticket ticket, ConversionOutcome outcome, CancellationToken cancellationToken)
     {
-        if (Door(ticket) is not { } door) return false;
-        return await InSessionAsync(ticket, door, async token => await wire.CallAsync(
-            process, door.Process, "deliver", () => Task.FromResult(Deliver(door, ticket, outcome)), Patience, token),
+        if (Listener(ticket) is not { } listener) return false;
+        return await InSessionAsync(ticket, listener, async token => await wire.CallAsync(
+            process, listener.Process, "deliver", () => Task.FromResult(Deliver(listener, ticket, outcome)), Patience,
+            token),
             cancellationToken) == Taken.Yes;
     }
 
     public async ValueTask GiveUpAsync(Ticket ticket)
     {
-        if (Door(ticket) is not { } door) return;
+        if (Listener(ticket) is not { } listener) return;
         try
         {
-            await wire.CallAsync(process, door.Process, "give up", () =>
+            await wire.CallAsync(process, listener.Process, "give up", () =>
             {
-                door.Open.GaveUp(ticket.Id, identity.Instance);
+                listener.Open.GaveUp(ticket.Id, identity.Instance);
                 return Task.FromResult(true);
             }, GiveUpPatience, CancellationToken.None);
         }
@@ -75,14 +76,15 @@ internal sealed class SimLink(
         }
     }
 
-    private EdgeDoor? Door(Ticket ticket) => find(ticket.Source);
+    private EdgeListener? Listener(Ticket ticket) => find(ticket.Source);
 
     private async Task<T> InSessionAsync<T>(
-        Ticket ticket, EdgeDoor door, Func<CancellationToken, Task<T>> call, CancellationToken cancellationToken)
+        Ticket ticket, EdgeListener listener, Func<CancellationToken, Task<T>> call,
+        CancellationToken cancellationToken)
     {
         for (var tries = 0; tries < SessionTriesMax; tries++)
         {
-            var session = await SessionAsync(ticket.Source, door, cancellationToken);
+            var session = await SessionAsync(ticket.Source, listener, cancellationToken);
             try
             {
                 return await call(cancellationToken);
@@ -96,32 +98,33 @@ internal sealed class SimLink(
         throw new IOException("The edge does not know this worker's session, and did not know another.");
     }
 
-    private async Task<SimSession> SessionAsync(string source, EdgeDoor door, CancellationToken cancellationToken)
+    private async Task<SimSession> SessionAsync(
+        string source, EdgeListener listener, CancellationToken cancellationToken)
     {
-        if (_sessions.TryGetValue(source, out var known) && known.IsOpen && known.Door == door) return known;
-        var opened = await wire.CallAsync(process, door.Process, "open a session", () =>
+        if (_sessions.TryGetValue(source, out var known) && known.IsOpen && known.Listener == listener) return known;
+        var opened = await wire.CallAsync(process, listener.Process, "open a session", () =>
         {
-            var session = new SimSession(process, wire, door, identity, bug);
-            return Task.FromResult((session, door.Process.Time.GetUtcNow()));
+            var session = new SimSession(process, wire, listener, identity, bug);
+            return Task.FromResult((session, listener.Process.Time.GetUtcNow()));
         }, Patience, cancellationToken);
         clocks.Heard(source, opened.Item2);
         if (!opened.session.IsOpen) throw new IOException("The session broke as it was opened.");
         return _sessions[source] = opened.session;
     }
 
-    private Fetched Fetch(EdgeDoor door, Ticket ticket)
+    private Fetched Fetch(EdgeListener listener, Ticket ticket)
     {
-        if (door.Fleet.Find(identity.Instance) is null) throw new NoSessionException();
-        using var handout = door.Open.Fetch(ticket.Id, identity.Instance, ticket.Hedge);
+        if (listener.Fleet.Find(identity.Instance) is null) throw new NoSessionException();
+        using var handout = listener.Open.Fetch(ticket.Id, identity.Instance, ticket.Hedge);
         return handout.Answer == FetchAnswer.Granted
             ? new Fetched(FetchAnswer.Granted, handout.Source, handout.Watermark, handout.Remaining)
             : new Fetched(handout.Answer);
     }
 
-    private Taken Deliver(EdgeDoor door, Ticket ticket, ConversionOutcome outcome)
+    private Taken Deliver(EdgeListener listener, Ticket ticket, ConversionOutcome outcome)
     {
-        if (door.Fleet.Find(identity.Instance) is null) throw new NoSessionException();
-        return door.Open.Deliver(ticket.Id, identity.Instance, outcome) ? Taken.Yes : Taken.No;
+        if (listener.Fleet.Find(identity.Instance) is null) throw new NoSessionException();
+        return listener.Open.Deliver(ticket.Id, identity.Instance, outcome) ? Taken.Yes : Taken.No;
     }
 
     private enum Taken

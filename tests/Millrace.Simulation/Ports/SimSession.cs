@@ -24,16 +24,16 @@ internal sealed class SimSession
     private int _silent;
 
     /// <summary>Opens one; on the edge's side.</summary>
-    public SimSession(SimProcess worker, Wire wire, EdgeDoor door, WorkerIdentity identity, PlantedBug bug)
+    public SimSession(SimProcess worker, Wire wire, EdgeListener listener, WorkerIdentity identity, PlantedBug bug)
     {
-        (_worker, _wire, Door, _identity, _bug) = (worker, wire, door, identity, bug);
-        _member = door.Fleet.Join(identity, () => IsOpen = false);
+        (_worker, _wire, Listener, _identity, _bug) = (worker, wire, listener, identity, bug);
+        _member = listener.Fleet.Join(identity, () => IsOpen = false);
         worker.Died += () => Later(() => Lose("it died"));
-        door.Process.Died += () => worker.After(wire.Weather.Delay(), () => IsOpen = false);
-        door.Process.After(Ping, Look);
+        listener.Process.Died += () => worker.After(wire.Weather.Delay(), () => IsOpen = false);
+        listener.Process.After(Ping, Look);
     }
 
-    public EdgeDoor Door { get; }
+    public EdgeListener Listener { get; }
 
     public bool IsOpen { get; private set; } = true;
 
@@ -41,41 +41,41 @@ internal sealed class SimSession
     public void End() => IsOpen = false;
 
     /// <summary>A kernel gets the ticket's image.</summary>
-    public void SayStarted(Guid ticket) => Say(() => Door.Open.Started(ticket, _identity.Instance));
+    public void SayStarted(Guid ticket) => Say(() => Listener.Open.Started(ticket, _identity.Instance));
 
     /// <summary>The worker has not the ticket any more.</summary>
-    public void SayLeft(Guid ticket) => Say(() => Door.Open.Left(ticket, _identity.Instance));
+    public void SayLeft(Guid ticket) => Say(() => Listener.Open.Left(ticket, _identity.Instance));
 
     // Sent again for as long as the session lives, as TCP does.
     private void Say(Action hears)
     {
         if (!IsOpen) return;
-        if (_wire.Weather.IsCut(_worker, Door.Process)) _worker.After(Resent, () => Say(hears));
+        if (_wire.Weather.IsCut(_worker, Listener.Process)) _worker.After(Resent, () => Say(hears));
         else Later(hears);
     }
 
     // In order.
     private void Later(Action happens)
     {
-        var at = Door.Process.Line.Now + _wire.Weather.Delay();
+        var at = Listener.Process.Line.Now + _wire.Weather.Delay();
         _heardAt = at > _heardAt ? at : _heardAt + TimeSpan.FromTicks(1);
-        Door.Process.After(_heardAt - Door.Process.Line.Now, happens);
+        Listener.Process.After(_heardAt - Listener.Process.Line.Now, happens);
     }
 
     // In settled weather nothing falls silent any more; a death is seen at once.
     private void Look()
     {
-        _silent = _wire.Weather.IsCut(_worker, Door.Process) || !_worker.IsAlive ? _silent + 1 : 0;
+        _silent = _wire.Weather.IsCut(_worker, Listener.Process) || !_worker.IsAlive ? _silent + 1 : 0;
         if (_silent >= SilentPings) Lose("it is silent");
-        else if (IsOpen && (_silent > 0 || !_wire.Weather.IsSettled)) Door.Process.After(Ping, Look);
+        else if (IsOpen && (_silent > 0 || !_wire.Weather.IsSettled)) Listener.Process.After(Ping, Look);
     }
 
     private void Lose(string why)
     {
         IsOpen = false;
-        if (!Door.Fleet.Leave(_member)) return;
-        Door.Process.Say($"has lost {_worker.Name}: {why}");
+        if (!Listener.Fleet.Leave(_member)) return;
+        Listener.Process.Say($"has lost {_worker.Name}: {why}");
         if (_bug != PlantedBug.LossUnnoticed)
-            Door.Process.Watch(Door.Open.WorkerLeftAsync(_identity, isOrderly: false));
+            Listener.Process.Watch(Listener.Open.WorkerLeftAsync(_identity, isOrderly: false));
     }
 }

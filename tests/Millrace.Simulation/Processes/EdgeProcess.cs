@@ -15,14 +15,14 @@ namespace Millrace.Simulation.Processes;
 /// An edge that runs: what its endpoints do around the product's parts is done here, in their order: know, rate, place,
 /// work, give the place back.
 /// </summary>
-internal sealed class EdgeProcess(Region region, SimProcess process, EdgeDoor door, EdgeParts parts)
+internal sealed class EdgeProcess(Region region, SimProcess process, EdgeListener listener, EdgeParts parts)
 {
     private static readonly Transform Small = TransformParser.Parse("width=300&format=webp").Transform!;
     private static readonly TimeSpan ConvertDeadline = TimeSpan.FromSeconds(30);
 
     public SimProcess Process => process;
 
-    public EdgeDoor Door => door;
+    public EdgeListener Listener => listener;
 
     public EdgeParts Parts => parts;
 

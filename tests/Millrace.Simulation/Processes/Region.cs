@@ -34,8 +34,8 @@ internal sealed class Region : IMeterFactory
         Management = new SimManagement(line, Judge, bug);
         Keys = new KeyJudge(Judge, Management);
         Rates = new RateJudge(Judge, line, Traffic.PerSecond, Traffic.Burst, EdgeCount);
-        Edges = [.. Enumerable.Range(0, EdgeCount).Select(number => new EdgePost(this, number))];
-        Workers = [.. Enumerable.Range(0, WorkerCount).Select(number => new WorkerPost(this, number))];
+        Edges = [.. Enumerable.Range(0, EdgeCount).Select(number => new EdgeHost(this, number))];
+        Workers = [.. Enumerable.Range(0, WorkerCount).Select(number => new WorkerHost(this, number))];
     }
 
     public Timeline Line { get; }
@@ -70,9 +70,9 @@ internal sealed class Region : IMeterFactory
 
     public Pictures Pictures { get; } = new();
 
-    public IReadOnlyList<EdgePost> Edges { get; }
+    public IReadOnlyList<EdgeHost> Edges { get; }
 
-    public IReadOnlyList<WorkerPost> Workers { get; }
+    public IReadOnlyList<WorkerHost> Workers { get; }
 
     /// <summary>Which picture a ticket is about, by its job's id.</summary>
     public Dictionary<Guid, Picture> Tickets { get; } = [];
@@ -102,9 +102,9 @@ internal sealed class Region : IMeterFactory
     }
 
     /// <summary>The edge whose bytes a ticket's source names.</summary>
-    public EdgeDoor? Find(string source) =>
-        Edges.Select(edge => edge.Now?.Door).FirstOrDefault(door => door?.Process.Name == source)
-        ?? Edges.Select(edge => edge.Last).FirstOrDefault(door => door?.Process.Name == source);
+    public EdgeListener? Find(string source) =>
+        Edges.Select(edge => edge.Now?.Listener).FirstOrDefault(listener => listener?.Process.Name == source)
+        ?? Edges.Select(edge => edge.Last).FirstOrDefault(listener => listener?.Process.Name == source);
 
     /// <summary>A worker has told that a kernel gets an image.</summary>
     public void Started(Ticket ticket, SimProcess worker)

@@ -162,7 +162,7 @@ internal sealed class Traffic(Region region)
             () => _client.After(TimeSpan.FromSeconds(2), () => SendNext(picture, left - 1)));
     }
 
-    private EdgePost AnyEdge() => region.Edges[_line.Chance.Next(region.Edges.Count)];
+    private EdgeHost AnyEdge() => region.Edges[_line.Chance.Next(region.Edges.Count)];
 
     private SimRequest Request(Picture picture, bool isJob, bool mayBeRevoked)
     {
@@ -173,7 +173,7 @@ internal sealed class Traffic(Region region)
         return new SimRequest(_client.NewId(), tenant, entry.Hash, picture, isJob, idempotency);
     }
 
-    private void Send(SimRequest request, EdgePost post, bool hangsUp, Action? then = null)
+    private void Send(SimRequest request, EdgeHost post, bool hangsUp, Action? then = null)
     {
         if (post.Now is not { } edge)
         {

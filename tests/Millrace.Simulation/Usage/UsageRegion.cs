@@ -23,8 +23,8 @@ internal sealed class UsageRegion : IMeterFactory
         Bucket = new SimBucket(line, Verdict, bug);
         Ledger = new SimUsageRows(line, Weather, Verdict, bug);
         Judge = new SealJudge(Verdict, Bucket, Ledger);
-        Recorders = [.. Enumerable.Range(0, RecorderCount).Select(number => new RecorderPost(this, number))];
-        Sealers = [.. Enumerable.Range(0, SealerCount).Select(number => new SealerPost(this, number))];
+        Recorders = [.. Enumerable.Range(0, RecorderCount).Select(number => new RecorderHost(this, number))];
+        Sealers = [.. Enumerable.Range(0, SealerCount).Select(number => new SealerHost(this, number))];
     }
 
     public Timeline Line { get; }
@@ -43,9 +43,9 @@ internal sealed class UsageRegion : IMeterFactory
 
     public SealJudge Judge { get; }
 
-    public IReadOnlyList<RecorderPost> Recorders { get; }
+    public IReadOnlyList<RecorderHost> Recorders { get; }
 
-    public IReadOnlyList<SealerPost> Sealers { get; }
+    public IReadOnlyList<SealerHost> Sealers { get; }
 
     /// <summary>Nothing goes wrong from now on.</summary>
     public void Clear()

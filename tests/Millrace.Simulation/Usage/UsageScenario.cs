@@ -19,8 +19,8 @@ internal sealed class UsageScenario : IDisposable
     private static readonly TimeSpan Look = TimeSpan.FromMinutes(20);
 
     // Told within an interval of its recorder and a look, and sealed in a round of the sealer after the delay.
-    private static readonly TimeSpan Lateness = TimeSpan.FromMinutes(31) + SealerPost.Options.SealDelay
-        + SealerPost.Options.Interval + TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan Lateness = TimeSpan.FromMinutes(31) + SealerHost.Options.SealDelay
+        + SealerHost.Options.Interval + TimeSpan.FromMinutes(3);
 
     private readonly UsageRegion _region;
     private readonly Timeline _line;

@@ -160,7 +160,7 @@ internal sealed partial class PictureCache : IDisposable
         }
         catch (TimeoutException)
         {
-            // Whoever asks then finds the old one, and begins anew.
+            // Whoever asks then finds the old one, and begins again.
         }
     }
 

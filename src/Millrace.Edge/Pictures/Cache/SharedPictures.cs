@@ -19,7 +19,7 @@ internal sealed partial class SharedPictures : BackgroundService
     private const int OffersMax = 64;
     private const int CallsMax = 4;
 
-    // Larger ones are made anew; what is read and offered is held in memory.
+    // Larger ones are made again; what is read and offered is held in memory.
     private const int BytesMax = 8 << 20;
     private const long HeldBytesMax = 128L << 20;
 
@@ -127,7 +127,7 @@ internal sealed partial class SharedPictures : BackgroundService
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
         {
-            // What was offered and not stored is made anew.
+            // What was offered and not stored is made again.
         }
     }
 

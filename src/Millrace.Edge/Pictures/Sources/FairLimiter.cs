@@ -9,7 +9,7 @@ internal sealed class FairLimiter(long capacity)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<string, long> _held = new(StringComparer.Ordinal);
-    private readonly LinkedList<Wish> _waiting = [];
+    private readonly LinkedList<Waiter> _waiting = [];
     private readonly long _part = Math.Max(1, capacity / 2);
     private long _free = capacity;
 
@@ -20,22 +20,22 @@ internal sealed class FairLimiter(long capacity)
     /// <exception cref="OperationCanceledException">There was no room in time.</exception>
     public async Task<FairPermit> EnterAsync(string tenant, long amount, CancellationToken cancellationToken)
     {
-        var wish = new Wish(tenant, Math.Min(amount, _part));
+        var waiter = new Waiter(tenant, Math.Min(amount, _part));
         lock (_lock)
         {
-            _waiting.AddLast(wish);
+            _waiting.AddLast(waiter);
             Serve();
         }
         try
         {
-            await wish.Taken.Task.WaitAsync(cancellationToken);
+            await waiter.Taken.Task.WaitAsync(cancellationToken);
         }
         catch (OperationCanceledException)
         {
-            if (!Withdraw(wish)) Leave(tenant, wish.Amount);
+            if (!Withdraw(waiter)) Leave(tenant, waiter.Amount);
             throw;
         }
-        return new FairPermit(this, tenant, wish.Amount, amount);
+        return new FairPermit(this, tenant, waiter.Amount, amount);
     }
 
     /// <summary>Takes more, if there is any now.</summary>
@@ -64,13 +64,13 @@ internal sealed class FairLimiter(long capacity)
     {
         for (var next = _waiting.First; next is not null && _free > 0;)
         {
-            var (wish, after) = (next.Value, next.Next);
-            if (_held.GetValueOrDefault(wish.Tenant) + wish.Amount <= _part)
+            var (waiter, after) = (next.Value, next.Next);
+            if (_held.GetValueOrDefault(waiter.Tenant) + waiter.Amount <= _part)
             {
-                if (wish.Amount > _free) return;
+                if (waiter.Amount > _free) return;
                 _waiting.Remove(next);
-                Take(wish.Tenant, wish.Amount);
-                wish.Taken.SetResult();
+                Take(waiter.Tenant, waiter.Amount);
+                waiter.Taken.SetResult();
             }
             next = after;
         }
@@ -82,17 +82,17 @@ internal sealed class FairLimiter(long capacity)
         _held[tenant] = _held.GetValueOrDefault(tenant) + amount;
     }
 
-    private bool Withdraw(Wish wish)
+    private bool Withdraw(Waiter waiter)
     {
         lock (_lock)
         {
-            if (!_waiting.Remove(wish)) return false;
+            if (!_waiting.Remove(waiter)) return false;
             Serve();
             return true;
         }
     }
 
-    private sealed class Wish(string tenant, long amount)
+    private sealed class Waiter(string tenant, long amount)
     {
         public string Tenant => tenant;
 

@@ -43,7 +43,7 @@ internal sealed class KnownSources
 }
 
 /// <summary>What a source was.</summary>
-/// <param name="Version">By its own word.</param>
+/// <param name="Version">As the source reports it.</param>
 /// <param name="Hash">SHA-256 of its bytes.</param>
 /// <param name="Header">What the bytes claim to be.</param>
 internal sealed record KnownSource(SourceVersion Version, byte[] Hash, ImageHeader Header)

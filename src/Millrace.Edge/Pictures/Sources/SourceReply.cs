@@ -7,7 +7,7 @@ namespace Millrace.Edge.Pictures.Sources;
 /// What came of asking for a source: its bytes, a problem, or neither when it is as it was known.
 /// </summary>
 /// <param name="Upload">The bytes; the receiver disposes them.</param>
-/// <param name="Version">Which bytes they are, by the source's own word.</param>
+/// <param name="Version">Which bytes they are, as the source reports.</param>
 /// <param name="Problem">Why there are none.</param>
 internal readonly record struct SourceReply(Upload? Upload, SourceVersion Version, Problem? Problem)
 {

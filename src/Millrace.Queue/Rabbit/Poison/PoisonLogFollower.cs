@@ -104,7 +104,7 @@ internal sealed partial class PoisonLogFollower(
         }
         catch (TimeoutException)
         {
-            // A log that was made anew ends before the place where we wait: read it from its beginning.
+            // A log that was made again ends before the place where we wait: read it from its beginning.
             StartAnew();
             throw;
         }

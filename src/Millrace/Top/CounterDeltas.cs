@@ -1,24 +1,24 @@
 namespace Millrace.Top;
 
 /// <summary>How much a member's counters rose between two of its pages. Pure.</summary>
-internal sealed class Rise
+internal sealed class CounterDeltas
 {
     private readonly Dictionary<string, double> _before;
     private readonly MemberPage _now;
     private readonly double _seconds;
 
-    private Rise(MemberPage before, MemberPage now, TimeSpan between)
+    private CounterDeltas(MemberPage before, MemberPage now, TimeSpan between)
     {
         _before = before.Samples.GroupBy(KeyOf).ToDictionary(same => same.Key, same => same.Last().Value);
         (_now, _seconds) = (now, between.TotalSeconds);
     }
 
     /// <summary>Null when one of the two pages is missing: there is nothing to compare.</summary>
-    public static Rise? Between(MemberPage? before, MemberPage now, TimeProvider time)
+    public static CounterDeltas? Between(MemberPage? before, MemberPage now, TimeProvider time)
     {
         if (before is null or { Failure: not null } || now.Failure is not null) return null;
         var between = time.GetElapsedTime(before.At, now.At);
-        return between > TimeSpan.Zero ? new Rise(before, now, between) : null;
+        return between > TimeSpan.Zero ? new CounterDeltas(before, now, between) : null;
     }
 
     /// <summary>Each series of a counter, with its rise a second.</summary>
@@ -27,7 +27,7 @@ internal sealed class Rise
         where sample.Name == name
         select (sample, RiseOf(sample) / _seconds);
 
-    // One that is less than before was begun anew, with its process; one that was not there began at 0.
+    // One that is less than before was begun again, with its process; one that was not there began at 0.
     private double RiseOf(Sample sample)
     {
         var before = _before.GetValueOrDefault(KeyOf(sample));

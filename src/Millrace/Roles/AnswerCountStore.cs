@@ -10,9 +10,9 @@ namespace Millrace.Roles;
 /// restart. Without a folder they count since the start, and say so. Each file is replaced as a whole; a death of the
 /// process loses what was counted since the last one, an orderly stop no less.
 /// </summary>
-internal sealed partial class AnswerKeeping(
+internal sealed partial class AnswerCountStore(
     LiveAnswers answers, IReadOnlyList<ServiceDefinition> services, IOptions<ServiceOptions> options, TimeProvider time,
-    ILogger<AnswerKeeping> log) : BackgroundService
+    ILogger<AnswerCountStore> log) : BackgroundService
 {
     private const string FolderSetting = ServiceOptions.Section + ":Folder";
     private const string NewSuffix = ".new";
@@ -32,7 +32,7 @@ internal sealed partial class AnswerKeeping(
         builder.Services.TryAddSingleton(TimeProvider.System);
         builder.Services.TryAddSingleton<LiveAnswers>();
         builder.Services.AddSingleton<IReadOnlyList<ServiceDefinition>>(services);
-        builder.Services.AddHostedService<AnswerKeeping>();
+        builder.Services.AddHostedService<AnswerCountStore>();
     }
 
     public override Task StartAsync(CancellationToken cancellationToken)

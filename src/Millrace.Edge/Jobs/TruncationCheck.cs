@@ -11,7 +11,7 @@ namespace Millrace.Edge.Jobs;
 /// Finds images that end early before jobs are made of them. Some programs leave out the end mark and no pixels, which
 /// only a decoder can tell: so an image without one is made very small once.
 /// </summary>
-internal sealed class CutCheck(IConverter converter, TimeProvider time)
+internal sealed class TruncationCheck(IConverter converter, TimeProvider time)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
     private static readonly Transform Small = Transform.None with { Width = 16, Format = OutputFormat.Jpeg };

@@ -11,7 +11,7 @@ namespace Millrace.Edge.Jobs;
 /// <summary>
 /// What is around every answer about jobs: whose request it is, refusals, a store that is away, hang-ups.
 /// </summary>
-internal sealed partial class JobShell(JobMetrics metrics, ImageLimits limits, ILogger<JobShell> log)
+internal sealed partial class JobErrorHandler(JobMetrics metrics, ImageLimits limits, ILogger<JobErrorHandler> log)
 {
     private static readonly TimeSpan FaultRetry = TimeSpan.FromSeconds(5);
 

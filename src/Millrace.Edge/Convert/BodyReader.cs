@@ -10,7 +10,7 @@ using Millrace.Edge.Uploads;
 namespace Millrace.Edge.Convert;
 
 /// <summary>The stage of a request in which its body comes, and all that can be wrong with that.</summary>
-internal sealed class BodyReading(ImageLimits limits, EdgeMetrics metrics, IOptions<ConvertOptions> options)
+internal sealed class BodyReader(ImageLimits limits, EdgeMetrics metrics, IOptions<ConvertOptions> options)
 {
     /// <summary>Reads a body to its end.</summary>
     /// <param name="context">Its body has not been read.</param>
@@ -26,8 +26,11 @@ internal sealed class BodyReading(ImageLimits limits, EdgeMetrics metrics, IOpti
         using var span = EdgeActivities.Read();
         try
         {
-            var reading = await UploadReader.ReadAsync(
-                context.Request, media, admitted.Limits, admitted, cancellationToken);
+            using var form = new UploadForm(admitted.Limits.BytesMax, admitted);
+            var problem = media == MediaKind.Multipart
+                ? await form.ReadPartsAsync(context.Request, cancellationToken)
+                : await form.ReadRawAsync(context.Request, cancellationToken);
+            var reading = problem is null ? form.Take() : new(null, problem);
             if (reading.Upload is { } upload) metrics.Read(upload.Source.Length + upload.Watermark.Length);
             return reading;
         }

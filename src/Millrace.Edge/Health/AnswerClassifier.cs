@@ -6,34 +6,18 @@ namespace Millrace.Edge.Health;
 
 /// <summary>
 /// Counts how every request under <c>/v1</c> was answered, and every other that was found to be one for a picture, as
-/// <see cref="ServiceDefinition.Edge"/> says. It stands before all else, so that it sees what callers see.
+/// <see cref="ServiceDefinition.Edge"/> says.
 /// </summary>
-internal sealed class AnswerCounting(LiveAnswers answers)
+internal sealed class AnswerClassifier : IAnswerClassifier
 {
-    private readonly AnswerTally _tally = answers.Of(ServiceDefinition.Edge);
+    public ServiceDefinition Service => ServiceDefinition.Edge;
 
-    /// <summary>Goes on with a request, and counts its answer.</summary>
-    public async Task HandleAsync(HttpContext context, RequestDelegate next)
-    {
-        var hasEnded = false;
-        try
-        {
-            await next(context);
-            hasEnded = true;
-        }
-        finally
-        {
-            if (IsCounted(context.Request.Path) || context.Features.Get<Mark>() is not null)
-                _tally.Count(KindOf(context, hasEnded));
-        }
-    }
+    public AnswerKind? Classify(HttpContext context, Endpoint? endpoint, bool hasEnded) =>
+        IsCounted(context.Request.Path) || context.Features.Get<Mark>() is not null ? KindOf(context, hasEnded) : null;
 
     /// <summary>Has a request counted whose address does not say that it is.</summary>
     public static void Include(HttpContext context) => context.Features.Set(Mark.It);
 
-    /// <summary>How an answer counts.</summary>
-    /// <param name="context">Of its request, whose answer is over.</param>
-    /// <param name="hasEnded">Whether it came to its end.</param>
     private static AnswerKind KindOf(HttpContext context, bool hasEnded)
     {
         var problem = context.Features.Get<Problem>();

@@ -11,7 +11,7 @@ namespace Millrace.Edge.Convert;
 /// Writes down what a request is answered with, before it is: an answer that cannot be written down is not given.
 /// Safe for any number of threads.
 /// </summary>
-internal sealed class AnswerRecord(IUsageRecorder recorder, TimeProvider time)
+internal sealed class RequestMetering(IUsageRecorder recorder, TimeProvider time)
 {
     private static readonly Problem Unrecorded = Problem.Of(ProblemKinds.UsageUnrecorded) with
     {

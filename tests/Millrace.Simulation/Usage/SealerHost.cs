@@ -11,7 +11,7 @@ using Millrace.Simulation.Ports;
 namespace Millrace.Simulation.Usage;
 
 /// <summary>A machine on which the product's sealer runs, round after round; another may run beside it.</summary>
-internal sealed class SealerPost(UsageRegion region, int number)
+internal sealed class SealerHost(UsageRegion region, int number)
 {
     /// <summary>As an operator may set them.</summary>
     public static readonly BillingOptions Options = new() { Interval = TimeSpan.FromMinutes(25), StoreParallelism = 4 };

@@ -1,7 +1,7 @@
 namespace Millrace.Drills.History;
 
 /// <summary>A history as it is written: numbers and stamps each entry, keeps it, and writes it as a line.</summary>
-internal sealed class HistoryBook(TextWriter lines, TimeProvider time)
+internal sealed class HistoryRecorder(TextWriter lines, TimeProvider time)
 {
     /// <summary>Entries that a book holds: an hour of a hundred operations a second, with room.</summary>
     public const int EntriesMax = 2_000_000;

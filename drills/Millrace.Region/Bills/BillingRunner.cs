@@ -8,7 +8,7 @@ namespace Millrace.Region.Bills;
 /// Bills what a region was used for, as an operator would once the month is over: by the commands, at a clock of its
 /// own.
 /// </summary>
-internal sealed class BillOffice
+internal sealed class BillingRunner
 {
     /// <summary>Days until usage may go to the cold store.</summary>
     public const int HotDays = 1;
@@ -25,7 +25,7 @@ internal sealed class BillOffice
     /// <param name="storage">Settings of the object store that has the usage, and gets the seals.</param>
     /// <param name="folder">For settings, invoices and the cold store.</param>
     /// <param name="now">In the month that is billed.</param>
-    public BillOffice(RunningRegion region, JsonNode storage, string folder, DateTimeOffset now)
+    public BillingRunner(RunningRegion region, JsonNode storage, string folder, DateTimeOffset now)
     {
         (_folder, _month) = (folder, new DateTimeOffset(now.Year, now.Month, 1, 0, 0, 0, TimeSpan.Zero));
         Directory.CreateDirectory(folder);

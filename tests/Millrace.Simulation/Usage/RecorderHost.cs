@@ -14,7 +14,7 @@ namespace Millrace.Simulation.Usage;
 /// A machine on which something records, with its disk. Its journal is a list here; what ships it is the product's own:
 /// the loops, the progress, the sums, the segments and their manifests.
 /// </summary>
-internal sealed class RecorderPost(UsageRegion region, int number)
+internal sealed class RecorderHost(UsageRegion region, int number)
 {
     private static readonly MeteringOptions Usual = new()
     {

@@ -12,8 +12,8 @@ namespace Millrace.Edge.Convert;
 /// What is around every answer with an image, whatever address it was asked at: refusals, hang-ups and bugs are
 /// counted, logged and written into the usage.
 /// </summary>
-internal sealed partial class ConvertShell(
-    EdgeMetrics metrics, ImageLimits limits, AnswerRecord usage, ILogger<ConvertShell> log)
+internal sealed partial class ConvertErrorHandler(
+    EdgeMetrics metrics, ImageLimits limits, RequestMetering usage, ILogger<ConvertErrorHandler> log)
 {
     /// <summary>Answers one request.</summary>
     /// <param name="context">The request; its caller is known.</param>

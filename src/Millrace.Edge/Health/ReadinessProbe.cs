@@ -8,11 +8,11 @@ using Millrace.Core.Transforms;
 namespace Millrace.Edge.Health;
 
 /// <summary>
-/// Readiness by real work: one tiny image through the same delegate as callers' images. Whoever asks while a trial runs
-/// waits for that one; its result stands for a second.
+/// Readiness by real work: one tiny image through the same converter as callers' images. Whoever asks while a trial
+/// runs waits for that one; its result stands for a second.
 /// </summary>
-internal sealed partial class Trial(
-    IConverter converter, IOptions<HealthOptions> options, TimeProvider time, ILogger<Trial> log)
+internal sealed partial class ReadinessProbe(
+    IConverter converter, IOptions<HealthOptions> options, TimeProvider time, ILogger<ReadinessProbe> log)
 {
     /// <summary>How long a result stands.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(1);

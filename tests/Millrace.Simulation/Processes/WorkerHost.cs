@@ -14,7 +14,7 @@ using Millrace.Worker.Pool;
 namespace Millrace.Simulation.Processes;
 
 /// <summary>A machine on which a worker runs, and is started again when it died.</summary>
-internal sealed class WorkerPost(Region region, int number)
+internal sealed class WorkerHost(Region region, int number)
 {
     private static readonly IOptions<KernelPoolOptions> Pool = Options.Create(
         new KernelPoolOptions { Kernels = Region.Kernels });

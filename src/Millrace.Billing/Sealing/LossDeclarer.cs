@@ -7,7 +7,7 @@ namespace Millrace.Billing.Sealing;
 /// <summary>
 /// Writes down that records are lost, once an operator says so: only what is missing, and with the reason.
 /// </summary>
-internal sealed class Declaring(IObjectStore store, Sealer sealer, TimeProvider time)
+internal sealed class LossDeclarer(IObjectStore store, Sealer sealer, TimeProvider time)
 {
     private const int DeclarationsMax = 1_000;
 

@@ -1,7 +1,7 @@
 namespace Millrace.Top;
 
 /// <summary>The metrics that are shown, by the names that Prometheus has for them.</summary>
-internal static class Watched
+internal static class MetricNames
 {
     public const string Info = "target_info";
     public const string Requests = "http_server_request_duration_seconds_count";

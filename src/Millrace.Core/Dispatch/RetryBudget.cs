@@ -6,7 +6,7 @@ namespace Millrace.Core.Dispatch;
 /// <param name="share">Earned by each, 0 to 1; 0: there is never one.</param>
 /// <param name="max">Most that is saved.</param>
 /// <param name="saved">Saved at the start.</param>
-public sealed class Savings(double share, double max, double saved = 0)
+public sealed class RetryBudget(double share, double max, double saved = 0)
 {
     private double _saved = saved;
 

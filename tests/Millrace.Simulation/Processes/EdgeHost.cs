@@ -15,10 +15,9 @@ using Millrace.Simulation.Ports;
 namespace Millrace.Simulation.Processes;
 
 /// <summary>A machine on which an edge runs, and is started again when it died.</summary>
-internal sealed class EdgePost(Region region, int number)
+internal sealed class EdgeHost(Region region, int number)
 {
     private static readonly ImageLimits Limits = new();
-    private static readonly IOptions<HedgeSwitch> Hedging = Options.Create(new HedgeSwitch());
     private static readonly IOptions<IdentityOptions> Identity = Options.Create(
         new IdentityOptions { DigestInterval = TimeSpan.FromSeconds(5), Wait = TimeSpan.FromSeconds(3) });
 
@@ -37,7 +36,7 @@ internal sealed class EdgePost(Region region, int number)
     public EdgeProcess? Now { get; private set; }
 
     /// <summary>Where the last one that ran was.</summary>
-    public EdgeDoor? Last { get; private set; }
+    public EdgeListener? Last { get; private set; }
 
     /// <summary>Starts one.</summary>
     public void Start()
@@ -50,7 +49,7 @@ internal sealed class EdgePost(Region region, int number)
         };
         SynchronizationContext.SetSynchronizationContext(process.Context);
         Now = Compose(process);
-        Last = Now.Door;
+        Last = Now.Listener;
     }
 
     private EdgeProcess Compose(SimProcess process)
@@ -63,7 +62,7 @@ internal sealed class EdgePost(Region region, int number)
         var queue = new SimQueue(region.Broker, region.Wire, process, region.Bug);
         var fleet = new Fleet(process.Time);
         var ledger = new SimLedger(region.Deaths, region.Wire, process, region.Bug);
-        var (dispatcher, open, sight) = Dispatch(process, queue, ledger, fleet);
+        var (dispatcher, sight) = Dispatch(process, queue, ledger, fleet);
         var store = new SimStore(region.Bucket, region.Wire, process);
         var objects = new JobObjects(store);
         var acceptance = new JobAcceptance(
@@ -71,8 +70,8 @@ internal sealed class EdgePost(Region region, int number)
         var expiry = new JobExpiry(
             store, objects, queue, new JobMetrics(region), Jobs, process.Time, new SimLog<JobExpiry>(process));
         var sweep = new JobSweep(store, expiry, Jobs, process.Time, new SimLog<JobSweep>(process));
-        var parts = new EdgeParts(known, inquiry, gate, dispatcher, acceptance, sweep, open, sight, ledger);
-        return new EdgeProcess(region, process, new EdgeDoor(process, open, fleet), parts);
+        var parts = new EdgeParts(known, inquiry, gate, dispatcher, acceptance, sweep, sight, ledger);
+        return new EdgeProcess(region, process, new EdgeListener(process, dispatcher, fleet), parts);
     }
 
     private KeyLookup Follow(SimProcess process, KnownTenants known)
@@ -91,26 +90,26 @@ internal sealed class EdgePost(Region region, int number)
     private static SnapshotReading Snapshots(SimProcess process, SimFeed feed, KnownTenants known) =>
         new(feed, known, Identity, process.Time, new SimLog<SnapshotReading>(process));
 
-    private (Dispatcher Dispatcher, OpenConversions Open, FirstSightGate Sight) Dispatch(
+    private (Dispatcher Dispatcher, FirstSightGate Sight) Dispatch(
         SimProcess process, SimQueue queue, SimLedger ledger, Fleet fleet)
     {
         var options = Options.Create(new DispatchOptions { Name = process.Name });
         var sight = new FirstSightGate(options);
         var metrics = new DispatchMetrics(region, fleet, sight);
-        var hedges = Practised(new Hedges(options, Hedging));
+        var hedges = Practised(new HedgingPolicy(options));
         var poison = new PoisonCheck(ledger, fleet, options, process.Time, new SimLog<PoisonCheck>(process));
         var tickets = new TicketWriter(queue, new EdgeAddress { Source = process.Name }, process.Time);
-        var open = new OpenConversions(
-            queue, tickets, hedges, fleet, poison, metrics, new TicketTrace(new SimLogs(process)), options,
-            process.Time, new SimLog<OpenConversions>(process))
+        var dispatcher = new Dispatcher(
+            queue, tickets, hedges, fleet, poison, sight, metrics, new TicketTrace(new SimLogs(process)), options,
+            process.Time, new SimLog<Dispatcher>(process))
         {
             Distort = Distortion.Of(region.Bug),
         };
-        return (new Dispatcher(sight, open, new SimLog<Dispatcher>(process)), open, sight);
+        return (dispatcher, sight);
     }
 
     // A new edge knows too little to hedge; this one has seen some quick conversions.
-    private static Hedges Practised(Hedges hedges)
+    private static HedgingPolicy Practised(HedgingPolicy hedges)
     {
         for (var conversion = 0; conversion < 100; conversion++)
         {
@@ -124,4 +123,4 @@ internal sealed class EdgePost(Region region, int number)
 /// <summary>What an edge is made of.</summary>
 internal sealed record EdgeParts(
     KnownTenants Known, KeyLookup Inquiry, AdmissionGate Gate, Dispatcher Dispatcher, JobAcceptance Acceptance,
-    JobSweep Sweep, OpenConversions Open, FirstSightGate Sight, SimLedger Ledger);
+    JobSweep Sweep, FirstSightGate Sight, SimLedger Ledger);

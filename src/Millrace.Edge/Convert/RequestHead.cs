@@ -9,7 +9,7 @@ using Millrace.Edge.Uploads;
 namespace Millrace.Edge.Convert;
 
 /// <summary>All that can be refused from a request's head, before a byte of its body is read.</summary>
-internal static class RequestOpening
+internal static class RequestHead
 {
     /// <summary>Where Kestrel puts a Content-Length that it set aside for a Transfer-Encoding.</summary>
     private const string SetAsideLength = "X-Content-Length";
@@ -56,7 +56,7 @@ internal static class RequestOpening
             return Closing(Problem.Of(ProblemKinds.AmbiguousLength));
         }
         if (!CanHaveBody(request)) return Problem.Of(ProblemKinds.EmptyBody);
-        return request.ContentLength > UploadReader.ContentLengthMax(media, limits)
+        return request.ContentLength > UploadLimits.ContentLengthMax(media, limits)
             ? HashedBuffer.TooManyBytes(limits.BytesMax)
             : null;
     }

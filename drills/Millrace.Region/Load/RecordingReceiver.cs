@@ -37,7 +37,7 @@ internal enum EarMood
 /// Receivers of webhooks, each with a name; all take everything unless told otherwise. Each message is verified by the
 /// reference library of Standard Webhooks for JavaScript, in a process of its own. Safe for any number of threads.
 /// </summary>
-internal sealed class WebhookEar : IAsyncDisposable
+internal sealed class RecordingReceiver : IAsyncDisposable
 {
     private const string Script = "tests/Millrace.Webhooks.Tests/verify/verify-lines.mjs";
     private const string Hooks = "/hooks";
@@ -58,7 +58,7 @@ internal sealed class WebhookEar : IAsyncDisposable
     private readonly Task _reading;
     private int _refused;
 
-    private WebhookEar(WebApplication app, Process verifier)
+    private RecordingReceiver(WebApplication app, Process verifier)
     {
         (_app, _verifier) = (app, verifier);
         _writing = WriteAsync();
@@ -86,7 +86,8 @@ internal sealed class WebhookEar : IAsyncDisposable
     /// <param name="host">The address of this machine that it listens at.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <exception cref="FileNotFoundException">The verifier's packages are missing.</exception>
-    public static async Task<WebhookEar> StartAsync(string root, string host, CancellationToken cancellationToken)
+    public static async Task<RecordingReceiver> StartAsync(
+        string root, string host, CancellationToken cancellationToken)
     {
         var script = new FileInfo(Path.Combine(root, Script));
         if (!Directory.Exists(Path.Combine(script.DirectoryName!, "node_modules")))
@@ -102,7 +103,7 @@ internal sealed class WebhookEar : IAsyncDisposable
         var builder = WebApplication.CreateEmptyBuilder(new());
         builder.WebHost.UseKestrelCore().UseUrls($"http://{host}:0");
         var app = builder.Build();
-        var ear = new WebhookEar(app, verifier);
+        var ear = new RecordingReceiver(app, verifier);
         app.Run(ear.HearAsync);
         await app.StartAsync(cancellationToken);
         return ear;

@@ -1,0 +1,83 @@
+using Microsoft.Extensions.Options;
+using Millrace.Core.Dispatch;
+using Millrace.Core.Tickets;
+
+namespace Millrace.Edge.Dispatch;
+
+/// <summary>Decides when a conversion gets a second ticket. Thread-safe.</summary>
+internal interface IHedgingPolicy
+{
+    /// <summary>Whether tickets that are held up are ever repeated.</summary>
+    bool MayRepeat => false;
+
+    /// <inheritdoc cref="HedgeClock.After"/>
+    TimeSpan? After(Lane lane) => null;
+
+    /// <inheritdoc cref="HedgeClock.TryTake"/>
+    bool TryTake() => false;
+
+    /// <summary>Takes a second ticket from the budget, if later tickets have passed this one.</summary>
+    bool TryRepeat(Lane lane, int cell, long storedAt) => false;
+
+    /// <inheritdoc cref="HedgeClock.Sent"/>
+    void Sent() { }
+
+    /// <inheritdoc cref="HedgeClock.Learn"/>
+    void Learn(Lane lane, TimeSpan took) { }
+
+    /// <inheritdoc cref="LaneProgress.Claimed"/>
+    void Claimed(Lane lane, int cell, long enqueuedAt) { }
+}
+
+/// <summary>For an edge whose only worker is in its own process.</summary>
+internal sealed class NoHedging : IHedgingPolicy;
+
+/// <summary>Hedges what is slower than most, and repeats what is held up, each within a budget.</summary>
+internal sealed class HedgingPolicy(IOptions<DispatchOptions> options) : IHedgingPolicy
+{
+    // Of use at once: a ticket is held up as easily in an edge's first minute.
+    private const int RepeatsSavedMax = 10;
+
+    private readonly Lock _lock = new();
+    private readonly HedgeClock _clock = new(new HedgeRules(
+        options.Value.HedgeShare, options.Value.HedgeMultiple, options.Value.HedgeMin));
+
+    private readonly LaneProgress _progress = new();
+    private readonly RetryBudget _repeats = new(options.Value.RepeatShare, RepeatsSavedMax, RepeatsSavedMax);
+
+    public bool MayRepeat { get; } = options.Value.RepeatShare > 0;
+
+    public void Sent()
+    {
+        lock (_lock)
+        {
+            _clock.Sent();
+            _repeats.Earn();
+        }
+    }
+
+    public void Learn(Lane lane, TimeSpan took)
+    {
+        lock (_lock) _clock.Learn(lane, took);
+    }
+
+    public TimeSpan? After(Lane lane)
+    {
+        lock (_lock) return _clock.After(lane);
+    }
+
+    public bool TryTake()
+    {
+        lock (_lock) return _clock.TryTake();
+    }
+
+    public void Claimed(Lane lane, int cell, long enqueuedAt)
+    {
+        lock (_lock) _progress.Claimed(lane, cell, enqueuedAt);
+    }
+
+    public bool TryRepeat(Lane lane, int cell, long storedAt)
+    {
+        lock (_lock) return MayRepeat && _progress.HasPassed(lane, cell, storedAt) && _repeats.TryTake();
+    }
+}

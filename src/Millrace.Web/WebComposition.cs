@@ -1,0 +1,86 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+using Millrace.Core.Promises;
+
+namespace Millrace.Web;
+
+/// <summary>The services and middleware that edge and management share.</summary>
+public static class WebComposition
+{
+    private const int HeadersMax = 64;
+
+    /// <summary>Adds Kestrel's common limits, graceful shutdown and error answers.</summary>
+    public static void AddWebDefaults<TOptions>(
+        this IServiceCollection services, ProblemWriter problems, Func<TOptions, DrainTimes> drainTimes)
+        where TOptions : class, IServerLimits
+    {
+        services.TryAddSingleton<LiveAnswers>();
+        services.AddSingleton(provider => drainTimes(provider.GetRequiredService<IOptions<TOptions>>().Value));
+        services.AddSingleton<Draining>();
+        services.AddHostedService(provider => provider.GetRequiredService<Draining>());
+        services.AddOptions<HostOptions>()
+            .Configure<DrainTimes>((host, drain) => host.ShutdownTimeout = drain.Delay + drain.InFlight);
+        services.AddOptions<KestrelServerOptions>()
+            .Configure<IOptions<TOptions>>((server, options) => Limit(server, options.Value));
+        // Before AddProblemDetails: the first writer that can write does.
+        services.AddSingleton<IProblemDetailsWriter>(problems);
+        services.AddProblemDetails();
+        // The host's own lines about each request have its whole URL, and cost more than the edge's work on it.
+        services.AddLogging(logging => logging.AddFilter("Microsoft.AspNetCore.Hosting.Diagnostics", LogLevel.Warning));
+    }
+
+    /// <summary>Counts answers, gives each an id and safe headers, drains, answers errors, denies by default.</summary>
+    /// <param name="app">The host.</param>
+    /// <param name="classifier">Sees the answers as callers do.</param>
+    /// <param name="pagePath">Where the page to try the API is, which may run scripts.</param>
+    public static void UseWebDefaults(this WebApplication app, IAnswerClassifier classifier, PathString pagePath)
+    {
+        var tally = app.Services.GetRequiredService<LiveAnswers>().Of(classifier.Service);
+        var time = app.Services.GetRequiredService<TimeProvider>();
+        var draining = app.Services.GetRequiredService<Draining>();
+        app.Use(next => context => CountAsync(context, next, classifier, tally));
+        app.Use(next => context =>
+        {
+            context.TraceIdentifier = Guid.CreateVersion7(time.GetUtcNow()).ToString();
+            context.Response.Headers[ProblemWriter.JobHeader] = context.TraceIdentifier;
+            SafeHeaders.Set(context, context.Request.Path.StartsWithSegments(pagePath));
+            return draining.HandleAsync(context, next);
+        });
+        app.UseExceptionHandler();
+        app.UseStatusCodePages();
+        app.Use(next => context => DefaultDeny.HandleAsync(context, next));
+    }
+
+    private static void Limit(KestrelServerOptions server, IServerLimits options)
+    {
+        server.AddServerHeader = false;
+        var limits = server.Limits;
+        limits.MaxConcurrentConnections = options.ConnectionsMax;
+        limits.KeepAliveTimeout = options.KeepAliveTimeout;
+        limits.RequestHeadersTimeout = options.HeadersTimeout;
+        limits.MaxRequestHeaderCount = HeadersMax;
+        limits.MinRequestBodyDataRate = new(options.BytesPerSecondMin, options.RateGrace);
+        limits.MinResponseDataRate = new(options.BytesPerSecondMin, options.RateGrace);
+    }
+
+    private static async Task CountAsync(
+        HttpContext context, RequestDelegate next, IAnswerClassifier classifier, AnswerTally tally)
+    {
+        var (endpoint, hasEnded) = (context.GetEndpoint(), false);
+        try
+        {
+            await next(context);
+            hasEnded = true;
+        }
+        finally
+        {
+            if (classifier.Classify(context, endpoint, hasEnded) is { } kind) tally.Count(kind);
+        }
+    }
+}
