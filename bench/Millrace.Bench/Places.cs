@@ -1,3 +1,5 @@
+using Millrace.Worker.Kernels;
+
 namespace Millrace.Bench;
 
 /// <summary>Where bench/run put what is measured.</summary>
@@ -5,7 +7,7 @@ internal sealed record Places(string Root)
 {
     public string Service => Published("millrace", "millrace");
 
-    public string NativeKernel => Published("millrace", "kernel", "Millrace.Kernel");
+    public string NativeKernel => KernelProgram.Fastest(Published("millrace", "kernel", "Millrace.Kernel"));
 
     public string BareServer => Published("bare", "BareServer");
 

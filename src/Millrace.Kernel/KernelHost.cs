@@ -53,14 +53,8 @@ public static class KernelHost
     private static int Serve(
         FrameChannel channel, Converter converter, KernelSettings settings, Action<ReadOnlyMemory<byte>>? onImage)
     {
-        var isHungry = false;
         while (true)
         {
-            if (isHungry && !StandardInput.HasMore(IdleBeforeTrim))
-            {
-                ConverterMemory.Trim();
-                isHungry = false;
-            }
             var received = channel.Receive(settings.Limits.BytesMax);
             if (received.Request is null) return received.Closed ? 0 : ExitProtocol;
             var (request, isLarge) = (received.Request, false);
@@ -73,10 +67,11 @@ public static class KernelHost
                     var outcome = converter.Convert(request with { Transform = transform }, pixels);
                     Answer(channel, received.Sequence, outcome);
                     isLarge |= ConverterMemory.IsLarge(request, outcome.Image);
-                    isHungry |= ConverterMemory.IsHungry(outcome.Image);
                 }
             }
             if (isLarge) ConverterMemory.Trim();
+            // Pages stay while images keep coming: faulting them in takes as long as decoding an AVIF.
+            if (!StandardInput.HasMore(IdleBeforeTrim)) ConverterMemory.Release();
         }
     }
 

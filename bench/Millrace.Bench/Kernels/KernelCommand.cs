@@ -48,9 +48,11 @@ internal static class KernelCommand
         var transform = "width=300&format=jpeg&quality=80" + effort;
         await using var native = await Lane.StartKernelAsync(places.NativeKernel, time, cancellationToken);
         await using var managed = await Lane.StartKernelAsync(Places.ManagedKernel, time, cancellationToken);
+        using var floor = new CodecFloor(photos);
         Lane[] lanes =
         [
             Lane.InProcess(optimise), Lane.InProcessShrunk(optimise),
+            new("floor: libjpeg-turbo decodes and encodes", photo => Task.FromResult(floor.Convert(photo)), null),
             Lane.Of("kernel, native", native, transform), Lane.Of("kernel, .NET", managed, transform),
         ];
         await WarmUpAsync(lanes, photos);
@@ -86,17 +88,16 @@ internal static class KernelCommand
     private static void Print(string title, Lane[] lanes, int photos)
     {
         Console.Out.WriteLine($"JPEG with {title}:\n");
-        var (plain, shrunk) = (lanes[0], lanes[1]);
+        var (plain, shrunk, floor) = (lanes[0], lanes[1], lanes[2]);
         var table = new Table(
-            "lane", "images/s", "to plain", "to the same decoding", "CPU ms/image", "to plain", "to the same decoding",
-            "mean KB");
+            "lane", "images/s", "to plain", "to the same decoding", "CPU ms/image", "time to the floor", "mean KB");
         foreach (var lane in lanes)
         {
             table.Add(
                 lane.Name, photos / Figures.Median(lane.Seconds),
                 Figures.Ratio(plain.Seconds, lane.Seconds), Figures.Ratio(shrunk.Seconds, lane.Seconds),
-                Figures.Median(lane.CpuMilliseconds), Figures.Ratio(plain.CpuMilliseconds, lane.CpuMilliseconds),
-                Figures.Ratio(shrunk.CpuMilliseconds, lane.CpuMilliseconds), lane.Bytes / 1000.0 / photos);
+                Figures.Median(lane.CpuMilliseconds), Figures.Ratio(lane.Seconds, floor.Seconds),
+                lane.Bytes / 1000.0 / photos);
         }
         table.Print();
     }

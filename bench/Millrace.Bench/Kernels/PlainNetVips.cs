@@ -6,7 +6,7 @@ namespace Millrace.Bench.Kernels;
 internal static class PlainNetVips
 {
     private const int Width = 300;
-    private const int Quality = 80;
+    public const int Quality = 80;
 
     /// <summary>libvips wants a box; this one has no lid.</summary>
     private const int AnyHeight = 10_000_000;
@@ -32,7 +32,7 @@ internal static class PlainNetVips
     }
 
     /// <summary>By what the kernel has a JPEG's decoder divide it: see DecodeSize.Shrink.</summary>
-    private static int Shrink(byte[] source)
+    public static int Shrink(byte[] source)
     {
         const double ReserveMin = 1.25;
         using var image = Image.NewFromBuffer(source, access: Enums.Access.Sequential);

@@ -15,7 +15,7 @@ internal static class CompareCommand
     private const int RequestsMin = 8;
 
     // Until the servers are compiled; what a later job does anew, kernels and libraries have as native code.
-    private const int FirstWarmUp = 480;
+    private const int FirstWarmUp = 2400;
     private const int LaterWarmUp = 16;
 
     private static readonly int[] Concurrencies = [1, 8, 64];

@@ -77,7 +77,7 @@ internal sealed class Converter
         ConversionRequest request, ImageHeader header, SharedPixels? pixels, bool keepsDamaged)
     {
         var transform = request.Transform;
-        if (transform.Told is { } told) return Telling.Tell(Bytes(request.Source), header, told);
+        if (transform.Told is { } told) return ImageInspector.Tell(Bytes(request.Source), header, told);
         if (TransformRefusal(transform, header) is { } impossible) return impossible;
         var bytes = Bytes(request.Source);
         if (!keepsDamaged && _convertPlanes(bytes, header, transform, pixels) is { } resized)

@@ -100,15 +100,15 @@ internal static class ConverterMemory
         request.Source.Length >= TrimThresholdBytes || result?.Source.PixelsPerFrame >= TrimThresholdPixels;
 
     /// <summary>
-    /// Whether it took more than most: AVIF either way. To fault its pages in anew takes as long as to decode it, so
-    /// they stay for the next one while there is one.
-    /// </summary>
-    public static bool IsHungry(ConvertedImage? result) =>
-        result?.Source.Format.IsSlow() == true || result?.Format.IsSlow() == true;
-
-    /// <summary>
     /// Gives freed pages back. The small images that follow would otherwise keep them, and every kernel would stay as
     /// large as its largest image made it.
     /// </summary>
     public static void Trim() => _ = Posix.malloc_trim(0);
+
+    /// <summary>Gives back the free pages of the managed heap too. Takes a millisecond: for an idle kernel.</summary>
+    public static void Release()
+    {
+        GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+        Trim();
+    }
 }

@@ -26,7 +26,7 @@ internal static class DeepPixels
         ? image.IccTransform(Colors.SrgbProfile, embedded: true, depth: Bits)
         : image;
 
-    // Whatever looks at colours or adds some reckons with 8 bits.
+    // Whatever looks at colours or adds some computes with 8 bits.
     private static bool IsPlain(Transform transform) => transform is
     {
         Trim: null, Grayscale: false, Blur: 0, Sharpen: 0, Pixelate: 0, Tones: null, Unsharp: null, BlurAreas: null,

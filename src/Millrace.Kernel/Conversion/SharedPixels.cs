@@ -5,7 +5,7 @@ namespace Millrace.Kernel.Conversion;
 
 /// <summary>
 /// What the decoder gave of one source, kept while several results are made of it. Each result is the same as from a
-/// decode of its own: whoever needs other pixels has them decoded anew.
+/// decode of its own: whoever needs other pixels has them decoded again.
 /// </summary>
 internal sealed class SharedPixels : IDisposable
 {

@@ -51,11 +51,11 @@ internal static class WarmUp
             Convert(converter, samples[ImageFormat.Jpeg], mark, text);
         }
         if (CopyrightNotices.OfXmp(Notice) is null) throw new InvalidOperationException("Warm-up notice is none.");
-        Convert(converter, mark, mark, Telling.Everything);
+        Convert(converter, mark, mark, ImageInspector.Everything);
         LoadReferences();
         Fail(converter, []);
         Fail(converter, "plain text"u8.ToArray());
-        GC.Collect();
+        ConverterMemory.Release();
     }
 
     private static void Convert(Converter converter, byte[] sample, byte[] mark, string text)

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics.X86;
 
 namespace Millrace.Worker.Kernels;
 
@@ -16,7 +17,7 @@ internal sealed record KernelProgram(string Path, IReadOnlyList<string> Argument
     public static KernelProgram Find(string? configuredPath)
     {
         var path = configuredPath ?? System.IO.Path.Combine(AppContext.BaseDirectory, "kernel", FileName + ".dll");
-        if (configuredPath is null && !File.Exists(path)) path = System.IO.Path.ChangeExtension(path, null);
+        if (configuredPath is null && !File.Exists(path)) path = Fastest(System.IO.Path.ChangeExtension(path, null));
         if (!File.Exists(path))
         {
             throw new FileNotFoundException(
@@ -27,6 +28,10 @@ internal sealed record KernelProgram(string Path, IReadOnlyList<string> Argument
             ? new KernelProgram(Muxer(), [path])
             : new KernelProgram(path, []);
     }
+
+    /// <summary>The build for AVX2 beside a native kernel, if this processor can run it; else that kernel.</summary>
+    public static string Fastest(string path) =>
+        Avx2.IsSupported && Bmi2.IsSupported && Fma.IsSupported && File.Exists(path + ".avx2") ? path + ".avx2" : path;
 
     // The runtime that runs this process also runs the kernel: <root>/shared/Microsoft.NETCore.App/<version>/.
     private static string Muxer()

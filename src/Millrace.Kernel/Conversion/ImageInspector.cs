@@ -9,7 +9,7 @@ using NetVips;
 namespace Millrace.Kernel.Conversion;
 
 /// <summary>Tells what is known of an image, in the place of a result.</summary>
-internal static class Telling
+internal static class ImageInspector
 {
     private const string IptcField = "iptc-data";
     private const string XmpField = "xmp-data";

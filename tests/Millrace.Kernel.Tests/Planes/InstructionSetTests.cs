@@ -1,0 +1,31 @@
+using Millrace.Testing;
+using Millrace.Worker.Pool;
+
+namespace Millrace.Kernel.Tests.Planes;
+
+/// <summary>
+/// Workers of one region have different processors and answer with the same ETags. Under <c>./dev test</c> the
+/// production kernel is native code without AVX2, and the native test kernel has it.
+/// </summary>
+public sealed class InstructionSetTests(Kernels kernels)
+{
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Convert_ByAnotherBuild_GivesTheSameBytes(bool isManaged)
+    {
+        var path = isManaged ? TestFiles.ManagedFaultyKernel : TestFiles.FaultyKernel;
+        await using var other = await RunningPool.StartAsync(new KernelPoolOptions { Kernels = 1, KernelPath = path });
+        foreach (var photo in TestFiles.Photos.Select(TestFiles.Photo))
+        {
+            foreach (var transform in (string[])["width=300", "width=701&quality=95", "width=90&format=png"])
+            {
+                var outcome = await other.Pool.ConvertAsync(
+                    TestKernel.Request(photo, transform), TestContext.Current.CancellationToken);
+
+                using var image = outcome.Image;
+                Assert.Equal((await kernels.ConvertAsync(photo, transform)).Bytes, image?.Bytes.ToArray());
+            }
+        }
+    }
+}

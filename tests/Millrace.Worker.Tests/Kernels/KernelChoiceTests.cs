@@ -1,0 +1,24 @@
+using Millrace.Worker.Kernels;
+
+namespace Millrace.Worker.Tests.Kernels;
+
+public sealed class KernelChoiceTests : IDisposable
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory();
+
+    private string Kernel => Path.Combine(_folder.FullName, "Millrace.Kernel");
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    [Fact]
+    public void Fastest_WithOneBuild_IsThatOne() => Assert.Equal(Kernel, KernelProgram.Fastest(Kernel));
+
+    [Fact]
+    public void Fastest_WithBothBuilds_IsWhatTheProcessorHas()
+    {
+        File.WriteAllText(Kernel + ".avx2", "");
+        var hasAvx2 = File.ReadAllText("/proc/cpuinfo").Contains(" avx2 ", StringComparison.Ordinal);
+
+        Assert.Equal(hasAvx2 ? Kernel + ".avx2" : Kernel, KernelProgram.Fastest(Kernel));
+    }
+}
