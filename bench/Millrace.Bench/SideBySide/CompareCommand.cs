@@ -18,7 +18,12 @@ internal static class CompareCommand
     private const int FirstWarmUp = 2400;
     private const int LaterWarmUp = 16;
 
-    private static readonly int[] Concurrencies = [1, 8, 64];
+    private static readonly Option<int[]> Concurrencies = new("--concurrency")
+    {
+        Description = "Requests at a time.",
+        AllowMultipleArgumentsPerToken = true,
+        DefaultValueFactory = _ => [1, 8, 64],
+    };
 
     private static readonly Option<int?> Rounds =
         BenchOptions.Count("--rounds", "Rounds; in each, all servers get the same requests", WholeRounds, BriefRounds);
@@ -35,7 +40,7 @@ internal static class CompareCommand
     public static Command Create()
     {
         const string Text = "Eight jobs at three loads: Millrace, bare ASP.NET + NetVips, node + sharp, ipx.";
-        var command = new Command("compare", Text) { Rounds, Seconds, Jobs };
+        var command = new Command("compare", Text) { Rounds, Seconds, Jobs, Concurrencies };
         command.SetAction(RunAsync);
         return command;
     }
@@ -64,19 +69,21 @@ internal static class CompareCommand
             foreach (var server in servers)
                 results.Add(await WarmUpAsync(job, server, load, warmUp, cancellationToken));
             warmUp = LaterWarmUp;
-            await CompareAsync(job, results, load, rounds, TimeSpan.FromSeconds(seconds), cancellationToken);
+            await CompareAsync(
+                job, results, load, rounds, TimeSpan.FromSeconds(seconds), parsed.GetValue(Concurrencies)!,
+                cancellationToken);
         }
     }
 
     private static async Task CompareAsync(
-        CompareJob job, List<Made> results, LoadGenerator load, int rounds, TimeSpan length,
+        CompareJob job, List<Made> results, LoadGenerator load, int rounds, TimeSpan length, int[] concurrencies,
         CancellationToken cancellationToken)
     {
         RunningServer[] servers = [.. results.Select(result => result.Server)];
         var table = new Table(
             "server", "at a time", "requests/s", "to Millrace", "p50 ms", "p99 ms", "CPU ms/request", "RSS MB",
             "KB out", "likeness");
-        foreach (var concurrency in Concurrencies)
+        foreach (var concurrency in concurrencies)
         {
             var figures = servers.ToDictionary(server => server, _ => new CompareFigures());
             var first = Math.Max(RequestsMin, concurrency);

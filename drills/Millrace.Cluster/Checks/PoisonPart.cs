@@ -52,7 +52,7 @@ internal static class PoisonPart
 
         async Task<double> DeathsAsync()
         {
-            // A death is counted when the kernel is buried, and a scrape is kept for a moment.
+            // A death is counted when the kernel is reaped, and a scrape is kept for a moment.
             await Task.Delay(CountedWithin, ground.Time, cancellationToken);
             return await new Metrics(client).SumAsync(
                 ground.Region.Workers.Select(worker => worker.Start.Address), Deaths,

@@ -22,7 +22,9 @@ internal sealed partial class KernelSupervisor(
     private readonly KernelLimits _usual = options.Allowance(isLarge: false);
     private readonly KernelLimits _large = options.Allowance(isLarge: true);
     private readonly Channel<KernelProcess> _idle = Channel.CreateUnbounded<KernelProcess>();
-    private readonly Channel<KernelProcess> _leaving = Channel.CreateUnbounded<KernelProcess>();
+
+    // Replacements start one at a time. A death does not wait for them: it is reaped, counted and logged at once.
+    private readonly Channel<(Task Terminated, bool IsOrdinary)> _leaving = Channel.CreateUnbounded<(Task, bool)>();
 
     // False once a kernel is leaving.
     private readonly ConcurrentDictionary<KernelProcess, bool> _living = new();
@@ -115,7 +117,7 @@ internal sealed partial class KernelSupervisor(
     {
         if (!_living.TryUpdate(kernel, false, true)) return;
         Interlocked.Increment(ref _missing);
-        _leaving.Writer.TryWrite(kernel);
+        _leaving.Writer.TryWrite((TerminateAsync(kernel), true));
     }
 
     /// <summary>
@@ -162,6 +164,7 @@ internal sealed partial class KernelSupervisor(
         var ahead = await _ahead.CloseAsync();
         await Task.WhenAll(_living.Keys.Concat(_alone.Keys).Append(ahead).OfType<KernelProcess>()
             .Select(kernel => kernel.EndAsync()));
+        while (_leaving.Reader.TryRead(out var left)) await left.Terminated;
         _living.Clear();
     }
 
@@ -169,10 +172,9 @@ internal sealed partial class KernelSupervisor(
     {
         try
         {
-            await foreach (var kernel in _leaving.Reader.ReadAllAsync(cancellationToken))
+            await foreach (var (terminated, isOrdinary) in _leaving.Reader.ReadAllAsync(cancellationToken))
             {
-                var isOrdinary = _living.ContainsKey(kernel);
-                await TerminateAsync(kernel);
+                await terminated;
                 if (!isOrdinary)
                 {
                     PrepareAlone();
@@ -228,7 +230,7 @@ internal sealed partial class KernelSupervisor(
             RelieveMemory();
             if (_ahead.TakeDead() is not { } dead) continue;
             _alone[dead] = true;
-            _leaving.Writer.TryWrite(dead);
+            _leaving.Writer.TryWrite((TerminateAsync(dead), false));
         }
     }
 
