@@ -105,7 +105,7 @@ internal static class ConverterMemory
     /// </summary>
     public static void Trim() => _ = Posix.malloc_trim(0);
 
-    /// <summary>Gives back the free pages of the managed heap too. Takes a millisecond: for an idle kernel.</summary>
+    /// <summary>Gives back the free pages of the managed heap too. A full collection: for an idle kernel.</summary>
     public static void Release()
     {
         GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
