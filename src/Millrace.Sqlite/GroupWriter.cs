@@ -96,7 +96,12 @@ public abstract class GroupWriter : IAsyncDisposable
     {
     }
 
-    /// <summary>After each transaction.</summary>
+    /// <summary>After each try to commit, before its callers are answered: <see cref="Fault"/> is set.</summary>
+    protected virtual void Report()
+    {
+    }
+
+    /// <summary>After each transaction, once its callers are answered.</summary>
     protected virtual void Finish()
     {
     }
@@ -193,6 +198,7 @@ public abstract class GroupWriter : IAsyncDisposable
                 _connection.Execute("COMMIT");
             },
             () => mayBeStored);
+        Report();
         if (_fault is null) together.ForEach(change => change.Succeed());
         return _fault;
     }

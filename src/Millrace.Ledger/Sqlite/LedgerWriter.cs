@@ -55,7 +55,7 @@ internal sealed class LedgerWriter : GroupWriter
     // Apart from the changes: what has made room stays done when they find none.
     protected override void Prepare(List<Change> together) => _untended = Try(() => _file.Tend(Tend));
 
-    protected override void Finish() => _tell((Fault ?? _untended)?.Message);
+    protected override void Report() => _tell((Fault ?? _untended)?.Message);
 
     protected override Exception Explain(SqliteException exception, bool mayBeStored) => _file.Told(exception);
 
