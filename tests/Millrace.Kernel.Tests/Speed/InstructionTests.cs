@@ -18,8 +18,8 @@ public sealed partial class InstructionTests
     private const int More = 2;
 
     [Theory]
-    [InlineData("p10-wine.jpg", "width=300", 100.6)]
-    [InlineData("p01-aitzgorri.jpg", "width=400&format=webp", 111.2)]
+    [InlineData("p10-wine.jpg", "width=300", 40.8)]
+    [InlineData("p01-aitzgorri.jpg", "width=400&format=webp", 75.0)]
     [InlineData("other/kodak23.png", "width=400&format=webp", 112.3)]
     public async Task Conversion_WhenCounted_TakesTheInstructionsThatAreKnown(
         string photo, string transform, double millions)
