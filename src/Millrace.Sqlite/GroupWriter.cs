@@ -101,11 +101,6 @@ public abstract class GroupWriter : IAsyncDisposable
     {
     }
 
-    /// <summary>After each transaction, once its callers are answered.</summary>
-    protected virtual void Finish()
-    {
-    }
-
     /// <summary>On the writer's thread, after the last transaction.</summary>
     protected virtual void CloseFile()
     {
@@ -171,7 +166,6 @@ public abstract class GroupWriter : IAsyncDisposable
                 CommitApart(together);
             else together.ForEach(change => change.Fail(failure));
         }
-        Finish();
     }
 
     // One that the disk has no room for must not keep others out, least of all those that make room. The log holds a
