@@ -23,6 +23,7 @@ internal sealed partial class OpenConversion
     private long _enqueuedAt;
     private long _storedAt;
     private int _cell;
+    private bool _isExtended;
 
     private static TimeSpan AnswerTime(TimeSpan remaining) =>
         remaining / 10 < AnswerTimeMax ? remaining / 10 : AnswerTimeMax;
@@ -96,15 +97,24 @@ internal sealed partial class OpenConversion
     private DispatchStep Due(TimeSpan now)
     {
         if (now >= _deadline) return Change(state => state.DeadlinePassed());
-        if (now >= _unclaimedDue)
-        {
-            var isHealthy = _edge.Tickets.IsHealthy(_cell);
-            lock (_lock) _unclaimedDue = isHealthy ? TimeSpan.MaxValue : now + UnhealthyRecheck;
-            // No worker can be blamed while the cell has no leader: that is a pause, inside the deadline.
-            if (isHealthy) return Change(state => state.Unclaimed());
-        }
+        // Read whenever the timer rings, so that an outage is seen without other traffic too.
+        var isHealthy = _edge.Tickets.IsHealthy(_cell);
+        if (now >= _unclaimedDue && !TryExtendWait(now, isHealthy)) return Change(state => state.Unclaimed());
         if (now >= _repeatDue && RepeatDue(now) is { Enqueue: not null } repeat) return repeat;
         return now < _hedgeDue ? default : HedgeDue();
+    }
+
+    // A cell without a leader is a pause, inside the deadline. A broker that hangs also holds up healthy cells whose
+    // consumers it has, for two heartbeats: by default as long as a ticket may wait. So any outage extends it, once.
+    private bool TryExtendWait(TimeSpan now, bool isHealthy)
+    {
+        lock (_lock)
+        {
+            if (!isHealthy) _unclaimedDue = now + UnhealthyRecheck;
+            else if (_isExtended || !_edge.Tickets.SawOutageSince(_startedAt)) _unclaimedDue = TimeSpan.MaxValue;
+            else (_isExtended, _unclaimedDue) = (true, now + (_edge.Options.QueueTimeout / 2));
+            return _unclaimedDue != TimeSpan.MaxValue;
+        }
     }
 
     private DispatchStep HedgeDue()

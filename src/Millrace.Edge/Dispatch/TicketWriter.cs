@@ -8,6 +8,8 @@ namespace Millrace.Edge.Dispatch;
 /// <summary>Writes the tickets of orders.</summary>
 internal sealed class TicketWriter(IJobQueue queue, EdgeAddress address, TimeProvider time)
 {
+    private long _outageSeenAt = long.MinValue;
+
     /// <summary>A ticket, for the tenant's cell as the cells are now.</summary>
     /// <param name="order">What to do.</param>
     /// <param name="lane">Its lane.</param>
@@ -33,11 +35,21 @@ internal sealed class TicketWriter(IJobQueue queue, EdgeAddress address, TimePro
     };
 
     /// <summary>Whether a cell takes and gives tickets.</summary>
-    public bool IsHealthy(int cell) => IsHealthy(queue.Health, cell);
+    public bool IsHealthy(int cell) => IsHealthy(ReadHealth(), cell);
+
+    /// <summary>Whether any cell has been seen unhealthy since a timestamp.</summary>
+    public bool SawOutageSince(long timestamp) => Volatile.Read(ref _outageSeenAt) >= timestamp;
+
+    private IReadOnlyList<CellHealth> ReadHealth()
+    {
+        var health = queue.Health;
+        if (health.Any(cell => !cell.IsHealthy)) Volatile.Write(ref _outageSeenAt, time.GetTimestamp());
+        return health;
+    }
 
     private int CellOf(string tenant)
     {
-        var health = queue.Health;
+        var health = ReadHealth();
         return CellChoice.For(CellChoice.Of(tenant, Math.Max(1, health.Count)), cell => IsHealthy(health, cell));
     }
 

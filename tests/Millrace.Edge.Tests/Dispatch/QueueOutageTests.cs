@@ -1,0 +1,45 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
+using Millrace.Core.Conversions;
+using Millrace.Core.Handover;
+using Millrace.Core.Images;
+using Millrace.Core.Transforms;
+using Millrace.Edge.Dispatch;
+
+namespace Millrace.Edge.Tests.Dispatch;
+
+public sealed class QueueOutageTests
+{
+    [Theory]
+    [InlineData(false, 9, FetchAnswer.Granted)]
+    [InlineData(false, 11, FetchAnswer.Gone)]
+    [InlineData(true, 14, FetchAnswer.Granted)]
+    [InlineData(true, 16, FetchAnswer.Gone)]
+    public async Task Ticket_AfterAnOutage_WaitsHalfAsLongAgain(bool hasOutage, int seconds, FetchAnswer expected)
+    {
+        var time = new FakeTimeProvider();
+        await using var edge = await DispatchServer.StartAsync(services => services.AddSingleton<TimeProvider>(time));
+        var dispatcher = edge.App.Services.GetRequiredService<Dispatcher>();
+        var order = new ConversionOrder
+        {
+            Id = new Guid(1, 0, 0, new byte[8]),
+            Tenant = "acme",
+            Request = new ConversionRequest(new byte[1], new Transform { Width = 20 }),
+            ContentHash = new string('a', 64),
+            Header = new ImageHeader(ImageFormat.Jpeg, 40, 40, 1),
+            Remaining = TimeSpan.FromSeconds(30),
+        };
+
+        var converting = dispatcher.ConvertAsync(order, TestContext.Current.CancellationToken);
+        for (var second = 0; second < seconds; second++)
+        {
+            edge.Queue.HasLeader = !(hasOutage && second is > 2 and < 6);
+            time.Advance(TimeSpan.FromSeconds(1));
+        }
+
+        using (var reply = dispatcher.Fetch(order.Id, Guid.AllBitsSet, isHedge: false))
+            Assert.Equal(expected, reply.Answer);
+        time.Advance(order.Remaining);
+        Assert.Equal(ConversionFailure.QueueDeadline, (await converting).Failure);
+    }
+}
