@@ -110,7 +110,7 @@ internal static class ManageCommand
     private static void Map(WebApplication app)
     {
         app.MapManagement();
-        app.MapMillraceTelemetry()?.ForEverybody();
+        app.MapMillraceTelemetry();
     }
 
     private static string Greeting(WebApplication app, string address)
