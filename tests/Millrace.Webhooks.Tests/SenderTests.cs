@@ -313,13 +313,10 @@ public sealed class SenderTests : IDisposable
         await sender.Get<DeliveryHandler>().HandleAsync(sender.TicketOf(record), CancellationToken.None);
         var sweep = sender.Get<Later.LogSweep>();
 
-        // The store's files have the machine's time.
-        sender.Time.SetUtcNow(TimeProvider.System.GetUtcNow() > sender.Time.GetUtcNow()
-            ? TimeProvider.System.GetUtcNow()
-            : sender.Time.GetUtcNow());
+        sender.Time.Advance(TimeSpan.FromDays(29));
         await sweep.SweepAsync(CancellationToken.None);
         var early = await sender.DeliveryAsync(record);
-        sender.Time.Advance(TimeSpan.FromDays(31));
+        sender.Time.Advance(TimeSpan.FromDays(2));
         await sweep.SweepAsync(CancellationToken.None);
 
         Assert.NotNull(early);
