@@ -14,23 +14,25 @@ internal static partial class Signals
     /// <summary>Whether the process is there and not a zombie.</summary>
     public static bool Lives(int process) => Stat(process) is { } stat && stat.State != 'Z';
 
+    /// <summary>The oldest first, also after process ids have wrapped around.</summary>
     public static IReadOnlyList<int> ChildrenOf(int parent) =>
     [
         .. Directory.EnumerateDirectories("/proc")
             .Select(path => int.TryParse(Path.GetFileName(path), out var process) ? process : 0)
-            .Where(process => process > 0 && Stat(process) is { State: not 'Z' } stat && stat.Parent == parent),
+            .Where(process => process > 0 && Stat(process) is { State: not 'Z' } stat && stat.Parent == parent)
+            .OrderBy(process => Stat(process)?.Started ?? long.MaxValue),
     ];
 
     /// <summary>Processor time used so far, in hundredths of a second.</summary>
     public static long CpuTicks(int process) => Stat(process)?.Ticks ?? 0;
 
-    private static (char State, int Parent, long Ticks)? Stat(int process)
+    private static (char State, int Parent, long Ticks, long Started)? Stat(int process)
     {
         try
         {
             var text = File.ReadAllText($"/proc/{process}/stat");
             var fields = text[(text.LastIndexOf(')') + 2)..].Split(' ');
-            return (fields[0][0], (int)Number(fields[1]), Number(fields[11]) + Number(fields[12]));
+            return (fields[0][0], (int)Number(fields[1]), Number(fields[11]) + Number(fields[12]), Number(fields[19]));
         }
         catch (IOException)
         {

@@ -8,7 +8,7 @@ using Millrace.Worker.Kernels;
 namespace Millrace.Worker.Pool;
 
 /// <summary>
-/// Keeps as many warm kernels as there should be. One loop buries and replaces them, another watches what the busy ones
+/// Keeps as many warm kernels as there should be. One loop reaps and replaces them, another watches what the busy ones
 /// cost; both end with the supervisor.
 /// </summary>
 internal sealed partial class KernelSupervisor(
@@ -60,7 +60,7 @@ internal sealed partial class KernelSupervisor(
     {
         _starter = new KernelStarter(KernelProgram.Find(options.KernelPath), options, limits, metrics, time, logger);
         var count = options.Kernels + options.Spares;
-        var starts = Enumerable.Range(0, count).Select(_ => StartOneAsync(cancellationToken));
+        var starts = Enumerable.Range(0, count).Select(async _ => Add(await _starter.StartAsync(cancellationToken)));
         try
         {
             await Task.WhenAll(starts);
@@ -125,7 +125,7 @@ internal sealed partial class KernelSupervisor(
     /// </summary>
     public void PrepareAlone()
     {
-        if (_starter is { } starter) _ahead.Prepare(() => starter.StartAsync(_stop.Token));
+        if (_starter is not null) _ahead.Prepare(() => StartWithRetryAsync(_stop.Token));
     }
 
     /// <summary>
@@ -180,7 +180,7 @@ internal sealed partial class KernelSupervisor(
                     PrepareAlone();
                     continue;
                 }
-                await StartWithRetryAsync(cancellationToken);
+                Add(await StartWithRetryAsync(cancellationToken));
                 Interlocked.Decrement(ref _missing);
             }
         }
@@ -190,15 +190,14 @@ internal sealed partial class KernelSupervisor(
         }
     }
 
-    private async Task StartWithRetryAsync(CancellationToken cancellationToken)
+    private async Task<KernelProcess> StartWithRetryAsync(CancellationToken cancellationToken)
     {
         for (var backoff = new Backoff(FirstBackoff, LastBackoff); ;)
         {
             TimeSpan wait;
             try
             {
-                await StartOneAsync(cancellationToken);
-                return;
+                return await _starter!.StartAsync(cancellationToken);
             }
             catch (KernelStartException exception)
             {
@@ -209,9 +208,8 @@ internal sealed partial class KernelSupervisor(
         }
     }
 
-    private async Task StartOneAsync(CancellationToken cancellationToken)
+    private void Add(KernelProcess kernel)
     {
-        var kernel = await _starter!.StartAsync(cancellationToken);
         Build = kernel.Hello.Build;
         _living[kernel] = true;
         _idle.Writer.TryWrite(kernel);

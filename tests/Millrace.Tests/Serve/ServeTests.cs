@@ -177,6 +177,24 @@ public sealed class ServeTests(SharedService shared) : IClassFixture<SharedServi
         }
     }
 
+    [Fact]
+    public async Task QuarantineKernel_KilledWhileItStarts_IsStartedAgain()
+    {
+        await using var service = await Service.StartAsync();
+        var warm = await service.WarmKernelsAsync();
+
+        // It is the last to start.
+        Assert.True(Signals.Send(warm[^1], Signals.Kill));
+        var starting = 0;
+        await Patience.UntilAsync(() => (starting = OtherThan(warm)) != 0, "its replacement began to start");
+        Assert.True(Signals.Send(starting, Signals.Kill));
+
+        await Patience.UntilAsync(() => OtherThan([.. warm, starting]) != 0, "a third one began to start");
+        Assert.Equal(warm.Count, (await service.WarmKernelsAsync()).Count);
+
+        int OtherThan(IReadOnlyList<int> known) => service.Process.Kernels().Except(known).FirstOrDefault();
+    }
+
     private static byte[] Head(int length) => Encoding.ASCII.GetBytes(
         "POST /v1/images:convert?width=50 HTTP/1.1\r\nHost: here\r\nContent-Type: image/jpeg\r\n"
         + $"Content-Length: {length}\r\n\r\n");
