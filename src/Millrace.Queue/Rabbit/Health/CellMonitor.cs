@@ -62,21 +62,33 @@ internal sealed class CellMonitor(int cell, RabbitBroker broker, RabbitQueueOpti
         {
             _channel ??= await (await broker.ToConsumeAsync(cell + _turn, linked.Token)).OpenChannelAsync(linked.Token);
             foreach (var lane in Lanes.All)
-            {
-                var seen = await _channel.QueueDeclarePassiveAsync(broker.Topology.Name(cell, lane), linked.Token);
-                Of(lane).Depth = seen.MessageCount;
-            }
+                Of(lane).Depth = await DepthAsync(_channel, broker.Topology.Name(cell, lane), linked.Token);
             _failures = 0;
         }
         catch (Exception exception) when (exception
             is RabbitMQClientException or OperationCanceledException or TimeoutException or IOException
-            or ObjectDisposedException or InvalidOperationException)
+            or ObjectDisposedException or InvalidOperationException or QueueDiffersException)
         {
             cancellationToken.ThrowIfCancellationRequested();
             // An answer that comes later would be taken for that to the next question: not this channel again.
             _failures++;
             _turn++;
             await DropChannelAsync();
+        }
+    }
+
+    private async Task<uint> DepthAsync(IChannel channel, string queue, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await channel.QueueDeclarePassiveAsync(queue, cancellationToken)).MessageCount;
+        }
+        catch (OperationInterruptedException exception) when (QueueDeclaration.IsMissing(exception))
+        {
+            // Edges avoid an unhealthy cell, so no publish would declare it.
+            var node = await broker.ToConsumeAsync(cell + _turn, cancellationToken);
+            await broker.DeclareAgainAsync(queue, node, cancellationToken);
+            throw;
         }
     }
 

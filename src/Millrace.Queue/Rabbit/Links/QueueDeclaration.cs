@@ -10,6 +10,13 @@ internal sealed record QueueDeclaration(string Name, IReadOnlyDictionary<string,
 {
     private const int PreconditionFailed = 406;
 
+    /// <summary>
+    /// Whether the broker says that a queue does not exist. A queue without a leader gets the same code and other text.
+    /// </summary>
+    public static bool IsMissing(OperationInterruptedException exception) =>
+        exception.ShutdownReason is { ReplyCode: Constants.NotFound } reason
+        && reason.ReplyText.Contains("no queue '", StringComparison.Ordinal);
+
     /// <summary>Makes the queue, or finds it as it should be.</summary>
     /// <exception cref="QueueDiffersException">It is there and is another; the channel is lost.</exception>
     public async Task DeclareAsync(IChannel channel, CancellationToken cancellationToken)

@@ -8,10 +8,11 @@ namespace Millrace.Queue.Rabbit.Links;
 /// The broker as this process sees it: connections to every node, and what can be said of them. Queue and ledger share
 /// it.
 /// </summary>
-public sealed class RabbitBroker : IAsyncDisposable
+public sealed partial class RabbitBroker : IAsyncDisposable
 {
     private readonly RabbitQueueOptions _options;
     private readonly TimeProvider _time;
+    private readonly ILogger _logger;
     private readonly BrokerNode[] _nodes;
     private readonly RabbitTopology _topology;
     private readonly CancellationTokenSource _stop = new();
@@ -34,6 +35,7 @@ public sealed class RabbitBroker : IAsyncDisposable
     {
         _options = options.Value;
         _time = time;
+        _logger = logger;
         Metrics = metrics;
         _topology = new RabbitTopology(_options);
         _turn = random.Next();
@@ -142,7 +144,7 @@ public sealed class RabbitBroker : IAsyncDisposable
     /// <summary>Makes a queue again that was found missing.</summary>
     internal async Task DeclareAgainAsync(string queue, NodeSession session, CancellationToken cancellationToken)
     {
-        _declared.TryRemove(queue, out _);
+        if (_declared.TryRemove(queue, out _)) LogMissing(queue);
         await DeclareAsync(session, cancellationToken);
     }
 
@@ -174,4 +176,8 @@ public sealed class RabbitBroker : IAsyncDisposable
             ref _changed, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
         before.TrySetResult();
     }
+
+    [LoggerMessage(4102, LogLevel.Error,
+        "The queue {Queue} was deleted from the broker, with all that it held; it is declared again, empty")]
+    private partial void LogMissing(string queue);
 }

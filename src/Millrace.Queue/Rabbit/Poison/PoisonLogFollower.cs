@@ -59,9 +59,9 @@ internal sealed partial class PoisonLogFollower(
             }
             catch (Exception exception) when (exception
                 is RabbitMQClientException or OperationCanceledException or TimeoutException or IOException
-                or ObjectDisposedException or InvalidOperationException)
+                or ObjectDisposedException or InvalidOperationException or QueueDiffersException)
             {
-                Fall(exception.Message, cancellationToken);
+                FallBehind(exception.Message, cancellationToken);
             }
             await WaitAsync(cancellationToken);
         }
@@ -83,7 +83,13 @@ internal sealed partial class PoisonLogFollower(
             await PoisonReader.SubscribeAsync(
                 channel, broker.Topology.Poison, Volatile.Read(ref _next), Read, lost, linked.Token);
             await CatchUpAsync(lost.Task, cancellationToken);
-            Fall(await lost.Task.WaitAsync(cancellationToken), cancellationToken);
+            FallBehind(await lost.Task.WaitAsync(cancellationToken), cancellationToken);
+        }
+        catch (OperationInterruptedException exception) when (QueueDeclaration.IsMissing(exception))
+        {
+            FallBehind(exception.Message, cancellationToken);
+            StartAnew();
+            await broker.DeclareAgainAsync(broker.Topology.Poison, node, linked.Token);
         }
         finally
         {
@@ -149,7 +155,7 @@ internal sealed partial class PoisonLogFollower(
         if (_awaited.TryRemove(id, out var awaited)) awaited.TrySetResult(state);
     }
 
-    private void Fall(string reason, CancellationToken cancellationToken)
+    private void FallBehind(string reason, CancellationToken cancellationToken)
     {
         if (cancellationToken.IsCancellationRequested) return;
         var isNews = _behind is null;

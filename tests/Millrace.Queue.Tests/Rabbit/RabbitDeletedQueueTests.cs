@@ -1,0 +1,69 @@
+using Millrace.Contracts;
+using Millrace.Core.Poison;
+using RabbitMQ.Client;
+using RabbitMQ.Client.Exceptions;
+
+namespace Millrace.Queue.Tests.Rabbit;
+
+/// <summary>Nobody publishes to what is unhealthy, so a deleted queue must come back without a publish.</summary>
+[Collection(nameof(RabbitTests))]
+public sealed class RabbitDeletedQueueTests(SharedRabbit shared)
+{
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Ledger_WhenItsStreamIsDeleted_DeclaresItAndFollowsIt()
+    {
+        await using var store = new RabbitStore(await shared.ClusterAsync());
+        var ledger = store.Ledger();
+        await ledger.StrikeAsync(PoisonStrike.Of(1), Token).Within();
+
+        await DeleteAndAwaitAsync(store, "poison");
+
+        var other = store.Ledger();
+        await other.StrikeAsync(PoisonStrike.Of(2), Token).Within();
+        await Deadline.Until(
+            () => ledger.Behind is null && ledger.List().SequenceEqual(other.List()), "both know the new stream");
+        Assert.Single(ledger.List());
+    }
+
+    [Fact]
+    public async Task Cell_WhenALaneIsDeleted_DeclaresItAndIsHealthy()
+    {
+        await using var store = new RabbitStore(await shared.ClusterAsync());
+        var queue = store.Queue();
+        await Deadline.Until(() => queue.Health[0].IsHealthy, "the queues are made");
+
+        await DeleteAndAwaitAsync(store, "0.heavy");
+
+        await Deadline.Until(() => queue.Health[0].IsHealthy, "the cell is healthy");
+    }
+
+    private static async Task DeleteAndAwaitAsync(RabbitStore store, string suffix)
+    {
+        var name = $"{store.Options.QueuePrefix}.{suffix}";
+        await using var connection = await store.ConnectAsync();
+        await using var channel = await connection.CreateChannelAsync(cancellationToken: Token);
+        await channel.QueueDeleteAsync(name, cancellationToken: Token);
+        var start = TimeProvider.System.GetTimestamp();
+        while (!await ExistsAsync(connection, name))
+        {
+            Assert.True(TimeProvider.System.GetElapsedTime(start) < Deadline.Limit, $"{name} was not declared again.");
+            await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System, Token);
+        }
+    }
+
+    private static async Task<bool> ExistsAsync(IConnection connection, string name)
+    {
+        await using var channel = await connection.CreateChannelAsync(cancellationToken: Token);
+        try
+        {
+            await channel.QueueDeclarePassiveAsync(name, Token);
+            return true;
+        }
+        catch (OperationInterruptedException)
+        {
+            return false;
+        }
+    }
+}
