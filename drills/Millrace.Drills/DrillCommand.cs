@@ -82,7 +82,7 @@ internal static class DrillCommand
             return 0;
         }
         var drills = Path.Combine(root, "artifacts/drills");
-        var table = new RunTable(Path.Combine(root, "docs/drill-runs.jsonl"), Path.Combine(drills, "runs.jsonl"));
+        var table = new RunTable(Path.Combine(root, "drills/runs.jsonl"), Path.Combine(drills, "runs.jsonl"));
         if (parsed.GetValue(Writes))
         {
             Guarantees.Write(Path.Combine(root, "docs/guarantees.md"), Report.Markdown(AllDrills.List, table.Runs));
