@@ -22,8 +22,7 @@ public sealed record ConversionOutcome(
 public readonly record struct ConversionTiming(TimeSpan Queued, TimeSpan Converted, int Attempts);
 
 /// <summary>
-/// Converts one image; never throws for what the image or the load is, only when cancelled or broken. This is where the
-/// queue will stand between edge and worker: the edge knows nothing else of who converts.
+/// Converts one image; never throws for what the image or the load is, only when cancelled or broken.
 /// </summary>
 /// <param name="request">Image and transform.</param>
 /// <param name="cancellationToken">

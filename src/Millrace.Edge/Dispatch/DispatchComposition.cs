@@ -33,12 +33,7 @@ public static class DispatchComposition
         services.AddSingleton<FirstSightGate>();
         services.AddSingleton<PoisonCheck>();
         services.AddSingleton<Dispatcher>();
-        // Verdicts would be too mild before all deaths are known.
-        services.AddSingleton(provider =>
-        {
-            var ledger = provider.GetRequiredService<IPoisonLedger>();
-            return new ReadinessCheck(() => ledger.Behind);
-        });
+        services.AddSingleton<IReadinessCheck, PoisonLedgerReadiness>();
         services.AddSingleton<IConverter>(provider => provider.GetRequiredService<Dispatcher>());
         return services;
     }
@@ -67,5 +62,11 @@ public static class DispatchComposition
         services.AddSingleton<IEdgeLink>(provider => new InProcessLink(
             provider.GetRequiredService<Dispatcher>(), () => worker(provider)));
         return services;
+    }
+
+    // Verdicts would be too mild before all deaths are known.
+    private sealed class PoisonLedgerReadiness(IPoisonLedger ledger) : IReadinessCheck
+    {
+        public string? Unready => ledger.Behind;
     }
 }

@@ -8,7 +8,7 @@ namespace Millrace.Edge.Health;
 
 /// <summary>Answers whether this process lives and whether it should get traffic.</summary>
 internal sealed class HealthEndpoints(
-    ConversionProgress progress, ReadinessProbe trial, Draining draining, IEnumerable<ReadinessCheck> parts,
+    ConversionProgress progress, ReadinessProbe trial, Draining draining, IEnumerable<IReadinessCheck> parts,
     IOptions<HealthOptions> options, KnownTenants? known = null)
 {
     // From the signal to stop on.
@@ -36,7 +36,7 @@ internal sealed class HealthEndpoints(
         if (draining.IsLeaving) return Stopping;
         // Without keys there is nobody to be known.
         if (known?.Freshness < IdentityFreshness.Late) return Problem.Of(ProblemKinds.IdentityUnavailable);
-        if (parts.Select(part => part.Unready()).FirstOrDefault(reason => reason is not null) is { } missing)
+        if (parts.Select(part => part.Unready).FirstOrDefault(reason => reason is not null) is { } missing)
             return Problem.Of(ProblemKinds.PartNotReady, missing);
         var stalled = progress.Stalled();
         if (stalled > options.Value.StallTimeout)

@@ -27,7 +27,7 @@ internal sealed partial class SessionEndpoint(
             return;
         }
         using var socket = await context.WebSockets.AcceptWebSocketAsync();
-        var session = new WorkerSession(socket, options.Value, time);
+        var session = new WorkerSession(socket, open, fleet, options.Value, time);
         if (await session.HelloAsync(context.RequestAborted) is not { } worker)
         {
             LogNoHello(context.Connection.RemoteIpAddress?.ToString() ?? "");
@@ -51,9 +51,7 @@ internal sealed partial class SessionEndpoint(
         var end = SessionEnd.Broken("It broke.");
         try
         {
-            var heard = new SessionCallbacks(
-                id => open.Started(id, worker.Instance), id => open.Left(id, worker.Instance));
-            end = await session.RunAsync(heard, () => fleet.Pace(worker.Instance), stopping);
+            end = await session.RunAsync(worker.Instance, stopping);
         }
         finally
         {

@@ -1,11 +1,13 @@
 using System.Net.WebSockets;
 using System.Text;
 using Millrace.Core.Handover;
+using Millrace.Edge.Dispatch;
 
 namespace Millrace.Edge.Internal;
 
 /// <summary>One WebSocket of a worker: text messages, as <see cref="SessionText"/> has them.</summary>
-internal sealed class WorkerSession(WebSocket socket, InternalOptions options, TimeProvider time)
+internal sealed class WorkerSession(
+    WebSocket socket, Dispatcher dispatcher, Fleet fleet, InternalOptions options, TimeProvider time)
 {
     private const double PaceChange = 0.05;
 
@@ -34,17 +36,16 @@ internal sealed class WorkerSession(WebSocket socket, InternalOptions options, T
     public void Abort() => socket.Abort();
 
     /// <summary>Hears the worker and tells it its pace until the session ends.</summary>
-    /// <param name="heard">What the worker says of tickets.</param>
-    /// <param name="pace">The worker's pace now.</param>
+    /// <param name="worker">The instance that said hello.</param>
     /// <param name="stopping">This edge stops.</param>
     /// <returns>How it ended.</returns>
-    public async Task<SessionEnd> RunAsync(SessionCallbacks heard, Func<double?> pace, CancellationToken stopping)
+    public async Task<SessionEnd> RunAsync(Guid worker, CancellationToken stopping)
     {
         using var over = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-        var telling = TellPaceAsync(pace, over.Token);
+        var telling = TellPaceAsync(worker, over.Token);
         try
         {
-            return await HearAsync(heard, over.Token);
+            return await ListenAsync(worker, over.Token);
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
         {
@@ -63,12 +64,12 @@ internal sealed class WorkerSession(WebSocket socket, InternalOptions options, T
         }
     }
 
-    private async Task<SessionEnd> HearAsync(SessionCallbacks heard, CancellationToken over)
+    private async Task<SessionEnd> ListenAsync(Guid worker, CancellationToken over)
     {
         while (await ReceiveAsync(over) is { } text)
         {
-            if (SessionText.ReadStarted(text) is { } started) heard.Started(started);
-            else if (SessionText.ReadLeft(text) is { } left) heard.Left(left);
+            if (SessionText.ReadStarted(text) is { } started) dispatcher.Started(started, worker);
+            else if (SessionText.ReadLeft(text) is { } left) dispatcher.Left(left, worker);
             else return SessionEnd.Broken("It said what no worker says.");
         }
         return socket.CloseStatus is null
@@ -76,7 +77,7 @@ internal sealed class WorkerSession(WebSocket socket, InternalOptions options, T
             : SessionEnd.Orderly("It closed it.");
     }
 
-    private async Task TellPaceAsync(Func<double?> pace, CancellationToken over)
+    private async Task TellPaceAsync(Guid worker, CancellationToken over)
     {
         using var timer = new PeriodicTimer(options.PaceInterval, time);
         var told = 0d;
@@ -84,7 +85,7 @@ internal sealed class WorkerSession(WebSocket socket, InternalOptions options, T
         {
             while (await timer.WaitForNextTickAsync(over))
             {
-                if (pace() is not { } now || Math.Abs(now - told) < PaceChange) continue;
+                if (fleet.Pace(worker) is not { } now || Math.Abs(now - told) < PaceChange) continue;
                 await SendAsync(SessionText.Pace(now), over);
                 told = now;
             }
@@ -112,11 +113,6 @@ internal sealed class WorkerSession(WebSocket socket, InternalOptions options, T
         return null;
     }
 }
-
-/// <summary>What a worker says of tickets in its session.</summary>
-/// <param name="Started">A kernel of it gets the ticket's image.</param>
-/// <param name="Left">It has not the ticket any more.</param>
-internal readonly record struct SessionCallbacks(Action<Guid> Started, Action<Guid> Left);
 
 /// <summary>How a session ended.</summary>
 /// <param name="Reason">One sentence for the operator.</param>

@@ -41,16 +41,18 @@ internal static class ObjectStores
     public static bool IsConfigured(ConfigurationManager settings) => KindOf(settings).Length > 0;
 
     // Files are fit from the start on, or the process does not start.
-    private static void AddReadiness(IServiceCollection services) => services.AddSingleton(provider =>
-    {
-        var health = provider.GetRequiredService<StorageHealth>();
-        return new ReadinessCheck(() => health.Unready is { } reason ? "The object store: " + reason : null);
-    });
+    private static void AddReadiness(IServiceCollection services) =>
+        services.AddSingleton<IReadinessCheck, StoreReadiness>();
 
     private static string KindOf(ConfigurationManager settings)
     {
         if (settings[KindSetting] is { Length: > 0 } kind) return kind.ToLowerInvariant();
         if (!string.IsNullOrEmpty(settings[BucketSetting])) return "s3";
         return string.IsNullOrEmpty(settings[FolderSetting]) ? "" : "files";
+    }
+
+    private sealed class StoreReadiness(StorageHealth health) : IReadinessCheck
+    {
+        public string? Unready => health.Unready is { } reason ? "The object store: " + reason : null;
     }
 }

@@ -37,11 +37,7 @@ internal static partial class UsageRecording
         if (string.IsNullOrEmpty(builder.Configuration[RecorderSetting]))
             builder.Configuration[RecorderSetting] = NameOf(role, name ?? Environment.MachineName);
         builder.Services.AddMetering(RandomNumberGenerator.GetInt32(int.MaxValue));
-        builder.Services.AddSingleton(provider =>
-        {
-            var recorder = provider.GetRequiredService<IUsageRecorder>();
-            return new ReadinessCheck(() => recorder.Refusing);
-        });
+        builder.Services.AddSingleton<IReadinessCheck, RecorderReadiness>();
     }
 
     /// <summary>The folder of a recorder, which no other process has; null when the settings name none.</summary>
@@ -60,6 +56,11 @@ internal static partial class UsageRecording
 
     [GeneratedRegex("[^a-z0-9-]")]
     private static partial Regex Strange();
+
+    private sealed class RecorderReadiness(IUsageRecorder recorder) : IReadinessCheck
+    {
+        public string? Unready => recorder.Refusing;
+    }
 }
 
 /// <summary>Records nothing, as the settings say.</summary>

@@ -81,15 +81,15 @@ internal static class WorkerCommand
         var pool = app.Services.GetRequiredService<KernelPool>();
         app.MapService(ServiceDefinition.Worker, writer => KernelBuild.WriteFormats(writer, [pool.Build]));
         app.MapGet("/health/live", () => Results.Text("ok\n"));
-        app.MapGet("/health/ready", (LeaseHealth health, IPoisonLedger ledger, IEnumerable<ReadinessCheck> parts) =>
+        app.MapGet("/health/ready", (LeaseHealth health, IPoisonLedger ledger, IEnumerable<IReadinessCheck> parts) =>
             Unready(health, ledger, parts) is { } reason
                 ? Results.Text(reason + "\n", statusCode: StatusCodes.Status503ServiceUnavailable)
                 : Results.Text("ok\n"));
     }
 
-    private static string? Unready(LeaseHealth health, IPoisonLedger ledger, IEnumerable<ReadinessCheck> parts) =>
+    private static string? Unready(LeaseHealth health, IPoisonLedger ledger, IEnumerable<IReadinessCheck> parts) =>
         health.Unready ?? ledger.Behind
-        ?? parts.Select(part => part.Unready()).FirstOrDefault(reason => reason is not null);
+        ?? parts.Select(part => part.Unready).FirstOrDefault(reason => reason is not null);
 
     private static string Greeting(WebApplication app, string address) =>
         $"millrace worker is ready: health and metrics at {address}";

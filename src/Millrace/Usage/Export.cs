@@ -173,10 +173,10 @@ internal static class Export
         return ExitCode.Failed;
     }
 
-    private static ExportForm FormOf(ExportArguments arguments, SortedSet<string> unknown)
+    private static ExportFormat FormOf(ExportArguments arguments, SortedSet<string> unknown)
     {
         if (arguments.Form == "openmeter")
-            return ExportForm.OpenMeter(arguments.EventName ?? "millrace.usage", arguments.Source);
+            return new OpenMeterFormat(arguments.EventName ?? "millrace.usage", arguments.Source);
         var customers = CustomersOf(arguments);
         string? CustomerOf(string tenant)
         {
@@ -185,7 +185,7 @@ internal static class Export
             return customer;
         }
 
-        return ExportForm.Stripe(arguments.EventName ?? "millrace_billable", ValueOf(arguments.Value), CustomerOf);
+        return new StripeFormat(arguments.EventName ?? "millrace_billable", ValueOf(arguments.Value), CustomerOf);
     }
 
     private static Func<UsageSum, long> ValueOf(string name) => name switch

@@ -16,14 +16,14 @@ namespace Millrace.Usage;
 /// <param name="time">Of all waits.</param>
 /// <param name="jitter">Spreads the waits.</param>
 internal sealed class ExportTarget(
-    HttpClient client, ExportForm form, TimeSpan patience, TimeProvider time, Jitter jitter) : IAsyncDisposable
+    HttpClient client, ExportFormat form, TimeSpan patience, TimeProvider time, Jitter jitter) : IAsyncDisposable
 {
     private const int RefusalCharactersMax = 500;
     private static readonly TimeSpan FirstWait = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan LastWait = TimeSpan.FromSeconds(20);
 
-    private readonly List<string> _waiting = new(form.Together);
-    private readonly List<Task> _posts = new(form.AtOnce);
+    private readonly List<string> _waiting = new(form.BatchSize);
+    private readonly List<Task> _posts = new(form.Concurrency);
     private readonly CancellationTokenSource _stop = new();
 
     /// <summary>Adds an event; posts when enough are together.</summary>
@@ -32,7 +32,7 @@ internal sealed class ExportTarget(
     public async Task AddAsync(string line, CancellationToken cancellationToken)
     {
         _waiting.Add(line);
-        if (_waiting.Count == form.Together) await BeginAsync(cancellationToken);
+        if (_waiting.Count == form.BatchSize) await BeginAsync(cancellationToken);
     }
 
     /// <summary>Posts what waits; returns when all is taken.</summary>
@@ -53,8 +53,8 @@ internal sealed class ExportTarget(
 
     private async Task BeginAsync(CancellationToken cancellationToken)
     {
-        while (_posts.Count >= form.AtOnce) await EndOneAsync();
-        var body = form.Together == 1 ? _waiting[0] : $"[{string.Join(',', _waiting)}]";
+        while (_posts.Count >= form.Concurrency) await EndOneAsync();
+        var body = form.BatchSize == 1 ? _waiting[0] : $"[{string.Join(',', _waiting)}]";
         _waiting.Clear();
         _posts.Add(PostUntilAsync(Encoding.UTF8.GetBytes(body), cancellationToken));
     }
@@ -102,7 +102,7 @@ internal sealed class ExportTarget(
             var asked = answer.Headers.RetryAfter?.Delta;
             if (IsPassing(answer.StatusCode)) return ($"it answers {(int)answer.StatusCode}", asked);
             var refusal = await answer.Content.ReadAsStringAsync(cancellationToken);
-            if (form.IsKnown(refusal)) return (null, null);
+            if (form.IsDuplicate(refusal)) return (null, null);
             throw new RefusedException(
                 $"{client.BaseAddress} refuses events with {(int)answer.StatusCode}: "
                 + refusal[..Math.Min(refusal.Length, RefusalCharactersMax)]);

@@ -79,7 +79,7 @@ internal static class UsageCommand
     {
         EventName.Validators.Add(result =>
         {
-            if (result.GetValueOrDefault<string?>() is { } name && name.Length is 0 or > ExportForm.StripeNameMax)
+            if (result.GetValueOrDefault<string?>() is { } name && name.Length is 0 or > StripeFormat.NameMax)
                 result.AddError("--event-name: use 1 to 100 characters.");
         });
         var export = new Command("export", "Tells usage, row by row, to whoever bills elsewhere.")

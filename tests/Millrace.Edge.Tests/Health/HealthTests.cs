@@ -141,7 +141,7 @@ public sealed class HealthTests
     {
         string? missing = "The bucket is away.";
         await using var server = await EdgeServer.StartAsync(
-            services => services.AddSingleton(new ReadinessCheck(() => missing)));
+            services => services.AddSingleton<IReadinessCheck>(new FakeCheck(() => missing)));
 
         var before = await GetAsync(server, "/health/ready");
         missing = null;
@@ -153,4 +153,9 @@ public sealed class HealthTests
 
     private static Task<HttpResponseMessage> GetAsync(EdgeServer server, string path) =>
         server.Client.GetAsync(path, TestContext.Current.CancellationToken);
+
+    private sealed class FakeCheck(Func<string?> reason) : IReadinessCheck
+    {
+        public string? Unready => reason();
+    }
 }
