@@ -8,13 +8,17 @@ public sealed record MeteringOptions
 {
     /// <summary>
     /// Folder of the journals, on a disk that survives this process: records are there until both stores have them.
-    /// Several processes may share it, each has a folder of its recorder's name in it.
+    /// Several processes may share it, each has a folder of its recorder's name in it. <c>serve</c> uses
+    /// <c>DIR/usage</c>.
     /// </summary>
     [Required(ErrorMessage = "Metering:Folder is missing: name a folder on a local disk, where usage is written down "
         + "before it is answered.")]
     public string? Folder { get; init; }
 
-    /// <summary>Who records: 1 to 64 of a-z 0-9 -, another one for each process of a region.</summary>
+    /// <summary>
+    /// Who records: 1 to 64 of a-z 0-9 -, another one for each process of a region. Keep it across restarts. Default:
+    /// the role with <c>--name</c>, or with the machine's name.
+    /// </summary>
     [Required]
     [RegularExpression("^[a-z0-9-]{1,64}$", ErrorMessage = "Metering:Recorder must be 1 to 64 of a-z, 0-9 and '-'.")]
     public string? Recorder { get; init; }
@@ -43,13 +47,14 @@ public sealed record MeteringOptions
     [Range(100, 1_000_000)] public int HeldMax { get; init; } = 50_000;
 
     /// <summary>
-    /// Bytes of one file of the journal; the room of two is taken at the start. 16 KB to 1 GB; default 16 MB.
+    /// Bytes of one file of the journal; the room of two is taken at the start. 16 KiB to 1 GiB; default 16 MiB.
     /// </summary>
     [Range(16 * 1024, 1024 * 1024 * 1024)] public int FileBytes { get; init; } = 16 * 1024 * 1024;
 
     /// <summary>
-    /// Bytes of all journal files together, from which on new work is refused: what stores that are down may cost. 64
-    /// KB to 1 TB; default 8 GB, about 110 million records.
+    /// Bytes of all journal files at which new work is refused. 64 KiB to 1 TiB; default 8 GiB: 110 million records, or
+    /// six hours without an object store at 5,000 a second. When only the ledger is down, half of this is kept for it;
+    /// then its oldest records are dropped (event 8033).
     /// </summary>
     [Range(64L * 1024, 1L << 40)] public long JournalBytesMax { get; init; } = 8L * 1024 * 1024 * 1024;
 
@@ -81,8 +86,8 @@ public sealed record MeteringOptions
     public TimeSpan StoreTimeout { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>
-    /// Wait after a shipment that failed; twice as long after each further one. Half as much is added or taken away by
-    /// chance. 10 ms to 1 min; default 1 s.
+    /// Wait after a shipment that failed; twice as long after each further one, with ±50 % jitter. 10 ms to 1 min;
+    /// default 1 s.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.010", "00:01:00")]
     public TimeSpan FirstBackoff { get; init; } = TimeSpan.FromSeconds(1);
@@ -99,7 +104,7 @@ public sealed record MeteringOptions
     public TimeSpan StopTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Difference to the object store's clock from which on it is told. 1 s to 1 h; default 30 s.
+    /// Difference to the object store's clock above which event 8020 is logged. 1 s to 1 h; default 30 s.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:01", "01:00:00")]
     public TimeSpan ClockTolerance { get; init; } = TimeSpan.FromSeconds(30);

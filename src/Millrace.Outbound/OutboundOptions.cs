@@ -11,18 +11,21 @@ public sealed record OutboundOptions
 {
     /// <summary>
     /// Networks that may be dialled although they are not public, for example <c>10.1.0.0/16</c>. For tests and for
-    /// services of one's own premises: whoever may name a URL reaches all that is in them. Default none.
+    /// services of one's own premises: whoever may name a URL reaches all that is in them. Default none. Logged at each
+    /// start.
     /// </summary>
     public IReadOnlyList<string> AllowedNetworks { get; init; } = [];
 
     /// <summary>
-    /// Whether <c>http</c> is dialled beside <c>https</c>: anybody on the way can read it. Default false.
+    /// Whether <c>http</c> is dialled beside <c>https</c>: anybody on the way can read it. Default false. Logged at
+    /// each start.
     /// </summary>
     public bool AllowHttp { get; init; }
 
     /// <summary>
     /// A proxy that is the only way out, for example <c>http://proxy.internal:3128</c>. It gets the names of hosts and
-    /// looks them up itself, so it must also refuse private addresses. Default: none.
+    /// looks them up itself, so it must also refuse private addresses, as Smokescreen does. No user or password. Logged
+    /// at each start. Default: none.
     /// </summary>
     public string? Proxy { get; init; }
 
@@ -36,7 +39,10 @@ public sealed record OutboundOptions
     [Range(typeof(TimeSpan), "00:00:00.100", "00:01:00")]
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Addresses of one name that are tried. 1 to 16; default 4.</summary>
+    /// <summary>
+    /// Addresses of one name that are tried. 1 to 16; default 4. After 250 ms of silence the next is tried in parallel,
+    /// the other family first (RFC 8305).
+    /// </summary>
     [Range(1, 16)] public int AddressesMax { get; init; } = 4;
 
     /// <summary>Connections to one host and port at once. 1 to 1,000; default 32.</summary>

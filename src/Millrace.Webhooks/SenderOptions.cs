@@ -6,7 +6,7 @@ namespace Millrace.Webhooks;
 /// <summary>How webhooks are sent. Configuration section <c>Webhooks:Sender</c>.</summary>
 public sealed record SenderOptions
 {
-    /// <summary>Messages in this sender's hands at once. 1 to 10,000; default 256.</summary>
+    /// <summary>Messages that this sender works on at once. 1 to 10,000; default 256.</summary>
     [Range(1, 10_000)] public int Concurrency { get; init; } = 256;
 
     /// <summary>
@@ -42,10 +42,7 @@ public sealed record SenderOptions
     [Range(typeof(TimeSpan), "01:00:00", "30.00:00:00")]
     public TimeSpan EndpointOffAfter { get; init; } = TimeSpan.FromDays(5);
 
-    /// <summary>
-    /// How often tries to come are looked for; half as much is added or taken away by chance. 100 ms to 1 min; default
-    /// 2 s.
-    /// </summary>
+    /// <summary>How often due retries are looked for, with ±50 % jitter. 100 ms to 1 min; default 2 s.</summary>
     [Range(typeof(TimeSpan), "00:00:00.100", "00:01:00")]
     public TimeSpan LookInterval { get; init; } = TimeSpan.FromSeconds(2);
 
@@ -67,8 +64,8 @@ public sealed record SenderOptions
     [Range(1, 10_000_000)] public int SweepMax { get; init; } = 100_000;
 
     /// <summary>
-    /// How long nobody gets a message back that the store or the queue kept from being dealt with; doubled each time,
-    /// to 15 s. 10 ms to 30 s; default 1 s.
+    /// Redelivery delay of a message when the store or the queue fails; doubled each time, to 15 s. 10 ms to 30 s;
+    /// default 1 s.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.010", "00:00:30")]
     public TimeSpan FaultDelay { get; init; } = TimeSpan.FromSeconds(1);

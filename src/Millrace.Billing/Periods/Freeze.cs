@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Millrace.Billing.Plans;
 using Millrace.Billing.Sealing;
 
@@ -40,6 +41,7 @@ internal sealed record Freeze
     public required IReadOnlyList<PlanPrices> Prices { get; init; }
 
     /// <summary>The month's plan periods, by tenant and time. The name is part of the stored form.</summary>
+    [JsonPropertyName("stretches")]
     public required IReadOnlyList<FrozenPlanPeriod> Stretches { get; init; }
 
     /// <summary>Losses that were declared of what could be of this month.</summary>

@@ -27,8 +27,8 @@ public sealed record ImageLimits
     [Range(1L, 10_000_000_000L)] public long PixelsAllFramesMax { get; init; } = 1_000_000_000;
 
     /// <summary>
-    /// Memory that an image may take by what its transform needs of it and of its result, 64 MiB to 64 GiB. Default
-    /// 2.5 GiB: 100 million pixels as JPEG, PNG or WebP, 50 million as any AVIF.
+    /// Memory that an image may take, estimated before it is decoded. 64 MiB to 64 GiB; default 2.5 GiB: 75 MP as JPEG,
+    /// PNG or WebP, 58 MP as lossless AVIF. At most five sixths of a kernel's limit count.
     /// </summary>
     [Range(64L << 20, 64L << 30)] public long MemoryBytesMax { get; init; } = 2560L << 20;
 

@@ -9,7 +9,7 @@ public sealed record WebhookSettings
     /// <summary>Most endpoints in all.</summary>
     public const int EndpointsMax = 10_000;
 
-    /// <summary>All of them, at most <see cref="EndpointsMax"/>. Default none.</summary>
+    /// <summary>Endpoints of edges and senders that run with <c>--open</c>. Default none.</summary>
     public IReadOnlyList<WebhookEndpointSettings> Endpoints { get; init; } = [];
 }
 
@@ -26,11 +26,11 @@ public sealed record WebhookEndpointSettings
     public string Url { get; init; } = "";
 
     /// <summary>
-    /// One or two secrets, of which each signs: <see cref="WebhookSecret.Allowed"/>. Better in files. Only senders read
-    /// them; together with the files' at least one.
+    /// One or two secrets; each signs. Prefer files. Only senders read them, and need at least one here or in a file.
     /// </summary>
     public IReadOnlyList<string> Secrets { get; init; } = [];
 
+    /// <summary>Files with one secret each.</summary>
     public IReadOnlyList<string> SecretFiles { get; init; } = [];
 
     /// <summary>What is told, for example <c>job.failed</c>. Default: all.</summary>

@@ -21,7 +21,8 @@ public sealed record DispatchOptions
     public TimeSpan QueueTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// Hedges a ticket: second copies of conversions that take long, for another worker. 0 (none) to 0.5; default 0.02.
+    /// Largest share of tickets that are hedged: sent to a second worker because they take long. Never with one worker.
+    /// 0 (none) to 0.5; default 0.02.
     /// </summary>
     [Range(0, 0.5)]
     public double HedgeShare { get; init; } = 0.02;
@@ -38,9 +39,9 @@ public sealed record DispatchOptions
     public TimeSpan HedgeMin { get; init; } = TimeSpan.FromMilliseconds(500);
 
     /// <summary>
-    /// Second tickets a ticket, for those that nobody has claimed after <see cref="HedgeMin"/> while later ones were:
-    /// they are held up on their way, and only one of both is worked on. 0 (none) to 0.5; default 0.1, which a tenth of
-    /// all packets lost does not use up.
+    /// Largest share of tickets that are sent twice because nobody has claimed them after <see cref="HedgeMin"/> while
+    /// later ones were: they are held up on their way, and only one of both is worked on. 0 (none) to 0.5; default 0.1,
+    /// which a tenth of all packets lost does not use up.
     /// </summary>
     [Range(0, 0.5)]
     public double RepeatShare { get; init; } = 0.1;

@@ -59,13 +59,13 @@ public sealed record JobsOptions
 
     /// <summary>
     /// The name of the object store's bucket in sources such as <c>s3://bucket/sources/TENANT/photo.jpg</c>; empty, the
-    /// default: no such source is allowed.
+    /// default: no such source is allowed. Tenants may name only what is under <c>sources/TENANT/</c>.
     /// </summary>
     public string SourceBucket { get; init; } = "";
 
     /// <summary>
     /// URLs that images are fetched from, with <c>--open</c> only: with keys each tenant's sources stand in management.
-    /// Default none.
+    /// Default none. The settings under <c>Outbound</c> hold too.
     /// </summary>
     public IReadOnlyList<UrlSource> UrlSources { get; init; } = [];
 
@@ -76,10 +76,7 @@ public sealed record JobsOptions
     [Range(typeof(TimeSpan), "00:00:00.100", "00:02:00")]
     public TimeSpan FetchTimeout { get; init; } = TimeSpan.FromSeconds(15);
 
-    /// <summary>
-    /// Time between two sweeps of this edge; half as much is added or taken away by chance. 1 s to 1 day; default 10
-    /// min.
-    /// </summary>
+    /// <summary>Time between two sweeps of this edge, with ±50 % jitter. 1 s to 1 day; default 10 min.</summary>
     [Range(typeof(TimeSpan), "00:00:01", "1.00:00:00")]
     public TimeSpan SweepInterval { get; init; } = TimeSpan.FromMinutes(10);
 

@@ -14,7 +14,10 @@ public sealed record PicturesOptions
     /// </summary>
     [Required, StringLength(IdentityNames.LengthMax)] public string Tenant { get; init; } = "open";
 
-    /// <summary>Pairs that sign the server's own URLs; each that is here is accepted. Default none.</summary>
+    /// <summary>
+    /// Pairs that sign the server's own URLs; each that is here is accepted. Default none. Tenants' pairs are kept in
+    /// management.
+    /// </summary>
     public IReadOnlyList<SigningPairOptions> SigningPairs { get; init; } = [];
 
     /// <summary>To how many bytes signatures are cut. 1 to 32; default 32.</summary>
@@ -44,7 +47,8 @@ public sealed record PicturesOptions
 
     /// <summary>
     /// Sites whose pages may read answers, for example <c>https://example.com</c>, or <c>*</c> for all; of conversions
-    /// by POST too. Default none: pages may show pictures, as always, and read nothing.
+    /// by POST too. Default none: pages may show pictures, as always, and read nothing. Every answer has the header, as
+    /// caches give the same one to images and to scripts.
     /// </summary>
     public IReadOnlyList<string> AllowOrigins { get; init; } = [];
 

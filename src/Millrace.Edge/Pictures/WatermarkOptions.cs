@@ -11,13 +11,15 @@ public sealed record WatermarkOptions
     /// <summary>The section of the settings.</summary>
     public const string Section = "Pictures:Watermark";
 
-    /// <summary>A file on the edge's machine, read when it is first needed.</summary>
+    /// <summary>
+    /// The watermark of URLs that name none, up to 4 MiB: a file on the edge's machine, read when it is first needed.
+    /// </summary>
     public string Path { get; init; } = "";
 
-    /// <summary>A source, as URLs name it: what these may name holds for it too.</summary>
+    /// <summary>The same as a source, written and checked like those in URLs.</summary>
     public string Source { get; init; } = "";
 
-    /// <summary>The encoded image in base64.</summary>
+    /// <summary>The same as an encoded image in base64.</summary>
     public string Data { get; init; } = "";
 }
 

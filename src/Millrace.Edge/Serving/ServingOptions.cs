@@ -33,7 +33,7 @@ public sealed record ServingOptions : IServerLimits
     public int BytesPerSecondMin { get; init; } = 1_000;
 
     /// <summary>
-    /// How long a slow start is borne with. 1.1 s (Kestrel looks once a second) to 1 min; default 5 s.
+    /// How long a slow start is tolerated. 1.1 s (Kestrel looks once a second) to 1 min; default 5 s.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:01.1", "00:01:00")]
     public TimeSpan RateGrace { get; init; } = TimeSpan.FromSeconds(5);

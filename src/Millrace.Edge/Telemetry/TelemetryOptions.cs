@@ -9,7 +9,7 @@ public sealed record TelemetryOptions : IValidatableObject
     /// <summary>
     /// Where metrics are answered, for example <c>http://10.0.0.5:9001</c>; several divided by semicolons. Then they
     /// are answered nowhere else. Empty, the default: at <c>/metrics</c> of the process's own address, where no metric
-    /// names a broker if clients are served there.
+    /// names a broker if clients are served there. Also <c>--metrics-urls</c>.
     /// </summary>
     public string MetricsUrls { get; init; } = "";
 
@@ -20,8 +20,8 @@ public sealed record TelemetryOptions : IValidatableObject
     [Range(0.0, 1.0)] public double SuccessShare { get; init; } = 1;
 
     /// <summary>
-    /// Lines about requests in a second; further requests are counted in one line. 1 to 100,000; default 1,000: a flood
-    /// of refused requests must not fill the disk.
+    /// Lines about requests in a second; further requests are counted in one line (event 3091). 1 to 100,000; default
+    /// 1,000: a flood of refused requests must not fill the disk.
     /// </summary>
     [Range(1, 100_000)] public int LinesPerSecondMax { get; init; } = 1_000;
 

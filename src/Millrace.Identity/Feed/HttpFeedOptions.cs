@@ -8,13 +8,14 @@ public sealed record HttpFeedOptions
 {
     /// <summary>
     /// Addresses of management, for example <c>https://manage-1:9300</c>; when one fails the next is asked. At least
-    /// one, at most 16.
+    /// one, at most 16. Also <c>--management</c>.
     /// </summary>
     [MaxLength(16)]
     public IReadOnlyList<string> Addresses { get; init; } = [];
 
     /// <summary>
-    /// File with the cluster's secret, 16 printable characters or more in its first line. No default.
+    /// File with the cluster's secret, 16 printable characters or more in its first line. No default. Also
+    /// <c>--secret-file</c>.
     /// </summary>
     [Required]
     public string SecretFile { get; init; } = "";

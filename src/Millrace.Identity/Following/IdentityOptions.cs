@@ -7,20 +7,20 @@ namespace Millrace.Identity.Following;
 public sealed record IdentityOptions
 {
     /// <summary>
-    /// Folder of the copy on disk, made if need be; with it this process can start while management is away. Empty,
-    /// the default: no copy.
+    /// Folder of the copy on disk, made if need be; with it this process can start while management is away. Empty, the
+    /// default: no copy. The copy holds secrets, and has mode 0600. Also <c>--identity</c>.
     /// </summary>
     public string Folder { get; init; } = "";
 
     /// <summary>
-    /// From which age on what is known serves nobody any more (503), counted from the last contact with management. 1 s
-    /// to 365 days; null, the default: for as long as management is away.
+    /// Time without contact with management after which every caller gets 503. 1 s to 365 days; null, the default: for
+    /// as long as management is away.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:01", "365.00:00:00")]
     public TimeSpan? MaxStaleness { get; init; }
 
     /// <summary>
-    /// From which age on the log has an error, and again each time it doubles. 1 s to 1 day; default 30 s.
+    /// Time without contact after which an error is logged, and again each time it doubles. 1 s to 1 day; default 30 s.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:01", "1.00:00:00")]
     public TimeSpan AlarmAge { get; init; } = TimeSpan.FromSeconds(30);

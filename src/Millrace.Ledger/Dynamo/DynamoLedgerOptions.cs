@@ -51,8 +51,7 @@ public sealed record DynamoLedgerOptions : IValidatableObject
     public TimeSpan TryTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// How often a request is made in all without getting anywhere; a write that stores some of its items has.
-    /// 1 to 20; default 6.
+    /// Tries of a request without progress; a write that stores some of its items is progress. 1 to 20; default 6.
     /// </summary>
     [Range(1, 20)] public int TriesMax { get; init; } = 6;
 

@@ -19,13 +19,12 @@ public sealed record CallerOptions
     public string OwnerFile { get; init; } = "";
 
     /// <summary>
-    /// Wrong keys and tokens of one address that are answered with 401, a minute, over time; what comes beyond is
-    /// answered with 429. 1 to 100,000; default 30.
+    /// Wrong keys and tokens a minute from one address that get 401; further ones get 429. 1 to 100,000; default 30.
     /// </summary>
     [Range(1.0, 100_000)]
     public double WrongPerMinute { get; init; } = 30;
 
-    /// <summary>Wrong ones that may come at once after quiet. 1 to 100,000; default 20.</summary>
+    /// <summary>Burst size of that limit. 1 to 100,000; default 20.</summary>
     [Range(1, 100_000)]
     public int WrongAtOnce { get; init; } = 20;
 }

@@ -28,7 +28,7 @@ public sealed record ServingOptions : IServerLimits
     [Range(1, 1_000_000)]
     public int BytesPerSecondMin { get; init; } = 1_000;
 
-    /// <summary>How long a slow start is borne with. 1.1 s to 1 min; default 5 s.</summary>
+    /// <summary>How long a slow start is tolerated. 1.1 s to 1 min; default 5 s.</summary>
     [Range(typeof(TimeSpan), "00:00:01.1", "00:01:00")]
     public TimeSpan RateGrace { get; init; } = TimeSpan.FromSeconds(5);
 

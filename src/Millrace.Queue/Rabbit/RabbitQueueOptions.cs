@@ -23,10 +23,14 @@ public sealed record RabbitQueueOptions : IValidatableObject
     /// </summary>
     [MinLength(1), MaxLength(NodesMax)] public IReadOnlyList<Uri> Nodes { get; init; } = [];
 
-    /// <summary>File with the user's name; null: <see cref="UserVariable"/>. Read at each connect.</summary>
+    /// <summary>
+    /// File with the user's name; null: the variable <c>MILLRACE_RABBIT_USER</c>. Read at each connect.
+    /// </summary>
     public string? UserFile { get; init; }
 
-    /// <summary>File with the password; null: <see cref="PasswordVariable"/>. Read at each connect.</summary>
+    /// <summary>
+    /// File with the password; null: the variable <c>MILLRACE_RABBIT_PASSWORD</c>. Read at each connect.
+    /// </summary>
     public string? PasswordFile { get; init; }
 
     /// <summary>The virtual host. Default <c>/</c>.</summary>

@@ -28,12 +28,12 @@ public sealed record SqliteQueueOptions
 
     /// <summary>
     /// Bytes that each database file may have. 1 MiB to 1 TiB; default 8 GiB: what both lanes need when full, four
-    /// times over.
+    /// times over. A file never shrinks; its free pages are reused.
     /// </summary>
     [Range(1L << 20, 1L << 40)] public long FileBytesMax { get; init; } = 8L << 30;
 
     /// <summary>
-    /// How long nobody gets a ticket whose lease or completion could not be written. 10 ms to 1 min; default 1 s.
+    /// Redelivery delay of a ticket whose lease or completion could not be written. 10 ms to 1 min; default 1 s.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.010", "00:01:00")]
     public TimeSpan RetryDelay { get; init; } = TimeSpan.FromSeconds(1);

@@ -9,7 +9,8 @@ namespace Millrace.Storage.Files;
 public sealed record FileObjectStoreOptions
 {
     /// <summary>
-    /// Folder of the objects, made if it is missing; any number of processes of one user may share it. Required.
+    /// Folder of the objects, made if it is missing; any number of processes of one user may share it. Required;
+    /// <c>serve</c> uses <c>DIR/objects</c>.
     /// </summary>
     [Required] public string Folder { get; init; } = "";
 
@@ -35,7 +36,7 @@ public sealed record FileObjectStoreOptions
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// How old a file is that no object has when it is swept: a put that is under way has a younger one. 1 min to 7 d;
+    /// Age at which a file without an object is swept. A put in progress keeps its file at any age. 1 min to 7 d;
     /// default 1 h.
     /// </summary>
     [Range(typeof(TimeSpan), "00:01:00", "7.00:00:00")]

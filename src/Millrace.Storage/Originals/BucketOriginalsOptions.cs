@@ -9,7 +9,10 @@ namespace Millrace.Storage.Originals;
 /// </summary>
 public sealed record BucketOriginalsOptions
 {
-    /// <summary>The buckets, or <c>*</c> for all that the credentials open. At least one.</summary>
+    /// <summary>
+    /// The buckets behind <c>s3://BUCKET/KEY</c>, or <c>*</c> for all that the credentials open. At least one.
+    /// Credentials are found as for the object store.
+    /// </summary>
     [MinLength(1)] public IReadOnlyList<string> Buckets { get; init; } = [];
 
     /// <summary><c>https://host:port</c> of the store; null for Amazon's own in <see cref="Region"/>.</summary>

@@ -16,7 +16,7 @@ public sealed record JobOptions
     /// <summary>
     /// Jobs that this worker has in hand at once, each with its source in memory: more than kernels, as a job waits for
     /// the store before and after its kernel, 25 ms for each put on a busy disk. 1 to 1,000; default eight for each
-    /// processor.
+    /// processor. At worst they take this times <c>Limits:BytesMax</c>.
     /// </summary>
     [Range(1, 1_000)] public int HeldMax { get; init; } = 8 * Environment.ProcessorCount;
 
@@ -28,8 +28,8 @@ public sealed record JobOptions
     public TimeSpan HoldTimeout { get; init; } = TimeSpan.FromMinutes(10);
 
     /// <summary>
-    /// How long nobody gets a job after its first fault of ours; twice as long after each further one. 10 ms to 10
-    /// min; default 1 s. Half as much is added or taken away by chance.
+    /// Delay before a job is tried again after a fault of the service; doubled each time, with ±50 % jitter. 10 ms to
+    /// 10 min; default 1 s.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.010", "00:10:00")]
     public TimeSpan FirstBackoff { get; init; } = TimeSpan.FromSeconds(1);
@@ -39,8 +39,8 @@ public sealed record JobOptions
     public TimeSpan LastBackoff { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>
-    /// Deliveries from which on a job whose store is away goes back as a new ticket: brokers park a ticket after so
-    /// many. 1 to 1,000; default 10, half of what <c>Queue:Rabbit:DeliveryLimit</c> allows.
+    /// Deliveries after which a job whose store is away goes back as a new ticket: brokers park a ticket after so many.
+    /// 1 to 1,000; default 10, half of what <c>Queue:Rabbit:DeliveryLimit</c> allows.
     /// </summary>
     [Range(1, 1_000)] public int RenewAfter { get; init; } = 10;
 

@@ -16,28 +16,28 @@ public sealed record LeaseOptions
     [Range(1, 100)] public int DeliveriesMax { get; init; } = 5;
 
     /// <summary>
-    /// How long nobody gets a ticket back that an edge would rather see with another worker. 10 ms to 1 min; default
-    /// 300 ms. Half as much is added or taken away by chance, here and below.
+    /// Redelivery delay of a ticket that its edge wants a quicker worker to have. 10 ms to 1 min; default 300 ms. This
+    /// delay and the next two have ±50 % jitter.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.010", "00:01:00")]
     public TimeSpan LaterDelay { get; init; } = TimeSpan.FromMilliseconds(300);
 
     /// <summary>
-    /// How long nobody gets a ticket back whose edge hangs, or that found the line of quarantine kernels full. 10 ms to
-    /// 1 min; default 1 s.
+    /// Redelivery delay of a ticket whose edge hangs, or that found the line of quarantine kernels full. 10 ms to 1
+    /// min; default 1 s.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.010", "00:01:00")]
     public TimeSpan UnreachableDelay { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// How long nobody gets a ticket back of a lane that this build does not work on. 1 s to 1 h; default 30 s.
+    /// Redelivery delay of a ticket in a lane that this build does not work on. 1 s to 1 h; default 30 s.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:01", "01:00:00")]
     public TimeSpan ForeignDelay { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
     /// How long a ticket may wait here for a kernel, before and after its bytes come, until another worker may have it:
-    /// kernels that all hang would keep it past its caller's patience. 10 ms to 1 min; default 2 s.
+    /// kernels that all hang would keep it past its caller's deadline. 10 ms to 1 min; default 2 s.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.010", "00:01:00")]
     public TimeSpan TurnPatience { get; init; } = TimeSpan.FromSeconds(2);
@@ -52,7 +52,7 @@ public sealed record LeaseOptions
     [Range(1, 100_000)] public int PendingStrikesMax { get; init; } = 1_000;
 
     /// <summary>
-    /// A worker with work in hand of which none ended for so long is not ready. 1 s to 1 h; default 1 min.
+    /// A worker that has tickets and ends none for this long is not ready. 1 s to 1 h; default 1 min.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:01", "01:00:00")]
     public TimeSpan StallTimeout { get; init; } = TimeSpan.FromMinutes(1);

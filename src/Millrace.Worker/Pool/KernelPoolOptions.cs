@@ -37,7 +37,8 @@ public sealed record KernelPoolOptions
     [Range(1, 64)] public int Spares { get; init; } = 1;
 
     /// <summary>
-    /// Images that may wait for a kernel. 0 to 100,000; default 256: about two seconds of work for two kernels.
+    /// For <c>millrace convert</c>: images that may wait for a kernel. 0 to 100,000; default 256: about two seconds of
+    /// work for two kernels.
     /// </summary>
     [Range(0, 100_000)] public int QueueMax { get; init; } = 256;
 
@@ -58,7 +59,8 @@ public sealed record KernelPoolOptions
 
     /// <summary>
     /// Processor time that a kernel may spend on one image before it is killed, four times as much on one of more than
-    /// 12.5 million pixels, source or result; also how long it may stand still. 50 ms to 10 min; default 20 s.
+    /// 12.5 million pixels, source or result; also how long it may stand still. 50 ms to 10 min; default 20 s. A job's
+    /// kernel may make four results in a row, with this time for each.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.050", "00:10:00")]
     public TimeSpan ConversionTimeout { get; init; } = TimeSpan.FromSeconds(20);
@@ -114,7 +116,10 @@ public sealed record KernelPoolOptions
     /// </summary>
     [Range(1L << 10, 1L << 30)] public long ResultBytesMax { get; init; } = 256L << 20;
 
-    /// <summary>What happens when the sandbox is not complete. Default: the service does not start.</summary>
+    /// <summary>
+    /// <c>Required</c>, the default: the service does not start without a complete sandbox. <c>BestEffort</c>: it
+    /// warns.
+    /// </summary>
     public SandboxDemand Sandbox { get; init; }
 
     /// <summary>The kernel's executable or assembly; null: the one that was built with this service.</summary>

@@ -69,11 +69,11 @@ internal static class KnownSettings
         ("Webhooks", typeof(WebhookSettings)), ("Webhooks:Sender", typeof(SenderOptions)),
         ("Telemetry", typeof(TelemetryOptions)), ("Pictures", typeof(PicturesOptions)),
         ("Pictures:Sources", typeof(SourceOptions)), ("Pictures:Sources:S3", typeof(BucketOriginalsOptions)),
-        ("Pictures:Cache", typeof(PictureCacheOptions)), (WatermarkOptions.Section, typeof(WatermarkOptions)),
+        ("Pictures:Cache", typeof(PictureCacheOptions)), ("Pictures:Watermark", typeof(WatermarkOptions)),
         ("Management:Store", typeof(StoreOptions)), ("Management:Callers", typeof(CallerOptions)),
         ("Management:Oidc", typeof(OidcOptions)), ("Management:Serving", typeof(Management.Serving.ServingOptions)),
         ("Billing", typeof(BillingOptions)), ("Archive", typeof(ArchiveOptions)),
-        (UrlOptions.Section, typeof(UrlOptions)), ("Proxies", typeof(ProxyOptions)),
+        ("Pictures:Url", typeof(UrlOptions)), ("Proxies", typeof(ProxyOptions)),
         ("Archive:Store:Files", typeof(FileObjectStoreOptions)), ("Archive:Store:S3", typeof(S3ObjectStoreOptions)),
     ];
 

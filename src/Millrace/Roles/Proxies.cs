@@ -12,13 +12,15 @@ internal sealed record ProxyOptions
     /// <summary>
     /// Addresses of proxies, or networks of them: <c>127.0.0.1</c>, <c>10.0.0.0/8</c>. What they say in
     /// <c>X-Forwarded-For</c>, <c>-Proto</c>, <c>-Host</c> and <c>-Prefix</c> counts; from everybody else it is passed
-    /// over. Default: none.
+    /// over. Default: none. Wrong keys are then counted against the real caller, and links use the caller's address.
+    /// Have the proxy set or remove all four: a caller's own header that it passes on is believed.
     /// </summary>
     public IReadOnlyList<string> Trusted { get; init; } = [];
 
     /// <summary>
     /// What stands before every path as it comes, for example <c>/images</c>, where a proxy does not take it off; with
-    /// <c>Url:PathPrefix</c> for URLs of pictures. Default: nothing.
+    /// <c>Pictures:Url:PathPrefix</c> for URLs of pictures. Default: nothing. A proxy that takes it off sends
+    /// <c>X-Forwarded-Prefix</c>.
     /// </summary>
     public string PathBase { get; init; } = "";
 }

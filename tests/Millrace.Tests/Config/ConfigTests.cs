@@ -160,7 +160,7 @@ public sealed partial class ConfigTests
     }
 
     [Fact]
-    public async Task Show_Always_KnowsEverySettingOfTheDocuments()
+    public async Task Show_Always_HasTheSameSettingsAsTheDocuments()
     {
         var (_, output, _) = await MillraceProcess.RunAsync(["config", "show"]);
         var known = Encoding.UTF8.GetString(output).Split('\n').Select(line => line.Split(' ')[0]).ToHashSet();
@@ -170,6 +170,8 @@ public sealed partial class ConfigTests
 
         Assert.True(documented.Count > 150, $"Only {documented.Count} settings were found in the documents.");
         Assert.Empty(documented.Except(known));
+        Assert.Empty(known.Where(key => key.Length > 0)
+            .Select(key => key.Replace("Archive:Store:", "Storage:", StringComparison.Ordinal)).Except(documented));
     }
 
     /// <summary>Settings of a table's row: a short one, <c>:Max</c>, is of the section of the one before.</summary>

@@ -11,8 +11,8 @@ namespace Millrace.Edge.Pictures.Cache;
 public sealed record PictureCacheOptions
 {
     /// <summary>
-    /// Where they are, one folder for each edge; what is there may be deleted at any time. Empty, the default: no
-    /// picture is kept. <c>serve</c> has them in its data folder, unless another is named.
+    /// Where finished pictures are cached, one folder for each edge; what is there may be deleted at any time. Empty,
+    /// the default: no picture is kept. <c>serve</c> has them in its data folder, unless another is named.
     /// </summary>
     public string Folder { get; init; } = "";
 
@@ -59,7 +59,7 @@ public sealed record PictureCacheOptions
 
     /// <summary>
     /// How long pictures are also kept in the object store, for all edges of the region. 0, the default: not at all; an
-    /// hour to a year.
+    /// hour to a year. They are under <c>pictures/</c> and <c>picture-tags/</c>; edges delete older ones.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00", "365.00:00:00")]
     public TimeSpan SharedKeep { get; init; }

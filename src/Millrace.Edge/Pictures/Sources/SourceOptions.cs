@@ -8,13 +8,15 @@ public sealed record SourceOptions
 {
     /// <summary>
     /// The folder behind <c>local:///</c>, whose pictures the server's own URLs may name. Empty, the default: none.
+    /// Also <c>--images</c>. <c>raw:1</c> answers with any file in it, picture or not: put nothing else there.
     /// </summary>
     public string Folder { get; init; } = "";
 
     /// <summary>
     /// How the sources begin that the server's own URLs may name, for example <c>https://*.example.com/</c>; <c>*</c>
     /// stands for anything but a slash, and a host without one is that host alone. Empty, the default: all that have a
-    /// public address, and all of its own stores. A tenant's sources stand in management.
+    /// public address, and all of its own stores. A tenant's sources stand in management. URLs are normalized first:
+    /// host in lower case, no default port, dots resolved.
     /// </summary>
     public IReadOnlyList<string> Allowed { get; init; } = [];
 

@@ -57,7 +57,8 @@ public sealed record UrlOptions
     public IReadOnlyList<string> Replacements { get; init; } = [];
 
     /// <summary>
-    /// Key of encrypted sources: 32, 48 or 64 hexadecimal digits. Default: none, and such sources are refused.
+    /// Key of encrypted sources: 32, 48 or 64 hexadecimal digits. Default: none, and such sources are refused. It only
+    /// protects where URLs must be signed.
     /// </summary>
     public string SourceKey { get; init; } = "";
 
