@@ -39,13 +39,13 @@ public static class MeteringServices
 internal sealed class RecordingHost(Recording recording, TimeProvider time) : BackgroundService
 {
     // When it takes longer, readiness says why.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(2);
 
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
         await base.StartAsync(cancellationToken);
         // What is served next is recorded, and nothing is before a store knows of this boot.
-        await Task.WhenAny(recording.Journal.Known, Task.Delay(Patience, time, cancellationToken));
+        await Task.WhenAny(recording.Journal.Known, Task.Delay(TimeLimit, time, cancellationToken));
     }
 
     public override async Task StopAsync(CancellationToken cancellationToken)

@@ -49,7 +49,7 @@ public sealed record OutboundOptions
     [Range(1, 1_000)] public int ConnectionsPerHostMax { get; init; } = 32;
 
     /// <summary>
-    /// How long a connection is used again before its name is asked for anew. 1 s to 1 h; default 2 min.
+    /// How long a connection is used again before its name is asked for again. 1 s to 1 h; default 2 min.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:01", "01:00:00")]
     public TimeSpan ConnectionLifetime { get; init; } = TimeSpan.FromMinutes(2);

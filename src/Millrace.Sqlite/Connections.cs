@@ -17,8 +17,8 @@ public static class Connections
     /// <summary>Opens a connection that is in no pool: what is disposed has closed its file.</summary>
     /// <param name="path">The file.</param>
     /// <param name="mode">Whether it is made.</param>
-    /// <param name="patience">How long to wait for another process that writes.</param>
-    public static SqliteConnection Open(string path, SqliteOpenMode mode, TimeSpan patience)
+    /// <param name="busyTimeout">How long to wait for another process that writes.</param>
+    public static SqliteConnection Open(string path, SqliteOpenMode mode, TimeSpan busyTimeout)
     {
         var settings = new SqliteConnectionStringBuilder
         {
@@ -31,7 +31,7 @@ public static class Connections
         try
         {
             connection.Open();
-            connection.Execute(Text($"PRAGMA busy_timeout = {(int)patience.TotalMilliseconds}"));
+            connection.Execute(Text($"PRAGMA busy_timeout = {(int)busyTimeout.TotalMilliseconds}"));
             return connection;
         }
         catch (SqliteException)

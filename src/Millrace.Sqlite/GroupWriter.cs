@@ -204,7 +204,7 @@ public abstract class GroupWriter : IAsyncDisposable
         _isSyncing = isWanted;
     }
 
-    // What it was to mend shows again in the next transaction.
+    // What it was to repair shows again in the next transaction.
     private void TryExecute(string sql)
     {
         try

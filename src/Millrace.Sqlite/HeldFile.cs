@@ -6,7 +6,7 @@ namespace Millrace.Sqlite;
 /// <summary>A database file that one process writes, with its lock file; others may read it.</summary>
 public sealed class HeldFile : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan BusyTimeout = TimeSpan.FromSeconds(30);
 
     private readonly FileStream _lock;
 
@@ -30,7 +30,7 @@ public sealed class HeldFile : IDisposable
         SqliteConnection? connection = null;
         try
         {
-            connection = Connections.Open(path, SqliteOpenMode.ReadWriteCreate, Patience);
+            connection = Connections.Open(path, SqliteOpenMode.ReadWriteCreate, BusyTimeout);
             if (connection.Number("PRAGMA user_version") is var version && version > layout.Version)
             {
                 throw refusal(

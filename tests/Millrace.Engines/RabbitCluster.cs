@@ -56,13 +56,13 @@ public sealed class RabbitCluster : IAsyncDisposable
     /// <summary>Why it is of no more use; null while it is.</summary>
     public string? Broken { get; private set; }
 
-    /// <summary>Whether something was done to a node, or one ended by itself, since it was last mended.</summary>
+    /// <summary>Whether something was done to a node, or one ended by itself, since it was last repaired.</summary>
     public bool IsHarmed => _nodes.Any(node => node.IsHarmed);
 
     /// <summary>
     /// Has every node run again, whatever was done to it, and waits until each knows of all the others: what a failed
     /// test left is not the next one's. A node that takes connections may still end, or have others leave it, while the
-    /// cluster comes together; it is started anew then. When one does not start, or they do not come together, it is
+    /// cluster comes together; it is started again then. When one does not start, or they do not come together, it is
     /// <see cref="Broken"/>.
     /// </summary>
     public async Task MendAsync()
@@ -74,7 +74,7 @@ public sealed class RabbitCluster : IAsyncDisposable
         {
             for (var start = 1; Broken is null; start++)
             {
-                foreach (var node in anew) await node.StartAnewAsync(limit.Token);
+                foreach (var node in anew) await node.StartAgainAsync(limit.Token);
                 var apart = await Task.WhenAll(_nodes.Select(node => node.ApartAsync(_nodes.Count)));
                 anew = [.. _nodes.Where((_, index) => apart[index] is not null)];
                 if (anew.Count == 0) break;

@@ -132,7 +132,7 @@ public sealed class RabbitNode
             Directory.Delete(folder, recursive: true);
     }
 
-    /// <summary>Whether something was done to it, or it ended by itself, since it was last mended.</summary>
+    /// <summary>Whether something was done to it, or it ended by itself, since it was last repaired.</summary>
     internal bool IsHarmed => _isHarmed || NeedsStart;
 
     /// <summary>
@@ -142,7 +142,7 @@ public sealed class RabbitNode
     internal bool NeedsStart => _hung || _paused is not null || _process is null or { HasExited: true };
 
     /// <summary>Starts it, killed before when it runs.</summary>
-    internal async Task StartAnewAsync(CancellationToken cancellationToken)
+    internal async Task StartAgainAsync(CancellationToken cancellationToken)
     {
         await EndAsync();
         await StartAsync(cancellationToken);

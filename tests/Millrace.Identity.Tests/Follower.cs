@@ -48,7 +48,7 @@ internal sealed class Follower : IAsyncDisposable
         Known.Table?.Find(Accounts.Hash(key), TimeProvider.System.GetUtcNow()).Standing ?? KeyStanding.Absent;
 
     public Task UntilAsync(int key, KeyStanding standing) =>
-        Patience.UntilAsync(() => Standing(key) == standing, $"key {key} is {standing}");
+        Wait.UntilAsync(() => Standing(key) == standing, $"key {key} is {standing}");
 
     public async ValueTask DisposeAsync()
     {

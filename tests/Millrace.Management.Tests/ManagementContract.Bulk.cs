@@ -10,7 +10,7 @@ public abstract partial class ManagementContract
     [Fact]
     public async Task Tenants_ByTheTenThousand_AreImportedListedAndTold()
     {
-        var desk = await OpenWithPlanAsync();
+        var app = await OpenWithPlanAsync();
         var start = TimeProvider.System.GetTimestamp();
         void Tell(string what)
         {
@@ -20,20 +20,20 @@ public abstract partial class ManagementContract
         }
         for (var made = 0; made < Many; made += TenantRepository.ImportMax)
         {
-            Done(await desk.Tenants.CreateAsync(Desk.Actor, Batch(made), Token));
+            Done(await app.Tenants.CreateAsync(TestApp.Actor, Batch(made), Token));
         }
         Tell("imported");
 
-        var listed = await ListAllAsync(desk);
+        var listed = await ListAllAsync(app);
         Tell("listed");
-        var changes = await FollowAsync(desk);
+        var changes = await FollowAsync(app);
         Tell("told as changes");
-        var snapshot = await SnapshotAsync(desk);
+        var snapshot = await SnapshotAsync(app);
         Tell("told as a snapshot");
 
         Assert.Equal(Many, listed.Distinct(StringComparer.Ordinal).Count());
         Assert.Equal(Many, listed.Count);
-        var digest = await desk.Feed.DigestAsync(Edge, Token);
+        var digest = await app.Feed.DigestAsync(Edge, Token);
         Assert.Equal(Many + 1, digest.Entries);
         Assert.Equal(digest, changes.Digest);
         Assert.Equal(digest, snapshot.Digest);
@@ -43,13 +43,13 @@ public abstract partial class ManagementContract
         [.. Enumerable.Range(
             from, TenantRepository.ImportMax).Select(number => new NewTenant($"Tenant {number}", Plan))];
 
-    private static async Task<List<string>> ListAllAsync(Desk desk)
+    private static async Task<List<string>> ListAllAsync(TestApp app)
     {
         var listed = new List<string>();
         IReadOnlyList<TenantView> page;
         do
         {
-            page = await desk.Tenants.ListAsync(listed.LastOrDefault(), TenantRepository.PageMax, null, Token);
+            page = await app.Tenants.ListAsync(listed.LastOrDefault(), TenantRepository.PageMax, null, Token);
             listed.AddRange(page.Select(tenant => tenant.Id));
         }
         while (page.Count > 0);

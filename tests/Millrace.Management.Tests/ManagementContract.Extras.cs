@@ -14,55 +14,55 @@ public abstract partial class ManagementContract
     [Fact]
     public async Task Extras_AreToldWithEndpointSecretsToSendersOnly()
     {
-        var desk = await OpenWithPlanAsync();
-        var tenant = await TenantAsync(desk);
-        Done(await desk.Extras.ChangeAsync(Desk.Actor, tenant.Id, extras => extras with
+        var app = await OpenWithPlanAsync();
+        var tenant = await TenantAsync(app);
+        Done(await app.Extras.ChangeAsync(TestApp.Actor, tenant.Id, extras => extras with
         {
             Endpoints = [Endpoint],
             SigningPairs = [new UrlSigningPair("one", PairKey, PairKey)],
         }, null, Token));
 
-        var edge = await ExtrasOfAsync(desk, Edge);
-        var sender = await ExtrasOfAsync(desk, Sender);
+        var edge = await ExtrasOfAsync(app, Edge);
+        var sender = await ExtrasOfAsync(app, Sender);
 
         Assert.Empty(Assert.Single(edge.Endpoints).Secrets);
         Assert.Equal([Secret], Assert.Single(sender.Endpoints).Secrets);
         Assert.Equal(PairKey, Assert.Single(edge.SigningPairs).Key);
         Assert.DoesNotContain(
-            await AuditAsync(desk), entry => entry.ToString().Contains(Secret) || entry.ToString().Contains(PairKey));
+            await AuditAsync(app), entry => entry.ToString().Contains(Secret) || entry.ToString().Contains(PairKey));
     }
 
     [Fact]
     public async Task Extras_StandSealedInTheDatabase()
     {
-        var desk = await OpenWithPlanAsync();
-        var tenant = await TenantAsync(desk);
-        Done(await desk.Extras.ChangeAsync(
-            Desk.Actor, tenant.Id, extras => extras with { Endpoints = [Endpoint] }, null, Token));
+        var app = await OpenWithPlanAsync();
+        var tenant = await TenantAsync(app);
+        Done(await app.Extras.ChangeAsync(
+            TestApp.Actor, tenant.Id, extras => extras with { Endpoints = [Endpoint] }, null, Token));
 
-        await using var db = desk.Door.Open();
+        await using var db = app.Proxy.Open();
         var stored = (await db.Tenants.AsNoTracking().SingleAsync(row => row.Id == tenant.Id, Token)).Extras!;
 
         Assert.DoesNotContain("whsec", Encoding.Latin1.GetString(stored), StringComparison.Ordinal);
-        Assert.Equal(Secret, Assert.Single(Done(await desk.Extras.FindAsync(tenant.Id, Token)).Endpoints).Secrets[0]);
+        Assert.Equal(Secret, Assert.Single(Done(await app.Extras.FindAsync(tenant.Id, Token)).Endpoints).Secrets[0]);
     }
 
     [Fact]
     public async Task Extras_OfOneTenantInAnothersRow_DoNotOpen()
     {
-        var desk = await OpenWithPlanAsync();
-        var (tenant, thief) = (await TenantAsync(desk), await TenantAsync(desk, "Thief"));
-        Done(await desk.Extras.ChangeAsync(
-            Desk.Actor, tenant.Id, extras => extras with { Endpoints = [Endpoint] }, null, Token));
-        await using (var db = desk.Door.Open())
+        var app = await OpenWithPlanAsync();
+        var (tenant, thief) = (await TenantAsync(app), await TenantAsync(app, "Thief"));
+        Done(await app.Extras.ChangeAsync(
+            TestApp.Actor, tenant.Id, extras => extras with { Endpoints = [Endpoint] }, null, Token));
+        await using (var db = app.Proxy.Open())
         {
             var rows = await db.Tenants.ToDictionaryAsync(row => row.Id, Token);
             rows[thief.Id].Extras = rows[tenant.Id].Extras;
             await db.SaveChangesAsync(Token);
         }
 
-        await Assert.ThrowsAsync<InvalidDataException>(() => desk.Extras.FindAsync(thief.Id, Token));
-        var told = await Assert.ThrowsAsync<IdentityFeedException>(() => FollowAsync(desk));
+        await Assert.ThrowsAsync<InvalidDataException>(() => app.Extras.FindAsync(thief.Id, Token));
+        var told = await Assert.ThrowsAsync<IdentityFeedException>(() => FollowAsync(app));
 
         Assert.Contains("SealFile", told.Message, StringComparison.Ordinal);
     }
@@ -70,28 +70,28 @@ public abstract partial class ManagementContract
     [Fact]
     public async Task Presets_AreKeptInCanonicalText()
     {
-        var desk = await OpenWithPlanAsync();
-        var tenant = await TenantAsync(desk);
+        var app = await OpenWithPlanAsync();
+        var tenant = await TenantAsync(app);
 
-        Done(await desk.Extras.ChangeAsync(Desk.Actor, tenant.Id, extras => extras with
+        Done(await app.Extras.ChangeAsync(TestApp.Actor, tenant.Id, extras => extras with
         {
             Presets = new Dictionary<string, string> { ["card"] = "?format=webp&width=0300" },
         }, null, Token));
 
         Assert.Equal(
-            "width=300&format=webp", Done(await desk.Extras.FindAsync(tenant.Id, Token)).Presets["card"]);
+            "width=300&format=webp", Done(await app.Extras.FindAsync(tenant.Id, Token)).Presets["card"]);
     }
 
     [Fact]
     public async Task Host_IsOneTenants()
     {
-        var desk = await OpenWithPlanAsync();
-        var (one, two) = (await TenantAsync(desk), await TenantAsync(desk, "Two"));
-        Done(await desk.Extras.ChangeAsync(Desk.Actor, one.Id, WithHost("img.example.com"), null, Token));
+        var app = await OpenWithPlanAsync();
+        var (one, two) = (await TenantAsync(app), await TenantAsync(app, "Two"));
+        Done(await app.Extras.ChangeAsync(TestApp.Actor, one.Id, WithHost("img.example.com"), null, Token));
 
-        var taken = await desk.Extras.ChangeAsync(Desk.Actor, two.Id, WithHost("img.example.com"), null, Token);
-        Done(await desk.Extras.ChangeAsync(Desk.Actor, one.Id, extras => extras with { Hosts = [] }, null, Token));
-        var free = await desk.Extras.ChangeAsync(Desk.Actor, two.Id, WithHost("img.example.com"), null, Token);
+        var taken = await app.Extras.ChangeAsync(TestApp.Actor, two.Id, WithHost("img.example.com"), null, Token);
+        Done(await app.Extras.ChangeAsync(TestApp.Actor, one.Id, extras => extras with { Hosts = [] }, null, Token));
+        var free = await app.Extras.ChangeAsync(TestApp.Actor, two.Id, WithHost("img.example.com"), null, Token);
 
         Refused(RefusalCode.Conflict, taken);
         Done(free);
@@ -128,27 +128,27 @@ public abstract partial class ManagementContract
     public async Task Extras_ThatCannotBe_AreRefused(string what, TenantExtras extras)
     {
         Assert.NotEmpty(what);
-        var desk = await OpenWithPlanAsync();
-        var tenant = await TenantAsync(desk);
+        var app = await OpenWithPlanAsync();
+        var tenant = await TenantAsync(app);
 
-        var outcome = await desk.Extras.ChangeAsync(Desk.Actor, tenant.Id, _ => extras, null, Token);
+        var outcome = await app.Extras.ChangeAsync(TestApp.Actor, tenant.Id, _ => extras, null, Token);
 
         Refused(RefusalCode.Invalid, outcome);
-        Assert.Equal(tenant, Done(await desk.Tenants.FindAsync(tenant.Id, Token)));
+        Assert.Equal(tenant, Done(await app.Tenants.FindAsync(tenant.Id, Token)));
     }
 
     [Fact]
     public async Task Extras_BeyondTheirBytes_AreRefused()
     {
-        var desk = await OpenWithPlanAsync();
-        var tenant = await TenantAsync(desk);
+        var app = await OpenWithPlanAsync();
+        var tenant = await TenantAsync(app);
         var far = "https://example.com/" + new string('a', 2_000);
         var endpoints = Enumerable.Range(0, 20).Select(n => Endpoint with { Name = $"e{n}", Url = far });
         var sources = Enumerable.Range(0, 100).Select(n => new AllowedSource("https", Label(n), null));
 
-        var outcome = await desk.Extras.ChangeAsync(
-            Desk.Actor, tenant.Id, extras => extras with { Endpoints = [.. endpoints], Sources = [.. sources] }, null,
-            Token);
+        var outcome = await app.Extras.ChangeAsync(
+            TestApp.Actor, tenant.Id, extras => extras with { Endpoints = [.. endpoints], Sources = [.. sources] },
+            null, Token);
 
         Refused(RefusalCode.Limit, outcome);
     }
@@ -157,9 +157,9 @@ public abstract partial class ManagementContract
     private static string Label(int number) =>
         string.Join('.', Enumerable.Repeat(new string('a', 60), 4)) + FormattableString.Invariant($".e{number:D2}");
 
-    private static async Task<TenantExtras> ExtrasOfAsync(Desk desk, IdentityReader reader)
+    private static async Task<TenantExtras> ExtrasOfAsync(TestApp app, IdentityReader reader)
     {
-        var page = await desk.Feed.ChangesAsync(reader, 0, TimeSpan.Zero, Token);
+        var page = await app.Feed.ChangesAsync(reader, 0, TimeSpan.Zero, Token);
         return Assert.Single(page.Entries.OfType<TenantEntry>()).Extras!;
     }
 }

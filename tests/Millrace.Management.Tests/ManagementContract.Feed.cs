@@ -8,12 +8,12 @@ public abstract partial class ManagementContract
     [Fact]
     public async Task Changes_WhileWaiting_ComeWithOwnCommits()
     {
-        var desk = await OpenWithPlanAsync(settings: ("PollInterval", "00:00:10"));
-        var head = (await FollowAsync(desk)).Reaches;
+        var app = await OpenWithPlanAsync(settings: ("PollInterval", "00:00:10"));
+        var head = (await FollowAsync(app)).Reaches;
 
-        var waiting = desk.Feed.ChangesAsync(Edge, head, TimeSpan.FromSeconds(30), Token).AsTask();
+        var waiting = app.Feed.ChangesAsync(Edge, head, TimeSpan.FromSeconds(30), Token).AsTask();
         await Task.Yield();
-        var tenant = await TenantAsync(desk);
+        var tenant = await TenantAsync(app);
         var page = await waiting.WaitAsync(TimeSpan.FromSeconds(9), Token);
 
         Assert.Equal(tenant.Id, Assert.IsType<TenantEntry>(Assert.Single(page.Entries)).Tenant);
@@ -23,10 +23,10 @@ public abstract partial class ManagementContract
     [Fact]
     public async Task Changes_WhenNothingChanges_AreAnEmptyPageAfterTheWait()
     {
-        var desk = await OpenWithPlanAsync();
-        var head = (await FollowAsync(desk)).Reaches;
+        var app = await OpenWithPlanAsync();
+        var head = (await FollowAsync(app)).Reaches;
 
-        var page = await desk.Feed.ChangesAsync(Edge, head, TimeSpan.FromMilliseconds(50), Token);
+        var page = await app.Feed.ChangesAsync(Edge, head, TimeSpan.FromMilliseconds(50), Token);
 
         Assert.Empty(page.Entries);
         Assert.Equal((head, head, false), (page.Reaches, page.Head, page.NeedsSnapshot));
@@ -35,9 +35,9 @@ public abstract partial class ManagementContract
     [Fact]
     public async Task Changes_AfterARevisionThatIsNone_NeedASnapshot()
     {
-        var desk = await OpenWithPlanAsync();
+        var app = await OpenWithPlanAsync();
 
-        var page = await desk.Feed.ChangesAsync(Edge, 1_000_000, TimeSpan.Zero, Token);
+        var page = await app.Feed.ChangesAsync(Edge, 1_000_000, TimeSpan.Zero, Token);
 
         Assert.True(page.NeedsSnapshot);
         Assert.Empty(page.Entries);
@@ -46,16 +46,16 @@ public abstract partial class ManagementContract
     [Fact]
     public async Task Changes_OfAnotherHistory_NeedASnapshotAtOnce()
     {
-        var desk = await OpenWithPlanAsync();
-        var tenant = await TenantAsync(desk);
-        var own = (await FollowAsync(desk)).Position;
+        var app = await OpenWithPlanAsync();
+        var tenant = await TenantAsync(app);
+        var own = (await FollowAsync(app)).Position;
         var other = own with { History = own.History![..^1] + (own.History[^1] == '0' ? '1' : '0') };
 
-        var stranger = await desk.Feed.ChangesAsync(Edge, other, TimeSpan.FromSeconds(30), Token);
-        var missing = await desk.Feed.ChangesAsync(
+        var stranger = await app.Feed.ChangesAsync(Edge, other, TimeSpan.FromSeconds(30), Token);
+        var missing = await app.Feed.ChangesAsync(
             Edge, own with { History = "1000-0a" }, TimeSpan.FromSeconds(30), Token);
-        await KeyAsync(desk, tenant.Id);
-        var followed = await desk.Feed.ChangesAsync(Edge, own, TimeSpan.Zero, Token);
+        await KeyAsync(app, tenant.Id);
+        var followed = await app.Feed.ChangesAsync(Edge, own, TimeSpan.Zero, Token);
 
         Assert.True(stranger.NeedsSnapshot);
         Assert.True(missing.NeedsSnapshot);
@@ -67,82 +67,82 @@ public abstract partial class ManagementContract
     [Fact]
     public async Task Changes_WhenRemovalsWereForgotten_NeedASnapshot()
     {
-        var desk = await OpenWithPlanAsync(Time, ("RemovalsKept", "01:00:00"));
-        var tenant = await TenantAsync(desk);
-        var key = await KeyAsync(desk, tenant.Id);
-        var old = await FollowAsync(desk);
-        Done(await desk.Keys.RevokeAsync(Desk.Actor, tenant.Id, key.Key.Id, Token));
-        var recent = await FollowAsync(desk);
+        var app = await OpenWithPlanAsync(Time, ("RemovalsKept", "01:00:00"));
+        var tenant = await TenantAsync(app);
+        var key = await KeyAsync(app, tenant.Id);
+        var old = await FollowAsync(app);
+        Done(await app.Keys.RevokeAsync(TestApp.Actor, tenant.Id, key.Key.Id, Token));
+        var recent = await FollowAsync(app);
 
         Time.Advance(TimeSpan.FromHours(2));
-        await desk.Housekeeping.RunOnceAsync(Token);
-        var oldPage = await desk.Feed.ChangesAsync(Edge, old.Reaches, TimeSpan.Zero, Token);
-        var recentPage = await desk.Feed.ChangesAsync(Edge, recent.Reaches, TimeSpan.Zero, Token);
+        await app.Housekeeping.RunOnceAsync(Token);
+        var oldPage = await app.Feed.ChangesAsync(Edge, old.Reaches, TimeSpan.Zero, Token);
+        var recentPage = await app.Feed.ChangesAsync(Edge, recent.Reaches, TimeSpan.Zero, Token);
 
         Assert.True(oldPage.NeedsSnapshot);
         Assert.False(recentPage.NeedsSnapshot);
-        Assert.Empty(await desk.Keys.ListAsync(tenant.Id, Token));
-        var fresh = await SnapshotAsync(desk);
-        Assert.Equal(await desk.Feed.DigestAsync(Edge, Token), fresh.Digest);
+        Assert.Empty(await app.Keys.ListAsync(tenant.Id, Token));
+        var fresh = await SnapshotAsync(app);
+        Assert.Equal(await app.Feed.DigestAsync(Edge, Token), fresh.Digest);
     }
 
     [Fact]
     public async Task Pages_OfManyEntries_EndAnywhereAndLoseNone()
     {
-        var desk = await OpenWithPlanAsync();
+        var app = await OpenWithPlanAsync();
         for (var batch = 0; batch < 3; batch++)
         {
-            Done(await desk.Tenants.CreateAsync(
-                Desk.Actor, [.. Enumerable.Repeat(new NewTenant("Acme", Plan), 999)], Token));
+            Done(await app.Tenants.CreateAsync(
+                TestApp.Actor, [.. Enumerable.Repeat(new NewTenant("Acme", Plan), 999)], Token));
         }
 
-        var first = await desk.Feed.ChangesAsync(Edge, 0, TimeSpan.Zero, Token);
-        var changes = await FollowAsync(desk);
-        var snapshot = await SnapshotAsync(desk);
+        var first = await app.Feed.ChangesAsync(Edge, 0, TimeSpan.Zero, Token);
+        var changes = await FollowAsync(app);
+        var snapshot = await SnapshotAsync(app);
 
         Assert.Equal(IdentityPages.EntriesMax, first.Entries.Count);
         Assert.True(first.Reaches < first.Head);
         Assert.Equal(first.Entries[^1].Revision, first.Reaches);
         Assert.Equal(2_998, changes.Count);
-        Assert.Equal(await desk.Feed.DigestAsync(Edge, Token), changes.Digest);
+        Assert.Equal(await app.Feed.DigestAsync(Edge, Token), changes.Digest);
         Assert.Equal(changes.Digest, snapshot.Digest);
     }
 
     [Fact]
     public async Task Plan_OfManyWithTheirOwnLimits_IsToldInPagesThatTravel()
     {
-        var desk = await OpenWithPlanAsync();
+        var app = await OpenWithPlanAsync();
         var tenants = new List<TenantView>();
         for (var batch = 0; batch < 2; batch++)
         {
-            tenants.AddRange(Done(await desk.Tenants.CreateAsync(
-                Desk.Actor, [.. Enumerable.Repeat(new NewTenant("Acme", Plan), 600)], Token)));
+            tenants.AddRange(Done(await app.Tenants.CreateAsync(
+                TestApp.Actor, [.. Enumerable.Repeat(new NewTenant("Acme", Plan), 600)], Token)));
         }
-        await using (var db = desk.Door.Open())
+        await using (var db = app.Proxy.Open())
         {
             foreach (var row in db.Tenants) row.Overrides = """{"burst":7}""";
             await db.SaveChangesAsync(Token);
         }
-        var table = await FollowAsync(desk);
+        var table = await FollowAsync(app);
 
-        Done(await desk.Plans.PutAsync(Desk.Actor, Plan, Desk.Terms(requestsPerSecond: 99), null, Token));
+        Done(await app.Plans.PutAsync(TestApp.Actor, Plan, TestApp.Terms(requestsPerSecond: 99), null, Token));
         var reaches = table.Reaches;
         for (var rounds = 0; rounds < 3; rounds++)
         {
-            var page = IdentityPages.Cut(await desk.Feed.ChangesAsync(Edge, reaches, TimeSpan.Zero, Token)).First();
+            var page = IdentityPages.Cut(await app.Feed.ChangesAsync(Edge, reaches, TimeSpan.Zero, Token)).First();
             table.Apply(page);
             Assert.True(page.Reaches > reaches || page.Reaches == page.Head);
             reaches = page.Reaches;
         }
 
-        Assert.Equal(await desk.Feed.DigestAsync(Edge, Token), table.Digest);
+        Assert.Equal(await app.Feed.DigestAsync(Edge, Token), table.Digest);
     }
 
     [Fact]
     public async Task LiveEdges_AreCountedWhateverReplicaTheyAsk()
     {
         var (one, two) = (await OpenWithPlanAsync(Time), await OpenAsync(Time));
-        async Task<int> AskAsync(Desk desk, string edge) => (await desk.Feed.ChangesAsync(
+        async Task<int> AskAsync(TestApp app, string edge) => (await app.Feed.ChangesAsync(
             new IdentityReader(edge, IdentityRole.Edge), 0, TimeSpan.Zero, Token)).LiveEdges;
 
         var alone = await AskAsync(one, "edge-a");
@@ -163,8 +163,8 @@ public abstract partial class ManagementContract
         var (one, two) = (await OpenWithPlanAsync(Time), await OpenAsync(Time));
         var stays = new IdentityReader("edge-a", IdentityRole.Edge);
         var leaves = stays with { Id = "edge-b" };
-        async Task<int> AskAsync(Desk desk, IdentityReader edge) =>
-            (await desk.Feed.ChangesAsync(edge, 0, TimeSpan.Zero, Token)).LiveEdges;
+        async Task<int> AskAsync(TestApp app, IdentityReader edge) =>
+            (await app.Feed.ChangesAsync(edge, 0, TimeSpan.Zero, Token)).LiveEdges;
 
         await AskAsync(one, stays);
         var both = await AskAsync(two, leaves);
@@ -178,10 +178,10 @@ public abstract partial class ManagementContract
         Assert.Equal((2, 1, 1), (both, alone, await AskAsync(one, stays)));
     }
 
-    private static async Task<IdentityTable> SnapshotAsync(Desk desk)
+    private static async Task<IdentityTable> SnapshotAsync(TestApp app)
     {
         var table = new IdentityTable();
-        await foreach (var page in desk.Feed.SnapshotAsync(Edge, Token)) table.Apply(page);
+        await foreach (var page in app.Feed.SnapshotAsync(Edge, Token)) table.Apply(page);
         return table;
     }
 }

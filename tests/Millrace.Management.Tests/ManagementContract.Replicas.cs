@@ -11,9 +11,9 @@ public abstract partial class ManagementContract
     [Fact]
     public async Task Model_HasNoChangeThatNoMigrationHas()
     {
-        var desk = await OpenAsync();
+        var app = await OpenAsync();
 
-        await using var db = desk.Door.Open();
+        await using var db = app.Proxy.Open();
 
         Assert.False(db.Database.HasPendingModelChanges(), "Run: ./dev migration NameOfTheChange");
     }
@@ -21,18 +21,18 @@ public abstract partial class ManagementContract
     [Fact]
     public async Task Open_ByManyAtOnce_MigratesOnce()
     {
-        var desks = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => Task.Run(() => OpenAsync(), Token)));
+        var apps = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => Task.Run(() => OpenAsync(), Token)));
 
-        foreach (var desk in desks) await desk.Feed.DigestAsync(Edge, Token);
-        Done(await desks[7].Plans.PutAsync(Desk.Actor, Plan, Desk.Terms(), null, Token));
-        Assert.NotNull((await desks[0].Plans.FindAsync(Plan, Token)).Value);
+        foreach (var app in apps) await app.Feed.DigestAsync(Edge, Token);
+        Done(await apps[7].Plans.PutAsync(TestApp.Actor, Plan, TestApp.Terms(), null, Token));
+        Assert.NotNull((await apps[0].Plans.FindAsync(Plan, Token)).Value);
     }
 
     [Fact]
     public async Task Open_WhenANewerBuildHasBeenThere_IsRefused()
     {
-        var desk = await OpenAsync();
-        await using (var db = desk.Door.Open())
+        var app = await OpenAsync();
+        await using (var db = app.Proxy.Open())
         {
             await db.Database.ExecuteSqlAsync(
                 $"""INSERT INTO "__EFMigrationsHistory" VALUES ('99990101000000_Later', '99.0.0')""", Token);
@@ -57,18 +57,18 @@ public abstract partial class ManagementContract
     [Fact]
     public async Task Change_OfOneTenantByTwoReplicas_IsDoneByOneOfThemEachTime()
     {
-        var desks = new[] { await OpenWithPlanAsync(), await OpenAsync() };
-        var tenant = await TenantAsync(desks[0]);
+        var apps = new[] { await OpenWithPlanAsync(), await OpenAsync() };
+        var tenant = await TenantAsync(apps[0]);
 
-        var won = await Task.WhenAll(desks.SelectMany(desk => Enumerable.Range(0, 2).Select(_ => Task.Run(async () =>
+        var won = await Task.WhenAll(apps.SelectMany(app => Enumerable.Range(0, 2).Select(_ => Task.Run(async () =>
         {
             var won = 0;
             for (var change = 0; change < 25; change++)
             {
-                var seen = Done(await desk.Tenants.FindAsync(tenant.Id, Token));
+                var seen = Done(await app.Tenants.FindAsync(tenant.Id, Token));
                 var next = int.TryParse(seen.Name, out var number) ? number + 1 : 1;
-                var outcome = await desk.Tenants.ChangeAsync(
-                    Desk.Actor, tenant.Id, new TenantChange { Name = $"{next}" }, seen.Revision, Token);
+                var outcome = await app.Tenants.ChangeAsync(
+                    TestApp.Actor, tenant.Id, new TenantChange { Name = $"{next}" }, seen.Revision, Token);
                 if (outcome.Refusal is null) won++;
                 else Refused(RefusalCode.Outdated, outcome);
             }
@@ -76,45 +76,45 @@ public abstract partial class ManagementContract
         }, Token))));
 
         // Each that was done counted on from the one before it: none was lost beneath another.
-        var last = Done(await desks[1].Tenants.FindAsync(tenant.Id, Token));
+        var last = Done(await apps[1].Tenants.FindAsync(tenant.Id, Token));
         Assert.Equal(FormattableString.Invariant($"{won.Sum()}"), last.Name);
-        await AssertSoundAsync(desks[0]);
+        await AssertSoundAsync(apps[0]);
     }
 
     [Fact]
     public async Task Changes_OfTwoReplicas_AppearInTheOrderOfTheirRevisions()
     {
-        var desks = new[] { await OpenWithPlanAsync(), await OpenAsync() };
+        var apps = new[] { await OpenWithPlanAsync(), await OpenAsync() };
         using var done = new CancellationTokenSource();
         var table = new IdentityTable();
         var reading = Task.Run(async () =>
         {
-            while (!done.IsCancellationRequested) await FollowAsync(desks[1], table);
+            while (!done.IsCancellationRequested) await FollowAsync(apps[1], table);
         }, Token);
 
-        await Task.WhenAll(desks.SelectMany(desk => Enumerable.Range(0, 2).Select(_ => Task.Run(async () =>
+        await Task.WhenAll(apps.SelectMany(app => Enumerable.Range(0, 2).Select(_ => Task.Run(async () =>
         {
-            for (var change = 0; change < 25; change++) await TenantAsync(desk);
+            for (var change = 0; change < 25; change++) await TenantAsync(app);
         }, Token))));
         await done.CancelAsync();
         await reading;
-        await FollowAsync(desks[1], table);
+        await FollowAsync(apps[1], table);
 
         // Had a revision appeared behind a reader, the reader would lack it for good.
         Assert.Equal(101, table.Count);
-        Assert.Equal(await desks[0].Feed.DigestAsync(Edge, Token), table.Digest);
+        Assert.Equal(await apps[0].Feed.DigestAsync(Edge, Token), table.Digest);
     }
 
     [Fact]
     public async Task Host_WantedByManyAtOnce_IsOneTenants()
     {
-        var desks = new[] { await OpenWithPlanAsync(), await OpenAsync() };
+        var apps = new[] { await OpenWithPlanAsync(), await OpenAsync() };
         var tenants = new List<TenantView>();
-        for (var number = 0; number < 8; number++) tenants.Add(await TenantAsync(desks[0]));
+        for (var number = 0; number < 8; number++) tenants.Add(await TenantAsync(apps[0]));
 
         var outcomes = await Task.WhenAll(tenants.Select((tenant, index) => Task.Run(
-            () => desks[index % 2].Extras.ChangeAsync(
-                Desk.Actor, tenant.Id, WithHost("img.example.com"), null, Token), Token)));
+            () => apps[index % 2].Extras.ChangeAsync(
+                TestApp.Actor, tenant.Id, WithHost("img.example.com"), null, Token), Token)));
 
         Assert.Single(outcomes, outcome => outcome.Refusal is null);
         Assert.All(outcomes.Where(outcome => outcome.Refusal is not null), lost => Refused(RefusalCode.Conflict, lost));
@@ -123,14 +123,14 @@ public abstract partial class ManagementContract
     [Fact]
     public async Task Audit_TellsWhoDidWhatToWhom()
     {
-        var desk = await OpenWithPlanAsync(Time);
-        var (tenant, other) = (await TenantAsync(desk), await TenantAsync(desk, "Other"));
-        var key = await KeyAsync(desk, tenant.Id);
+        var app = await OpenWithPlanAsync(Time);
+        var (tenant, other) = (await TenantAsync(app), await TenantAsync(app, "Other"));
+        var key = await KeyAsync(app, tenant.Id);
         Time.Advance(TimeSpan.FromMinutes(1));
-        Done(await desk.Keys.RevokeAsync("alice", tenant.Id, key.Key.Id, Token));
+        Done(await app.Keys.RevokeAsync("alice", tenant.Id, key.Key.Id, Token));
 
         async Task<IEnumerable<string>> ActionsAsync(AuditFilter filter) =>
-            (await desk.Audit.FindAsync(filter, null, 100, Token)).Select(entry => entry.Action);
+            (await app.Audit.FindAsync(filter, null, 100, Token)).Select(entry => entry.Action);
 
         Assert.Equal(["key.revoke", "key.create", "tenant.create"], await ActionsAsync(new() { Tenant = tenant.Id }));
         Assert.Equal(["tenant.create"], await ActionsAsync(new() { Tenant = other.Id }));
@@ -146,33 +146,33 @@ public abstract partial class ManagementContract
     [InlineData("DELETE FROM audit")]
     public async Task Audit_IsOnlyAddedTo(string sql)
     {
-        var desk = await OpenWithPlanAsync();
-        await TenantAsync(desk);
-        var before = await AuditAsync(desk);
+        var app = await OpenWithPlanAsync();
+        await TenantAsync(app);
+        var before = await AuditAsync(app);
 
-        await using (var db = desk.Door.Open())
+        await using (var db = app.Proxy.Open())
         {
             var refused = await Assert.ThrowsAnyAsync<Exception>(
                 () => db.Database.ExecuteSqlRawAsync(sql, Token));
             Assert.Contains("only added to", refused.Message, StringComparison.Ordinal);
         }
 
-        Assert.Equal(before, await AuditAsync(desk));
+        Assert.Equal(before, await AuditAsync(app));
     }
 
     [Fact]
     public async Task AuditPages_LoseAndRepeatNone()
     {
-        var desk = await OpenWithPlanAsync();
-        Done(await desk.Tenants.CreateAsync(
-            Desk.Actor, [.. Enumerable.Repeat(new NewTenant("Acme", Plan), 25)], Token));
-        for (var number = 0; number < 25; number++) await TenantAsync(desk);
+        var app = await OpenWithPlanAsync();
+        Done(await app.Tenants.CreateAsync(
+            TestApp.Actor, [.. Enumerable.Repeat(new NewTenant("Acme", Plan), 25)], Token));
+        for (var number = 0; number < 25; number++) await TenantAsync(app);
 
         var all = new List<AuditEntry>();
         IReadOnlyList<AuditEntry> page;
         do
         {
-            page = await desk.Audit.ListAsync(all.Count == 0 ? null : all[^1].Mark, null, 7, Token);
+            page = await app.Audit.ListAsync(all.Count == 0 ? null : all[^1].Mark, null, 7, Token);
             all.AddRange(page);
         }
         while (page.Count > 0);

@@ -12,7 +12,7 @@ public abstract partial class ManagementContract : IAsyncLifetime
 {
     protected const string Plan = "free";
 
-    private readonly List<Desk> _desks = [];
+    private readonly List<TestApp> _apps = [];
     private readonly string _folder = Directory.CreateTempSubdirectory("millrace-management-").FullName;
     private Dictionary<string, string?> _settings = [];
 
@@ -32,35 +32,35 @@ public abstract partial class ManagementContract : IAsyncLifetime
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var desk in _desks) await desk.DisposeAsync();
+        foreach (var app in _apps) await app.DisposeAsync();
         Directory.Delete(_folder, recursive: true);
         GC.SuppressFinalize(this);
     }
 
     /// <summary>One more process over this test's database.</summary>
-    protected async Task<Desk> OpenAsync(TimeProvider? time = null, params (string Name, string Value)[] settings)
+    protected async Task<TestApp> OpenAsync(TimeProvider? time = null, params (string Name, string Value)[] settings)
     {
         var all = new Dictionary<string, string?>(_settings);
         foreach (var (name, value) in settings) all["Management:Store:" + name] = value;
-        var desk = await Desk.OpenAsync(all, time);
-        lock (_desks) _desks.Add(desk);
-        return desk;
+        var app = await TestApp.OpenAsync(all, time);
+        lock (_apps) _apps.Add(app);
+        return app;
     }
 
     /// <summary>A process over this test's database, which has a plan.</summary>
-    protected async Task<Desk> OpenWithPlanAsync(
+    protected async Task<TestApp> OpenWithPlanAsync(
         TimeProvider? time = null, params (string Name, string Value)[] settings)
     {
-        var desk = await OpenAsync(time, settings);
-        Done(await desk.Plans.PutAsync(Desk.Actor, Plan, Desk.Terms(), null, Token));
-        return desk;
+        var app = await OpenAsync(time, settings);
+        Done(await app.Plans.PutAsync(TestApp.Actor, Plan, TestApp.Terms(), null, Token));
+        return app;
     }
 
-    protected static async Task<TenantView> TenantAsync(Desk desk, string name = "Acme") =>
-        Done(await desk.Tenants.CreateAsync(Desk.Actor, new NewTenant(name, Plan), Token));
+    protected static async Task<TenantView> TenantAsync(TestApp app, string name = "Acme") =>
+        Done(await app.Tenants.CreateAsync(TestApp.Actor, new NewTenant(name, Plan), Token));
 
-    protected static async Task<NewKey> KeyAsync(Desk desk, string tenant, DateTimeOffset? expiresAt = null) =>
-        Done(await desk.Keys.CreateAsync(Desk.Actor, tenant, new KeyRequest("", KeyScopes.All, expiresAt), Token));
+    protected static async Task<NewKey> KeyAsync(TestApp app, string tenant, DateTimeOffset? expiresAt = null) =>
+        Done(await app.Keys.CreateAsync(TestApp.Actor, tenant, new KeyRequest("", KeyScopes.All, expiresAt), Token));
 
     /// <summary>The value of what must not be refused.</summary>
     protected static T Done<T>(Outcome<T> outcome)
@@ -78,12 +78,12 @@ public abstract partial class ManagementContract : IAsyncLifetime
     }
 
     /// <summary>A reader that knows all that a desk tells now.</summary>
-    protected static async Task<IdentityTable> FollowAsync(Desk desk, IdentityTable? table = null)
+    protected static async Task<IdentityTable> FollowAsync(TestApp app, IdentityTable? table = null)
     {
         table ??= new IdentityTable();
         while (true)
         {
-            var page = await desk.Feed.ChangesAsync(Edge, table.Reaches, TimeSpan.Zero, Token);
+            var page = await app.Feed.ChangesAsync(Edge, table.Reaches, TimeSpan.Zero, Token);
             Assert.False(page.NeedsSnapshot);
             table.Apply(page);
             if (page.Reaches == page.Head) return table;
@@ -91,22 +91,22 @@ public abstract partial class ManagementContract : IAsyncLifetime
     }
 
     /// <summary>That feed, digest, counter and audit tell one story.</summary>
-    protected static async Task AssertSoundAsync(Desk desk)
+    protected static async Task AssertSoundAsync(TestApp app)
     {
-        var table = await FollowAsync(desk);
-        var digest = await desk.Feed.DigestAsync(Edge, Token);
+        var table = await FollowAsync(app);
+        var digest = await app.Feed.DigestAsync(Edge, Token);
         Assert.Equal(digest, table.Digest);
-        var audit = await AuditAsync(desk);
+        var audit = await AuditAsync(app);
         Assert.All(audit, entry => Assert.True(entry.Mark.Revision <= digest.Revision));
         Assert.Equal(audit.Count, audit.DistinctBy(entry => entry.Mark).Count());
     }
 
-    private static async Task<List<Audit.AuditEntry>> AuditAsync(Desk desk)
+    private static async Task<List<Audit.AuditEntry>> AuditAsync(TestApp app)
     {
         var all = new List<Audit.AuditEntry>();
         while (true)
         {
-            var page = await desk.Audit.ListAsync(
+            var page = await app.Audit.ListAsync(
                 all.Count == 0 ? null : all[^1].Mark, null, Audit.AuditReader.PageMax, Token);
             all.AddRange(page);
             if (page.Count < Audit.AuditReader.PageMax) return all;

@@ -53,7 +53,7 @@ internal sealed class ManagementServer : IAsyncDisposable
             .Prepend(("Management:Callers:WrongAtOnce", "1000"))
             .Prepend(("Management:Serving:DrainDelay", "00:00:00"))
             .GroupBy(each => each.Item1).ToDictionary(each => each.Key, each => (string?)each.Last().Item2));
-        builder.Configuration.AddInMemoryCollection(Desk.Sqlite(folder));
+        builder.Configuration.AddInMemoryCollection(TestApp.Sqlite(folder));
         builder.Services.AddManagementStore().AddManagementHttp(7);
         if (feed is not null) builder.Services.AddSingleton(feed);
         var app = builder.Build();
@@ -67,7 +67,7 @@ internal sealed class ManagementServer : IAsyncDisposable
     {
         var tokens = App.Services.GetRequiredService<OperatorTokens>();
         var name = role.ToString().ToLowerInvariant();
-        return (await tokens.CreateAsync(Desk.Actor, name, role, TestContext.Current.CancellationToken)).Value!;
+        return (await tokens.CreateAsync(TestApp.Actor, name, role, TestContext.Current.CancellationToken)).Value!;
     }
 
     /// <summary>A tenant, and a key of it.</summary>
@@ -76,9 +76,9 @@ internal sealed class ManagementServer : IAsyncDisposable
     {
         var cancel = TestContext.Current.CancellationToken;
         await App.Services.GetRequiredService<PlanRepository>().PutAsync(
-            Desk.Actor, "free", Desk.Terms(), null, cancel);
+            TestApp.Actor, "free", TestApp.Terms(), null, cancel);
         var tenant = await App.Services.GetRequiredService<TenantRepository>()
-            .CreateAsync(Desk.Actor, new NewTenant(name, "free"), cancel);
+            .CreateAsync(TestApp.Actor, new NewTenant(name, "free"), cancel);
         var (key, id) = await KeyAsync(tenant.Value!.Id, scopes);
         return (tenant.Value.Id, key, id);
     }
@@ -87,7 +87,7 @@ internal sealed class ManagementServer : IAsyncDisposable
     public async Task<(string Key, string Id)> KeyAsync(string tenant, KeyScopes scopes)
     {
         var made = await App.Services.GetRequiredService<KeyRepository>().CreateAsync(
-            Desk.Actor, tenant, new KeyRequest("tests", scopes, null), TestContext.Current.CancellationToken);
+            TestApp.Actor, tenant, new KeyRequest("tests", scopes, null), TestContext.Current.CancellationToken);
         return (made.Value!.Text, made.Value.Key.Id);
     }
 

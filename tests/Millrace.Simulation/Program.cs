@@ -2,26 +2,26 @@ using System.Globalization;
 using Millrace.Simulation;
 using Millrace.Simulation.Bugs;
 
-if (Wish.Read(args) is not { } wish)
+if (Requested.Read(args) is not { } requested)
 {
-    await Console.Error.WriteLineAsync(Wish.Usage);
+    await Console.Error.WriteLineAsync(Requested.Usage);
     return 2;
 }
-if (wish.Seed is { } seed)
+if (requested.Seed is { } seed)
 {
-    await Console.Out.WriteLineAsync(SeedReport.Of(seed, wish.Bug, int.MaxValue));
-    return SeedRun.Of(seed, wish.Bug).Broken is null ? 0 : 1;
+    await Console.Out.WriteLineAsync(SeedReport.Of(seed, requested.Bug, int.MaxValue));
+    return SeedRun.Of(seed, requested.Bug).Broken is null ? 0 : 1;
 }
 var start = TimeProvider.System.GetTimestamp();
-var result = Sweep.Run(wish.First, wish.Seeds, wish.Bug, CancellationToken.None);
+var result = Sweep.Run(requested.First, requested.Seeds, requested.Bug, CancellationToken.None);
 var took = TimeProvider.System.GetElapsedTime(start);
-await Console.Out.WriteLineAsync(result.Tell(wish.First, took));
+await Console.Out.WriteLineAsync(result.Tell(requested.First, took));
 if (result.Failed is not { } failed) return 0;
-await Console.Out.WriteLineAsync(SeedReport.Of(failed.Seed, wish.Bug));
+await Console.Out.WriteLineAsync(SeedReport.Of(failed.Seed, requested.Bug));
 return 1;
 
 /// <summary>What the command line asks for.</summary>
-internal sealed record Wish
+internal sealed record Requested
 {
     /// <summary>How to ask.</summary>
     public static string Usage { get; } = """
@@ -40,18 +40,18 @@ internal sealed record Wish
     public PlantedBug Bug { get; init; }
 
     /// <returns>Null when it asks for something else.</returns>
-    public static Wish? Read(string[] words)
+    public static Requested? Read(string[] words)
     {
-        var wish = new Wish();
+        var requested = new Requested();
         foreach (var pair in words.Chunk(2))
         {
-            if (pair.Length < 2 || wish.With(pair[0], pair[1]) is not { } next) return null;
-            wish = next;
+            if (pair.Length < 2 || requested.With(pair[0], pair[1]) is not { } next) return null;
+            requested = next;
         }
-        return wish;
+        return requested;
     }
 
-    private Wish? With(string option, string value)
+    private Requested? With(string option, string value)
     {
         if (option == "--bug")
             return Enum.TryParse<PlantedBug>(value, ignoreCase: true, out var bug) ? this with { Bug = bug } : null;

@@ -144,7 +144,7 @@ internal sealed class Scenario : IDisposable
     private static string? Unended(WorkerHost worker)
     {
         if (worker.Now is not { } now) return "a worker that does not run";
-        return now.Health.InHand > 0 ? $"{now.Health.InHand} leases at {now.Process.Name}" : null;
+        return now.Health.InFlight > 0 ? $"{now.Health.InFlight} leases at {now.Process.Name}" : null;
     }
 
     private Guid? Unfinished()

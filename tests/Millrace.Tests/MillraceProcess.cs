@@ -76,7 +76,7 @@ internal sealed class MillraceProcess : IAsyncDisposable
     public async Task<int> ExitAsync()
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        patience.CancelAfter(Patience.Longest);
+        patience.CancelAfter(Wait.Longest);
         await _process.WaitForExitAsync(patience.Token);
         await Task.WhenAll(_outputRead, _errorsRead).WaitAsync(patience.Token);
         return _process.ExitCode;
@@ -90,7 +90,7 @@ internal sealed class MillraceProcess : IAsyncDisposable
             Signals.Send(Id, Signals.Kill);
             await _process.WaitForExitAsync(CancellationToken.None);
         }
-        await Patience.UntilAsync(() => !_kernels.Any(Signals.Lives), "the kernels were gone");
+        await Wait.UntilAsync(() => !_kernels.Any(Signals.Lives), "the kernels were gone");
         _process.Dispose();
         await _output.DisposeAsync();
     }

@@ -166,7 +166,7 @@ internal sealed class Sender : IAsyncDisposable
 
     // Nothing under way would notice that the clock leaps, and one try is to come.
     private async Task<bool> IsAtRestAsync() =>
-        _started.OfType<SendLoop>().Single().InHand == 0 && await DueAsync() is [var due]
+        _started.OfType<SendLoop>().Single().InFlight == 0 && await DueAsync() is [var due]
         && WebhookKeys.TimeOf(due) > Time.GetUtcNow();
 
     public async ValueTask DisposeAsync()

@@ -27,14 +27,14 @@ internal static class PlacesFigures
             places.Ask(names[index], Share, TimeSpan.FromMilliseconds(1))));
         figures.Add("a place taken and given back, ns", Nanoseconds(Tenants, index =>
         {
-            var place = places.Arrive(Wish(names[index]), TimeSpan.FromMilliseconds(2)).Place!;
+            var place = places.Arrive(Requested(names[index]), TimeSpan.FromMilliseconds(2)).Place!;
             places.Finish(place, TimeSpan.FromMilliseconds(2), TimeSpan.Zero);
         }));
         Fill(places, names);
         figures.Add("refused at a full edge, above its share, ns", Nanoseconds(Tenants, _ =>
-            places.Arrive(Wish(names[0]), TimeSpan.FromMilliseconds(3))));
+            places.Arrive(Requested(names[0]), TimeSpan.FromMilliseconds(3))));
         figures.Add("a place taken from the furthest above, of 10,000 tenants with two, ns", Nanoseconds(
-            Places / 4, index => places.Arrive(Wish(names[Places + index]), TimeSpan.FromMilliseconds(4))));
+            Places / 4, index => places.Arrive(Requested(names[Places + index]), TimeSpan.FromMilliseconds(4))));
         figures.Print();
         GC.KeepAlive(places);
     }
@@ -42,10 +42,10 @@ internal static class PlacesFigures
     // Half as many tenants as places, with two each.
     private static void Fill(TenantPlaces places, string[] names)
     {
-        for (var i = 0; i < Places; i++) places.Arrive(Wish(names[i / 2]), TimeSpan.FromMilliseconds(3));
+        for (var i = 0; i < Places; i++) places.Arrive(Requested(names[i / 2]), TimeSpan.FromMilliseconds(3));
     }
 
-    private static AdmissionRequest Wish(string tenant) =>
+    private static AdmissionRequest Requested(string tenant) =>
         new(tenant, 1, Lane.Interactive, null, 1, TimeSpan.FromDays(1));
 
     private static double Nanoseconds(int times, Action<int> step)

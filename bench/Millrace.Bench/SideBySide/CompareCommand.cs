@@ -14,7 +14,7 @@ internal static class CompareCommand
     private const int BriefSeconds = 1;
     private const int RequestsMin = 8;
 
-    // Until the servers are compiled; what a later job does anew, kernels and libraries have as native code.
+    // Until the servers are compiled; what a later job does again, kernels and libraries have as native code.
     private const int FirstWarmUp = 2400;
     private const int LaterWarmUp = 16;
 

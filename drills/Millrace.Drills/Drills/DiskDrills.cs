@@ -69,7 +69,7 @@ internal static class DiskDrills
     }
 
     // RabbitMQ 3.10 gives its copies of queues up when it cannot write their logs, some of them for good, and takes
-    // part all the same: consumers leave it by themselves. Then it is mended as operators are told to.
+    // part all the same: consumers leave it by themselves. Then it is repaired as operators are told to.
     private static async Task FillAsync(Scene scene, CancellationToken cancellationToken)
     {
         var (target, disk) = Of(scene, await LeaderAsync(scene));
@@ -80,7 +80,7 @@ internal static class DiskDrills
 
     private static async Task<string?> MendAsync(Scene scene, Target target)
     {
-        await Copies.MakeAnewAsync(scene.Region.Region.Brokers, [target.Name], CancellationToken.None);
+        await Copies.RebuildAsync(scene.Region.Region.Brokers, [target.Name], CancellationToken.None);
         return "it was made anew";
     }
 

@@ -39,7 +39,7 @@ internal static class PictureDrills
         var pictures = new ShownPictures(client, scene.Book, cancellationToken);
         var pump = new Pump(underWayMax, scene.Time);
         await Meanwhile.RunAsync(
-            // Many are asked for anew, so that the cache is written all the time; others are there.
+            // Many are asked for again, so that the cache is written all the time; others are there.
             stop => pump.RunAsync(
                 () => perSecond,
                 number => pictures.ShowAsync(callers[0], PictureOf(sources.Ports[0], number), Shown), stop),

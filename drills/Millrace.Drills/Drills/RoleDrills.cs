@@ -75,7 +75,7 @@ internal static class RoleDrills
         }
     }
 
-    // What it has in hand is done by then, and the queue has not heard of it.
+    // What it has in progress is done by then, and the queue has not heard of it.
     private static async Task LoseAckAsync(Scene scene, CancellationToken cancellationToken)
     {
         const double deafSeconds = 8;
@@ -102,7 +102,7 @@ internal static class RoleDrills
         await scene.DoAsync(new PauseFault(worker), 15, cancellationToken);
     }
 
-    // The worker that it chooses has jobs in hand when this returns.
+    // The worker that it chooses has jobs in progress when this returns.
     private static async Task<string> RushAsync(Scene scene, CancellationToken cancellationToken)
     {
         const double rush = 60;

@@ -44,7 +44,8 @@ internal static class WebhookDrills
             await scene.DoAsync(new KillFault(sender), 2, cancellationToken);
             await scene.PassAsync(1, cancellationToken);
         }
-        // For longer than the broker waits for it: what it had in hand is told by the other, and again when it wakes.
+        // For longer than the broker waits for it: what it had in progress is told by the other, and again when it
+        // wakes.
         await scene.DoAsync(new PauseFault(senders[scene.Random.Next(senders.Count)]), 12, cancellationToken);
         await scene.DoAsync(new KillFault(senders), 5, cancellationToken);
     }

@@ -4,7 +4,7 @@ using Millrace.Region.Running;
 
 namespace Millrace.Drills.Faults;
 
-/// <summary>An edge or a worker starts anew with a wrong clock; healed by starting it with the right one.</summary>
+/// <summary>An edge or a worker starts again with a wrong clock; healed by starting it with the right one.</summary>
 internal sealed class ClockFault(RunningRegion region, string name, TimeSpan ahead) : IFault
 {
     // Its log in JSON has the time of each line.

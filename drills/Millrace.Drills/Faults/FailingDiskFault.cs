@@ -4,7 +4,7 @@ namespace Millrace.Drills.Faults;
 
 /// <summary>
 /// Every write and flush of a process is answered with an I/O error, while it runs on. Healed as an operator does:
-/// the process is ended, the disk mounted anew, the process started.
+/// the process is ended, the disk mounted again, the process started.
 /// </summary>
 internal sealed class FailingDiskFault(Target target, HostDisk disk) : IFault
 {

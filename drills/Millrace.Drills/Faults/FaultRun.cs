@@ -7,7 +7,7 @@ internal sealed class FaultRun(HistoryRecorder book, Action<string> say, TimePro
 {
     private const string Nemesis = "nemesis";
 
-    /// <summary>Makes a fault, leaves it for so long, notes its trace, and mends it.</summary>
+    /// <summary>Makes a fault, leaves it for so long, notes its trace, and repairs it.</summary>
     public async Task DoAsync(IFault fault, TimeSpan length, CancellationToken cancellationToken)
     {
         Note(fault.Name, EntryType.Invoke, "", Operation.Fault);
@@ -44,7 +44,7 @@ internal sealed class FaultRun(HistoryRecorder book, Action<string> say, TimePro
         say(operation == Operation.Heal ? $"healed: {name}" : $"fault: {name} {trace}".TrimEnd());
     }
 
-    // Told before it is healed: what could not be made may not be mended either, and that would be all that is heard.
+    // Told before it is healed: what could not be made may not be repaired either, and that would be all that is heard.
     private bool IsTold(IFault fault, Exception exception)
     {
         say($"broke off: {fault.Name}: {exception.Message}");

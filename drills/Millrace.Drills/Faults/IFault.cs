@@ -1,6 +1,6 @@
 namespace Millrace.Drills.Faults;
 
-/// <summary>Something that goes wrong, and is mended again.</summary>
+/// <summary>Something that goes wrong, and is repaired again.</summary>
 internal interface IFault
 {
     /// <summary>As the history has it: what is done to whom.</summary>
@@ -12,6 +12,6 @@ internal interface IFault
     /// <summary>What shows that it bit, looked for just before healing; null when nothing does.</summary>
     Task<string?> TraceAsync(CancellationToken cancellationToken);
 
-    /// <summary>Mends it; what was killed runs again afterwards.</summary>
+    /// <summary>Repairs it; what was killed runs again afterwards.</summary>
     Task HealAsync(CancellationToken cancellationToken);
 }

@@ -4,7 +4,7 @@ namespace Millrace.Drills.Faults;
 
 /// <summary>
 /// The power of hosts is cut at one moment: what their processes had not flushed is lost, and they end. Healed by
-/// mounting their disks anew and starting them.
+/// mounting their disks again and starting them.
 /// </summary>
 internal sealed class PowerCutFault(params IReadOnlyList<(Target Target, HostDisk Disk)> hosts) : IFault
 {

@@ -50,7 +50,7 @@ internal sealed partial class HostDisk : IAsyncDisposable
 
     /// <summary>
     /// Its power is cut, or its cable pulled: nothing is written any more, what was not flushed is lost, and whoever
-    /// writes is told of an I/O error. <see cref="MendAsync"/> mends it once nobody has a file open.
+    /// writes is told of an I/O error. <see cref="MendAsync"/> repairs it once nobody has a file open.
     /// </summary>
     /// <exception cref="IOException">The file system does not let itself be shut down.</exception>
     public void Cut()
@@ -80,7 +80,7 @@ internal sealed partial class HostDisk : IAsyncDisposable
         }
     });
 
-    /// <summary>Mounts it anew, as after a start of its machine: its journal is replayed.</summary>
+    /// <summary>Mounts it again, as after a start of its machine: its journal is replayed.</summary>
     /// <exception cref="InvalidOperationException">Somebody has a file of it open, and keeps it for long.</exception>
     public async Task MendAsync()
     {

@@ -34,7 +34,7 @@ internal sealed class ApiClient : IDisposable
         _client = new HttpClient(handler) { Timeout = patience ?? Patience };
     }
 
-    /// <summary>Sends a request that can be made anew for each edge.</summary>
+    /// <summary>Sends a request that can be made again for each edge.</summary>
     public async Task<Reply> SendAsync(
         HttpMethod method, string path, string key, byte[]? body, string? idempotencyKey,
         CancellationToken cancellationToken)

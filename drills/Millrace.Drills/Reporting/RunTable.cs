@@ -29,8 +29,8 @@ internal sealed class RunTable(string keptPath, string freshPath)
     public void Append(DrillVerdict run) => File.AppendAllText(freshPath, Line(run));
 
     /// <summary>
-    /// Keeps all of them, with their figures alone. Whoever takes a run away, as what it showed was mended, does so in
-    /// the file of those that are kept.
+    /// Keeps all of them, with their figures alone. Whoever takes a run away, as what it showed was repaired, does so
+    /// in the file of those that are kept.
     /// </summary>
     public void Keep()
     {

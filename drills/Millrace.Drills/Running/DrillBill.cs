@@ -8,7 +8,7 @@ namespace Millrace.Drills.Running;
 
 /// <summary>
 /// Bills what a drill's callers used, twice, into its history, beside what the usage ledger has of them. Each time in
-/// books of its own: a month that is closed cannot be billed anew, and a region serves several drills in one.
+/// books of its own: a month that is closed cannot be billed again, and a region serves several drills in one.
 /// </summary>
 /// <param name="region">Where the drill ran.</param>
 /// <param name="drill">Which.</param>

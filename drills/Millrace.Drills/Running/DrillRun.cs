@@ -56,11 +56,11 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
         return Judge(scene, new Facts(book.Entries), copies);
     }
 
-    // What a drill has left dead is made anew for the next one.
+    // What a drill has left dead is made again for the next one.
     private async Task<Ruling> CopiesAsync(CancellationToken cancellationToken)
     {
         var dead = await Copies.DeadAsync(region.Region.Brokers, CopiesLimit, time, cancellationToken);
-        await Copies.MakeAnewAsync(
+        await Copies.RebuildAsync(
             region.Region.Brokers, dead.Select(copy => copy.Node).Distinct(), cancellationToken);
         return Ruling.Expect("copies", dead.Count == 0, Copies.Tell(dead));
     }

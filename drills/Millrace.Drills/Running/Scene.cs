@@ -46,7 +46,7 @@ internal sealed class Scene
     public Task PassAsync(double seconds, CancellationToken cancellationToken) =>
         Task.Delay(TimeSpan.FromSeconds(seconds), Time, cancellationToken);
 
-    /// <summary>Makes a fault for so many seconds, and mends it.</summary>
+    /// <summary>Makes a fault for so many seconds, and repairs it.</summary>
     public Task DoAsync(IFault fault, double seconds, CancellationToken cancellationToken) =>
         Faults.DoAsync(fault, TimeSpan.FromSeconds(seconds), cancellationToken);
 }

@@ -45,7 +45,7 @@ internal sealed class JobClient : IDisposable
 
     /// <summary>Hands an image in.</summary>
     /// <returns>The job that was promised.</returns>
-    /// <exception cref="TimeoutException">There was no promise while patience lasted.</exception>
+    /// <exception cref="TimeoutException">There was no promise within the retry timeout.</exception>
     public async Task<Guid> SubmitAsync(
         byte[] image, string query, string tenant, string key, CancellationToken cancellationToken)
     {

@@ -28,7 +28,7 @@ internal static class OtherClock
         ["DONT_FAKE_MONOTONIC"] = "1",
         ["FAKETIME_DONT_FAKE_MONOTONIC"] = "1",
 
-        // Its mend for another C library ends waits of .NET's threads at once: two cores spin then.
+        // Its repair for another C library ends waits of .NET's threads at once: two cores spin then.
         ["FAKETIME_FORCE_MONOTONIC_FIX"] = "0",
     };
 

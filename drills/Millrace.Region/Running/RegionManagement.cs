@@ -161,9 +161,9 @@ internal sealed partial class RegionManagement : IAsyncDisposable
     public async Task<(string Text, string Id)> KeyAsync(
         string tenant, CancellationToken cancellationToken, int replica = 0)
     {
-        var wish = new JsonObject { ["name"] = "cluster", ["scopes"] = new JsonArray("convert", "jobs") };
+        var requested = new JsonObject { ["name"] = "cluster", ["scopes"] = new JsonArray("convert", "jobs") };
         var made = await AskAsync(
-            HttpMethod.Post, $"/admin/v1/tenants/{tenant}/keys", wish, cancellationToken, replica);
+            HttpMethod.Post, $"/admin/v1/tenants/{tenant}/keys", requested, cancellationToken, replica);
         return (made!["key"]!.ToString(), made["id"]!.ToString());
     }
 

@@ -8,7 +8,7 @@ internal sealed record Copy(string Queue, string Node);
 
 /// <summary>
 /// The copies of the queues. A node that runs takes part with those of its copies that live; one that died for good,
-/// as RabbitMQ 3.10's do when their log could not be written, comes back only when it is made anew.
+/// as RabbitMQ 3.10's do when their log could not be written, comes back only when it is made again.
 /// </summary>
 internal static class Copies
 {
@@ -34,14 +34,14 @@ internal static class Copies
     }
 
     /// <summary>
-    /// Makes nodes anew, one after the other, as operators are told to: out of the queues and out of the cluster, with
+    /// Makes nodes again, one after the other, as operators are told to: out of the queues and out of the cluster, with
     /// an empty disk into it again, and a copy of every queue. To take away the dead copies alone and add them again is
     /// not enough: RabbitMQ 3.10 does not find such a copy at the node's next start.
     /// </summary>
     /// <param name="brokers">The cluster; all of it runs.</param>
     /// <param name="names">Of the nodes.</param>
     /// <param name="cancellationToken">Ends it between two nodes, or while one starts.</param>
-    public static async Task MakeAnewAsync(
+    public static async Task RebuildAsync(
         RabbitCluster brokers, IEnumerable<string> names, CancellationToken cancellationToken)
     {
         foreach (var name in names)

@@ -72,7 +72,7 @@ internal sealed class Biller(
             SealsThrough = log.Seals.Count,
             Seals = PeriodRules.Seals(period, log, before),
             Prices = prices,
-            Stretches = planPeriods,
+            PlanPeriods = planPeriods,
             Lost = [.. lost.Where(each => each.Epoch < period.Until.ToUnixTimeMilliseconds())],
         };
         var bytes = PeriodText.Write(freeze);
@@ -82,7 +82,7 @@ internal sealed class Biller(
         return (await FrozenAsync(period, cancellationToken))!.Value;
     }
 
-    private async Task<(List<FrozenPlanPeriod> Stretches, List<PlanPrices> Prices)> PlanPeriodsAsync(
+    private async Task<(List<FrozenPlanPeriod> PlanPeriods, List<PlanPrices> Prices)> PlanPeriodsAsync(
         Period period, CancellationToken cancellationToken)
     {
         var (planPeriods, prices) = (new List<FrozenPlanPeriod>(), new List<PlanPrices>());

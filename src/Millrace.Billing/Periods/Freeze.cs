@@ -42,7 +42,7 @@ internal sealed record Freeze
 
     /// <summary>The month's plan periods, by tenant and time. The name is part of the stored form.</summary>
     [JsonPropertyName("stretches")]
-    public required IReadOnlyList<FrozenPlanPeriod> Stretches { get; init; }
+    public required IReadOnlyList<FrozenPlanPeriod> PlanPeriods { get; init; }
 
     /// <summary>Losses that were declared of what could be of this month.</summary>
     public required IReadOnlyList<LostRecords> Lost { get; init; }

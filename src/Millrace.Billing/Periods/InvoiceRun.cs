@@ -26,7 +26,7 @@ internal sealed class InvoiceRun(
         List<UnratedUse> unrated, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var used = await _reading.ReadAsync(
-            freeze.Seals.Where(seal => seal.Hour >= _period.From), freeze.Stretches, cancellationToken);
+            freeze.Seals.Where(seal => seal.Hour >= _period.From), freeze.PlanPeriods, cancellationToken);
         var late = await LateAsync(unrated, cancellationToken);
         _reading.Remove(freeze.Seals.Concat(before.SelectMany(each => each.Seals)));
         foreach (var (tenant, ofTenant) in used.OrderBy(each => each.Key, StringComparer.Ordinal))
@@ -52,7 +52,7 @@ internal sealed class InvoiceRun(
     private IEnumerable<(string Tenant, List<Row> Rows)> LinesByTenant(
         Dictionary<string, SortedDictionary<int, UsedUnits>> used, Dictionary<string, List<Row>> late)
     {
-        var planPeriods = freeze.Stretches.Index().ToLookup(each => each.Item.Tenant, StringComparer.Ordinal);
+        var planPeriods = freeze.PlanPeriods.Index().ToLookup(each => each.Item.Tenant, StringComparer.Ordinal);
         var tenants = planPeriods.Select(each => each.Key).Concat(late.Keys).Distinct()
             .Order(StringComparer.Ordinal);
         foreach (var tenant in tenants)
@@ -80,8 +80,8 @@ internal sealed class InvoiceRun(
                 InvalidDataException($"{month.Key} has seals and was not billed; bill it first.");
             var earlier = before.SelectMany(each => each.Seals).Where(seal => Period.Of(seal.Hour) == month.Key)
                 .ToList();
-            var more = await _reading.ReadAsync(month, then.Stretches, cancellationToken);
-            var billed = await _reading.ReadAsync(earlier, then.Stretches, cancellationToken);
+            var more = await _reading.ReadAsync(month, then.PlanPeriods, cancellationToken);
+            var billed = await _reading.ReadAsync(earlier, then.PlanPeriods, cancellationToken);
             foreach (var (tenant, ofTenant) in more.OrderBy(each => each.Key, StringComparer.Ordinal))
                 AddLate(rows, unrated, then, tenant, ofTenant, billed.GetValueOrDefault(tenant));
         }
@@ -102,7 +102,7 @@ internal sealed class InvoiceRun(
             var known = billed?.GetValueOrDefault(planPeriod) ?? UsedUnits.None;
             if (!rows.TryGetValue(tenant, out var ofTenant)) rows[tenant] = ofTenant = [];
             ofTenant.AddRange(Rows(
-                then, then.Stretches[planPeriod],
+                then, then.PlanPeriods[planPeriod],
                 (prices, share) => Rater.RateLate(prices, share, known, known.With(units))));
         }
     }

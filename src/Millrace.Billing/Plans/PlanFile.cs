@@ -39,7 +39,7 @@ public sealed class PlanFile : IPlanHistory
             var form = JsonSerializer.Deserialize(text, PlanFileJson.Default.PlanFileForm)!;
             var failures = form.Failures().ToList();
             if (failures.Count > 0) throw new InvalidDataException($"'{name}': {string.Join(" ", failures)}");
-            return new([.. form.Stretches()]);
+            return new([.. form.ToPeriods()]);
         }
         catch (JsonException exception)
         {
@@ -85,7 +85,7 @@ internal sealed record PlanFileForm
         }
     }
 
-    public IEnumerable<PlanPeriod> Stretches()
+    public IEnumerable<PlanPeriod> ToPeriods()
     {
         var versions = Plans.ToDictionary(
             plan => plan.Key,

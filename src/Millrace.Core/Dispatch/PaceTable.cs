@@ -4,7 +4,7 @@ namespace Millrace.Core.Dispatch;
 
 /// <summary>
 /// How quick each worker is beside its siblings, by what its edge sees: milliseconds a megapixel of the source, by the
-/// result's format. A worker that is slow or keeps failing is passed over now and then; never more than a third of
+/// result's format. A worker that is slow or keeps failing is skipped now and then; never more than a third of
 /// those that live, and never for long. Pure but for its own memory; for one thread at a time. Times are spans
 /// since any fixed moment.
 /// </summary>
@@ -91,7 +91,7 @@ public sealed class PaceTable
     }
 
     /// <summary>
-    /// Whether a worker's fetch is answered now: yes unless it is passed over and was let through lately.
+    /// Whether a worker's fetch is answered now: yes unless it is skipped and was let through lately.
     /// </summary>
     public bool Admits(Guid worker, TimeSpan now)
     {

@@ -17,8 +17,8 @@ public enum IdentityFreshness
 }
 
 /// <summary>Judges the age of what is known.</summary>
-/// <param name="AlarmAge">From which age on operators are told. Above 0.</param>
-/// <param name="AgeMax">From which age on nobody is let in; null: what is known serves for as long as it lasts.</param>
+/// <param name="AlarmAge">Age at which operators are told. Above 0.</param>
+/// <param name="AgeMax">Age at which nobody is let in; null: what is known serves for as long as it lasts.</param>
 public readonly record struct FreshnessRules(TimeSpan AlarmAge, TimeSpan? AgeMax)
 {
     /// <summary>Judges.</summary>

@@ -115,7 +115,7 @@ public sealed class IdentityTable
 
     /// <summary>
     /// Takes in single entries, which were asked for by themselves. One that is not here though what is here reaches
-    /// beyond it has been removed since, and is passed over.
+    /// beyond it has been removed since, and is skipped.
     /// </summary>
     public void Learn(IReadOnlyList<IdentityEntry> entries)
     {

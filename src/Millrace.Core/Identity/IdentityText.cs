@@ -5,7 +5,7 @@ namespace Millrace.Core.Identity;
 
 /// <summary>
 /// The JSON forms of what the feed tells, as they travel and as they stand on an edge's disk. Each has its version in
-/// the field <c>v</c>: fields may be added within a version, and are passed over by those who do not know them; what
+/// the field <c>v</c>: fields may be added within a version, and are skipped by those who do not know them; what
 /// changes a meaning takes a new version, and is refused by those who do not know it. Each is one line.
 /// </summary>
 public static class IdentityText

@@ -69,7 +69,7 @@ internal sealed class KeyRow(KeyEntry entry, TenantRow tenant)
 
     public long Revision { get; } = entry.Revision;
 
-    /// <summary>Ticks of the moment from which on it opens nothing.</summary>
+    /// <summary>Ticks of the moment after which it opens nothing.</summary>
     public long EndsAt { get; } = entry.ExpiresAt?.UtcTicks ?? Never;
 
     public KeyScopes Scopes { get; } = entry.Scopes;

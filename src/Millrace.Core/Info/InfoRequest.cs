@@ -30,10 +30,10 @@ public readonly record struct InfoRequest(InfoParts Parts, int PaletteMax, int B
         {
             if (!int.TryParse(parts[i], NumberStyles.None, CultureInfo.InvariantCulture, out numbers[i])) return null;
         }
-        var wish = new InfoRequest((InfoParts)numbers[0], numbers[1], numbers[2], numbers[3]);
-        var isSound = wish is { PaletteMax: 0 or (>= 2 and <= Colors), BlurhashX: <= Components }
-            && wish.BlurhashY <= Components && wish.BlurhashX == 0 == (wish.BlurhashY == 0);
-        return isSound ? wish : null;
+        var requested = new InfoRequest((InfoParts)numbers[0], numbers[1], numbers[2], numbers[3]);
+        var isSound = requested is { PaletteMax: 0 or (>= 2 and <= Colors), BlurhashX: <= Components }
+            && requested.BlurhashY <= Components && requested.BlurhashX == 0 == (requested.BlurhashY == 0);
+        return isSound ? requested : null;
     }
 
     public override string ToString() =>

@@ -5,7 +5,7 @@ namespace Millrace.Core.Jobs;
 
 /// <summary>
 /// The JSON forms of what stands in the object store about jobs. Each has its version in the field <c>v</c>: fields may
-/// be added within a version, and are passed over by those who do not know them; what changes a meaning takes a new
+/// be added within a version, and are skipped by those who do not know them; what changes a meaning takes a new
 /// version, and is refused by those who do not know it.
 /// </summary>
 public static class JobText

@@ -22,7 +22,7 @@ public sealed class SweepWalk(IObjectStore store, string prefix)
     public ObjectKey End => ObjectKey.Of(Folder + "~");
 
     /// <summary>Finds the next folder unless it is within one.</summary>
-    /// <param name="before">What was made later is passed over.</param>
+    /// <param name="before">What was made later is skipped.</param>
     /// <param name="cancellationToken">Ends it.</param>
     /// <returns>False at the end of all; the next call begins again.</returns>
     /// <exception cref="ObjectStoreException">The store cannot.</exception>

@@ -21,7 +21,7 @@ public static class PictureUrlReader
     private static readonly ImageFormat[] Negotiated = [ImageFormat.Webp, ImageFormat.Avif];
 
     /// <summary>Reads a request target as it was sent, not decoded.</summary>
-    /// <param name="rawTarget">From the first slash on; a query is passed over.</param>
+    /// <param name="rawTarget">From the first slash on; a query is skipped.</param>
     /// <param name="rules">Those of the server, or of the tenant whose URL it is.</param>
     public static PictureUrlReading Read(string rawTarget, PictureUrlRules rules)
     {

@@ -5,7 +5,7 @@ namespace Millrace.Core.PictureUrls;
 /// anything else is read, so that strangers learn nothing from refusals.
 /// </summary>
 /// <param name="Signature">The first segment as written, in the target that it was read from; never empty.</param>
-/// <param name="Path">The rest from its slash on, with what proxies broke in it mended.</param>
+/// <param name="Path">The rest from its slash on, with what proxies broke in it repaired.</param>
 public readonly record struct SignedPath(ReadOnlyMemory<char> Signature, string Path)
 {
     /// <summary>Puts both together.</summary>

@@ -39,7 +39,7 @@ internal static class SourceText
         return FromUtf8(bytes[..written]);
     }
 
-    /// <summary>URL-safe base64 decoded, with or without padding; slashes in it are passed over.</summary>
+    /// <summary>URL-safe base64 decoded, with or without padding; slashes in it are skipped.</summary>
     public static string? FromBase64(ReadOnlySpan<char> text)
     {
         var bytes = text.Length <= StackMax ? stackalloc byte[StackMax] : new byte[text.Length];

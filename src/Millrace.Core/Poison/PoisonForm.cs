@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace Millrace.Core.Poison;
 
-/// <summary>The fields on the wire. Fields of a newer build are passed over.</summary>
+/// <summary>The fields on the wire. Fields of a newer build are skipped.</summary>
 internal sealed class PoisonForm
 {
     private const string Strike = "strike";

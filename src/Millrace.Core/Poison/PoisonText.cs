@@ -4,7 +4,7 @@ namespace Millrace.Core.Poison;
 
 /// <summary>
 /// The JSON form of the log of deaths, versioned by its field <c>v</c> as tickets are: fields may be added within a
-/// version and are passed over by those who do not know them; another version is refused by value.
+/// version and are skipped by those who do not know them; another version is refused by value.
 /// </summary>
 public static class PoisonText
 {
@@ -42,7 +42,7 @@ public static class PoisonText
     internal static PoisonReading Unread(string reason) => new(null, reason);
 }
 
-/// <summary>An event, or the reason why there is none; such a message is passed over, and the reason told.</summary>
+/// <summary>An event, or the reason why there is none; such a message is skipped, and the reason told.</summary>
 /// <param name="Event">Null when it could not be read.</param>
 /// <param name="Reason">One sentence for the operator; empty when it was read.</param>
 public readonly record struct PoisonReading(PoisonEvent? Event, string Reason);

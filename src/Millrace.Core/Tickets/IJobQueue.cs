@@ -19,7 +19,7 @@ public interface IJobQueue
 
     /// <summary>
     /// Leases tickets of some lanes as they come, urgent lanes first but none starved. The stream ends when cancelled,
-    /// never by itself: connections that are lost are made anew, and what was leased over them is handed out again,
+    /// never by itself: connections that are lost are made again, and what was leased over them is handed out again,
     /// here or elsewhere.
     /// </summary>
     /// <param name="lanes">

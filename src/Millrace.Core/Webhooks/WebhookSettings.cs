@@ -9,7 +9,7 @@ public sealed record WebhookSettings
     /// <summary>Most endpoints in all.</summary>
     public const int EndpointsMax = 10_000;
 
-    /// <summary>Endpoints of edges and senders that run with <c>--open</c>. Default none.</summary>
+    /// <summary>Endpoints of edges and senders that run with <c>--open</c>. At most 10,000; default none.</summary>
     public IReadOnlyList<WebhookEndpointSettings> Endpoints { get; init; } = [];
 }
 

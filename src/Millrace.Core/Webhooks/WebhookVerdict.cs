@@ -41,7 +41,7 @@ public readonly record struct WebhookVerdict(WebhookResult Result, TimeSpan? Wai
 
 /// <summary>
 /// When a message is tried again: for more than three days, so that a receiver that breaks on a Friday evening can be
-/// mended on Monday. The schedule is that of the Standard Webhooks specification. Pure.
+/// repaired on Monday. The schedule is that of the Standard Webhooks specification. Pure.
 /// </summary>
 public static class WebhookRetries
 {

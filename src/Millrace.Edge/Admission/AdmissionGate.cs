@@ -77,11 +77,11 @@ internal sealed class AdmissionGate
             return null;
         }
         var admitted = new Admitted(this, limits, PlanRefusal.Smaller(_images, limits));
-        var wish = new AdmissionRequest(
+        var requested = new AdmissionRequest(
             caller.Tenant, limits?.InFlight ?? OpenWeight, lane, LaneMax(caller, lane), bytes, deadline,
             admitted.GiveUp);
         PlaceStep step;
-        lock (_lock) step = _places.Arrive(wish, Now());
+        lock (_lock) step = _places.Arrive(requested, Now());
         Tell(step);
         refusal = step.Place is null ? Explain(step.Verdict, step.RetryAfter, limits, lane) : null;
         if (step.Place is null) return null;

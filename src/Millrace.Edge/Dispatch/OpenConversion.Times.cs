@@ -43,7 +43,7 @@ internal sealed partial class OpenConversion
     }
 
     /// <summary>A ticket stands in the queue, and nobody has it: its wait begins.</summary>
-    private void WaitAnew()
+    private void RestartWait()
     {
         lock (_lock)
         {

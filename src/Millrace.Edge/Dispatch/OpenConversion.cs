@@ -110,7 +110,7 @@ internal sealed partial class OpenConversion : IDisposable
     {
         _edge.Trace.Ended(nameof(GaveUp), Order.Id, worker);
         lock (_lock) _state = _state.GaveUp(worker, number);
-        WaitAnew();
+        RestartWait();
         TidyUp();
     }
 
@@ -217,7 +217,7 @@ internal sealed partial class OpenConversion : IDisposable
             if (outcome == EnqueueOutcome.Stored) _edge.Trace.Stored(ticket);
             lock (_lock) _storedAt = _edge.Time.GetTimestamp();
             Act(Change(state => After(state, copy, outcome)), "");
-            WaitAnew();
+            RestartWait();
         }
         catch (OperationCanceledException) when (_stopped.IsCancellationRequested)
         {

@@ -49,7 +49,7 @@ internal sealed partial class PoisonCheck(
         LogStrike(order.Id, worker.Name);
         var (fingerprint, request) = OfLoss(order, worker.Build);
         // It counts against no tenant's budget: most workers are lost for other reasons than images, with many of them
-        // in hand, and a quarantine kernel would not save the next one.
+        // in progress, and a quarantine kernel would not save the next one.
         var strike = new Strike(
             LossId(worker.Instance, fingerprint), fingerprint, order.Tenant, DeathCause.Worker, options.Value.Name,
             time.GetUtcNow(), request, WorkKind.None);

@@ -21,18 +21,19 @@ internal sealed class JobDrafts(PoisonCheck poison, WrittenFormats written, Time
     /// <param name="context">The request.</param>
     /// <param name="call">Whose it is, and how the image came.</param>
     /// <param name="upload">The image, which stays the caller's.</param>
-    /// <param name="wish">What is asked for; how long it is kept is said.</param>
+    /// <param name="requested">What is asked for; how long it is kept is said.</param>
     /// <param name="draft">Null when it is refused.</param>
     /// <returns>Why it is refused; null when it is not.</returns>
-    public Problem? Make(HttpContext context, ConvertCall call, Upload upload, JobRequest wish, out JobDraft? draft)
+    public Problem? Make(
+        HttpContext context, ConvertCall call, Upload upload, JobRequest requested, out JobDraft? draft)
     {
         draft = null;
         var transforms = new List<JobTransform>();
         var source = default(DraftImage);
-        foreach (var (name, transform) in wish.Transforms)
+        foreach (var (name, transform) in requested.Transforms)
         {
             var problem = Resolve(context.Request, call, upload, transform, out var resolved);
-            if (problem is not null) return Named(problem, name, wish);
+            if (problem is not null) return Named(problem, name, requested);
             source = new DraftImage(upload.Source, Hex(upload.SourceHash), resolved.Header!);
             if (IsQuarantined(call.Tenant, source, resolved.Transform, upload))
                 return Problem.Of(ProblemKinds.Quarantined);
@@ -45,8 +46,8 @@ internal sealed class JobDrafts(PoisonCheck poison, WrittenFormats written, Time
             Source = source!,
             Watermark = WatermarkOf(upload),
             Transforms = transforms,
-            Webhook = wish.Webhook,
-            Keep = wish.Keep!.Value,
+            Webhook = requested.Webhook,
+            Keep = requested.Keep!.Value,
             Trace = EdgeActivities.TraceOf(context.Request),
         };
         return null;
@@ -84,8 +85,10 @@ internal sealed class JobDrafts(PoisonCheck poison, WrittenFormats written, Time
         ? new DraftImage(upload.Watermark, Hex(hash), HeaderProbe.Read(upload.Watermark.Span).Header!)
         : null;
 
-    private static Problem Named(Problem problem, string name, JobRequest wish) =>
-        wish.Transforms.Count == 1 ? problem : problem with { Parameter = problem.Parameter ?? $"transforms.{name}" };
+    private static Problem Named(Problem problem, string name, JobRequest requested) =>
+        requested.Transforms.Count == 1
+            ? problem
+            : problem with { Parameter = problem.Parameter ?? $"transforms.{name}" };
 
     private static string Hex(byte[] hash) => System.Convert.ToHexStringLower(hash);
 }

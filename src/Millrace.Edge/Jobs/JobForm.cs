@@ -51,7 +51,7 @@ internal static class JobForm
             if (problem is not null) return null;
         }
         problem = draft.Missing();
-        return problem is null ? draft.ToWish() : null;
+        return problem is null ? draft.ToRequest() : null;
     }
 
     /// <summary>A job while its fields are read.</summary>
@@ -87,7 +87,7 @@ internal static class JobForm
             return null;
         }
 
-        public JobRequest ToWish() => new(_transforms, _source, _webhook, _keep);
+        public JobRequest ToRequest() => new(_transforms, _source, _webhook, _keep);
 
         private static Problem? Text(JsonProperty field, out string? text)
         {

@@ -70,7 +70,7 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
                 Required = true,
                 Content = new Dictionary<string, OpenApiMediaType>(convert.RequestBody!.Content!)
                 {
-                    ["application/json"] = new OpenApiMediaType { Schema = DescribeWish() },
+                    ["application/json"] = new OpenApiMediaType { Schema = DescribeRequest() },
                 },
             },
             Responses = Answers(document, [400, 403, 404, 408, 409, 413, 415, 422, 503],
@@ -79,7 +79,7 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
         };
     }
 
-    private static OpenApiSchema DescribeWish() => Object(
+    private static OpenApiSchema DescribeRequest() => Object(
         ("source", Text("upload:ID of an earlier upload, s3://bucket/key, or a URL of an allowed source.")),
         ("transform", Text("A query string, or an object of its parameters; one of it and transforms.")),
         ("transforms", new OpenApiSchema

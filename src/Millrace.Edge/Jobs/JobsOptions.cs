@@ -87,7 +87,7 @@ public sealed record JobsOptions
     [Range(1, 10_000_000)] public int SweepObjectsMax { get; init; } = 100_000;
 
     /// <summary>
-    /// Jobs that a sweep has in hand at once, each with one call to the object store. 1 to 256; default 32.
+    /// Jobs that a sweep has in progress at once, each with one call to the object store. 1 to 256; default 32.
     /// </summary>
     [Range(1, 256)] public int SweepCallsMax { get; init; } = 32;
 }

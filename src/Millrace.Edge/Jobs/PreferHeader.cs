@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Millrace.Edge.Jobs;
 
-/// <summary>What a caller prefers, as RFC 7240 has it; what is not understood is passed over.</summary>
+/// <summary>What a caller prefers, as RFC 7240 has it; what is not understood is skipped.</summary>
 /// <param name="RespondAsync">Whether it would rather have a job than wait.</param>
 /// <param name="Wait">How long it waits for the outcome; null when it does not say.</param>
 internal readonly record struct PreferHeader(bool RespondAsync, TimeSpan? Wait)

@@ -12,7 +12,7 @@ internal readonly record struct ResultRange(ByteRange? Bytes, bool IsUnsatisfiab
 {
     /// <summary>
     /// Reads the header Range. Several ranges, other units, a range under a condition that does not hold, and one of a
-    /// method other than GET are passed over: the answer is the whole.
+    /// method other than GET are skipped: the answer is the whole.
     /// </summary>
     public static ResultRange Read(HttpRequest request, JobResult result)
     {

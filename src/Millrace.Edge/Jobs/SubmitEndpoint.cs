@@ -49,7 +49,7 @@ internal sealed class SubmitEndpoint(
             Tenant = asked.Tenant,
             Limits = PlanRefusal.Smaller(limits, caller.Limits),
         };
-        if (Open(context.Request, call, asked, out var wish) is { } bad) return (default, bad);
+        if (Open(context.Request, call, asked, out var requested) is { } bad) return (default, bad);
         if (await open.CheckAsync(caller, context.RequestAborted) is { } tooMany) return (default, tooMany);
         using var admitted = gate.Enter(
             caller, Lane.Bulk, context.Request.ContentLength ?? HashedBuffer.FirstBytes, AnyWait, out var refusal);
@@ -58,7 +58,7 @@ internal sealed class SubmitEndpoint(
             convert.Value.BodyTimeout, time, context.RequestAborted, admitted.Shed);
         var (reading, named) = asked.IsJson
             ? await ReadNamedAsync(context, asked, admitted, deadline)
-            : (await body.ReadAsync(context, call.Media, admitted, deadline.Token), wish);
+            : (await body.ReadAsync(context, call.Media, admitted, deadline.Token), requested);
         if (reading.Upload is not { } upload) return (default, reading.Problem);
         using (upload)
         {
@@ -69,45 +69,49 @@ internal sealed class SubmitEndpoint(
     }
 
     private async Task<(Acceptance Accepted, Problem? Problem)> AcceptAsync(
-        HttpContext context, Asked asked, ConvertCall call, Upload upload, JobRequest wish)
+        HttpContext context, Asked asked, ConvertCall call, Upload upload, JobRequest requested)
     {
         var problem = drafts.Make(
-            context, call, upload, wish with { Keep = wish.Keep ?? asked.KeepDefault }, out var draft);
+            context, call, upload, requested with { Keep = requested.Keep ?? asked.KeepDefault }, out var draft);
         problem ??= await cut.CheckAsync(draft!);
         if (problem is not null) return (default, problem);
         var accepted = await acceptance.AcceptAsync(
-            draft! with { Key = asked.Key, SourceUrl = SourceReading.IsUrl(wish.Source) ? wish.Source : null });
+            draft! with
+            {
+                Key = asked.Key,
+                SourceUrl = SourceReading.IsUrl(requested.Source) ? requested.Source : null,
+            });
         if (accepted is { Record: { } record, IsSame: false })
             open.Add(KnownCaller.Of(context).Caller, record.Id);
         return (accepted, accepted.Problem);
     }
 
-    // What a request's head can be refused for. Of JSON, the wish comes with the body.
-    private Problem? Open(HttpRequest request, ConvertCall call, Asked asked, out JobRequest? wish)
+    // What a request's head can be refused for. Of JSON, the job request comes with the body.
+    private Problem? Open(HttpRequest request, ConvertCall call, Asked asked, out JobRequest? requested)
     {
-        wish = null;
+        requested = null;
         if (asked.IsJson) return JobRequest.CheckNoQuery(request);
         var problem = JobRequest.Split(request, out var query, out var webhook, out var keep)
             ?? CheckWebhook(asked, webhook)
             ?? JobRequest.Check(keep, options.Value.KeepMin, asked.KeepMax)
             ?? RequestHead.Read(request, call, call.Limits, query);
-        if (problem is null) wish = new([(JobTransform.DefaultName, call.Transform)], null, webhook, keep);
+        if (problem is null) requested = new([(JobTransform.DefaultName, call.Transform)], null, webhook, keep);
         return problem;
     }
 
-    private async Task<(UploadReading Reading, JobRequest? Wish)> ReadNamedAsync(
+    private async Task<(UploadReading Reading, JobRequest? Requested)> ReadNamedAsync(
         HttpContext context, Asked asked, Admitted admitted, RequestDeadline deadline)
     {
         var (text, problem) = await JsonBody.ReadAsync(context, body, deadline.Token);
         if (problem is not null) return (new(null, admitted.Reason(problem)), null);
-        var wish = JobForm.Read(text, out problem);
-        problem ??= CheckWebhook(asked, wish!.Webhook) ?? JobRequest.Check(
-            wish.Keep, options.Value.KeepMin, asked.KeepMax);
+        var requested = JobForm.Read(text, out problem);
+        problem ??= CheckWebhook(asked, requested!.Webhook) ?? JobRequest.Check(
+            requested.Keep, options.Value.KeepMin, asked.KeepMax);
         if (problem is not null) return (new(null, problem), null);
-        problem = sources.Find(asked.Tenant, wish!.Source!, out var named);
+        problem = sources.Find(asked.Tenant, requested!.Source!, out var named);
         if (problem is not null) return (new(null, problem), null);
         deadline.Restart(sources.TimeoutOf(named) ?? options.Value.AcceptTimeout);
-        return (await ReadNamedAsync(context, named, admitted, deadline.Token), wish);
+        return (await ReadNamedAsync(context, named, admitted, deadline.Token), requested);
     }
 
     private async Task<UploadReading> ReadNamedAsync(

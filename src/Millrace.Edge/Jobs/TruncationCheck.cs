@@ -13,7 +13,7 @@ namespace Millrace.Edge.Jobs;
 /// </summary>
 internal sealed class TruncationCheck(IConverter converter, TimeProvider time)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(5);
     private static readonly Transform Small = Transform.None with { Width = 16, Format = OutputFormat.Jpeg };
 
     /// <summary>Looks at a draft's source.</summary>
@@ -21,7 +21,7 @@ internal sealed class TruncationCheck(IConverter converter, TimeProvider time)
     public async Task<Problem?> CheckAsync(JobDraft draft)
     {
         if (!MayBeCut(draft.Source) || draft.Transforms.Any(KeepsDamaged)) return null;
-        using var timeout = new CancellationTokenSource(Patience, time);
+        using var timeout = new CancellationTokenSource(TimeLimit, time);
         try
         {
             var outcome = await converter.ConvertAsync(OrderOf(draft), timeout.Token);
@@ -44,7 +44,7 @@ internal sealed class TruncationCheck(IConverter converter, TimeProvider time)
         Request = new ConversionRequest(draft.Source.Bytes.ToArray(), Small),
         ContentHash = draft.Source.ContentHash,
         Header = draft.Source.Header,
-        Remaining = Patience,
+        Remaining = TimeLimit,
         Trace = draft.Trace,
     };
 

@@ -61,27 +61,28 @@ internal sealed class PictureMarks(
         return new(Keep("", bytes, SourceVersion.None), null);
     }
 
-    private async Task<MarkReading> FindAsync(SourceRequest wish, CancellationToken cancellationToken)
+    private async Task<MarkReading> FindAsync(SourceRequest requested, CancellationToken cancellationToken)
     {
         // Asked for each, as others who have had it may name more.
-        if (!sources.MayName(wish)) return new(null, SourceProblems.NotAllowed());
-        var key = (wish.Tenant, wish.Source);
+        if (!sources.MayName(requested)) return new(null, SourceProblems.NotAllowed());
+        var key = (requested.Tenant, requested.Source);
         var kept = _kept.Get<PictureMark>(key);
         if (kept is not null && time.GetElapsedTime(kept.AskedAt) < Holds) return new(kept, null);
-        var asking = _open.GetOrAdd(key, _ => new(() => AskAsync(key, wish, kept)));
+        var asking = _open.GetOrAdd(key, _ => new(() => AskAsync(key, requested, kept)));
         return await asking.Value.WaitAsync(cancellationToken);
     }
 
     // For all who wait, whoever of them goes: it has the time that a source has.
-    private async Task<MarkReading> AskAsync((string, string) key, SourceRequest wish, PictureMark? kept)
+    private async Task<MarkReading> AskAsync((string, string) key, SourceRequest requested, PictureMark? kept)
     {
         // Whoever comes second waits for the task, not for this thread.
         await Task.Yield();
         try
         {
-            using var held = sources.Hold(wish.Tenant, limits with { BytesMax = Math.Min(BytesMax, limits.BytesMax) });
+            using var held = sources.Hold(
+                requested.Tenant, limits with { BytesMax = Math.Min(BytesMax, limits.BytesMax) });
             var reply = await sources.AskAsync(
-                wish, kept?.Version ?? SourceVersion.None, held, CancellationToken.None);
+                requested, kept?.Version ?? SourceVersion.None, held, CancellationToken.None);
             using var upload = reply.Upload;
             if (upload is not null) return new(Keep(key, upload.Source.ToArray(), reply.Version), null);
             // One that was there goes on to hold while its source is away, and not where that says that it is gone.

@@ -73,7 +73,7 @@ internal sealed partial class IdentityFollower(
         }
     }
 
-    // It may be mended sooner, and is asked as often as one that is away.
+    // It may be repaired sooner, and is asked as often as one that is away.
     private TimeSpan UntilAsked()
     {
         var wait = backoff.UntilSnapshot();

@@ -61,7 +61,7 @@ public sealed class DynamoLedger : IUsageLedger, IUsageRows, IDisposable
     }
 
     /// <summary>
-    /// What of the table's settings should be another, a sentence each with the command that mends it; empty when all
+    /// What of the table's settings should be another, a sentence each with the command that repairs it; empty when all
     /// is well, and where the store does not tell.
     /// </summary>
     public Task<IReadOnlyList<string>> AdviseAsync(CancellationToken cancellationToken) =>

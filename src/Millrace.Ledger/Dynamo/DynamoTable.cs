@@ -27,7 +27,7 @@ internal sealed class DynamoTable(
         }
     }
 
-    /// <summary>What should be another, with the command that mends it.</summary>
+    /// <summary>What should be another, with the command that repairs it.</summary>
     public async Task<IReadOnlyList<string>> AdviseAsync(CancellationToken cancellationToken)
     {
         var advice = new List<string>();

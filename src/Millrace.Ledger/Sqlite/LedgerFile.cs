@@ -34,7 +34,7 @@ internal sealed class LedgerFile : IDisposable
     private const long TendingBytes = 64L << 20;
 
     private static readonly FileLayout Layout = new(1, Tables, Additions);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan BusyTimeout = TimeSpan.FromSeconds(30);
 
     private readonly HeldFile? _held;
     private readonly long _bytesMax;
@@ -64,7 +64,7 @@ internal sealed class LedgerFile : IDisposable
         try
         {
             // Not read-only: who reads a file that nobody has open must make its shared memory.
-            var connection = Connections.Open(path, SqliteOpenMode.ReadWrite, Patience);
+            var connection = Connections.Open(path, SqliteOpenMode.ReadWrite, BusyTimeout);
             connection.Execute("PRAGMA query_only = 1");
             return new LedgerFile(connection, null, long.MaxValue);
         }

@@ -46,17 +46,17 @@ internal sealed class DirectoryFeed(
         // Of another history there is nothing to wait for.
         var isOurs = await AskAsync(db => HistoryMark.IsKnownAsync(db, after.History, cancellationToken));
         var until = time.GetTimestamp();
-        var patience = wait < WaitMax ? wait : WaitMax;
+        var timeLimit = wait < WaitMax ? wait : WaitMax;
         while (true)
         {
             var next = signal.Next;
             var head = await AskAsync(db => HeadAsync(db, cancellationToken));
-            var isOver = time.GetElapsedTime(until) >= patience;
+            var isOver = time.GetElapsedTime(until) >= timeLimit;
             if (!isOurs || head != after.Revision || isOver)
             {
                 return await AskAsync(db => ChangesPageAsync(db, reader, after, cancellationToken));
             }
-            await WaitAsync(next, patience - time.GetElapsedTime(until), cancellationToken);
+            await WaitAsync(next, timeLimit - time.GetElapsedTime(until), cancellationToken);
         }
     }
 

@@ -15,7 +15,7 @@ namespace Millrace.Management.Operators;
 internal sealed partial class OidcOperators : IDisposable
 {
     private const int AnswerBytesMax = 1 << 20;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(5);
 
     // None of them can be made with what an issuer tells everybody.
     private static readonly string[] Algorithms =
@@ -38,7 +38,7 @@ internal sealed partial class OidcOperators : IDisposable
         if (_options.Issuer.Length == 0) return;
         _http = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false })
         {
-            Timeout = Patience,
+            Timeout = TimeLimit,
             MaxResponseContentBufferSize = AnswerBytesMax,
         };
         _parameters = Parameters(_options, _http);

@@ -34,7 +34,7 @@ internal sealed class Call(HttpContext context)
         context.Request.Query.TryGetValue(name, out var values) && values.Count == 1 ? values[0] : null;
 
     /// <summary>Which page is asked for, or what is wrong with the asking.</summary>
-    /// <param name="page">As the caller wishes it.</param>
+    /// <param name="page">As the caller asks for it.</param>
     /// <param name="limitDefault">Entries when the caller does not say.</param>
     public Problem? ReadPage(out PageRequest page, int limitDefault = LimitDefault)
     {

@@ -13,7 +13,7 @@ namespace Millrace.Management.Serving;
 internal sealed class HealthEndpoints(
     DatabaseConnector database, LiveAnswers answers, Draining draining, TimeProvider time)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(2);
 
     /// <summary>Maps them.</summary>
     public void Map(RouteTable routes)
@@ -48,8 +48,8 @@ internal sealed class HealthEndpoints(
 
     private async Task<bool> AnswersAsync(CancellationToken cancellationToken)
     {
-        using var patience = new CancellationTokenSource(Patience, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
+        using var timeLimit = new CancellationTokenSource(TimeLimit, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeLimit.Token, cancellationToken);
         try
         {
             await using var db = database.Open();

@@ -13,7 +13,7 @@ public static class DatabaseAdvice
     /// <param name="connectionString">As <see cref="StoreOptions.Postgres"/>.</param>
     /// <param name="passwordFile">As <see cref="StoreOptions.PasswordFile"/>.</param>
     /// <param name="cancellationToken">Abandons it.</param>
-    /// <returns>What the server is, and of each setting that should be another the statement that mends it.</returns>
+    /// <returns>What the server is, and of each setting that should be another the statement that repairs it.</returns>
     /// <exception cref="ManagementStoreException">It cannot be asked.</exception>
     public static async Task<(string Server, IReadOnlyList<string> Advice)> AskAsync(
         string connectionString, string? passwordFile, CancellationToken cancellationToken)

@@ -37,7 +37,7 @@ internal sealed unsafe class JournalFile : IDisposable
     private int _used;
     private int _flushed;
     private int _ready;
-    private bool _isDirtyAnew;
+    private bool _isDirtyAgain;
 
     private JournalFile(SafeFileHandle handle, int number, int length)
     {
@@ -132,15 +132,15 @@ internal sealed unsafe class JournalFile : IDisposable
         try
         {
             // After a flush that failed the system takes the pages for written.
-            if (_isDirtyAnew) Touch(first, through);
+            if (_isDirtyAgain) Touch(first, through);
             Disk.FlushMemory(_bytes + first, through - first);
         }
         catch (IOException)
         {
-            _isDirtyAnew = true;
+            _isDirtyAgain = true;
             throw;
         }
-        (_flushed, _isDirtyAnew) = (through, false);
+        (_flushed, _isDirtyAgain) = (through, false);
         MakeReady();
     }
 

@@ -1,7 +1,7 @@
 namespace Millrace.Metering.Journal;
 
 /// <summary>
-/// Reads an epoch's records in their order, going on where it stood. What cannot be read is passed over and told: its
+/// Reads an epoch's records in their order, going on where it stood. What cannot be read is skipped and told: its
 /// sequences are missing then, and nobody bills by guess. Not safe for several threads.
 /// </summary>
 /// <param name="epoch">What to read.</param>

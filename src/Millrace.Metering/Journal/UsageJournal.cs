@@ -184,7 +184,7 @@ public sealed partial class UsageJournal : IUsageRecorder, IDisposable
     /// <summary>A store knows of this boot.</summary>
     internal void Announce() => _known.TrySetResult();
 
-    /// <summary>Something failed; told once until it is mended.</summary>
+    /// <summary>Something failed; told once until it is repaired.</summary>
     internal void Fail(string what, Exception? exception)
     {
         _metrics.Failed(what);

@@ -21,5 +21,5 @@ internal interface IDelivery
     Task ShipAsync(EpochJournal epoch, ShipCut cut, CancellationToken cancellationToken);
 
     /// <summary>Tells the store how far an epoch is.</summary>
-    Task TellAsync(UsageEpoch word, CancellationToken cancellationToken);
+    Task TellAsync(UsageEpoch checkpoint, CancellationToken cancellationToken);
 }

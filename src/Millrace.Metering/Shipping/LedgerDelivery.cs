@@ -18,6 +18,6 @@ internal sealed class LedgerDelivery(IUsageLedger ledger, MeteringOptions option
         return ledger.PutAsync(sums.ToBatch(epoch.Name, cut), cancellationToken);
     }
 
-    public Task TellAsync(UsageEpoch word, CancellationToken cancellationToken) =>
-        ledger.PutEpochAsync(word, cancellationToken);
+    public Task TellAsync(UsageEpoch checkpoint, CancellationToken cancellationToken) =>
+        ledger.PutEpochAsync(checkpoint, cancellationToken);
 }

@@ -55,16 +55,16 @@ internal sealed partial class RawDelivery(
         }
     }
 
-    public async Task TellAsync(UsageEpoch word, CancellationToken cancellationToken)
+    public async Task TellAsync(UsageEpoch checkpoint, CancellationToken cancellationToken)
     {
-        var key = UsageKeys.Epoch(word.Recorder, word.Epoch);
-        var text = UsageText.Write(word with { ClockOffset = _clockOffset });
+        var key = UsageKeys.Epoch(checkpoint.Recorder, checkpoint.Epoch);
+        var text = UsageText.Write(checkpoint with { ClockOffset = _clockOffset });
         var (before, start) = (time.GetUtcNow(), time.GetTimestamp());
         await store.PutAsync(key, text, PutMode.Replace, cancellationToken);
         var took = time.GetElapsedTime(start);
         if (await store.HeadAsync(key, cancellationToken) is { } head) Compare(head.ModifiedAt, before, took);
-        if (!word.HasEnded) return;
-        var end = UsageKeys.EpochEnd(word.Recorder, word.Epoch);
+        if (!checkpoint.HasEnded) return;
+        var end = UsageKeys.EpochEnd(checkpoint.Recorder, checkpoint.Epoch);
         await store.PutAsync(end, text, PutMode.Create, cancellationToken);
     }
 

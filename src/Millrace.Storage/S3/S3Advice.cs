@@ -6,7 +6,7 @@ namespace Millrace.Storage.S3;
 /// <summary>Asks for settings of the bucket that do no harm at once, and cost more from month to month.</summary>
 internal static class S3Advice
 {
-    /// <summary>What should be another, with the command that mends it.</summary>
+    /// <summary>What should be another, with the command that repairs it.</summary>
     public static async Task<IReadOnlyList<string>> OfAsync(
         IAmazonS3 client, S3ObjectStoreOptions options, CancellationToken cancellationToken)
     {

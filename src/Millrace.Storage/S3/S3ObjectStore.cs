@@ -56,8 +56,8 @@ public sealed class S3ObjectStore : IObjectStore, IDisposable
     }
 
     /// <summary>
-    /// What of the bucket's settings should be another, a sentence each with the command that mends it; empty when all
-    /// is well, and where the store does not tell.
+    /// What of the bucket's settings should be another, a sentence each with the command that repairs it; empty when
+    /// all is well, and where the store does not tell.
     /// </summary>
     public Task<IReadOnlyList<string>> AdviseAsync(CancellationToken cancellationToken) =>
         S3Advice.OfAsync(_client, _options, cancellationToken);

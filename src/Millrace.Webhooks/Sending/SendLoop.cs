@@ -42,11 +42,11 @@ internal sealed partial class SendLoop : IHostedService, IDisposable
         _time = time;
         _logger = logger;
         _credit = new LeaseCredit(options.Value.Concurrency);
-        metrics.Observe(() => InHand);
+        metrics.Observe(() => InFlight);
     }
 
-    /// <summary>Messages in hand.</summary>
-    internal int InHand => _held.Count;
+    /// <summary>Messages in progress.</summary>
+    internal int InFlight => _held.Count;
 
     /// <summary>Begins to lease.</summary>
     public Task StartAsync(CancellationToken cancellationToken)

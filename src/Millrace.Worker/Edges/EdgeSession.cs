@@ -67,7 +67,7 @@ internal sealed class EdgeSession : IAsyncDisposable
         return session;
     }
 
-    /// <summary>A ticket of this edge is in hand: the session is kept.</summary>
+    /// <summary>A ticket of this edge is in progress: the session is kept.</summary>
     public void Keep()
     {
         if (!_ended) _end.CancelAfter(_options.IdleTimeout);

@@ -156,7 +156,7 @@ internal sealed record JobAttempt(
 
     /// <summary>
     /// A kernel gets the image now: if this worker is lost from here on, the image may be why. What a lost worker had
-    /// merely in hand is to be blamed for nothing.
+    /// merely in progress is to be blamed for nothing.
     /// </summary>
     /// <exception cref="IOException">The store cannot.</exception>
     public async Task StartAsync()

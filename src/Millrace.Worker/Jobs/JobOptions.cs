@@ -14,8 +14,8 @@ public sealed record JobOptions
     [Range(1, 100)] public int StartsMax { get; init; } = 5;
 
     /// <summary>
-    /// Jobs that this worker has in hand at once, each with its source in memory: more than kernels, as a job waits for
-    /// the store before and after its kernel, 25 ms for each put on a busy disk. 1 to 1,000; default eight for each
+    /// Jobs that this worker has in progress at once, each with its source in memory: more than kernels, as a job waits
+    /// for the store before and after its kernel, 25 ms for each put on a busy disk. 1 to 1,000; default eight for each
     /// processor. At worst they take this times <c>Limits:BytesMax</c>.
     /// </summary>
     [Range(1, 1_000)] public int HeldMax { get; init; } = 8 * Environment.ProcessorCount;

@@ -82,9 +82,9 @@ internal sealed record KernelDeath(KernelDeathCause Cause, ChildExit? Exit, stri
         _ => "The image crashed the decoder.",
     };
 
-    /// <summary>The cause as far as exit and last words tell, where we did not kill it.</summary>
+    /// <summary>The cause as far as exit and last output tell, where we did not kill it.</summary>
     /// <param name="exit">Null when it was not reaped.</param>
-    /// <param name="stderr">Its last words.</param>
+    /// <param name="stderr">Its last output.</param>
     /// <param name="wasShort">Whether the system has ended processes beside it for want of memory meanwhile.</param>
     public static KernelDeathCause Judge(ChildExit? exit, string stderr, bool wasShort)
     {

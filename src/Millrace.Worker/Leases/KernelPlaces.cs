@@ -105,12 +105,12 @@ internal sealed partial class KernelPlaces
 /// <param name="all">The worker's.</param>
 /// <param name="lane">Of its ticket.</param>
 /// <param name="wait">Ends its waits.</param>
-/// <param name="patience">Ends those for an ordinary kernel earlier; disposed with this. Null: nothing does.</param>
+/// <param name="waitLimit">Ends those for an ordinary kernel earlier; disposed with this. Null: nothing does.</param>
 /// <param name="lent">
 /// Room for the bytes of its whole job, which others of that use after it: it is left only for a quarantine kernel.
 /// </param>
 internal sealed class KernelPlace(
-    KernelPlaces all, Lane lane, CancellationToken wait, KernelWaitLimit? patience = null, LanePermit? lent = null)
+    KernelPlaces all, Lane lane, CancellationToken wait, KernelWaitLimit? waitLimit = null, LanePermit? lent = null)
     : IDisposable
 {
     private readonly bool _isLent = lent is not null;
@@ -122,17 +122,17 @@ internal sealed class KernelPlace(
     /// <summary>Whether it has a place in the line of quarantine kernels.</summary>
     public bool IsQuarantined => _quarantine is not null;
 
-    private CancellationToken Patience => patience?.Token ?? wait;
+    private CancellationToken WaitToken => waitLimit?.Token ?? wait;
 
     /// <summary>Waits until its bytes may come.</summary>
-    public async Task HoldBytesAsync() => _bytes = await all.Bytes.EnterAsync(lane, Patience);
+    public async Task HoldBytesAsync() => _bytes = await all.Bytes.EnterAsync(lane, WaitToken);
 
     /// <summary>Waits for an ordinary kernel.</summary>
     /// <param name="isBrief">Whether quick work may wait for it, although its lane is slow.</param>
     /// <param name="isBegun">Whether it goes before the others of its lane.</param>
     /// <returns>The kernel's place; the next one gets it when it is disposed.</returns>
     public Task<LanePermit> HoldKernelAsync(bool isBrief, bool isBegun) =>
-        all.Kernels.EnterAsync(lane, Patience, isBrief, isBegun);
+        all.Kernels.EnterAsync(lane, WaitToken, isBrief, isBegun);
 
     /// <summary>Waits for a quarantine kernel's place; its place among the others is free at once.</summary>
     /// <returns>False when the line is full.</returns>
@@ -166,10 +166,10 @@ internal sealed class KernelPlace(
     }
 
     /// <inheritdoc cref="KernelWaitLimit.Pause"/>
-    public void Pause() => patience?.Pause();
+    public void Pause() => waitLimit?.Pause();
 
     /// <inheritdoc cref="KernelWaitLimit.Resume"/>
-    public void Resume() => patience?.Resume();
+    public void Resume() => waitLimit?.Resume();
 
     public void Dispose()
     {
@@ -177,7 +177,7 @@ internal sealed class KernelPlace(
         _ = EndQuarantineAsync();
         if (_elsewhere) all.Return();
         _elsewhere = false;
-        patience?.Dispose();
+        waitLimit?.Dispose();
     }
 
     private async Task EndQuarantineAsync()

@@ -27,7 +27,7 @@ internal sealed class KernelScheduler(
     /// longer than the bytes of it should be; one that is acquitted meanwhile needs none.
     /// </summary>
     /// <returns>False when the line of quarantine kernels is full.</returns>
-    /// <exception cref="OperationCanceledException">Cancelled, or out of patience, while it waited.</exception>
+    /// <exception cref="OperationCanceledException">Cancelled, or timed out, while it waited.</exception>
     public async Task<bool> EnterAsync(LeasedImage image)
     {
         if (detector.Judge(image.Case) == PoisonVerdict.Suspect)
@@ -46,7 +46,7 @@ internal sealed class KernelScheduler(
     /// <param name="image">Its request is there.</param>
     /// <param name="wait">Ends waits for a kernel; what a kernel holds is finished.</param>
     /// <returns>Null when this worker cannot: its kernels were ended. The ticket goes back.</returns>
-    /// <exception cref="OperationCanceledException">Cancelled, or out of patience, while it waited.</exception>
+    /// <exception cref="OperationCanceledException">Cancelled, or timed out, while it waited.</exception>
     public async Task<ConversionOutcome?> ConvertAsync(LeasedImage image, CancellationToken wait)
     {
         if (await TurnAsync(image, wait) is not { } outcome) return null;

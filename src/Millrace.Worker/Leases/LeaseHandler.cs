@@ -67,9 +67,9 @@ internal sealed partial class LeaseHandler(
         using var deadline = new CancellationTokenSource(Bounded(left ?? ticket.Remaining), time);
         using var wait = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, stopping);
         var mayGoBack = lease.Deliveries < _options.DeliveriesMax;
-        var patience = new KernelWaitLimit(mayGoBack ? _options.TurnPatience : null, time, wait.Token);
+        var waitLimit = new KernelWaitLimit(mayGoBack ? _options.TurnPatience : null, time, wait.Token);
         using var image = new LeasedImage(
-            ticket, PoisonSuspect.Of(lease, worker.Build), new KernelPlace(places, ticket.Lane, wait.Token, patience));
+            ticket, PoisonSuspect.Of(lease, worker.Build), new KernelPlace(places, ticket.Lane, wait.Token, waitLimit));
         try
         {
             return await WorkAsync(lease, image, deadline, wait.Token);

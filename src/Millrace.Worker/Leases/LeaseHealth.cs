@@ -8,7 +8,7 @@ namespace Millrace.Worker.Leases;
 public sealed class LeaseHealth(KernelPool pool, IJobQueue queue, IOptions<LeaseOptions> options, TimeProvider time)
 {
     private readonly Lock _lock = new();
-    private int _inHand;
+    private int _inFlight;
     private long _movedAt = time.GetTimestamp();
     private string? _broken = "It has not begun to take tickets.";
     private bool _stopping;
@@ -22,7 +22,7 @@ public sealed class LeaseHealth(KernelPool pool, IJobQueue queue, IOptions<Lease
             {
                 if (_stopping) return "It is stopping.";
                 if (_broken is not null) return _broken;
-                var stalled = _inHand == 0 ? TimeSpan.Zero : time.GetElapsedTime(_movedAt);
+                var stalled = _inFlight == 0 ? TimeSpan.Zero : time.GetElapsedTime(_movedAt);
                 if (stalled > options.Value.StallTimeout)
                     return $"It holds tickets, and none has ended for {stalled.TotalSeconds:0} s.";
             }
@@ -35,11 +35,11 @@ public sealed class LeaseHealth(KernelPool pool, IJobQueue queue, IOptions<Lease
     }
 
     /// <summary>Leases held.</summary>
-    internal int InHand
+    internal int InFlight
     {
         get
         {
-            lock (_lock) return _inHand;
+            lock (_lock) return _inFlight;
         }
     }
 
@@ -62,7 +62,7 @@ public sealed class LeaseHealth(KernelPool pool, IJobQueue queue, IOptions<Lease
     {
         lock (_lock)
         {
-            if (_inHand++ == 0) _movedAt = time.GetTimestamp();
+            if (_inFlight++ == 0) _movedAt = time.GetTimestamp();
         }
     }
 
@@ -76,7 +76,7 @@ public sealed class LeaseHealth(KernelPool pool, IJobQueue queue, IOptions<Lease
     {
         lock (_lock)
         {
-            _inHand--;
+            _inFlight--;
             _movedAt = time.GetTimestamp();
         }
     }

@@ -42,7 +42,7 @@ internal sealed partial class LeaseLoop(
         await _running;
         var rest = Task.WhenAll(_held.Keys.Select(held => held.Task));
         if (await EndsAsync(rest, pool.DrainTimeout, cancellationToken)) return;
-        LogDrainedLate(health.InHand);
+        LogDrainedLate(health.InFlight);
         await pool.StopAsync(CancellationToken.None);
         await EndsAsync(rest, CleanupTimeout, CancellationToken.None);
     }

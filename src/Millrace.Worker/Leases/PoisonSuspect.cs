@@ -19,7 +19,7 @@ internal sealed record PoisonSuspect(
     Fingerprint Image, Fingerprint Request, string Tenant, bool IsTold, WorkKind? Work = null)
 {
     /// <summary>
-    /// Hand-outs from which on a ticket is suspected by itself, as it may have killed whole workers that could not say
+    /// Deliveries at which a ticket is suspected by itself, as it may have killed whole workers that could not say
     /// so. The second means little: a broker that loses its leader hands out again whatever was leased, and all of that
     /// would queue for one quarantine kernel. What a lost worker had started, its edge has told the ledger.
     /// </summary>

@@ -13,7 +13,7 @@ internal sealed class AdminClient : IDisposable
 {
     private const string Prefix = "/admin/v1/";
     private const int PageEntries = 1000;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(30);
     private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
     private readonly HttpClient _client;
     private readonly bool _json;
@@ -25,7 +25,7 @@ internal sealed class AdminClient : IDisposable
         _client = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false })
         {
             BaseAddress = address,
-            Timeout = Patience,
+            Timeout = TimeLimit,
         };
         _client.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token);
     }
@@ -49,7 +49,7 @@ internal sealed class AdminClient : IDisposable
         }
         catch (TaskCanceledException)
         {
-            return RoleHost.Refuse($"Management did not answer within {Patience.TotalSeconds:0} s.");
+            return RoleHost.Refuse($"Management did not answer within {TimeLimit.TotalSeconds:0} s.");
         }
     }
 

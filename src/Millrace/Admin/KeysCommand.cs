@@ -43,7 +43,7 @@ internal static class KeysCommand
             parsed, client => client.ListAsync(Path(parsed), Columns, LimitMax, token)));
         var create = new Command("create", "Makes a key and prints it, this once.") { Tenant, Name, Scopes, Expires };
         create.SetAction((parsed, token) => AdminOptions.RunAsync(
-            parsed, client => client.PostAsync(Path(parsed), Wish(parsed), token)));
+            parsed, client => client.PostAsync(Path(parsed), RequestBody(parsed), token)));
         var rotate = new Command("rotate", "Makes a key in place of another and prints it, this once.")
         {
             Tenant, Key, Overlap,
@@ -64,16 +64,16 @@ internal static class KeysCommand
     private static string One(ParseResult parsed) =>
         $"{Path(parsed)}/{Uri.EscapeDataString(parsed.GetRequiredValue(Key))}";
 
-    private static JsonObject Wish(ParseResult parsed)
+    private static JsonObject RequestBody(ParseResult parsed)
     {
         var scopes = parsed.GetRequiredValue(Scopes).Split(
             ',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
-        var wish = new JsonObject
+        var body = new JsonObject
         {
             ["name"] = parsed.GetValue(Name),
             ["scopes"] = new JsonArray([.. scopes.Select(scope => (JsonNode)scope)]),
         };
-        if (parsed.GetValue(Expires) is { } end) wish["expiresAt"] = end.ToString("O", CultureInfo.InvariantCulture);
-        return wish;
+        if (parsed.GetValue(Expires) is { } end) body["expiresAt"] = end.ToString("O", CultureInfo.InvariantCulture);
+        return body;
     }
 }

@@ -20,9 +20,9 @@ internal sealed class ManagedPlans(PlanChoices choices, PlanRepository plans) : 
             foreach (var choice in tenant.Plans.Where(choice => !versions.ContainsKey(choice.Plan)))
                 versions[choice.Plan] = await VersionsAsync(choice.Plan, cancellationToken);
             var own = tenant.Plans.Select(choice => new PlanChoice(choice.Plan, choice.From, tenant.Until)).ToList();
-            foreach (var stretch in PlanPeriods.Of(tenant.Tenant, own, plan => versions[plan]))
+            foreach (var planPeriod in PlanPeriods.Of(tenant.Tenant, own, plan => versions[plan]))
             {
-                if (stretch.From < until && (stretch.Until is not { } end || end > from)) yield return stretch;
+                if (planPeriod.From < until && (planPeriod.Until is not { } end || end > from)) yield return planPeriod;
             }
         }
     }

@@ -2,7 +2,7 @@ namespace Millrace.Convert;
 
 /// <summary>
 /// What is in a folder and the folders in it, each in the order of its path. Files that systems leave in every folder
-/// are passed over.
+/// are skipped.
 /// </summary>
 /// <param name="Images">Files that can be read, by their first bytes, and those that are named as pictures.</param>
 /// <param name="Others">What is neither.</param>

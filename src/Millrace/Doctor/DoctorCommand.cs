@@ -71,7 +71,7 @@ internal static class DoctorCommand
         if (arguments.MemberAddresses() is not { } members)
             return RoleHost.Refuse("--members: each must be http://host:port or https://host:port.");
         var worst = Grade.Well;
-        await foreach (var finding in new Examination(arguments, members).RunAsync(cancellationToken))
+        await foreach (var finding in new DiagnosticRun(arguments, members).RunAsync(cancellationToken))
         {
             Console.Out.WriteLine($"{Mark(finding.Grade)} {finding.Part}: {finding.Text}");
             if (finding.Grade > worst) worst = finding.Grade;

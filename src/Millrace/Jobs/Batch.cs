@@ -25,9 +25,9 @@ internal sealed class Batch : IDisposable
         (_arguments, _transforms) = (arguments, transforms);
         _journal = BatchJournal.Open(arguments.Output);
         _http = Http(arguments);
-        var patient = new RetryingHttpClient(
-            _http, arguments.Patience, TimeProvider.System, new Jitter(new Random(Environment.ProcessId)));
-        _client = new JobsClient(patient, arguments.Webhook);
+        var retrying = new RetryingHttpClient(
+            _http, arguments.RetryTimeout, TimeProvider.System, new Jitter(new Random(Environment.ProcessId)));
+        _client = new JobsClient(retrying, arguments.Webhook);
         _report = new Report(TimeProvider.System, images, arguments.Watch ? "converted" : "handed in");
     }
 
@@ -162,7 +162,7 @@ internal sealed class Batch : IDisposable
     private bool IsDone(JournalEntry? known) =>
         known?.Files is { } files && files.All(file => File.Exists(Path.Combine(_arguments.Output, file)));
 
-    // A changed image, or another wish, is another job.
+    // A changed image, or another request, is another job.
     private string Key(string path, byte[] image)
     {
         var content = System.Convert.ToHexStringLower(SHA256.HashData(image));

@@ -24,7 +24,7 @@ internal sealed record BatchArguments
 
     public int Concurrency { get; init; } = 1;
 
-    public TimeSpan Patience { get; init; }
+    public TimeSpan RetryTimeout { get; init; }
 
     /// <summary>The transforms by name, or why there are none.</summary>
     public (IReadOnlyList<BatchTransform> Transforms, string? Refusal) Parse()

@@ -16,7 +16,7 @@ internal sealed class JobsClient(RetryingHttpClient http, string? webhook)
     /// Hands an image in under a key: the same image under the same key is the same job, however often it is sent.
     /// </summary>
     /// <exception cref="RefusedException">The server does not want it.</exception>
-    /// <exception cref="TimeoutException">The server was away or full for longer than patience lasts.</exception>
+    /// <exception cref="TimeoutException">The server was away or full until the retry timeout.</exception>
     public async Task<Guid> SubmitAsync(
         byte[] image, IReadOnlyList<BatchTransform> transforms, string key, CancellationToken cancellationToken)
     {
@@ -29,7 +29,7 @@ internal sealed class JobsClient(RetryingHttpClient http, string? webhook)
 
     /// <summary>Waits until a job has ended.</summary>
     /// <exception cref="RefusedException">The server does not know it.</exception>
-    /// <exception cref="TimeoutException">The server was away for longer than patience lasts.</exception>
+    /// <exception cref="TimeoutException">The server was away until the retry timeout.</exception>
     public async Task<EndedJob> EndAsync(Guid id, CancellationToken cancellationToken)
     {
         while (true)
@@ -59,9 +59,9 @@ internal sealed class JobsClient(RetryingHttpClient http, string? webhook)
         using var uploaded = await http.SendAsync(
             () => new(HttpMethod.Post, "/v1/uploads") { Content = Image(image) }, cancellationToken);
         using var upload = await JsonAsync(uploaded, cancellationToken);
-        var wish = Wish(upload.RootElement.GetProperty("source").GetString()!, transforms);
+        var requested = RequestBody(upload.RootElement.GetProperty("source").GetString()!, transforms);
         return await http.SendAsync(
-            () => Keyed(new(HttpMethod.Post, Path) { Content = Json(wish) }, key), cancellationToken);
+            () => Keyed(new(HttpMethod.Post, Path) { Content = Json(requested) }, key), cancellationToken);
     }
 
     private HttpRequestMessage Direct(byte[] image, BatchTransform transform)
@@ -70,7 +70,7 @@ internal sealed class JobsClient(RetryingHttpClient http, string? webhook)
         return new(HttpMethod.Post, $"{Path}?{transform.Query}{told}") { Content = Image(image) };
     }
 
-    private byte[] Wish(string source, IReadOnlyList<BatchTransform> transforms)
+    private byte[] RequestBody(string source, IReadOnlyList<BatchTransform> transforms)
     {
         var fields = new Dictionary<string, object>
         {

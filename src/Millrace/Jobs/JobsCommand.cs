@@ -51,7 +51,7 @@ internal static class JobsCommand
     private static readonly Option<int> Concurrency = RoleOptions.Whole(
         "--concurrency", "Images in hand at the same time, 1 to 256.", otherwise: 16, least: 1, most: 256);
 
-    private static readonly Option<int> Patience = RoleOptions.Whole(
+    private static readonly Option<int> RetryTimeout = RoleOptions.Whole(
         "--patience", "Seconds for which a server that is away or full is asked again, 1 to 86400.", otherwise: 600,
         least: 1, most: 86_400);
 
@@ -59,7 +59,7 @@ internal static class JobsCommand
     {
         var submit = new Command("submit", "Hands a folder of images in, and fetches what becomes of them.")
         {
-            Folder, Transforms, Output, Server, Watch, KeyFile, Tenant, Webhook, Concurrency, Patience,
+            Folder, Transforms, Output, Server, Watch, KeyFile, Tenant, Webhook, Concurrency, RetryTimeout,
         };
         submit.SetAction((parsed, cancellationToken) => Batch.RunAsync(
             new BatchArguments
@@ -73,7 +73,7 @@ internal static class JobsCommand
                 Tenant = parsed.GetValue(Tenant),
                 Webhook = parsed.GetValue(Webhook),
                 Concurrency = parsed.GetValue(Concurrency),
-                Patience = TimeSpan.FromSeconds(parsed.GetValue(Patience)),
+                RetryTimeout = TimeSpan.FromSeconds(parsed.GetValue(RetryTimeout)),
             },
             cancellationToken));
         return new Command("jobs", "Durable jobs.") { submit };

@@ -6,14 +6,14 @@ using Millrace.Core.Retries;
 namespace Millrace.Jobs;
 
 /// <summary>
-/// Requests to one server, sent again while it is away or full, for as long as patience lasts. The one layer that
+/// Requests to one server, sent again while it is away or full, until the retry timeout. The one layer that
 /// retries.
 /// </summary>
 /// <param name="client">Has the server's address.</param>
-/// <param name="patience">From the first failure of a request to the last try.</param>
+/// <param name="retryTimeout">From the first failure of a request to the last try.</param>
 /// <param name="time">Of all waits.</param>
 /// <param name="jitter">Spreads the waits.</param>
-internal sealed class RetryingHttpClient(HttpClient client, TimeSpan patience, TimeProvider time, Jitter jitter)
+internal sealed class RetryingHttpClient(HttpClient client, TimeSpan retryTimeout, TimeProvider time, Jitter jitter)
 {
     private static readonly TimeSpan FirstWait = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan LastWait = TimeSpan.FromSeconds(30);
@@ -24,7 +24,7 @@ internal sealed class RetryingHttpClient(HttpClient client, TimeSpan patience, T
     /// <param name="cancellationToken">Ends it; the server may still do what was asked.</param>
     /// <returns>A success, to be disposed.</returns>
     /// <exception cref="RefusedException">The answer is a no.</exception>
-    /// <exception cref="TimeoutException">There was no final answer while patience lasted.</exception>
+    /// <exception cref="TimeoutException">There was no final answer within the retry timeout.</exception>
     public async Task<HttpResponseMessage> SendAsync(
         Func<HttpRequestMessage> make, CancellationToken cancellationToken)
     {
@@ -36,10 +36,10 @@ internal sealed class RetryingHttpClient(HttpClient client, TimeSpan patience, T
             var wait = backoff.Next();
             var asked = Asked(answer?.Headers.RetryAfter) is { } told && told > wait ? told : wait;
             answer?.Dispose();
-            if (time.GetElapsedTime(start) + asked > patience)
+            if (time.GetElapsedTime(start) + asked > retryTimeout)
             {
                 throw new TimeoutException(
-                    $"{client.BaseAddress} was asked for {patience.TotalSeconds:0} s: {trouble}.");
+                    $"{client.BaseAddress} was asked for {retryTimeout.TotalSeconds:0} s: {trouble}.");
             }
             await Task.Delay(jitter.AtLeast(asked), time, cancellationToken);
         }

@@ -12,12 +12,12 @@ namespace Millrace.Poison;
 internal sealed class Operators : IDisposable
 {
     private const int LimitMax = 1000;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(10);
     private readonly HttpClient _client;
 
     private Operators(Uri address, string secret)
     {
-        _client = new HttpClient { BaseAddress = address, Timeout = Patience };
+        _client = new HttpClient { BaseAddress = address, Timeout = TimeLimit };
         _client.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", secret);
     }
 
@@ -98,7 +98,7 @@ internal sealed class Operators : IDisposable
         }
         catch (TaskCanceledException)
         {
-            return RoleHost.Refuse($"The edge did not answer within {Patience.TotalSeconds:0} s.");
+            return RoleHost.Refuse($"The edge did not answer within {TimeLimit.TotalSeconds:0} s.");
         }
     }
 

@@ -43,7 +43,7 @@ internal static class RoleHost
         return ExitCode.Done;
     }
 
-    /// <summary>Runs what may fail for reasons that the operator can mend: each is a line on stderr.</summary>
+    /// <summary>Runs what may fail for reasons that the operator can repair: each is a line on stderr.</summary>
     public static async Task<int> GuardAsync(Func<Task<int>> run)
     {
         try

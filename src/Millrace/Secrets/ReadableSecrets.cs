@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace Millrace.Secrets;
 
 /// <summary>
-/// Warns of files with secrets that every user of the machine can read, and tells the command that mends it. They are
+/// Warns of files with secrets that every user of the machine can read, and tells the command that repairs it. They are
 /// taken all the same: what ran with them goes on.
 /// </summary>
 internal static partial class ReadableSecrets

@@ -48,7 +48,7 @@ internal static class FirstPicture
     private static string Sign(string path, SigningPairOptions pair, int size) =>
         UrlSignature.Sign(path, new UrlSigningPair("settings", pair.Key, pair.Salt), size);
 
-    // Those of the folder itself come first. Links are passed over: they may lead out of it.
+    // Those of the folder itself come first. Links are skipped: they may lead out of it.
     private static string? Find(DirectoryInfo folder) => folder
         .EnumerateFiles("*", new EnumerationOptions
         {

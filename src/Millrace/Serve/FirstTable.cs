@@ -8,14 +8,14 @@ namespace Millrace.Serve;
 /// </summary>
 internal sealed class FirstTable(KnownTenants known, TimeProvider time) : IHostedService
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(5);
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         var start = time.GetTimestamp();
         // When it takes longer, readiness says why, as it does in a region.
-        while (known.Table is null && time.GetElapsedTime(start) < Patience)
+        while (known.Table is null && time.GetElapsedTime(start) < TimeLimit)
             await Task.Delay(Interval, time, cancellationToken);
     }
 

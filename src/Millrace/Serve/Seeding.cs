@@ -52,8 +52,8 @@ internal static class Seeding
         var keys = management.GetRequiredService<KeyRepository>();
         foreach (var unseen in await keys.ListAsync(tenant.Id, cancellationToken))
             Done(await keys.RevokeAsync(Actor, tenant.Id, unseen.Id, cancellationToken));
-        var wish = new KeyRequest(Name, KeyScopes.All, null);
-        key.Keep(Done(await keys.CreateAsync(Actor, tenant.Id, wish, cancellationToken)).Text);
+        var requested = new KeyRequest(Name, KeyScopes.All, null);
+        key.Keep(Done(await keys.CreateAsync(Actor, tenant.Id, requested, cancellationToken)).Text);
     }
 
     private static async Task<bool> HasPlanAsync(IServiceProvider management, CancellationToken cancellationToken)

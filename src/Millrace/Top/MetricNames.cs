@@ -6,7 +6,7 @@ internal static class MetricNames
     public const string Info = "target_info";
     public const string Requests = "http_server_request_duration_seconds_count";
     public const string RequestBuckets = "http_server_request_duration_seconds_bucket";
-    public const string InHand = "millrace_edge_in_flight";
+    public const string InFlight = "millrace_edge_in_flight";
     public const string QueueDepth = "millrace_queue_depth";
     public const string QueueAge = "millrace_queue_oldest_age_seconds";
     public const string Kernels = "millrace_worker_kernels";
@@ -18,7 +18,7 @@ internal static class MetricNames
     /// <summary>What each of them begins with, so that nothing else is read.</summary>
     public static IReadOnlyList<string> Prefixes { get; } =
     [
-        Info, Requests, RequestBuckets, InHand, QueueDepth, QueueAge, Kernels, KernelDeaths, KernelMemory, Memory,
+        Info, Requests, RequestBuckets, InFlight, QueueDepth, QueueAge, Kernels, KernelDeaths, KernelMemory, Memory,
         Processor,
     ];
 }

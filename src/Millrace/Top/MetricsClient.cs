@@ -6,13 +6,13 @@ namespace Millrace.Top;
 internal sealed class MetricsClient : IDisposable
 {
     private const int PageBytesMax = 32 * 1024 * 1024;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(5);
 
     private readonly TimeProvider _time;
 
     private readonly HttpClient _client = new(new SocketsHttpHandler { UseProxy = false, UseCookies = false })
     {
-        Timeout = Patience,
+        Timeout = TimeLimit,
         MaxResponseContentBufferSize = PageBytesMax,
     };
 
@@ -45,7 +45,7 @@ internal sealed class MetricsClient : IDisposable
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return Failed(member, $"does not answer within {Patience.TotalSeconds:0} s");
+            return Failed(member, $"does not answer within {TimeLimit.TotalSeconds:0} s");
         }
     }
 

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Millrace.Top;
 
-/// <summary>Reads Prometheus' text form. What is no sample is passed over. Pure.</summary>
+/// <summary>Reads Prometheus' text form. What is no sample is skipped. Pure.</summary>
 internal static class MetricsText
 {
     /// <summary>Samples of the metrics whose names begin with one of the given ones.</summary>

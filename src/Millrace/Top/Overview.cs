@@ -61,7 +61,7 @@ internal sealed record Overview
         Role = RoleOf(page),
         Failure = page.Failure,
         Requests = rise is null ? null : ForClients(rise, MetricNames.Requests).Sum(each => each.Amount),
-        InHand = page.Sum(MetricNames.InHand),
+        InFlight = page.Sum(MetricNames.InFlight),
         Kernels = page.Sum(MetricNames.Kernels),
         Deaths = page.Sum(MetricNames.Kernels) is null ? null : DeathsOf(page).Sum(each => each.Amount),
         Processors = rise?.Of(MetricNames.Processor).Sum(each => each.PerSecond),
@@ -134,7 +134,7 @@ internal sealed record MemberState
     public double? Requests { get; init; }
 
     /// <summary>Images that were let in and are not answered.</summary>
-    public double? InHand { get; init; }
+    public double? InFlight { get; init; }
 
     /// <summary>Alive.</summary>
     public double? Kernels { get; init; }

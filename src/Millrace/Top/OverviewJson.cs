@@ -29,7 +29,7 @@ internal static class OverviewJson
         ["role"] = member.Role,
         ["failure"] = member.Failure,
         ["requestsPerSecond"] = member.Requests,
-        ["inHand"] = member.InHand,
+        ["inHand"] = member.InFlight,
         ["kernels"] = member.Kernels,
         ["kernelDeaths"] = member.Deaths,
         ["processors"] = member.Processors,

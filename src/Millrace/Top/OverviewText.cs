@@ -63,7 +63,7 @@ internal static class OverviewText
             yield return member.Failure is { } failure
                 ? name.PadRight(width) + Plain(failure)
                 : Columns(
-                    name, width, Tenth(member.Requests), Whole(member.InHand), Whole(member.Kernels),
+                    name, width, Tenth(member.Requests), Whole(member.InFlight), Whole(member.Kernels),
                     Whole(member.Deaths), Tenth(member.Processors),
                     member.MemoryBytes is { } bytes ? Invariant($"{bytes / Megabyte:N0} MB") : "-");
         }

@@ -154,7 +154,7 @@ internal static class Export
         await using var target = client is null
             ? null
             : new ExportTarget(
-                client, form, arguments.Patience, TimeProvider.System,
+                client, form, arguments.RetryTimeout, TimeProvider.System,
                 new Jitter(new Random(RandomNumberGenerator.GetInt32(int.MaxValue))));
         var told = 0L;
         await foreach (var row in rows)

@@ -40,5 +40,5 @@ internal sealed record ExportArguments
 
     public bool EvenIfIncomplete { get; init; }
 
-    public required TimeSpan Patience { get; init; }
+    public required TimeSpan RetryTimeout { get; init; }
 }

@@ -12,11 +12,11 @@ namespace Millrace.Usage;
 /// </summary>
 /// <param name="client">Has the address, and the headers of every post.</param>
 /// <param name="form">Of the events.</param>
-/// <param name="patience">From the first failure of a post to its last try.</param>
+/// <param name="retryTimeout">From the first failure of a post to its last try.</param>
 /// <param name="time">Of all waits.</param>
 /// <param name="jitter">Spreads the waits.</param>
 internal sealed class ExportTarget(
-    HttpClient client, ExportFormat form, TimeSpan patience, TimeProvider time, Jitter jitter) : IAsyncDisposable
+    HttpClient client, ExportFormat form, TimeSpan retryTimeout, TimeProvider time, Jitter jitter) : IAsyncDisposable
 {
     private const int RefusalCharactersMax = 500;
     private static readonly TimeSpan FirstWait = TimeSpan.FromMilliseconds(200);
@@ -28,7 +28,7 @@ internal sealed class ExportTarget(
 
     /// <summary>Adds an event; posts when enough are together.</summary>
     /// <exception cref="RefusedException">An earlier one is refused; the message is the receiver's.</exception>
-    /// <exception cref="TimeoutException">An earlier one was not taken while patience lasted.</exception>
+    /// <exception cref="TimeoutException">An earlier one was not taken within the retry timeout.</exception>
     public async Task AddAsync(string line, CancellationToken cancellationToken)
     {
         _waiting.Add(line);
@@ -81,10 +81,11 @@ internal sealed class ExportTarget(
             if (trouble is null) return;
             var wait = backoff.Next();
             var pause = jitter.AtLeast(asked > wait ? asked.Value : wait);
-            if (time.GetElapsedTime(start) + pause > patience)
+            if (time.GetElapsedTime(start) + pause > retryTimeout)
             {
                 throw new TimeoutException(
-                    $"{client.BaseAddress} does not take events, tried for {patience.TotalSeconds:0} s: {trouble}.");
+                    $"{client.BaseAddress} does not take events, "
+                    + $"tried for {retryTimeout.TotalSeconds:0} s: {trouble}.");
             }
             await Task.Delay(pause, time, cancellationToken);
         }

@@ -72,7 +72,7 @@ internal static class UsageCommand
         Description = "Also a time of which the ledger does not have everything yet.",
     };
 
-    private static readonly Option<int> Patience = RoleOptions.Whole(
+    private static readonly Option<int> RetryTimeout = RoleOptions.Whole(
         "--patience", "Seconds for which a post is tried again, 1 to 86400.", otherwise: 300, least: 1, most: 86_400);
 
     public static Command Create()
@@ -85,7 +85,7 @@ internal static class UsageCommand
         var export = new Command("export", "Tells usage, row by row, to whoever bills elsewhere.")
         {
             From, To, Form, By, Tenant, Data, SettingsFile, Post, TokenFile, Headers, EventName, Source, Value,
-            Customers, EvenIfIncomplete, Patience,
+            Customers, EvenIfIncomplete, RetryTimeout,
         };
         export.SetAction((parsed, cancellationToken) => Export.RunAsync(Read(parsed), cancellationToken));
         return new Command("usage", "What tenants have used.") { export };
@@ -108,7 +108,7 @@ internal static class UsageCommand
         Value = parsed.GetRequiredValue(Value),
         Customers = parsed.GetValue(Customers),
         EvenIfIncomplete = parsed.GetValue(EvenIfIncomplete),
-        Patience = TimeSpan.FromSeconds(parsed.GetValue(Patience)),
+        RetryTimeout = TimeSpan.FromSeconds(parsed.GetValue(RetryTimeout)),
     };
 
     private static Option<string> OneOf(string name, string description, string? otherwise, params string[] allowed)

@@ -101,10 +101,10 @@ public sealed class TenantPlacesHistoryTests
 
         private void Arrive(Event e, TimeSpan now)
         {
-            var wish = new AdmissionRequest(
+            var requested = new AdmissionRequest(
                 Name(e.Tenant), Weight(e.Tenant), Lane.Interactive, null, e.Bytes, Patience(e));
-            _patience = wish.Deadline;
-            var step = Check(Name(e.Tenant), 1, e.Bytes, () => Places.Arrive(wish, now));
+            _patience = requested.Deadline;
+            var step = Check(Name(e.Tenant), 1, e.Bytes, () => Places.Arrive(requested, now));
             if (step.Place is { } place) _held.Add(place);
         }
 

@@ -15,12 +15,12 @@ public sealed class TenantPlacesTests
     {
         var hog = Fill("hog", 8);
 
-        var small = _places.Arrive(Wish("small"), TimeSpan.Zero);
+        var small = _places.Arrive(Requested("small"), TimeSpan.Zero);
 
         Assert.Equal(AdmissionVerdict.Admitted, small.Verdict);
         Assert.Same(hog[^1], Assert.Single(small.Shed!));
         Assert.True(hog[^1].IsShed);
-        Assert.Equal(AdmissionVerdict.RequestsFull, _places.Arrive(Wish("hog"), TimeSpan.Zero).Verdict);
+        Assert.Equal(AdmissionVerdict.RequestsFull, _places.Arrive(Requested("hog"), TimeSpan.Zero).Verdict);
     }
 
     [Fact]
@@ -29,11 +29,11 @@ public sealed class TenantPlacesTests
         Fill("hog", 6);
         Fill("other", 2);
 
-        for (var i = 0; i < 2; i++) Assert.NotNull(_places.Arrive(Wish("third"), TimeSpan.Zero).Place);
+        for (var i = 0; i < 2; i++) Assert.NotNull(_places.Arrive(Requested("third"), TimeSpan.Zero).Place);
 
         // Eight places of three tenants are two and two thirds each.
-        Assert.Equal(AdmissionVerdict.RequestsFull, _places.Arrive(Wish("third"), TimeSpan.Zero).Verdict);
-        Assert.Equal(AdmissionVerdict.RequestsFull, _places.Arrive(Wish("hog"), TimeSpan.Zero).Verdict);
+        Assert.Equal(AdmissionVerdict.RequestsFull, _places.Arrive(Requested("third"), TimeSpan.Zero).Verdict);
+        Assert.Equal(AdmissionVerdict.RequestsFull, _places.Arrive(Requested("hog"), TimeSpan.Zero).Verdict);
         Assert.Equal(4, _places.InFlight("hog", Lane.Interactive));
         Assert.Equal(2, _places.InFlight("other", Lane.Interactive));
         Assert.Equal(2, _places.InFlight("third", Lane.Interactive));
@@ -45,7 +45,7 @@ public sealed class TenantPlacesTests
         Fill("hog", 8);
 
         var admitted = 0;
-        while (_places.Arrive(Wish("large") with { Weight = 3 }, TimeSpan.Zero).Place is not null) admitted++;
+        while (_places.Arrive(Requested("large") with { Weight = 3 }, TimeSpan.Zero).Place is not null) admitted++;
 
         Assert.Equal(6, admitted);
     }
@@ -55,7 +55,7 @@ public sealed class TenantPlacesTests
     {
         foreach (var place in Fill("hog", 8)) Assert.True(_places.Settle(place));
 
-        var step = _places.Arrive(Wish("small"), TimeSpan.Zero);
+        var step = _places.Arrive(Requested("small"), TimeSpan.Zero);
 
         Assert.Equal(AdmissionVerdict.RequestsFull, step.Verdict);
         Assert.Null(step.Place);
@@ -67,7 +67,7 @@ public sealed class TenantPlacesTests
         foreach (var place in Fill("settled", 5)) Assert.True(_places.Settle(place));
         var other = Fill("other", 3);
 
-        var step = _places.Arrive(Wish("small"), TimeSpan.Zero);
+        var step = _places.Arrive(Requested("small"), TimeSpan.Zero);
 
         Assert.Equal(AdmissionVerdict.Admitted, step.Verdict);
         Assert.Same(other[^1], Assert.Single(step.Shed!));
@@ -79,7 +79,7 @@ public sealed class TenantPlacesTests
         var hog = Fill("hog", 2, bytes: 300);
         Fill("other", 1, bytes: 400);
 
-        var step = _places.Arrive(Wish("small") with { Bytes = 800 }, TimeSpan.Zero);
+        var step = _places.Arrive(Requested("small") with { Bytes = 800 }, TimeSpan.Zero);
 
         Assert.Equal(AdmissionVerdict.BytesFull, step.Verdict);
         Assert.All(hog, place => Assert.False(place.IsShed));
@@ -94,7 +94,7 @@ public sealed class TenantPlacesTests
         _places.Finish(taught, TimeSpan.Zero, TimeSpan.FromSeconds(20));
         Fill("hog", 4);
 
-        var step = _places.Arrive(Wish("small") with { Deadline = TimeSpan.FromSeconds(20) }, TimeSpan.Zero);
+        var step = _places.Arrive(Requested("small") with { Deadline = TimeSpan.FromSeconds(20) }, TimeSpan.Zero);
 
         Assert.Equal(AdmissionVerdict.Admitted, step.Verdict);
         Assert.Equal(2, step.Shed!.Count);
@@ -111,12 +111,12 @@ public sealed class TenantPlacesTests
             var now = TimeSpan.FromMilliseconds(i);
             for (var j = 0; j < 10; j++)
             {
-                if (_places.Arrive(Wish("hog"), now).Place is { } place) held.Add(place);
+                if (_places.Arrive(Requested("hog"), now).Place is { } place) held.Add(place);
             }
             if (small is not null && random.Next(8) == 0) small = _places.Finish(small, now, default) ? null : small;
             if (small is null)
             {
-                small = _places.Arrive(Wish("small"), now).Place;
+                small = _places.Arrive(Requested("small"), now).Place;
                 Assert.NotNull(small);
             }
             held.RemoveAll(place => place.IsShed);
@@ -128,11 +128,12 @@ public sealed class TenantPlacesTests
     [Fact]
     public void Arrive_WhenTheTenantsLaneIsFull_IsRefusedForThatAlone()
     {
-        for (var i = 0; i < 3; i++) Assert.NotNull(_places.Arrive(Wish("a") with { LaneMax = 3 }, TimeSpan.Zero).Place);
+        for (var i = 0; i < 3; i++)
+            Assert.NotNull(_places.Arrive(Requested("a") with { LaneMax = 3 }, TimeSpan.Zero).Place);
 
-        var more = _places.Arrive(Wish("a") with { LaneMax = 3 }, TimeSpan.Zero);
-        var heavy = _places.Arrive(Wish("a") with { LaneMax = 3, Lane = Lane.Heavy }, TimeSpan.Zero);
-        var other = _places.Arrive(Wish("b") with { LaneMax = 3 }, TimeSpan.Zero);
+        var more = _places.Arrive(Requested("a") with { LaneMax = 3 }, TimeSpan.Zero);
+        var heavy = _places.Arrive(Requested("a") with { LaneMax = 3, Lane = Lane.Heavy }, TimeSpan.Zero);
+        var other = _places.Arrive(Requested("b") with { LaneMax = 3 }, TimeSpan.Zero);
 
         Assert.Equal((AdmissionVerdict.LaneFull, TimeSpan.FromSeconds(1)), (more.Verdict, more.RetryAfter));
         Assert.NotNull(heavy.Place);
@@ -143,8 +144,8 @@ public sealed class TenantPlacesTests
     [Fact]
     public void Switch_WhenTheOtherLaneIsFull_StaysInItsLane()
     {
-        var place = _places.Arrive(Wish("a"), TimeSpan.Zero).Place!;
-        _places.Arrive(Wish("a") with { Lane = Lane.Heavy }, TimeSpan.Zero);
+        var place = _places.Arrive(Requested("a"), TimeSpan.Zero).Place!;
+        _places.Arrive(Requested("a") with { Lane = Lane.Heavy }, TimeSpan.Zero);
 
         var refused = TenantPlaces.Switch(place, Lane.Heavy, 1);
         var taken = TenantPlaces.Switch(place, Lane.Heavy, 2);
@@ -179,7 +180,7 @@ public sealed class TenantPlacesTests
 
     private List<Place> Fill(string tenant, int places, long bytes = 1) =>
         [.. Enumerable.Range(0, places).Select(_ =>
-            _places.Arrive(Wish(tenant) with { Bytes = bytes }, TimeSpan.Zero).Place!)];
+            _places.Arrive(Requested(tenant) with { Bytes = bytes }, TimeSpan.Zero).Place!)];
 
     private static Place Take(List<Place> held, Random random)
     {
@@ -188,5 +189,5 @@ public sealed class TenantPlacesTests
         return place;
     }
 
-    private static AdmissionRequest Wish(string tenant) => new(tenant, 1, Lane.Interactive, null, 1, Patient);
+    private static AdmissionRequest Requested(string tenant) => new(tenant, 1, Lane.Interactive, null, 1, Patient);
 }

@@ -79,7 +79,7 @@ public sealed class HeaderProbeFuzzTests
             ImageFormat.Webp => WebpRepair.Apply(bytes),
             _ => bytes,
         };
-        // What is mended stays what it was, and needs no more mending.
+        // What is repaired stays what it was, and needs no more mending.
         var again = HeaderProbe.Read(repaired).Header;
         Assert.Equal((header.Format, header.Width, header.Height), (again?.Format, again?.Width, again?.Height));
         if (header.Format == ImageFormat.Jpeg) Assert.Same(repaired, JpegRepair.Apply(repaired));

@@ -93,9 +93,9 @@ public sealed class MetadataTests
     [Fact]
     public void Wish_Written_IsReadBack()
     {
-        var wish = new InfoRequest(InfoParts.Exif | InfoParts.Thumbhash, 5, 4, 3);
+        var requested = new InfoRequest(InfoParts.Exif | InfoParts.Thumbhash, 5, 4, 3);
 
-        Assert.Equal(wish, InfoRequest.Read(wish.ToString()));
+        Assert.Equal(requested, InfoRequest.Read(requested.ToString()));
         Assert.Null(InfoRequest.Read("1-1-0-0"));
         Assert.Null(InfoRequest.Read("1-0-4-0"));
     }

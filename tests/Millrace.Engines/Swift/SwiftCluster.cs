@@ -79,8 +79,8 @@ public sealed class SwiftCluster : IAsyncDisposable
     }
 
     /// <summary>
-    /// Has all of it run again, whatever was done to it. The proxy is started anew: it remembers for some seconds which
-    /// nodes failed, and asks none of them, so that the next harm would find two nodes missing.
+    /// Has all of it run again, whatever was done to it. The proxy is started again: it remembers for some seconds
+    /// which nodes failed, and asks none of them, so that the next harm would find two nodes missing.
     /// </summary>
     /// <exception cref="TimeoutException">Not up within a minute; the message has the end of the log.</exception>
     public async Task MendAsync()

@@ -53,7 +53,7 @@ public sealed class IdentityCopyTests : IDisposable
     {
         await _copy.WriteAsync(TableOf(40), Heard, Cancel);
 
-        // In place: a file that is written anew costs a file system more than its bytes, thousands of times.
+        // In place: a file that is written again costs a file system more than its bytes, thousands of times.
         for (var length = new FileInfo(_folder.CopyPath).Length - 1; length >= 0; length--)
         {
             Change(file => RandomAccess.SetLength(file, length));

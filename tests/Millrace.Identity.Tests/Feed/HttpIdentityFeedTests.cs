@@ -54,11 +54,11 @@ public sealed class HttpIdentityFeedTests : IDisposable
         using var feed = FeedServer.Client(_folder, server.Address);
 
         var waiting = feed.ChangesAsync(Edge, 3, TimeSpan.FromSeconds(25), Cancel).AsTask();
-        await Patience.UntilAsync(() => server.Feed.ChangeCalls == 1, "it waits");
+        await Wait.UntilAsync(() => server.Feed.ChangeCalls == 1, "it waits");
         Assert.False(waiting.IsCompleted);
         server.Feed.Put(Accounts.Key(7, "t"));
 
-        Assert.Single((await waiting.WaitAsync(Patience.Limit, Cancel)).Entries);
+        Assert.Single((await waiting.WaitAsync(Wait.Limit, Cancel)).Entries);
     }
 
     [Fact]

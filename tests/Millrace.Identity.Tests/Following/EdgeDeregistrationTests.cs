@@ -10,7 +10,7 @@ public sealed class EdgeDeregistrationTests
         var feed = new MemoryFeed();
         feed.Put(Accounts.Plan);
         var follower = await Follower.StartAsync(feed);
-        await Patience.UntilAsync(() => follower.Known.Table is not null && feed.ChangeCalls > 1, "it followed");
+        await Wait.UntilAsync(() => follower.Known.Table is not null && feed.ChangeCalls > 1, "it followed");
         Assert.Empty(feed.Left);
 
         await follower.DisposeAsync();

@@ -37,7 +37,7 @@ public sealed class IdentityFollowerTests : IDisposable
     {
         _feed.IsDown = true;
         await using var follower = await Follower.StartAsync(_feed);
-        await Patience.UntilAsync(() => _feed.ChangeCalls == 0, "there is nothing to change");
+        await Wait.UntilAsync(() => _feed.ChangeCalls == 0, "there is nothing to change");
         Assert.Equal(IdentityFreshness.Unknown, follower.Known.Freshness);
 
         _feed.IsDown = false;
@@ -55,7 +55,7 @@ public sealed class IdentityFollowerTests : IDisposable
         _feed.Put(Accounts.Key(2, "t"));
         var calls = _feed.ChangeCalls;
 
-        await Patience.UntilAsync(() => follower.IsEnding || _feed.ChangeCalls > calls + 2, "it asks again");
+        await Wait.UntilAsync(() => follower.IsEnding || _feed.ChangeCalls > calls + 2, "it asks again");
 
         Assert.False(follower.IsEnding);
         Assert.Equal(KeyStanding.Live, follower.Standing(1));
@@ -113,7 +113,7 @@ public sealed class IdentityFollowerTests : IDisposable
         var before = _feed.Snapshots;
 
         _feed.ForgottenBelow = long.MaxValue;
-        await Patience.UntilAsync(() => _feed.Snapshots > before, "a snapshot was tried");
+        await Wait.UntilAsync(() => _feed.Snapshots > before, "a snapshot was tried");
         Assert.Equal(KeyStanding.Live, follower.Standing(1));
 
         (_feed.BreaksAfter, _feed.ForgottenBelow) = (null, 0);
@@ -130,7 +130,7 @@ public sealed class IdentityFollowerTests : IDisposable
         _feed.Put(Enumerable.Range(2, 100_000).Select(key => Accounts.Key(key, "t")));
 
         await follower.UntilAsync(100_001, KeyStanding.Live);
-        await Patience.UntilAsync(() => follower.Known.Table!.Reaches == _feed.Revision, "all pages came");
+        await Wait.UntilAsync(() => follower.Known.Table!.Reaches == _feed.Revision, "all pages came");
         Assert.Equal(100_003, follower.Known.Table!.Count);
         Assert.Equal(1, _feed.Snapshots);
     }
@@ -157,7 +157,7 @@ public sealed class IdentityFollowerTests : IDisposable
         _feed.Lose();
         _feed.Put(Accounts.Plan, Accounts.Key(9, "t"));
 
-        await Patience.UntilAsync(() => follower.Standing(1) == KeyStanding.Absent, "the old table is gone");
+        await Wait.UntilAsync(() => follower.Standing(1) == KeyStanding.Absent, "the old table is gone");
     }
 
     [Theory]
@@ -172,7 +172,7 @@ public sealed class IdentityFollowerTests : IDisposable
 
         _feed.Lose();
         _feed.Put(Accounts.Plan, Accounts.Tenant("t"), Accounts.Key(1000, "t"));
-        await Patience.UntilAsync(
+        await Wait.UntilAsync(
             () => _feed.Snapshots > before + 1 || follower.Known.Table!.Count < 10, "it was read");
 
         Assert.Equal(believes ? KeyStanding.Absent : KeyStanding.Live, follower.Standing(101));
@@ -188,7 +188,7 @@ public sealed class IdentityFollowerTests : IDisposable
         var before = _feed.Snapshots;
 
         _feed.Lose();
-        await Patience.UntilAsync(() => follower.Known.Age > TimeSpan.FromSeconds(4), "it is unheard for a while");
+        await Wait.UntilAsync(() => follower.Known.Age > TimeSpan.FromSeconds(4), "it is unheard for a while");
 
         Assert.InRange(_feed.Snapshots - before, 1, 8);
         Assert.Equal(KeyStanding.Live, follower.Standing(101));
@@ -203,7 +203,7 @@ public sealed class IdentityFollowerTests : IDisposable
         var before = _feed.Snapshots;
         // No change tells of it: the digests differ, and a snapshot is wanted.
         _feed.Corrupt(Accounts.Key(5, "t"));
-        await Patience.UntilAsync(() => _feed.Snapshots > before, "a snapshot was tried");
+        await Wait.UntilAsync(() => _feed.Snapshots > before, "a snapshot was tried");
 
         _feed.Put(Accounts.Key(2, "t"));
 
@@ -219,7 +219,7 @@ public sealed class IdentityFollowerTests : IDisposable
         await follower.UntilAsync(101, KeyStanding.Live);
         var before = _feed.Snapshots;
         _feed.Lose();
-        await Patience.UntilAsync(() => _feed.Snapshots > before + 1, "it was read");
+        await Wait.UntilAsync(() => _feed.Snapshots > before + 1, "it was read");
 
         _feed.Put(Accounts.Plan, Accounts.Tenant("t"));
         _feed.Put(Enumerable.Range(1, 200).Select(key => Accounts.Key(key, "t")));
@@ -235,8 +235,8 @@ public sealed class IdentityFollowerTests : IDisposable
 
         _feed.Put(Enumerable.Range(10, 20).Select(key => Accounts.Key(key, "t") with { IsRemoved = true }));
 
-        await Patience.UntilAsync(() => _feed.Snapshots >= 2, "a snapshot was read");
-        await Patience.UntilAsync(() => follower.Known.Table!.Gone == 0, "none is remembered");
+        await Wait.UntilAsync(() => _feed.Snapshots >= 2, "a snapshot was read");
+        await Wait.UntilAsync(() => follower.Known.Table!.Gone == 0, "none is remembered");
         Assert.Equal(KeyStanding.Live, follower.Standing(1));
     }
 
@@ -248,7 +248,7 @@ public sealed class IdentityFollowerTests : IDisposable
 
         _feed.IsDown = true;
         var calls = _feed.ChangeCalls;
-        await Patience.UntilAsync(() => _feed.ChangeCalls > calls + 3, "it was tried again");
+        await Wait.UntilAsync(() => _feed.ChangeCalls > calls + 3, "it was tried again");
         Assert.Equal(KeyStanding.Live, follower.Standing(1));
 
         _feed.IsDown = false;
@@ -269,7 +269,7 @@ public sealed class IdentityFollowerTests : IDisposable
 
         await using var follower = await Follower.StartAsync(_feed, back, Folder);
 
-        Assert.InRange(follower.Known.Age!.Value, TimeSpan.Zero, Patience.Limit);
+        Assert.InRange(follower.Known.Age!.Value, TimeSpan.Zero, Wait.Limit);
     }
 
     [Fact]
@@ -288,7 +288,7 @@ public sealed class IdentityFollowerTests : IDisposable
         Assert.Equal(IdentityFreshness.TooOld, follower.Known.Freshness);
 
         _feed.IsDown = false;
-        await Patience.UntilAsync(() => follower.Known.Freshness == IdentityFreshness.Fresh, "management was heard");
+        await Wait.UntilAsync(() => follower.Known.Freshness == IdentityFreshness.Fresh, "management was heard");
     }
 
     [Fact]
@@ -299,8 +299,8 @@ public sealed class IdentityFollowerTests : IDisposable
         await follower.UntilAsync(1, KeyStanding.Live);
 
         time.Shift(TimeSpan.FromDays(3));
-        Assert.InRange(follower.Known.Age!.Value, TimeSpan.Zero, Patience.Limit);
+        Assert.InRange(follower.Known.Age!.Value, TimeSpan.Zero, Wait.Limit);
         time.Shift(-TimeSpan.FromDays(6));
-        Assert.InRange(follower.Known.Age!.Value, TimeSpan.Zero, Patience.Limit);
+        Assert.InRange(follower.Known.Age!.Value, TimeSpan.Zero, Wait.Limit);
     }
 }

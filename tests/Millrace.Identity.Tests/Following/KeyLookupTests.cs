@@ -58,7 +58,7 @@ public sealed class KeyLookupTests
         await using var follower = await FollowerAsync(("Identity:AskTimeout", "00:00:00.020"));
         _feed.FindGate = new TaskCompletionSource().Task;
 
-        await follower.Inquiry.AskAsync(Accounts.Hash(2), Cancel).WaitAsync(Patience.Limit, Cancel);
+        await follower.Inquiry.AskAsync(Accounts.Hash(2), Cancel).WaitAsync(Wait.Limit, Cancel);
 
         Assert.Equal(1, _feed.Finds);
     }

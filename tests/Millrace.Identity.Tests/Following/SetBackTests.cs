@@ -5,7 +5,7 @@ namespace Millrace.Identity.Tests.Following;
 
 /// <summary>
 /// What is known after management changed while it was read, or has another history than it had. Digests are compared
-/// too rarely here to mend anything.
+/// too rarely here to repair anything.
 /// </summary>
 public sealed class SetBackTests : IDisposable
 {

@@ -43,7 +43,7 @@ internal static class ExifThumbnail
         BinaryPrimitives.WriteInt32LittleEndian(target[8..], value);
     }
 
-    // The segment is found by its beginning and written anew with its new length.
+    // The segment is found by its beginning and written again with its new length.
     private static byte[] Replace(byte[] jpeg, int oldBytes, byte[] exif)
     {
         var at = jpeg.AsSpan().IndexOf("Exif\0\0"u8) - 2;

@@ -14,22 +14,22 @@ public sealed class DynamoFaultTests(SharedDynalite dynalite)
     public async Task Put_WhenTheStoreThrottles_IsMadeAgain()
     {
         var history = History.Make(seed: 1, batches: 4);
-        await using var door = await OpenAsync(call => call.IsWrite && call.Try < TriesMax
+        await using var proxy = await OpenAsync(call => call.IsWrite && call.Try < TriesMax
             ? call.FailAsync(400, "ProvisionedThroughputExceededException")
             : call.PassAsync());
 
-        await PutAndCheckAsync(door, history.Batches, history);
+        await PutAndCheckAsync(proxy, history.Batches, history);
     }
 
     [Fact]
     public async Task Put_WhenItemsAreLeftUnprocessed_StoresThemInTheEnd()
     {
         var history = History.Make(seed: 2, batches: 4);
-        await using var door = await OpenAsync(call => call.Name == "BatchWriteItem"
+        await using var proxy = await OpenAsync(call => call.Name == "BatchWriteItem"
             ? call.PassPartAsync(place => place < 3)
             : call.PassAsync());
 
-        await PutAndCheckAsync(door, history.Batches, history);
+        await PutAndCheckAsync(proxy, history.Batches, history);
     }
 
     [Fact]
@@ -41,7 +41,7 @@ public sealed class DynamoFaultTests(SharedDynalite dynalite)
             "edge", 1, [.. Enumerable.Range(0, 200).Select(i => Batches.Sum($"t{i}", DateTimeOffset.UnixEpoch, 2))]);
         using var puts = new SemaphoreSlim(0);
         var gone = new CancellationTokenSource();
-        await using var door = await OpenAsync(async call =>
+        await using var proxy = await OpenAsync(async call =>
         {
             if (call.Name == "BatchWriteItem" && !puts.Wait(0, CancellationToken.None))
             {
@@ -51,7 +51,7 @@ public sealed class DynamoFaultTests(SharedDynalite dynalite)
             }
             await call.PassAsync();
         });
-        using var ledger = SharedDynalite.Open(await OptionsAsync(door) with { WritesAtOnce = 1 });
+        using var ledger = SharedDynalite.Open(await OptionsAsync(proxy) with { WritesAtOnce = 1 });
 
         var tries = 0;
         for (var isDone = false; !isDone && tries < 10; tries++)
@@ -80,11 +80,11 @@ public sealed class DynamoFaultTests(SharedDynalite dynalite)
     public async Task Put_WhenAnswersAreLostAfterTheWrite_CountsOnce()
     {
         var history = History.Make(seed: 3, batches: 4);
-        await using var door = await OpenAsync(call => call.IsWrite && call.Try == 1
+        await using var proxy = await OpenAsync(call => call.IsWrite && call.Try == 1
             ? call.CutAfterAsync()
             : call.PassAsync());
 
-        await PutAndCheckAsync(door, history.Batches, history);
+        await PutAndCheckAsync(proxy, history.Batches, history);
     }
 
     [Theory]
@@ -100,7 +100,7 @@ public sealed class DynamoFaultTests(SharedDynalite dynalite)
             lock (chance) return chance.Next(10);
         }
 
-        await using var door = await OpenAsync(call => (call.IsWrite, Draw()) switch
+        await using var proxy = await OpenAsync(call => (call.IsWrite, Draw()) switch
         {
             (true, 0) => call.FailAsync(400, "ThrottlingException"),
             (true, 1) => call.FailAsync(500, "InternalServerError"),
@@ -112,7 +112,7 @@ public sealed class DynamoFaultTests(SharedDynalite dynalite)
         var deliveries = Enumerable.Repeat(history.Batches, 3).SelectMany(batch => batch).ToArray();
         new Random(seed).Shuffle(deliveries);
 
-        await PutAndCheckAsync(door, deliveries, history, triesMax: 20);
+        await PutAndCheckAsync(proxy, deliveries, history, triesMax: 20);
     }
 
     [Theory]
@@ -124,34 +124,34 @@ public sealed class DynamoFaultTests(SharedDynalite dynalite)
     [InlineData(400, "UnrecognizedClientException", 1)]
     public async Task Put_WhenTheStoreAnswersSo_FailsAfterSoManyTries(int status, string code, int tries)
     {
-        await using var door = await OpenAsync(call =>
+        await using var proxy = await OpenAsync(call =>
             call.IsWrite ? call.FailAsync(status, code) : call.PassAsync());
-        using var ledger = SharedDynalite.Open(await OptionsAsync(door));
+        using var ledger = SharedDynalite.Open(await OptionsAsync(proxy));
 
         var failure = await Assert.ThrowsAsync<UsageLedgerException>(() => PutAsync(ledger, Small()));
 
         Assert.Contains(code, failure.Message, StringComparison.Ordinal);
-        Assert.Equal(tries, door.Count("BatchWriteItem"));
+        Assert.Equal(tries, proxy.Count("BatchWriteItem"));
     }
 
     [Fact]
     public async Task Put_WhenTheStoreTakesNothingAtAll_FailsAfterSoManyTries()
     {
-        await using var door = await OpenAsync(call =>
+        await using var proxy = await OpenAsync(call =>
             call.Name == "BatchWriteItem" ? call.PassPartAsync(_ => false) : call.PassAsync());
-        using var ledger = SharedDynalite.Open(await OptionsAsync(door));
+        using var ledger = SharedDynalite.Open(await OptionsAsync(proxy));
 
         await Assert.ThrowsAsync<UsageLedgerException>(() => PutAsync(ledger, Small()));
 
-        Assert.Equal(TriesMax, door.Count("BatchWriteItem"));
+        Assert.Equal(TriesMax, proxy.Count("BatchWriteItem"));
     }
 
     [Fact]
     public async Task Calls_WhenTheStoreIsSilent_FailInTime()
     {
-        await using var door = await OpenAsync(call => call.StaySilentAsync());
+        await using var proxy = await OpenAsync(call => call.StaySilentAsync());
         using var ledger = SharedDynalite.Open(
-            await OptionsAsync(door) with { TriesMax = 2, TryTimeout = TimeSpan.FromMilliseconds(100) });
+            await OptionsAsync(proxy) with { TriesMax = 2, TryTimeout = TimeSpan.FromMilliseconds(100) });
         var both = new OpenLedger(ledger, ledger);
         var word = new UsageEpoch("edge", 1, DateTimeOffset.UnixEpoch, 0, DateTimeOffset.UnixEpoch, HasEnded: false);
 
@@ -170,14 +170,14 @@ public sealed class DynamoFaultTests(SharedDynalite dynalite)
     public async Task Requests_OfAllCalls_AreOnlyOfThoseThatAreHarmlessAgain()
     {
         var history = History.Make(seed: 7, batches: 6);
-        await using var door = await OpenAsync(call => call.PassAsync());
+        await using var proxy = await OpenAsync(call => call.PassAsync());
 
-        await PutAndCheckAsync(door, history.Batches, history);
+        await PutAndCheckAsync(proxy, history.Batches, history);
 
-        var names = door.Seen.Select(call => call.Name).Distinct().Order(StringComparer.Ordinal);
+        var names = proxy.Seen.Select(call => call.Name).Distinct().Order(StringComparer.Ordinal);
         Assert.Equal(["BatchWriteItem", "CreateTable", "DescribeTable", "PutItem", "Query"], names);
         Assert.All(
-            door.Seen.Where(call => call.Name == "BatchWriteItem"),
+            proxy.Seen.Where(call => call.Name == "BatchWriteItem"),
             call => Assert.InRange(call.Body["RequestItems"]!.AsObject().Single().Value!.AsArray().Count, 1, 25));
     }
 
@@ -185,11 +185,11 @@ public sealed class DynamoFaultTests(SharedDynalite dynalite)
     public async Task Rows_AreReadConsistentlyAndEpochsNeedNotBe()
     {
         var history = History.Make(seed: 8, batches: 2);
-        await using var door = await OpenAsync(call => call.PassAsync());
+        await using var proxy = await OpenAsync(call => call.PassAsync());
 
-        await PutAndCheckAsync(door, history.Batches, history);
+        await PutAndCheckAsync(proxy, history.Batches, history);
 
-        foreach (var (_, body) in door.Seen.Where(call => call.Name == "Query"))
+        foreach (var (_, body) in proxy.Seen.Where(call => call.Name == "Query"))
         {
             var isOfEpochs = (string?)body["ExpressionAttributeValues"]![":pk"]!["S"] == "e";
             Assert.Equal(!isOfEpochs, (bool?)body["ConsistentRead"] ?? false);
@@ -201,20 +201,20 @@ public sealed class DynamoFaultTests(SharedDynalite dynalite)
     private static Task PutAsync(DynamoLedger ledger, UsageBatch batch) =>
         ledger.PutAsync(batch, CancellationToken.None).WaitAsync(Deadline.Limit);
 
-    private async Task<DynamoDoor> OpenAsync(Func<DoorCall, Task> rule) =>
-        await DynamoDoor.OpenAsync((await dynalite.ServerAsync()).Endpoint, rule);
+    private async Task<DynamoProxy> OpenAsync(Func<ProxiedCall, Task> rule) =>
+        await DynamoProxy.OpenAsync((await dynalite.ServerAsync()).Endpoint, rule);
 
-    private async Task<DynamoLedgerOptions> OptionsAsync(DynamoDoor door) => await dynalite.OptionsAsync() with
+    private async Task<DynamoLedgerOptions> OptionsAsync(DynamoProxy proxy) => await dynalite.OptionsAsync() with
     {
-        Endpoint = door.Endpoint,
+        Endpoint = proxy.Endpoint,
         TriesMax = TriesMax,
     };
 
     // An epoch's word goes the same way.
     private async Task PutAndCheckAsync(
-        DynamoDoor door, IReadOnlyCollection<UsageBatch> deliveries, History history, int triesMax = 8)
+        DynamoProxy proxy, IReadOnlyCollection<UsageBatch> deliveries, History history, int triesMax = 8)
     {
-        using var ledger = SharedDynalite.Open(await OptionsAsync(door) with { TriesMax = triesMax });
+        using var ledger = SharedDynalite.Open(await OptionsAsync(proxy) with { TriesMax = triesMax });
         var both = new OpenLedger(ledger, ledger);
         var word = new UsageEpoch("edge", 1, history.From, 5, history.Until, HasEnded: true);
 

@@ -32,18 +32,18 @@ public sealed class DynamoTableTests(SharedDynalite dynalite)
     [Fact]
     public async Task Check_WhenThereIsNoTable_MakesItForAsManyWritesAsAreWanted()
     {
-        await using var door = await DynamoDoor.OpenAsync((await dynalite.ServerAsync()).Endpoint, call =>
+        await using var proxy = await DynamoProxy.OpenAsync((await dynalite.ServerAsync()).Endpoint, call =>
         {
             // Dynalite does not know it.
             call.Body.Remove("WarmThroughput");
             return call.PassAsync();
         });
         using var ledger = SharedDynalite.Open(
-            await dynalite.OptionsAsync() with { Endpoint = door.Endpoint, WarmWrites = 10_000 });
+            await dynalite.OptionsAsync() with { Endpoint = proxy.Endpoint, WarmWrites = 10_000 });
 
         Assert.Null(await ledger.CheckAsync(Cancel));
 
-        var (_, made) = door.Seen.Single(call => call.Name == "CreateTable");
+        var (_, made) = proxy.Seen.Single(call => call.Name == "CreateTable");
         Assert.Equal(10_000, (int)made["WarmThroughput"]!["WriteUnitsPerSecond"]!);
     }
 
@@ -53,7 +53,7 @@ public sealed class DynamoTableTests(SharedDynalite dynalite)
     public async Task Advise_OfSettingsThatShouldBeOthers_HasTheCommandsThatMendThem(
         string lifetime, int writes, params string[] said)
     {
-        await using var door = await DynamoDoor.OpenAsync(
+        await using var proxy = await DynamoProxy.OpenAsync(
             (await dynalite.ServerAsync()).Endpoint, call => call.Name == "DescribeTimeToLive"
                 ? call.AnswerAsync(200, Answer("TimeToLiveDescription", new()
                 {
@@ -65,7 +65,7 @@ public sealed class DynamoTableTests(SharedDynalite dynalite)
                     ["WarmThroughput"] = new JsonObject { ["WriteUnitsPerSecond"] = writes },
                 })));
         using var ledger = SharedDynalite.Open(
-            await dynalite.OptionsAsync() with { Endpoint = door.Endpoint, WarmWrites = 10_000 });
+            await dynalite.OptionsAsync() with { Endpoint = proxy.Endpoint, WarmWrites = 10_000 });
 
         var advice = await ledger.AdviseAsync(Cancel);
 
@@ -123,10 +123,10 @@ public sealed class DynamoTableTests(SharedDynalite dynalite)
     public async Task Start_WhenTheStoreIsDown_GoesOnAndAsksUntilItIsThere()
     {
         var isDown = true;
-        await using var door = await DynamoDoor.OpenAsync(
+        await using var proxy = await DynamoProxy.OpenAsync(
             (await dynalite.ServerAsync()).Endpoint,
             call => Volatile.Read(ref isDown) ? call.FailAsync(503, "ServiceUnavailable") : call.PassAsync());
-        var options = await dynalite.OptionsAsync() with { Endpoint = door.Endpoint, TriesMax = 1 };
+        var options = await dynalite.OptionsAsync() with { Endpoint = proxy.Endpoint, TriesMax = 1 };
         using var ledger = SharedDynalite.Open(options);
         var health = new LedgerHealth();
         using var start = Start(ledger, health, options);

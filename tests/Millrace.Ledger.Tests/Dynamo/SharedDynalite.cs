@@ -20,7 +20,7 @@ public sealed class SharedDynalite : IAsyncDisposable
     public static AWSCredentials Credentials { get; } =
         new BasicAWSCredentials(DynaliteServer.AccessKey, DynaliteServer.SecretKey);
 
-    /// <summary>The server, up: tests that harm it mend it.</summary>
+    /// <summary>The server, up: tests that harm it repair it.</summary>
     public Task<DynaliteServer> ServerAsync()
     {
         lock (_lock) return _server ??= DynaliteServer.StartAsync(_folder, EngineHost.Loopback);

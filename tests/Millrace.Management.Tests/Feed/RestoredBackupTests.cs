@@ -28,17 +28,17 @@ public sealed class RestoredBackupTests : IDisposable
     {
         FeedPosition before;
         string tenant;
-        await using (var desk = await Desk.OpenAsync(Desk.Sqlite(_folder)))
+        await using (var app = await TestApp.OpenAsync(TestApp.Sqlite(_folder)))
         {
-            tenant = await BeginAsync(desk);
+            tenant = await BeginAsync(app);
             SaveBackup();
             // Three changes that the backup lacks.
-            for (var number = 0; number < 3; number++) await KeyAsync(desk, tenant);
-            before = await PositionAsync(desk);
+            for (var number = 0; number < 3; number++) await KeyAsync(app, tenant);
+            before = await PositionAsync(app);
         }
 
         PlayBack();
-        await using var restored = await Desk.OpenAsync(Desk.Sqlite(_folder));
+        await using var restored = await TestApp.OpenAsync(TestApp.Sqlite(_folder));
         for (var number = 0; number < changesSince; number++) await KeyAsync(restored, tenant);
         var page = await restored.Feed.ChangesAsync(Edge, before, TimeSpan.FromSeconds(30), Token);
         var told = IdentityText.ReadPage(IdentityText.Write(page));
@@ -56,15 +56,15 @@ public sealed class RestoredBackupTests : IDisposable
     {
         FeedPosition before;
         string tenant;
-        await using (var desk = await Desk.OpenAsync(Desk.Sqlite(_folder)))
+        await using (var app = await TestApp.OpenAsync(TestApp.Sqlite(_folder)))
         {
-            tenant = await BeginAsync(desk);
-            before = await PositionAsync(desk);
+            tenant = await BeginAsync(app);
+            before = await PositionAsync(app);
             SaveBackup();
         }
 
         PlayBack();
-        await using var restored = await Desk.OpenAsync(Desk.Sqlite(_folder));
+        await using var restored = await TestApp.OpenAsync(TestApp.Sqlite(_folder));
         await KeyAsync(restored, tenant);
         var page = await restored.Feed.ChangesAsync(Edge, before, TimeSpan.Zero, Token);
 
@@ -72,18 +72,18 @@ public sealed class RestoredBackupTests : IDisposable
         Assert.Single(page.Entries);
     }
 
-    private static async Task<string> BeginAsync(Desk desk)
+    private static async Task<string> BeginAsync(TestApp app)
     {
-        await desk.Plans.PutAsync(Desk.Actor, Plan, Desk.Terms(), null, Token);
-        return (await desk.Tenants.CreateAsync(Desk.Actor, new NewTenant("Acme", Plan), Token)).Value!.Id;
+        await app.Plans.PutAsync(TestApp.Actor, Plan, TestApp.Terms(), null, Token);
+        return (await app.Tenants.CreateAsync(TestApp.Actor, new NewTenant("Acme", Plan), Token)).Value!.Id;
     }
 
-    private static Task<Outcome<NewKey>> KeyAsync(Desk desk, string tenant) =>
-        desk.Keys.CreateAsync(Desk.Actor, tenant, new KeyRequest("", KeyScopes.All, null), Token);
+    private static Task<Outcome<NewKey>> KeyAsync(TestApp app, string tenant) =>
+        app.Keys.CreateAsync(TestApp.Actor, tenant, new KeyRequest("", KeyScopes.All, null), Token);
 
-    private static async Task<FeedPosition> PositionAsync(Desk desk)
+    private static async Task<FeedPosition> PositionAsync(TestApp app)
     {
-        var page = await desk.Feed.ChangesAsync(Edge, 0, TimeSpan.Zero, Token);
+        var page = await app.Feed.ChangesAsync(Edge, 0, TimeSpan.Zero, Token);
         return new FeedPosition(page.Reaches, page.History);
     }
 

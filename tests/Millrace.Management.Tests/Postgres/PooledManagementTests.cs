@@ -6,5 +6,5 @@ namespace Millrace.Management.Tests.Postgres;
 public sealed class PooledManagementTests(SharedPostgres postgres) : ManagementContract
 {
     protected override async Task<Dictionary<string, string?>> NewStoreAsync(string folder) =>
-        Desk.Postgres(folder, await postgres.NewPooledDatabaseAsync());
+        TestApp.Postgres(folder, await postgres.NewPooledDatabaseAsync());
 }

@@ -16,14 +16,14 @@ public sealed class PoolerTests(SharedPostgres postgres) : IDisposable
     [Fact]
     public async Task Start_OfManyReplicasAtOnce_LeavesNoLockWithThePooler()
     {
-        var store = Desk.Postgres(_folder, await postgres.NewPooledDatabaseAsync());
+        var store = TestApp.Postgres(_folder, await postgres.NewPooledDatabaseAsync());
 
-        var desks = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => Desk.OpenAsync(store, null)));
+        var apps = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => TestApp.OpenAsync(store, null)));
 
         Assert.Equal(0L, await AdvisoryLocksAsync());
-        Assert.Null((await desks[0].Plans.PutAsync(Desk.Actor, "free", Desk.Terms(), null, Token)).Refusal);
-        Assert.Null((await desks[1].Tenants.CreateAsync(Desk.Actor, new NewTenant("Acme", "free"), Token)).Refusal);
-        foreach (var desk in desks) await desk.DisposeAsync();
+        Assert.Null((await apps[0].Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Token)).Refusal);
+        Assert.Null((await apps[1].Tenants.CreateAsync(TestApp.Actor, new NewTenant("Acme", "free"), Token)).Refusal);
+        foreach (var app in apps) await app.DisposeAsync();
     }
 
     private async Task<object?> AdvisoryLocksAsync()

@@ -24,7 +24,7 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         _server = await postgres.ServerAsync();
-        _settings = Desk.Postgres(_folder, await postgres.NewDatabaseAsync());
+        _settings = TestApp.Postgres(_folder, await postgres.NewDatabaseAsync());
         _settings["Management:Store:StatementTimeout"] = "00:00:03";
     }
 
@@ -41,35 +41,35 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
     public async Task Change_WhenTheServerDiesInIt_IsWholeOrNotThere(string step)
     {
         var killer = new Killer(_server, step);
-        await using var desk = await Desk.OpenAsync(_settings, time: null, killer, killer.AtCommit);
-        await desk.Plans.PutAsync(Desk.Actor, "free", Desk.Terms(), null, Token);
-        var before = await desk.Feed.DigestAsync(Edge, Token);
+        await using var app = await TestApp.OpenAsync(_settings, time: null, killer, killer.AtCommit);
+        await app.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Token);
+        var before = await app.Feed.DigestAsync(Edge, Token);
 
         killer.Arm();
         var failure = await Assert.ThrowsAsync<ManagementStoreException>(
-            () => desk.Tenants.CreateAsync(Desk.Actor, new NewTenant("Acme", "free"), Token));
+            () => app.Tenants.CreateAsync(TestApp.Actor, new NewTenant("Acme", "free"), Token));
         await _server.MendAsync(Token);
-        var after = await UntilAsync(() => desk.Feed.DigestAsync(Edge, Token).AsTask());
-        var again = await desk.Tenants.CreateAsync(Desk.Actor, new NewTenant("Again", "free"), Token);
+        var after = await UntilAsync(() => app.Feed.DigestAsync(Edge, Token).AsTask());
+        var again = await app.Tenants.CreateAsync(TestApp.Actor, new NewTenant("Again", "free"), Token);
 
         Assert.Equal(step == "COMMIT", failure.MayHaveHappened);
         Assert.Equal(before, after);
         Assert.Null(again.Refusal);
-        await AssertAgreesAsync(desk, tenants: 1);
+        await AssertAgreesAsync(app, tenants: 1);
     }
 
     [Fact]
     public async Task Start_WhileTheServerIsAway_WaitsForIt()
     {
         await _server.KillAsync();
-        var opening = Desk.OpenAsync(_settings);
+        var opening = TestApp.OpenAsync(_settings);
         await Task.WhenAny(opening, Task.Delay(TimeSpan.FromMilliseconds(500), TimeProvider.System, Token));
         Assert.False(opening.IsCompleted);
 
         await _server.StartAsync(Token);
-        await using var desk = await opening;
+        await using var app = await opening;
 
-        Assert.Null((await desk.Plans.PutAsync(Desk.Actor, "free", Desk.Terms(), null, Token)).Refusal);
+        Assert.Null((await app.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Token)).Refusal);
     }
 
     [Fact]
@@ -78,7 +78,7 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
         await _server.KillAsync();
         _settings["Management:Store:StartTimeout"] = "00:00:01";
 
-        var failure = await Assert.ThrowsAsync<ManagementStoreException>(() => Desk.OpenAsync(_settings));
+        var failure = await Assert.ThrowsAsync<ManagementStoreException>(() => TestApp.OpenAsync(_settings));
 
         Assert.Contains("see that PostgreSQL answers", failure.Message, StringComparison.Ordinal);
     }
@@ -86,11 +86,11 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
     [Fact]
     public async Task Changes_WhileTheServerIsKilledAgainAndAgain_LoseNoneThatWasAnswered()
     {
-        await using var one = await Desk.OpenAsync(_settings);
-        await using var two = await Desk.OpenAsync(_settings);
-        await one.Plans.PutAsync(Desk.Actor, "free", Desk.Terms(), null, Token);
+        await using var one = await TestApp.OpenAsync(_settings);
+        await using var two = await TestApp.OpenAsync(_settings);
+        await one.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Token);
         using var done = new CancellationTokenSource();
-        var working = new[] { one, two, one, two }.Select(desk => WorkAsync(desk, done.Token)).ToList();
+        var working = new[] { one, two, one, two }.Select(app => WorkAsync(app, done.Token)).ToList();
 
         for (var kill = 0; kill < 3; kill++)
         {
@@ -116,16 +116,16 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
     [Fact]
     public async Task Feed_WhenTheServerIsAway_SaysSoAndGoesOnAfterwards()
     {
-        await using var desk = await Desk.OpenAsync(_settings);
-        await desk.Plans.PutAsync(Desk.Actor, "free", Desk.Terms(), null, Token);
-        var head = (await desk.Feed.DigestAsync(Edge, Token)).Revision;
-        var waiting = desk.Feed.ChangesAsync(Edge, head, TimeSpan.FromSeconds(30), Token).AsTask();
+        await using var app = await TestApp.OpenAsync(_settings);
+        await app.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Token);
+        var head = (await app.Feed.DigestAsync(Edge, Token)).Revision;
+        var waiting = app.Feed.ChangesAsync(Edge, head, TimeSpan.FromSeconds(30), Token).AsTask();
 
         await _server.KillAsync();
         await Assert.ThrowsAsync<IdentityFeedException>(() => waiting.WaitAsync(TimeSpan.FromSeconds(20), Token));
-        await Assert.ThrowsAsync<ManagementStoreException>(() => desk.Tenants.FindAsync("t-any", Token));
+        await Assert.ThrowsAsync<ManagementStoreException>(() => app.Tenants.FindAsync("t-any", Token));
         await _server.StartAsync(Token);
-        var digest = await UntilAsync(() => desk.Feed.DigestAsync(Edge, Token).AsTask());
+        var digest = await UntilAsync(() => app.Feed.DigestAsync(Edge, Token).AsTask());
 
         Assert.Equal(head, digest.Revision);
     }
@@ -133,13 +133,13 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
     [Fact]
     public async Task Change_OfAReplica_IsSeenByAnothersReaders()
     {
-        await using var one = await Desk.OpenAsync(_settings);
-        await using var two = await Desk.OpenAsync(_settings);
-        await one.Plans.PutAsync(Desk.Actor, "free", Desk.Terms(), null, Token);
+        await using var one = await TestApp.OpenAsync(_settings);
+        await using var two = await TestApp.OpenAsync(_settings);
+        await one.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Token);
         var head = (await two.Feed.DigestAsync(Edge, Token)).Revision;
 
         var waiting = two.Feed.ChangesAsync(Edge, head, TimeSpan.FromSeconds(30), Token).AsTask();
-        await one.Tenants.CreateAsync(Desk.Actor, new NewTenant("Acme", "free"), Token);
+        await one.Tenants.CreateAsync(TestApp.Actor, new NewTenant("Acme", "free"), Token);
         var page = await waiting.WaitAsync(TimeSpan.FromSeconds(20), Token);
 
         Assert.Single(page.Entries);
@@ -148,28 +148,28 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
     [Fact]
     public async Task Change_WhenAReplicaHangsInTheMiddleOfItsOwn_GoesOn()
     {
-        await using var desk = await Desk.OpenAsync(_settings);
-        await desk.Plans.PutAsync(Desk.Actor, "free", Desk.Terms(), null, Token);
+        await using var app = await TestApp.OpenAsync(_settings);
+        await app.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Token);
         // As a replica does that was stopped while it had the counter.
-        await using var hung = desk.Door.Open();
+        await using var hung = app.Proxy.Open();
         await hung.Database.BeginTransactionAsync(Token);
         await hung.Database.ExecuteSqlAsync($"UPDATE counter SET \"Revision\" = \"Revision\" + 1", Token);
 
         var made = await UntilAsync(
-            () => desk.Tenants.CreateAsync(Desk.Actor, new NewTenant("Acme", "free"), Token));
+            () => app.Tenants.CreateAsync(TestApp.Actor, new NewTenant("Acme", "free"), Token));
 
         Assert.Null(made.Refusal);
-        await AssertAgreesAsync(desk, tenants: 1);
+        await AssertAgreesAsync(app, tenants: 1);
     }
 
-    private static async Task<List<string>> WorkAsync(Desk desk, CancellationToken done)
+    private static async Task<List<string>> WorkAsync(TestApp app, CancellationToken done)
     {
         var answered = new List<string>();
         while (!done.IsCancellationRequested)
         {
             try
             {
-                var made = await desk.Tenants.CreateAsync(Desk.Actor, new NewTenant("Acme", "free"), Token);
+                var made = await app.Tenants.CreateAsync(TestApp.Actor, new NewTenant("Acme", "free"), Token);
                 answered.Add(made.Value!.Id);
             }
             catch (ManagementStoreException)
@@ -181,12 +181,12 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
     }
 
     // Rows, digest, revision and audit: each tenant has its entry, each entry its tenant.
-    private static async Task<int> AssertAgreesAsync(Desk desk, int? tenants)
+    private static async Task<int> AssertAgreesAsync(TestApp app, int? tenants)
     {
         var table = new IdentityTable();
-        await foreach (var page in desk.Feed.SnapshotAsync(Edge, Token)) table.Apply(page);
-        Assert.Equal(await desk.Feed.DigestAsync(Edge, Token), table.Digest);
-        await using var db = desk.Door.Open();
+        await foreach (var page in app.Feed.SnapshotAsync(Edge, Token)) table.Apply(page);
+        Assert.Equal(await app.Feed.DigestAsync(Edge, Token), table.Digest);
+        await using var db = app.Proxy.Open();
         var created = db.Audit.Where(row => row.Action == "tenant.create").Select(row => row.Tenant!).ToList();
         var stored = db.Tenants.Select(row => row.Id).ToList();
         Assert.Equal(stored.Order(StringComparer.Ordinal), created.Order(StringComparer.Ordinal));

@@ -5,5 +5,5 @@ namespace Millrace.Management.Tests.Postgres;
 public sealed class PostgresManagementTests(SharedPostgres postgres) : ManagementContract
 {
     protected override async Task<Dictionary<string, string?>> NewStoreAsync(string folder) =>
-        Desk.Postgres(folder, await postgres.NewDatabaseAsync());
+        TestApp.Postgres(folder, await postgres.NewDatabaseAsync());
 }

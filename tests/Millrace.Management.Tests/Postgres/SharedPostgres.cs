@@ -17,7 +17,7 @@ public sealed class SharedPostgres : IAsyncDisposable
     private Task<PostgresServer>? _server;
     private Task<PostgresPooler>? _pooler;
 
-    /// <summary>The server, running: tests that harm it mend it.</summary>
+    /// <summary>The server, running: tests that harm it repair it.</summary>
     public Task<PostgresServer> ServerAsync()
     {
         lock (_lock) return _server ??= PostgresServer.StartAsync(_folder, CancellationToken.None);

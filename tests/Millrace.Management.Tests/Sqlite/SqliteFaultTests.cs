@@ -23,10 +23,10 @@ public sealed class SqliteFaultTests : IDisposable
     {
         var file = Path.Combine(_folder, "file");
         await File.WriteAllTextAsync(file, "", Token);
-        var settings = Desk.Sqlite(_folder);
+        var settings = TestApp.Sqlite(_folder);
         settings["Management:Store:File"] = Path.Combine(file, "management.db");
 
-        var refused = await Assert.ThrowsAsync<ManagementStoreException>(() => Desk.OpenAsync(settings));
+        var refused = await Assert.ThrowsAsync<ManagementStoreException>(() => TestApp.OpenAsync(settings));
 
         Assert.Contains(file, refused.Message, StringComparison.Ordinal);
         Assert.Contains("Management:Store", refused.Message, StringComparison.Ordinal);
@@ -35,11 +35,11 @@ public sealed class SqliteFaultTests : IDisposable
     [Fact]
     public async Task Open_WhenTheFileIsNoDatabase_SaysSo()
     {
-        var settings = Desk.Sqlite(_folder);
+        var settings = TestApp.Sqlite(_folder);
         await File.WriteAllTextAsync(
             settings["Management:Store:File"]!, string.Concat(Enumerable.Repeat("no database ", 1_000)), Token);
 
-        var refused = await Assert.ThrowsAsync<ManagementStoreException>(() => Desk.OpenAsync(settings));
+        var refused = await Assert.ThrowsAsync<ManagementStoreException>(() => TestApp.OpenAsync(settings));
 
         Assert.Contains("damaged", refused.Message, StringComparison.Ordinal);
     }
@@ -47,8 +47,8 @@ public sealed class SqliteFaultTests : IDisposable
     [Fact]
     public async Task Open_AfterADeathWhileMigrating_DoesNotWaitForTheDead()
     {
-        await using (var desk = await Desk.OpenAsync(Desk.Sqlite(_folder)))
-        await using (var db = desk.Door.Open())
+        await using (var app = await TestApp.OpenAsync(TestApp.Sqlite(_folder)))
+        await using (var db = app.Proxy.Open())
         {
             await db.Database.ExecuteSqlRawAsync(
                 """
@@ -62,7 +62,8 @@ public sealed class SqliteFaultTests : IDisposable
                 Token);
         }
 
-        await using var again = await Desk.OpenAsync(Desk.Sqlite(_folder)).WaitAsync(TimeSpan.FromSeconds(30), Token);
+        await using var again = await TestApp.OpenAsync(TestApp.Sqlite(_folder))
+            .WaitAsync(TimeSpan.FromSeconds(30), Token);
 
         Assert.Equal(0, (await again.Feed.DigestAsync(Edge, Token)).Entries);
     }
@@ -71,35 +72,35 @@ public sealed class SqliteFaultTests : IDisposable
     public async Task Change_WhenTheDiskIsFull_IsRefusedWholeAndWorksAgainWithRoom()
     {
         var disk = new SmallDisk();
-        await using var desk = await Desk.OpenAsync(Desk.Sqlite(_folder), time: null, disk);
-        await desk.Plans.PutAsync(Desk.Actor, "free", Desk.Terms(), null, Token);
-        var before = await desk.Feed.DigestAsync(Edge, Token);
+        await using var app = await TestApp.OpenAsync(TestApp.Sqlite(_folder), time: null, disk);
+        await app.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Token);
+        var before = await app.Feed.DigestAsync(Edge, Token);
         var many = Enumerable.Repeat(new NewTenant(new string('x', 200), "free"), 1_000).ToList();
 
         disk.IsFull = true;
         var refused = await Assert.ThrowsAsync<ManagementStoreException>(
-            () => desk.Tenants.CreateAsync(Desk.Actor, many, Token));
+            () => app.Tenants.CreateAsync(TestApp.Actor, many, Token));
         disk.IsFull = false;
-        var after = await desk.Feed.DigestAsync(Edge, Token);
-        var again = await desk.Tenants.CreateAsync(Desk.Actor, many, Token);
+        var after = await app.Feed.DigestAsync(Edge, Token);
+        var again = await app.Tenants.CreateAsync(TestApp.Actor, many, Token);
 
         Assert.Contains("make room", refused.Message, StringComparison.Ordinal);
         Assert.False(refused.MayHaveHappened);
         Assert.Equal(before, after);
         Assert.Null(again.Refusal);
-        Assert.Equal(1_001, (await desk.Feed.DigestAsync(Edge, Token)).Entries);
+        Assert.Equal(1_001, (await app.Feed.DigestAsync(Edge, Token)).Entries);
     }
 
     [Fact]
     public async Task Seal_ThatIsAnothers_IsToldByName()
     {
-        var settings = Desk.Sqlite(_folder);
+        var settings = TestApp.Sqlite(_folder);
         await File.WriteAllTextAsync(settings["Management:Store:SealFile"]!, "not hexadecimal", Token);
 
         var refused = await Assert.ThrowsAsync<IOException>(async () =>
         {
-            await using var desk = await Desk.OpenAsync(settings);
-            _ = desk.Extras;
+            await using var app = await TestApp.OpenAsync(settings);
+            _ = app.Extras;
         });
 
         Assert.Contains("SealFile", refused.Message, StringComparison.Ordinal);
@@ -108,8 +109,8 @@ public sealed class SqliteFaultTests : IDisposable
     [Fact]
     public async Task Connection_IsDurableAtEachCommit()
     {
-        await using var desk = await Desk.OpenAsync(Desk.Sqlite(_folder));
-        await using var db = desk.Door.Open();
+        await using var app = await TestApp.OpenAsync(TestApp.Sqlite(_folder));
+        await using var db = app.Proxy.Open();
 
         await db.Database.OpenConnectionAsync(Token);
         await using var command = db.Database.GetDbConnection().CreateCommand();

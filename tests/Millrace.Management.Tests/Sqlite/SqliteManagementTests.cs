@@ -7,5 +7,5 @@ public sealed class SqliteManagementTests : ManagementContract
     protected override int Many => 20_000;
 
     protected override Task<Dictionary<string, string?>> NewStoreAsync(string folder) =>
-        Task.FromResult(Desk.Sqlite(folder));
+        Task.FromResult(TestApp.Sqlite(folder));
 }

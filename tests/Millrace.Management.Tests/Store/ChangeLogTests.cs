@@ -14,26 +14,26 @@ public sealed class ChangeLogTests : IDisposable
     [Fact]
     public async Task Run_OfAChangeThatIsNotWrittenDown_ThrowsAndSavesNothing()
     {
-        await using var desk = await Desk.OpenAsync(Desk.Sqlite(_folder));
-        var changes = new ChangeLog(desk.Door, new ChangeSignal(), TimeProvider.System);
+        await using var app = await TestApp.OpenAsync(TestApp.Sqlite(_folder));
+        var changes = new ChangeLog(app.Proxy, new ChangeSignal(), TimeProvider.System);
 
         await Assert.ThrowsAsync<InvalidOperationException>(() => changes.RunAsync<int>(
-            Desk.Actor, change => Task.FromResult(AddHost(change)), Token));
+            TestApp.Actor, change => Task.FromResult(AddHost(change)), Token));
 
-        Assert.False(await desk.Door.ReadAsync(db => db.Hosts.AnyAsync(Token)));
+        Assert.False(await app.Proxy.ReadAsync(db => db.Hosts.AnyAsync(Token)));
     }
 
     [Fact]
     public async Task Run_OfWhatChangesNothing_IsDoneWithoutARevision()
     {
-        await using var desk = await Desk.OpenAsync(Desk.Sqlite(_folder));
-        var changes = new ChangeLog(desk.Door, new ChangeSignal(), TimeProvider.System);
-        var before = await desk.Door.ReadAsync(db => db.Counter.AsNoTracking().SingleAsync(Token));
+        await using var app = await TestApp.OpenAsync(TestApp.Sqlite(_folder));
+        var changes = new ChangeLog(app.Proxy, new ChangeSignal(), TimeProvider.System);
+        var before = await app.Proxy.ReadAsync(db => db.Counter.AsNoTracking().SingleAsync(Token));
 
-        var outcome = await changes.RunAsync<int>(Desk.Actor, _ => Task.FromResult<Outcome<int>>(7), Token);
+        var outcome = await changes.RunAsync<int>(TestApp.Actor, _ => Task.FromResult<Outcome<int>>(7), Token);
 
         Assert.Equal(7, outcome.Value);
-        var after = await desk.Door.ReadAsync(db => db.Counter.AsNoTracking().SingleAsync(Token));
+        var after = await app.Proxy.ReadAsync(db => db.Counter.AsNoTracking().SingleAsync(Token));
         Assert.Equal(before.Revision, after.Revision);
     }
 

@@ -9,18 +9,18 @@ namespace Millrace.Queue.Tests.Rabbit;
 public sealed class RabbitTlsTests(SharedRabbit shared) : IAsyncLifetime
 {
     private RabbitStore _store = null!;
-    private TlsDoor _door = null!;
+    private TlsProxy _proxy = null!;
 
     public async ValueTask InitializeAsync()
     {
         _store = new RabbitStore(await shared.ClusterAsync());
-        _door = new TlsDoor(_store.Cluster.Nodes[0].Port);
+        _proxy = new TlsProxy(_store.Cluster.Nodes[0].Port);
     }
 
     public async ValueTask DisposeAsync()
     {
         await _store.DisposeAsync();
-        await _door.DisposeAsync();
+        await _proxy.DisposeAsync();
     }
 
     [Fact]
@@ -53,10 +53,10 @@ public sealed class RabbitTlsTests(SharedRabbit shared) : IAsyncLifetime
 
     private RabbitQueueOptions Options() => _store.Options with
     {
-        Nodes = [_door.Address],
-        CaFile = _door.CaFile,
-        ClientCertificateFile = _door.CertificateFile,
-        ClientKeyFile = _door.KeyFile,
+        Nodes = [_proxy.Address],
+        CaFile = _proxy.CaFile,
+        ClientCertificateFile = _proxy.CertificateFile,
+        ClientKeyFile = _proxy.KeyFile,
         ServerName = "broker.test",
     };
 }

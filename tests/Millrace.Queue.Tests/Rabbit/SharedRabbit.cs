@@ -14,7 +14,7 @@ public sealed class SharedRabbit : IAsyncDisposable
     private string _folder = "";
 
     /// <summary>
-    /// The cluster, all nodes up. Tests that harm it mend it; one that is broken, or of which a node has ended since,
+    /// The cluster, all nodes up. Tests that harm it repair it; one that is broken, or of which a node has ended since,
     /// is replaced.
     /// </summary>
     public async Task<RabbitCluster> ClusterAsync()

@@ -1,6 +1,6 @@
 namespace Millrace.Simulation.Clockwork;
 
-/// <summary>How bad things are in a seed: every share is drawn anew for each, so that some seeds are calm.</summary>
+/// <summary>How bad things are in a seed: every share is drawn again for each, so that some seeds are calm.</summary>
 internal sealed class Weather
 {
     private readonly Timeline _line;

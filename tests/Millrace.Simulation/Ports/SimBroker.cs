@@ -71,7 +71,7 @@ internal sealed class SimCell(SimBroker broker, int number, LeaseDispatcher disp
 
     public int Number => number;
 
-    public LeaseDispatcher Desk => dispatcher;
+    public LeaseDispatcher ManagementApp => dispatcher;
 
     public SimBroker Broker => broker;
 

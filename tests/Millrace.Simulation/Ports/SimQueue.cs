@@ -84,7 +84,7 @@ internal sealed class SimQueue : IJobQueue
         _waiting?.TrySetResult();
     }
 
-    /// <summary>A connection is gone, and is made anew.</summary>
+    /// <summary>A connection is gone, and is made again.</summary>
     public void Lost(SimConnection connection)
     {
         _connections.Remove(connection);

@@ -29,7 +29,7 @@ internal sealed class Nemesis(Region region, Traffic traffic)
     private WorkerProcess? Worker => region.Workers[_line.Chance.Next(region.Workers.Count)].Now;
 
     private WorkerProcess? Busiest =>
-        region.Workers.Select(worker => worker.Now).OfType<WorkerProcess>().MaxBy(worker => worker.Health.InHand);
+        region.Workers.Select(worker => worker.Now).OfType<WorkerProcess>().MaxBy(worker => worker.Health.InFlight);
 
     private EdgeProcess? Edge => region.Edges[_line.Chance.Next(region.Edges.Count)].Now;
 

@@ -13,7 +13,7 @@ namespace Millrace.Storage.Tests.S3;
 public sealed class S3CreateRaceTests(SharedSwift swift) : CreateRaceContract
 {
     private readonly ConcurrentDictionary<string, SemaphoreSlim> _turns = new();
-    private S3Door? _door;
+    private S3Proxy? _proxy;
     private S3ObjectStore? _store;
     private S3ObjectStoreOptions? _options;
 
@@ -22,20 +22,20 @@ public sealed class S3CreateRaceTests(SharedSwift swift) : CreateRaceContract
     public override async ValueTask DisposeAsync()
     {
         _store?.Dispose();
-        if (_door is not null) await _door.DisposeAsync();
+        if (_proxy is not null) await _proxy.DisposeAsync();
         GC.SuppressFinalize(this);
     }
 
     protected override async ValueTask<IObjectStore> CreateAsync()
     {
         var options = await swift.OptionsAsync();
-        _door = await S3Door.OpenAsync(options.Endpoint!, async (context, door) =>
+        _proxy = await S3Proxy.OpenAsync(options.Endpoint!, async (context, proxy) =>
         {
             var turn = _turns.GetOrAdd($"{context.Request.Method} {context.Request.Path}", _ => new SemaphoreSlim(1));
             await turn.WaitAsync(context.RequestAborted);
             try
             {
-                await door.PassAsync(context);
+                await proxy.PassAsync(context);
             }
             finally
             {
@@ -44,7 +44,7 @@ public sealed class S3CreateRaceTests(SharedSwift swift) : CreateRaceContract
         });
 
         // The probe races too, and finds nothing amiss.
-        _options = options with { Endpoint = _door.Endpoint, AllowRacingCreates = false };
+        _options = options with { Endpoint = _proxy.Endpoint, AllowRacingCreates = false };
         _store = swift.Open(_options);
         await _store.CheckAsync(CancellationToken.None);
         return _store;

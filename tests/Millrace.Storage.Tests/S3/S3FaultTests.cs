@@ -16,17 +16,17 @@ public sealed class S3FaultTests(SharedSwift swift)
     {
         var puts = 0;
         var options = await OptionsAsync();
-        await using var door = await S3Door.OpenAsync(options.Endpoint!, async (context, door) =>
+        await using var proxy = await S3Proxy.OpenAsync(options.Endpoint!, async (context, proxy) =>
         {
             if (!IsPutOf(context, "/a") || Interlocked.Increment(ref puts) > 1)
             {
-                await door.PassAsync(context);
+                await proxy.PassAsync(context);
                 return;
             }
-            using var answer = await door.ForwardAsync(context);
+            using var answer = await proxy.ForwardAsync(context);
             context.Abort();
         });
-        using var store = swift.Open(options with { Endpoint = door.Endpoint });
+        using var store = swift.Open(options with { Endpoint = proxy.Endpoint });
 
         Assert.Equal(PutOutcome.Stored, await store.PutAsync("a", "mine"));
 
@@ -40,12 +40,12 @@ public sealed class S3FaultTests(SharedSwift swift)
     {
         var calls = 0;
         var options = await OptionsAsync();
-        await using var door = await S3Door.OpenAsync(options.Endpoint!, (context, door) =>
+        await using var proxy = await S3Proxy.OpenAsync(options.Endpoint!, (context, proxy) =>
         {
-            if (Interlocked.Increment(ref calls) % TriesMax == 0) return door.PassAsync(context);
+            if (Interlocked.Increment(ref calls) % TriesMax == 0) return proxy.PassAsync(context);
             return AnswerAsync(context, StatusCodes.Status503ServiceUnavailable);
         });
-        using var store = swift.Open(options with { Endpoint = door.Endpoint });
+        using var store = swift.Open(options with { Endpoint = proxy.Endpoint });
 
         Assert.Equal(PutOutcome.Stored, await store.PutAsync("a", "text"));
         Assert.Equal("text", await store.GetAsync("a"));
@@ -66,12 +66,12 @@ public sealed class S3FaultTests(SharedSwift swift)
     {
         var calls = 0;
         var options = await OptionsAsync();
-        await using var door = await S3Door.OpenAsync(options.Endpoint!, (context, _) =>
+        await using var proxy = await S3Proxy.OpenAsync(options.Endpoint!, (context, _) =>
         {
             Interlocked.Increment(ref calls);
             return AnswerAsync(context, status);
         });
-        using var store = swift.Open(options with { Endpoint = door.Endpoint });
+        using var store = swift.Open(options with { Endpoint = proxy.Endpoint });
 
         var failure = await Assert.ThrowsAsync<ObjectStoreException>(
             () => store.PutAsync("a", "text", PutMode.Replace));
@@ -87,12 +87,12 @@ public sealed class S3FaultTests(SharedSwift swift)
     {
         var calls = 0;
         var options = await OptionsAsync() with { KeptBytesMax = 1_000 };
-        await using var door = await S3Door.OpenAsync(options.Endpoint!, (context, _) =>
+        await using var proxy = await S3Proxy.OpenAsync(options.Endpoint!, (context, _) =>
         {
             Interlocked.Increment(ref calls);
             return AnswerAsync(context, StatusCodes.Status503ServiceUnavailable);
         });
-        using var store = swift.Open(options with { Endpoint = door.Endpoint });
+        using var store = swift.Open(options with { Endpoint = proxy.Endpoint });
 
         await Assert.ThrowsAsync<ObjectStoreException>(() => store.PutAsync(
             ObjectKey.Of("a"), new MadeStream(1_001), 1_001, PutMode.Replace, CancellationToken.None).Within());
@@ -104,8 +104,8 @@ public sealed class S3FaultTests(SharedSwift swift)
     public async Task Calls_WhenTheStoreIsSilent_FailInTime()
     {
         var options = await OptionsAsync() with { SilenceTimeout = TimeSpan.FromSeconds(0.5), TriesMax = 2 };
-        await using var door = await S3Door.OpenAsync(options.Endpoint!, SilentAsync);
-        using var store = swift.Open(options with { Endpoint = door.Endpoint });
+        await using var proxy = await S3Proxy.OpenAsync(options.Endpoint!, SilentAsync);
+        using var store = swift.Open(options with { Endpoint = proxy.Endpoint });
 
         foreach (var call in new Func<Task>[]
         {
@@ -117,7 +117,7 @@ public sealed class S3FaultTests(SharedSwift swift)
             Assert.Contains("silent for 0.5 s", failure.Message, StringComparison.Ordinal);
         }
 
-        static Task SilentAsync(HttpContext context, S3Door door)
+        static Task SilentAsync(HttpContext context, S3Proxy proxy)
         {
             var ended = new TaskCompletionSource();
             context.RequestAborted.Register(ended.SetResult);
@@ -130,11 +130,11 @@ public sealed class S3FaultTests(SharedSwift swift)
     {
         var isOpen = new TaskCompletionSource();
         var options = await OptionsAsync();
-        await using var door = await S3Door.OpenAsync(options.Endpoint!, async (context, door) =>
+        await using var proxy = await S3Proxy.OpenAsync(options.Endpoint!, async (context, proxy) =>
         {
             if (!HttpMethods.IsGet(context.Request.Method) || !context.Request.Path.Value!.EndsWith("/a"))
             {
-                await door.PassAsync(context);
+                await proxy.PassAsync(context);
                 return;
             }
             context.Response.ContentLength = 1_000;
@@ -143,7 +143,7 @@ public sealed class S3FaultTests(SharedSwift swift)
             await isOpen.Task;
             context.Abort();
         });
-        using var store = swift.Open(options with { Endpoint = door.Endpoint });
+        using var store = swift.Open(options with { Endpoint = proxy.Endpoint });
         await using var found = await store.GetAsync(ObjectKey.Of("a"), null, CancellationToken.None);
 
         isOpen.SetResult();

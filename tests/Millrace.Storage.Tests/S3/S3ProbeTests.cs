@@ -23,8 +23,8 @@ public sealed class S3ProbeTests(SharedSwift swift)
     public async Task Check_OfAStoreThatIgnoresIfNoneMatch_IsRefused()
     {
         var options = await swift.OptionsAsync();
-        await using var door = await S3Door.OpenAsync(options.Endpoint!, IgnoreAsync);
-        using var store = swift.Open(options with { Endpoint = door.Endpoint });
+        await using var proxy = await S3Proxy.OpenAsync(options.Endpoint!, IgnoreAsync);
+        using var store = swift.Open(options with { Endpoint = proxy.Endpoint });
 
         var refusal = await Assert.ThrowsAsync<ObjectStoreException>(() => store.CheckAsync(CancellationToken.None));
 
@@ -40,15 +40,15 @@ public sealed class S3ProbeTests(SharedSwift swift)
     {
         var options = await swift.OptionsAsync() with { AllowRacingCreates = false };
         var racers = 0;
-        await using var door = await S3Door.OpenAsync(options.Endpoint!, (context, door) =>
+        await using var proxy = await S3Proxy.OpenAsync(options.Endpoint!, (context, proxy) =>
         {
             // The first two creates are those that come one after another.
             var isCreate = context.Request.Headers.IfNoneMatch.Count > 0;
             return isCreate && Interlocked.Increment(ref racers) > 2
-                ? IgnoreAsync(context, door)
-                : door.PassAsync(context);
+                ? IgnoreAsync(context, proxy)
+                : proxy.PassAsync(context);
         });
-        using var store = swift.Open(options with { Endpoint = door.Endpoint });
+        using var store = swift.Open(options with { Endpoint = proxy.Endpoint });
 
         var refusal = await Assert.ThrowsAsync<ObjectStoreException>(() => store.CheckAsync(CancellationToken.None));
 
@@ -61,7 +61,7 @@ public sealed class S3ProbeTests(SharedSwift swift)
     {
         var options = await swift.OptionsAsync() with { AllowRacingCreates = false };
         var putAt = new ConcurrentDictionary<string, long>();
-        await using var door = await S3Door.OpenAsync(options.Endpoint!, async (context, door) =>
+        await using var proxy = await S3Proxy.OpenAsync(options.Endpoint!, async (context, proxy) =>
         {
             // As Cloudflare R2, whose second is 25 ms here: five times the longest first wait.
             string name = context.Request.Path;
@@ -72,11 +72,11 @@ public sealed class S3ProbeTests(SharedSwift swift)
                 await AnswerAsync(context, StatusCodes.Status429TooManyRequests);
                 return;
             }
-            await door.PassAsync(context);
+            await proxy.PassAsync(context);
             if (isPut) putAt[name] = TimeProvider.System.GetTimestamp();
         });
         using var store = swift.Open(
-            options with { Endpoint = door.Endpoint, RetryDelay = TimeSpan.FromMilliseconds(5) });
+            options with { Endpoint = proxy.Endpoint, RetryDelay = TimeSpan.FromMilliseconds(5) });
 
         await store.CheckAsync(CancellationToken.None);
 
@@ -94,7 +94,7 @@ public sealed class S3ProbeTests(SharedSwift swift)
         var checksums = new ConcurrentQueue<string>();
         var content = new MemoryStream();
         await new MadeStream(2_000).CopyToAsync(content, TestContext.Current.CancellationToken);
-        await using var door = await S3Door.OpenAsync(options.Endpoint!, async (context, door) =>
+        await using var proxy = await S3Proxy.OpenAsync(options.Endpoint!, async (context, proxy) =>
         {
             var sum = context.Request.Headers["x-amz-checksum-sha256"].ToString();
             if (HttpMethods.IsPut(context.Request.Method) && sum.Length == 0)
@@ -105,9 +105,9 @@ public sealed class S3ProbeTests(SharedSwift swift)
                 return;
             }
             if (sum.Length > 0) checksums.Enqueue(sum);
-            await door.PassAsync(context);
+            await proxy.PassAsync(context);
         });
-        using var store = swift.Open(options with { Endpoint = door.Endpoint });
+        using var store = swift.Open(options with { Endpoint = proxy.Endpoint });
 
         await store.CheckAsync(CancellationToken.None);
         Assert.Equal(PutOutcome.Stored, await store.PutAsync("short", "text"));
@@ -126,13 +126,13 @@ public sealed class S3ProbeTests(SharedSwift swift)
     public async Task Check_WithoutTheRightToDelete_SucceedsOnlyOfAnArchive(bool isArchive)
     {
         var options = await swift.OptionsAsync() with { WriteOnce = isArchive };
-        await using var door = await S3Door.OpenAsync(options.Endpoint!, (context, door) =>
+        await using var proxy = await S3Proxy.OpenAsync(options.Endpoint!, (context, proxy) =>
         {
-            if (!HttpMethods.IsDelete(context.Request.Method)) return door.PassAsync(context);
+            if (!HttpMethods.IsDelete(context.Request.Method)) return proxy.PassAsync(context);
             context.Response.StatusCode = StatusCodes.Status403Forbidden;
             return Task.CompletedTask;
         });
-        using var store = swift.Open(options with { Endpoint = door.Endpoint });
+        using var store = swift.Open(options with { Endpoint = proxy.Endpoint });
 
         var failure = await Record.ExceptionAsync(() => store.CheckAsync(CancellationToken.None));
 
@@ -149,7 +149,7 @@ public sealed class S3ProbeTests(SharedSwift swift)
         string versions, string rule, bool isAdvised)
     {
         var options = await swift.OptionsAsync();
-        await using var door = await S3Door.OpenAsync(options.Endpoint!, (context, _) =>
+        await using var proxy = await S3Proxy.OpenAsync(options.Endpoint!, (context, _) =>
         {
             context.Response.ContentType = "application/xml";
             if (context.Request.Query.ContainsKey("versioning"))
@@ -166,7 +166,7 @@ public sealed class S3ProbeTests(SharedSwift swift)
             context.Response.StatusCode = StatusCodes.Status404NotFound;
             return context.Response.WriteAsync("<Error><Code>NoSuchLifecycleConfiguration</Code></Error>");
         });
-        using var store = swift.Open(options with { Endpoint = door.Endpoint });
+        using var store = swift.Open(options with { Endpoint = proxy.Endpoint });
 
         var advice = await store.AdviseAsync(CancellationToken.None);
 
@@ -186,13 +186,13 @@ public sealed class S3ProbeTests(SharedSwift swift)
     public async Task Check_OfAStoreThatDoesNotKnowCreates_IsRefused()
     {
         var options = await swift.OptionsAsync();
-        await using var door = await S3Door.OpenAsync(options.Endpoint!, (context, door) =>
+        await using var proxy = await S3Proxy.OpenAsync(options.Endpoint!, (context, proxy) =>
         {
-            if (context.Request.Headers.IfNoneMatch.Count == 0) return door.PassAsync(context);
+            if (context.Request.Headers.IfNoneMatch.Count == 0) return proxy.PassAsync(context);
             context.Response.StatusCode = StatusCodes.Status501NotImplemented;
             return Task.CompletedTask;
         });
-        using var store = swift.Open(options with { Endpoint = door.Endpoint });
+        using var store = swift.Open(options with { Endpoint = proxy.Endpoint });
 
         var refusal = await Assert.ThrowsAsync<ObjectStoreException>(() => store.CheckAsync(CancellationToken.None));
 
@@ -235,8 +235,8 @@ public sealed class S3ProbeTests(SharedSwift swift)
     public async Task Host_WhenTheBucketIsNotFit_DoesNotStart()
     {
         var options = await swift.OptionsAsync();
-        await using var door = await S3Door.OpenAsync(options.Endpoint!, IgnoreAsync);
-        using var host = Host(options with { Endpoint = door.Endpoint });
+        await using var proxy = await S3Proxy.OpenAsync(options.Endpoint!, IgnoreAsync);
+        using var host = Host(options with { Endpoint = proxy.Endpoint });
 
         var refusal = await Assert.ThrowsAsync<ObjectStoreException>(
             () => host.StartAsync(TestContext.Current.CancellationToken));
@@ -249,13 +249,13 @@ public sealed class S3ProbeTests(SharedSwift swift)
     {
         var options = await swift.OptionsAsync();
         var isDown = true;
-        await using var door = await S3Door.OpenAsync(options.Endpoint!, (context, door) =>
+        await using var proxy = await S3Proxy.OpenAsync(options.Endpoint!, (context, proxy) =>
         {
-            if (!Volatile.Read(ref isDown)) return door.PassAsync(context);
+            if (!Volatile.Read(ref isDown)) return proxy.PassAsync(context);
             context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
             return Task.CompletedTask;
         });
-        using var host = Host(options with { Endpoint = door.Endpoint });
+        using var host = Host(options with { Endpoint = proxy.Endpoint });
 
         await host.StartAsync(TestContext.Current.CancellationToken);
 
@@ -275,7 +275,7 @@ public sealed class S3ProbeTests(SharedSwift swift)
     }
 
     // As a store does that has never heard of the header: it is signed, and cannot be taken off on the way.
-    private static Task IgnoreAsync(HttpContext context, S3Door door)
+    private static Task IgnoreAsync(HttpContext context, S3Proxy proxy)
     {
         context.Response.OnStarting(() =>
         {
@@ -283,7 +283,7 @@ public sealed class S3ProbeTests(SharedSwift swift)
                 context.Response.StatusCode = StatusCodes.Status200OK;
             return Task.CompletedTask;
         });
-        return door.PassAsync(context);
+        return proxy.PassAsync(context);
     }
 
     private static IHost Host(S3ObjectStoreOptions options)

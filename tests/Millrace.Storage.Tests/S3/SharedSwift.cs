@@ -26,7 +26,7 @@ public sealed class SharedSwift : IAsyncDisposable
     public static AWSCredentials Credentials { get; } =
         new BasicAWSCredentials(SwiftCluster.AccessKey, SwiftCluster.SecretKey);
 
-    /// <summary>The cluster, all up and with the bucket in it: tests that harm it mend it.</summary>
+    /// <summary>The cluster, all up and with the bucket in it: tests that harm it repair it.</summary>
     public Task<SwiftCluster> ClusterAsync()
     {
         lock (_lock) return _cluster ??= StartAsync();

@@ -111,7 +111,7 @@ public sealed partial class ConfigTests
             ("Worker__Pool__Spares", "1"), ("Worker__Pool__QueueMax", "7"));
 
         const string told = "Worker:Pool:Spares: the environment variable Worker__Pool__Spares holds, and not what ";
-        await Patience.UntilAsync(
+        await Wait.UntilAsync(
             () => service.Process.Errors.Contains(told, StringComparison.Ordinal), "the log told of the variable");
         Assert.DoesNotContain("Worker__Pool__QueueMax", service.Process.Errors, StringComparison.Ordinal);
     }
@@ -126,7 +126,7 @@ public sealed partial class ConfigTests
 
         await using var manage = MillraceProcess.Start(
             ["manage", "--urls", "http://127.0.0.1:0", "--database", data["m.db"], "--settings", file]);
-        await Patience.UntilAsync(
+        await Wait.UntilAsync(
             () => manage.HasExited || manage.OutputText.Contains('\n', StringComparison.Ordinal), "it was ready");
         var (exitCode, _, errors) = await MillraceProcess.RunAsync(["config", "check", "--settings", file]);
 

@@ -92,7 +92,7 @@ public sealed class BatchTests(SharedService shared) : IClassFixture<SharedServi
             _folder.Write($"in/{number}.jpg", [.. TestFiles.Photo(Photos[number % 3]), (byte)number]);
         await using (var stopped = MillraceProcess.Start(Arguments("--watch", "--transform", Query)))
         {
-            await Patience.UntilAsync(
+            await Wait.UntilAsync(
                 () => Directory.Exists(_folder["out"]) && Directory.GetFiles(_folder["out"]).Length > 5,
                 "some results were written");
             Signals.Send(stopped.Id, Signals.Terminate);

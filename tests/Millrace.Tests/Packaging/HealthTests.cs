@@ -43,7 +43,7 @@ public sealed class HealthTests
     {
         var buffer = new byte[256];
         var length = await supervisor.ReceiveAsync(buffer)
-            .WaitAsync(Patience.Longest, TestContext.Current.CancellationToken);
+            .WaitAsync(Wait.Longest, TestContext.Current.CancellationToken);
         return Encoding.ASCII.GetString(buffer, 0, length);
     }
 }

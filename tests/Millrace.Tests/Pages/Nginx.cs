@@ -29,7 +29,7 @@ internal sealed class Nginx : IAsyncDisposable
         })
         {
             BaseAddress = new Uri("http://pictures.example.com"),
-            Timeout = Patience.Longest,
+            Timeout = Wait.Longest,
         };
     }
 
@@ -41,7 +41,7 @@ internal sealed class Nginx : IAsyncDisposable
     {
         var folder = new TemporaryFolder();
         var nginx = new Nginx(folder, Start(folder, Configuration(folder, service)));
-        await Patience.UntilAsync(() => nginx._process.HasExited || File.Exists(Listener(folder)), "nginx listened");
+        await Wait.UntilAsync(() => nginx._process.HasExited || File.Exists(Listener(folder)), "nginx listened");
         Assert.False(nginx._process.HasExited, "nginx has ended; it says why on stderr.");
         return nginx;
     }

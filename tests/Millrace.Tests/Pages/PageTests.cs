@@ -32,7 +32,7 @@ public sealed class PageTests(PictureService pictures) : IClassFixture<PictureSe
         Assert.Equal((All, 0), (await pictures.CountAsync("converted"), await pictures.CountAsync("kept")));
 
         // Another browser gets what was made for the first.
-        await Patience.UntilAsync(() => Kept() == All, "all pictures were kept");
+        await Wait.UntilAsync(() => Kept() == All, "all pictures were kept");
         AssertWhole(await browser.VisitAsync(isStranger: true));
         Assert.Equal((All, All), (await pictures.CountAsync("converted"), await pictures.CountAsync("kept")));
     }

@@ -23,7 +23,7 @@ public sealed class AnswersTests
         await service.ProblemAsync(Photo, "width=none");
         var began = (await WindowsAsync(service))[2].GetProperty("since").GetString();
         var kept = Path.Combine(service.Data.Path, "answers", "answers.edge");
-        await Patience.UntilAsync(
+        await Wait.UntilAsync(
             () => File.Exists(kept) && File.ReadAllText(kept).Contains(" 2 0 0 0\n", StringComparison.Ordinal),
             "it is kept");
 

@@ -59,13 +59,13 @@ public sealed class EndTests
 
         Assert.True(Signals.Send(service.Process.Id, Signals.Kill));
 
-        await Patience.UntilAsync(() => !kernels.Any(Signals.Lives), "the kernels were gone", TimeSpan.FromSeconds(2));
+        await Wait.UntilAsync(() => !kernels.Any(Signals.Lives), "the kernels were gone", TimeSpan.FromSeconds(2));
     }
 
     private static Task UntilOneWorksAsync(IReadOnlyList<int> kernels)
     {
         var idle = kernels.ToDictionary(kernel => kernel, Signals.CpuTicks);
-        return Patience.UntilAsync(
+        return Wait.UntilAsync(
             () => idle.Any(kernel => Signals.CpuTicks(kernel.Key) > kernel.Value + WorkTicks), "a kernel worked");
     }
 }

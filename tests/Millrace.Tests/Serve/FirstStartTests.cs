@@ -30,7 +30,7 @@ public sealed partial class FirstStartTests
         foreach (var step in Steps)
         {
             await using var broken = Start(data);
-            await Patience.UntilAsync(() => broken.HasExited || File.Exists(data[step]), $"{step} was made");
+            await Wait.UntilAsync(() => broken.HasExited || File.Exists(data[step]), $"{step} was made");
             Assert.False(broken.HasExited, $"before {step}: {broken.Errors}");
             said += broken.OutputText;
         }
@@ -87,7 +87,7 @@ public sealed partial class FirstStartTests
 
         Assert.True(exitCode != 0 && said.Length == 0, errors);
         Assert.Matches(@"token, shown this once: mo_[\w-]{43}\n", next.OutputText);
-        await Patience.UntilAsync(() => !File.Exists(data["first-owner.token"]), "its file was deleted");
+        await Wait.UntilAsync(() => !File.Exists(data["first-owner.token"]), "its file was deleted");
     }
 
     private static string[] Arguments(TemporaryFolder data) =>
@@ -99,7 +99,7 @@ public sealed partial class FirstStartTests
     /// <summary>Its address.</summary>
     private static async Task<string> ReadyAsync(MillraceProcess server)
     {
-        await Patience.UntilAsync(
+        await Wait.UntilAsync(
             () => server.HasExited || server.OutputText.Contains('\n', StringComparison.Ordinal), "it was ready");
         var match = Address().Match(server.OutputText);
         Assert.True(match.Success, $"It said: {server.OutputText} {server.Errors}");
@@ -110,7 +110,7 @@ public sealed partial class FirstStartTests
     /// <summary>Converts with the key that a first start has shown.</summary>
     private static async Task<HttpStatusCode> ConvertAsync(string address, string said)
     {
-        using var client = new HttpClient { Timeout = Patience.Longest };
+        using var client = new HttpClient { Timeout = Wait.Longest };
         using var request = new HttpRequestMessage(HttpMethod.Post, address + "/v1/images:convert?width=50");
         request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", Key().Match(said).Value);
         request.Content = new ByteArrayContent(TestFiles.Photo("exif6-seeding.jpg"));

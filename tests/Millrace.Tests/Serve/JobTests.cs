@@ -73,7 +73,7 @@ public sealed class JobTests
             var token = stop.Token;
             var clients = Enumerable.Range(0, 6).Select(_ => SubmitAsync(service, photo, accepted, token)).ToList();
             var before = accepted.Count;
-            await Patience.UntilAsync(() => accepted.Count > before, "a job was accepted");
+            await Wait.UntilAsync(() => accepted.Count > before, "a job was accepted");
             await Task.Delay(TimeSpan.FromMilliseconds(random.Next(400)), TimeProvider.System, Cancel);
             await service.KillAndRestartAsync();
             await stop.CancelAsync();

@@ -70,12 +70,12 @@ public sealed partial class JournalTests : IDisposable
         var port = ((IPEndPoint)_journal.LocalEndpoint).Port.ToString(CultureInfo.InvariantCulture);
         var start = new ProcessStartInfo("bash", ["-c", Service, port, TestFiles.Executable, .. arguments]);
         using var service = Process.Start(start)!;
-        using var socket = await _journal.AcceptTcpClientAsync(Cancel).AsTask().WaitAsync(Patience.Longest, Cancel);
+        using var socket = await _journal.AcceptTcpClientAsync(Cancel).AsTask().WaitAsync(Wait.Longest, Cancel);
         using var reader = new StreamReader(socket.GetStream());
-        var first = await reader.ReadLineAsync(Cancel).AsTask().WaitAsync(Patience.Longest, Cancel);
+        var first = await reader.ReadLineAsync(Cancel).AsTask().WaitAsync(Wait.Longest, Cancel);
         Signals.Send(service.Id, Signals.Terminate);
-        var rest = await reader.ReadToEndAsync(Cancel).WaitAsync(Patience.Longest, Cancel);
-        await service.WaitForExitAsync(Cancel).WaitAsync(Patience.Longest, Cancel);
+        var rest = await reader.ReadToEndAsync(Cancel).WaitAsync(Wait.Longest, Cancel);
+        await service.WaitForExitAsync(Cancel).WaitAsync(Wait.Longest, Cancel);
         return first + "\n" + rest;
     }
 }

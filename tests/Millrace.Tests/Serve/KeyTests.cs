@@ -87,7 +87,7 @@ public sealed partial class KeyTests
 
         foreach (var job in jobs)
         {
-            await Patience.UntilAsync(async () => await StateAsync(client, job) == "succeeded", $"{job} succeeded");
+            await Wait.UntilAsync(async () => await StateAsync(client, job) == "succeeded", $"{job} succeeded");
             Assert.NotEmpty(await client.GetByteArrayAsync(job + "/result", Cancel));
         }
     }
@@ -134,8 +134,8 @@ public sealed partial class KeyTests
 
         using var made = await client.PutAsJsonAsync("/v1/account/endpoints/ear", new { url = ear }, Cancel);
         Assert.True(made.IsSuccessStatusCode, await made.Content.ReadAsStringAsync(Cancel));
-        await Patience.UntilAsync(async () => await SubmitAsync(client) == HttpStatusCode.Accepted, "it was told of");
-        using var caller = await listener.AcceptTcpClientAsync(Cancel).AsTask().WaitAsync(Patience.Longest, Cancel);
+        await Wait.UntilAsync(async () => await SubmitAsync(client) == HttpStatusCode.Accepted, "it was told of");
+        using var caller = await listener.AcceptTcpClientAsync(Cancel).AsTask().WaitAsync(Wait.Longest, Cancel);
         using var reader = new StreamReader(caller.GetStream());
 
         var head = new StringBuilder();
@@ -173,12 +173,12 @@ public sealed partial class KeyTests
 
     private static async Task<(HttpClient Client, string Line)> ReadyAsync(MillraceProcess server)
     {
-        await Patience.UntilAsync(
+        await Wait.UntilAsync(
             () => server.HasExited || server.OutputText.Contains('\n', StringComparison.Ordinal), "it was ready");
         var match = Address().Match(server.OutputText);
         Assert.True(match.Success, $"It said: {server.OutputText} {server.Errors}");
         server.Kernels();
-        return (new HttpClient { BaseAddress = new Uri(match.Value), Timeout = Patience.Longest }, server.OutputText);
+        return (new HttpClient { BaseAddress = new Uri(match.Value), Timeout = Wait.Longest }, server.OutputText);
     }
 
     private static async Task<HttpStatusCode> ConvertAsync(HttpClient client, string? key)
@@ -208,7 +208,7 @@ public sealed partial class KeyTests
     }
 
     private static Task UntilAsync(HttpClient client, string key, HttpStatusCode expected) =>
-        Patience.UntilAsync(async () => await ConvertAsync(client, key) == expected, $"the answer was {expected}");
+        Wait.UntilAsync(async () => await ConvertAsync(client, key) == expected, $"the answer was {expected}");
 
     private static async Task<string> ShellAsync(TemporaryFolder data, params string[] arguments)
     {

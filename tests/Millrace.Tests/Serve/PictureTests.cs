@@ -36,7 +36,7 @@ public sealed partial class PictureTests
         await using var server = MillraceProcess.Start(
             ["serve", "--urls", "http://127.0.0.1:0", "--data", data.Path, "--images", images.Path],
             ("Pictures__SigningPairs__0__Key", "ab"), ("Pictures__SigningPairs__0__Salt", "cd"));
-        await Patience.UntilAsync(
+        await Wait.UntilAsync(
             () => server.HasExited || server.OutputText.Split('\n').Length > 2, "it told where to see a picture");
         var url = server.OutputText.Split("see a picture: ")[1].Split('\n')[0];
         using var browser = new HttpClient();
@@ -56,7 +56,7 @@ public sealed partial class PictureTests
         await using var service = await Service.StartAsync(["--images", images.Path]);
         using var browser = new HttpClient();
         var first = await browser.GetByteArrayAsync(UrlOf(service), Cancel);
-        await Patience.UntilAsync(() => Pictures(service) == 1, "the picture is kept");
+        await Wait.UntilAsync(() => Pictures(service) == 1, "the picture is kept");
 
         var second = await browser.GetByteArrayAsync(UrlOf(service), Cancel);
         var (exitCode, output, errors) = await MillraceProcess.RunAsync(

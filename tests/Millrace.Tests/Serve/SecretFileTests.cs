@@ -2,7 +2,7 @@ using System.Runtime.Versioning;
 
 namespace Millrace.Tests.Serve;
 
-/// <summary>Files with secrets that every user of the machine can read are told of, with what mends them.</summary>
+/// <summary>Files with secrets that every user of the machine can read are told of, with what repairs them.</summary>
 [SupportedOSPlatform("linux")]
 public sealed class SecretFileTests
 {
@@ -22,7 +22,7 @@ public sealed class SecretFileTests
 
         await using var manage = MillraceProcess.Start(
             ["manage", "--urls", "http://127.0.0.1:0", "--database", data["m.db"], "--secret-file", data["mounted"]]);
-        await Patience.UntilAsync(
+        await Wait.UntilAsync(
             () => manage.HasExited || manage.OutputText.Contains('\n', StringComparison.Ordinal), "it was ready");
         Signals.Send(manage.Id, Signals.Terminate);
         await manage.ExitAsync();

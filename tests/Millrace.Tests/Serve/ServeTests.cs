@@ -158,10 +158,10 @@ public sealed class ServeTests(SharedService shared) : IClassFixture<SharedServi
             var before = Volatile.Read(ref answers);
             var killed = _service.Process.Kernels()[0];
             Assert.True(Signals.Send(killed, Signals.Kill));
-            await Patience.UntilAsync(
+            await Wait.UntilAsync(
                 () => _service.Process.Kernels() is var now && now.Count == kernels && !now.Contains(killed),
                 "it was replaced");
-            await Patience.UntilAsync(() => Volatile.Read(ref answers) > before + 8, "work went on");
+            await Wait.UntilAsync(() => Volatile.Read(ref answers) > before + 8, "work went on");
         }
         Volatile.Write(ref stop, true);
         await Task.WhenAll(load);
@@ -186,10 +186,10 @@ public sealed class ServeTests(SharedService shared) : IClassFixture<SharedServi
         // It is the last to start.
         Assert.True(Signals.Send(warm[^1], Signals.Kill));
         var starting = 0;
-        await Patience.UntilAsync(() => (starting = OtherThan(warm)) != 0, "its replacement began to start");
+        await Wait.UntilAsync(() => (starting = OtherThan(warm)) != 0, "its replacement began to start");
         Assert.True(Signals.Send(starting, Signals.Kill));
 
-        await Patience.UntilAsync(() => OtherThan([.. warm, starting]) != 0, "a third one began to start");
+        await Wait.UntilAsync(() => OtherThan([.. warm, starting]) != 0, "a third one began to start");
         Assert.Equal(warm.Count, (await service.WarmKernelsAsync()).Count);
 
         int OtherThan(IReadOnlyList<int> known) => service.Process.Kernels().Except(known).FirstOrDefault();
@@ -202,7 +202,7 @@ public sealed class ServeTests(SharedService shared) : IClassFixture<SharedServi
     private static async Task<string> ReadToEndAsync(NetworkStream stream)
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
-        patience.CancelAfter(Patience.Longest);
+        patience.CancelAfter(Wait.Longest);
         using var bytes = new MemoryStream();
         try
         {

@@ -91,7 +91,7 @@ internal sealed partial class Service : IAsyncDisposable
     {
         // One more than processors for images, a spare, and one for a suspect.
         var all = $"millrace_worker_kernels{{otel_scope_name=\"Millrace.Worker\"}} {Environment.ProcessorCount + 3}";
-        await Patience.UntilAsync(
+        await Wait.UntilAsync(
             async () => (await Client.GetStringAsync("/metrics", Cancel)).Split('\n').Contains(all),
             "all kernels were warm");
         return Process.Kernels();
@@ -122,11 +122,11 @@ internal sealed partial class Service : IAsyncDisposable
 
     private async Task ReadyAsync()
     {
-        await Patience.UntilAsync(
+        await Wait.UntilAsync(
             () => Process.HasExited || Process.OutputText.Contains('\n', StringComparison.Ordinal), "it was ready");
         var match = ReadyLine().Match(Process.OutputText);
         Assert.True(match.Success, $"It said: {Process.OutputText} {Process.Errors}");
-        Client = new HttpClient { BaseAddress = new Uri(match.Groups[1].Value), Timeout = Patience.Longest };
+        Client = new HttpClient { BaseAddress = new Uri(match.Groups[1].Value), Timeout = Wait.Longest };
         Process.Kernels();
     }
 

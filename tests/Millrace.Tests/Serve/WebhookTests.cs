@@ -23,13 +23,13 @@ public sealed class WebhookTests
         var hearing = HearAsync(listener);
 
         var job = await SubmitAsync(service, "width=30&webhook=ear");
-        var heard = await hearing.WaitAsync(Patience.Longest, Cancel);
+        var heard = await hearing.WaitAsync(Wait.Longest, Cancel);
 
         Assert.StartsWith("POST /hook HTTP/1.1\r\n", heard, StringComparison.Ordinal);
         Assert.Contains($"webhook-id: msg_{job:N}_succeeded\r\n", heard, StringComparison.Ordinal);
         Assert.Contains("webhook-signature: v1,", heard, StringComparison.Ordinal);
         Assert.Contains("\"type\":\"job.succeeded\"", heard, StringComparison.Ordinal);
-        await Patience.UntilAsync(
+        await Wait.UntilAsync(
             async () => await StateAsync(service, job) == "delivered", "the delivery stands in the log");
     }
 

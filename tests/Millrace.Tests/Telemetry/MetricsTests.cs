@@ -70,14 +70,14 @@ public sealed partial class MetricsTests
 
     private static async Task<HttpClient> ClientAsync(MillraceProcess process)
     {
-        await Patience.UntilAsync(
+        await Wait.UntilAsync(
             () => process.HasExited || process.OutputText.Contains('\n', StringComparison.Ordinal), "it was ready");
         process.Kernels();
         var match = Address().Match(process.OutputText);
         Assert.True(match.Success, $"It said: {process.OutputText} {process.Errors}");
         // As Prometheus does.
         var handler = new SocketsHttpHandler { AutomaticDecompression = DecompressionMethods.All };
-        return new HttpClient(handler) { BaseAddress = new Uri(match.Value), Timeout = Patience.Longest };
+        return new HttpClient(handler) { BaseAddress = new Uri(match.Value), Timeout = Wait.Longest };
     }
 
     /// <summary>Metrics of a table's row: a short one, <c>.lost</c>, is of the component of the one before.</summary>

@@ -20,11 +20,11 @@ public sealed class OtlpTests
             "{}", [.. receiver.Environment, ("OTEL_RESOURCE_ATTRIBUTES", "deployment.environment=tests")]);
 
         var job = await ConvertAsync(service);
-        await Patience.UntilAsync(
+        await Wait.UntilAsync(
             () => Spans.All(span => receiver.HasSpan(span, TraceId)) && OtlpReceiver.Has(receiver.Traces, job),
             "its own span and all in it came");
-        await Patience.UntilAsync(() => OtlpReceiver.Has(receiver.Logs, $"{job} of acme: POST"), "its line came");
-        await Patience.UntilAsync(
+        await Wait.UntilAsync(() => OtlpReceiver.Has(receiver.Logs, $"{job} of acme: POST"), "its line came");
+        await Wait.UntilAsync(
             () => OtlpReceiver.Has(receiver.Metrics, "millrace.edge.requests"), "metrics came");
 
         string[] expected = ["acme", "millrace-serve", "deployment.environment"];
@@ -50,7 +50,7 @@ public sealed class OtlpTests
 
         var job = await PostAsync(service, "/v1/jobs?width=30&webhook=main");
 
-        await Patience.UntilAsync(
+        await Wait.UntilAsync(
             () => SpansOfAJob.All(span => receiver.HasSpan(span, TraceId)), "every step of it was in its trace");
         Assert.True(OtlpReceiver.Has(receiver.Traces, job), "The job's id is in no trace.");
     }

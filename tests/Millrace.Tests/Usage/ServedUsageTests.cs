@@ -22,7 +22,7 @@ public sealed class ServedUsageTests
         }
 
         var sum = default(JsonElement);
-        await Patience.UntilAsync(
+        await Wait.UntilAsync(
             async () => (sum = await SumAsync(service, "mine")).ValueKind == JsonValueKind.Object
                 && sum.GetProperty("answers").GetInt64() == 3,
             "three answers were told");

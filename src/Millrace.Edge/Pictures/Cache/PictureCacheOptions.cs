@@ -44,8 +44,8 @@ public sealed record PictureCacheOptions
     public TimeSpan SourceTtl { get; init; }
 
     /// <summary>
-    /// For how long after that a picture is answered at once, and its source asked and the picture made anew behind the
-    /// answer; where the source does not say so itself (<c>stale-while-revalidate</c>). 0 to 10 years; default 0.
+    /// For how long after that a picture is answered at once, and its source asked and the picture made again behind
+    /// the answer; where the source does not say so itself (<c>stale-while-revalidate</c>). 0 to 10 years; default 0.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00", "3650.00:00:00")]
     public TimeSpan StaleWhileAsked { get; init; }

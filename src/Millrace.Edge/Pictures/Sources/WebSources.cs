@@ -14,22 +14,22 @@ internal sealed class WebSources(
         $"It has failed {HostGate.FailuresMax} times in a row, and is asked again in a moment.";
 
     /// <summary>Asks for a picture.</summary>
-    /// <param name="wish">Which.</param>
+    /// <param name="requested">Which.</param>
     /// <param name="known">What was known of it: if it is still so, its bytes are not sent again.</param>
     /// <param name="held">Room for its bytes.</param>
     /// <param name="gone">Nobody waits any more: no fault of the host's.</param>
     /// <param name="cancellationToken">That, or the time is over.</param>
     public async Task<SourceReply> AskAsync(
-        SourceRequest wish, SourceVersion known, HeldBytes held, CancellationToken gone,
+        SourceRequest requested, SourceVersion known, HeldBytes held, CancellationToken gone,
         CancellationToken cancellationToken)
     {
-        if (!Uri.TryCreate(wish.Source, UriKind.Absolute, out var url))
+        if (!Uri.TryCreate(requested.Source, UriKind.Absolute, out var url))
             return SourceReply.Of(SourceProblems.Refused("It is no URL."));
-        using var turn = await hosts.EnterAsync(wish.Tenant, url.Authority, cancellationToken);
+        using var turn = await hosts.EnterAsync(requested.Tenant, url.Authority, cancellationToken);
         if (turn is null) return SourceReply.Of(SourceProblems.Failed(Rests));
         try
         {
-            using var answer = await client.SendAsync(CallOf(wish, known, held), cancellationToken);
+            using var answer = await client.SendAsync(CallOf(requested, known, held), cancellationToken);
             turn.IsWell = IsWell(answer);
             return answer.Fault is { } fault
                 ? SourceReply.Of(Explain(fault))
@@ -42,14 +42,14 @@ internal sealed class WebSources(
         }
     }
 
-    private OutboundCall CallOf(SourceRequest wish, SourceVersion known, HeldBytes held) => new()
+    private OutboundCall CallOf(SourceRequest requested, SourceVersion known, HeldBytes held) => new()
     {
-        Url = wish.Source,
+        Url = requested.Source,
         Write = url => Ask(url, known),
         Timeout = options.Value.Timeout,
         BodyBytesMax = held.Limits.BytesMax,
         RedirectsMax = OutboundCall.RedirectsLimit,
-        Allows = wish.Allows,
+        Allows = requested.Allows,
     };
 
     private static HttpRequestMessage Ask(Uri url, SourceVersion known)

@@ -5,13 +5,13 @@ namespace Millrace.Queue.Rabbit.Leases;
 /// they should hand out. A node does when its own copy of the queue is dead: the leader leaves the sending to it. Safe
 /// for any number of threads.
 /// </summary>
-/// <typeparam name="T">Stands for one connect to a node: a node that was connected again is trusted again.</typeparam>
+/// <typeparam name="T">Stands for one connect to a node: a node that has reconnected is trusted again.</typeparam>
 /// <param name="first">Where to begin, at least 0.</param>
 /// <param name="time">Of doubts.</param>
 internal sealed class ConsumerNodes<T>(int first, TimeProvider time)
     where T : class
 {
-    /// <summary>How long a node is passed over. Then its copy may have been mended.</summary>
+    /// <summary>How long a node is skipped. Then its copy may have been repaired.</summary>
     public static readonly TimeSpan DoubtFor = TimeSpan.FromMinutes(10);
 
     /// <summary>

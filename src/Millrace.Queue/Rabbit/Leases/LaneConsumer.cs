@@ -4,7 +4,7 @@ using Millrace.Queue.Rabbit.Links;
 namespace Millrace.Queue.Rabbit.Leases;
 
 /// <summary>
-/// Keeps a subscription to one queue: made again on another node after every loss, and made anew when the prefetch
+/// Keeps a subscription to one queue: made again on another node after every loss, and made again when the prefetch
 /// should be another. Workers begin on different nodes: one that hangs takes not all consumers of a queue with it. One
 /// that nothing comes to goes on to another node, too: what it was given there and never got is handed out again.
 /// </summary>

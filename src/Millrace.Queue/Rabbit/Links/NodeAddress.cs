@@ -17,7 +17,7 @@ internal sealed class NodeAddress(Uri node, RabbitQueueOptions options)
     public string Name { get; } = $"{node.Host}:{PortOf(node)}";
 
     /// <summary>
-    /// A connection that does not mend itself: what is lost is told, and whoever had it goes to another node.
+    /// A connection that does not repair itself: what is lost is told, and whoever had it goes to another node.
     /// </summary>
     /// <param name="purpose">What the broker's own list calls it.</param>
     /// <param name="cancellationToken">Ends the try.</param>

@@ -88,7 +88,7 @@ internal sealed partial class PoisonLogFollower(
         catch (OperationInterruptedException exception) when (QueueDeclaration.IsMissing(exception))
         {
             FallBehind(exception.Message, cancellationToken);
-            StartAnew();
+            Reset();
             await broker.DeclareAgainAsync(broker.Topology.Poison, node, linked.Token);
         }
         finally
@@ -111,7 +111,7 @@ internal sealed partial class PoisonLogFollower(
         catch (TimeoutException)
         {
             // A log that was made again ends before the place where we wait: read it from its beginning.
-            StartAnew();
+            Reset();
             throw;
         }
         if (!seen.Task.IsCompleted || lost.IsCompleted) return;
@@ -119,7 +119,7 @@ internal sealed partial class PoisonLogFollower(
         _settled.TrySetResult();
     }
 
-    private void StartAnew()
+    private void Reset()
     {
         lock (_lock)
         {

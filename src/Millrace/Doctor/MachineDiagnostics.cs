@@ -5,7 +5,7 @@ using System.Runtime.InteropServices;
 namespace Millrace.Doctor;
 
 /// <summary>Looks at what a machine must give before a role can start: C library, and addresses to listen at.</summary>
-internal static partial class MachineExamination
+internal static partial class MachineDiagnostics
 {
     private static readonly string[] Everywhere = ["*", "+", "0.0.0.0", "[::]"];
 

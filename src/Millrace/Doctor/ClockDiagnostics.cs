@@ -7,9 +7,9 @@ namespace Millrace.Doctor;
 /// Object stores take no request whose time is off by minutes, and say nothing of clocks.
 /// </summary>
 /// <param name="time">The clock that is compared.</param>
-internal sealed class ClockExamination(TimeProvider time) : IDisposable
+internal sealed class ClockDiagnostics(TimeProvider time) : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Poor = TimeSpan.FromSeconds(3);
 
     // From here on Amazon's stores refuse what is signed.
@@ -17,7 +17,7 @@ internal sealed class ClockExamination(TimeProvider time) : IDisposable
 
     private readonly HttpClient _client = new(new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false })
     {
-        Timeout = Patience,
+        Timeout = TimeLimit,
     };
 
     /// <summary>Asks one.</summary>

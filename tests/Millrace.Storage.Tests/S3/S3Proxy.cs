@@ -11,14 +11,14 @@ namespace Millrace.Storage.Tests.S3;
 /// Stands between a client and a store, and does to the requests what a test wants: passes them on, changes them, or
 /// answers by itself.
 /// </summary>
-internal sealed class S3Door : IAsyncDisposable
+internal sealed class S3Proxy : IAsyncDisposable
 {
     private readonly WebApplication _app;
     private readonly HttpClient _client = new(new SocketsHttpHandler { UseProxy = false });
     private readonly Uri _target;
-    private readonly Func<HttpContext, S3Door, Task> _rule;
+    private readonly Func<HttpContext, S3Proxy, Task> _rule;
 
-    private S3Door(Uri target, int port, Func<HttpContext, S3Door, Task> rule)
+    private S3Proxy(Uri target, int port, Func<HttpContext, S3Proxy, Task> rule)
     {
         (_target, _rule) = (target, rule);
         var builder = WebApplication.CreateSlimBuilder();
@@ -39,11 +39,11 @@ internal sealed class S3Door : IAsyncDisposable
     /// <param name="target">What is behind it.</param>
     /// <param name="rule">What becomes of each request.</param>
     /// <param name="port">0 for a free one.</param>
-    public static async Task<S3Door> OpenAsync(Uri target, Func<HttpContext, S3Door, Task> rule, int port = 0)
+    public static async Task<S3Proxy> OpenAsync(Uri target, Func<HttpContext, S3Proxy, Task> rule, int port = 0)
     {
-        var door = new S3Door(target, port, rule);
-        await door._app.StartAsync();
-        return door;
+        var proxy = new S3Proxy(target, port, rule);
+        await proxy._app.StartAsync();
+        return proxy;
     }
 
     /// <summary>Passes a request on, and its answer back.</summary>

@@ -16,9 +16,9 @@ namespace Millrace.Doctor;
 /// <summary>Everything that is looked at, one after the other: an examination that hangs is given up.</summary>
 /// <param name="arguments">What is to be looked at.</param>
 /// <param name="members">Running members.</param>
-internal sealed class Examination(DoctorArguments arguments, IReadOnlyList<Uri> members)
+internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri> members)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(1);
 
     // Recorders that have been silent for longer were given up.
     private static readonly TimeSpan Remembered = TimeSpan.FromDays(7);
@@ -35,20 +35,20 @@ internal sealed class Examination(DoctorArguments arguments, IReadOnlyList<Uri> 
     /// <summary>Looks at all of it.</summary>
     public async IAsyncEnumerable<Finding> RunAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        yield return MachineExamination.Library();
-        foreach (var finding in MachineExamination.Addresses(
+        yield return MachineDiagnostics.Library();
+        foreach (var finding in MachineDiagnostics.Addresses(
             arguments.Urls?.Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? []))
         {
             yield return finding;
         }
-        yield return await OneAsync("kernel", KernelExamination.RunAsync, cancellationToken);
+        yield return await OneAsync("kernel", KernelDiagnostics.RunAsync, cancellationToken);
         var (builder, wrong) = TryCompose();
         foreach (var finding in wrong) yield return finding;
         if (builder is not null)
         {
             await foreach (var finding in PartsAsync(builder, cancellationToken)) yield return finding;
         }
-        using var asking = new MemberExamination(TimeProvider.System);
+        using var asking = new MemberDiagnostics(TimeProvider.System);
         foreach (var member in members)
             yield return await OneAsync("member", token => asking.RunAsync(member, token), cancellationToken);
     }
@@ -60,10 +60,10 @@ internal sealed class Examination(DoctorArguments arguments, IReadOnlyList<Uri> 
         foreach (var (name, path) in PathsOf(settings))
         {
             yield return await OneAsync(
-                $"disk of {name}", token => FolderExamination.RunAsync(name, path, TimeProvider.System, token),
+                $"disk of {name}", token => FolderDiagnostics.RunAsync(name, path, TimeProvider.System, token),
                 cancellationToken);
         }
-        using var clocks = new ClockExamination(TimeProvider.System);
+        using var clocks = new ClockDiagnostics(TimeProvider.System);
         foreach (var (name, setting) in Clocks)
         {
             if (!Uri.TryCreate(settings[setting], UriKind.Absolute, out var address)) continue;
@@ -75,7 +75,7 @@ internal sealed class Examination(DoctorArguments arguments, IReadOnlyList<Uri> 
             foreach (var finding in await WithinAsync(part, examine, cancellationToken)) yield return finding;
         }
         if (app.Services.GetService<IIdentityFeed>() is not { } feed) yield break;
-        using var asking = new MemberExamination(TimeProvider.System);
+        using var asking = new MemberDiagnostics(TimeProvider.System);
         foreach (var member in members)
         {
             var behind = await WithinAsync(
@@ -116,7 +116,7 @@ internal sealed class Examination(DoctorArguments arguments, IReadOnlyList<Uri> 
         {
             builder.Services.AddOptions<RabbitQueueOptions>().BindConfiguration("Queue:Rabbit").ValidateOnStart();
             builder.Services.AddSingleton<IValidateOptions<RabbitQueueOptions>, RabbitQueueOptionsValidator>();
-            builder.Services.AddSingleton<RabbitExamination>();
+            builder.Services.AddSingleton<RabbitDiagnostics>();
         }
         if (arguments is { Management: not null, SecretPath: not null }) builder.Services.AddHttpIdentityFeed();
         IReadOnlyList<string> failures =
@@ -149,14 +149,14 @@ internal sealed class Examination(DoctorArguments arguments, IReadOnlyList<Uri> 
         IServiceProvider services)
     {
         if (services.GetService<IObjectStore>() is { } store)
-            yield return ("store", new StoreExamination(store, TimeProvider.System).RunAsync);
+            yield return ("store", new StoreDiagnostics(store, TimeProvider.System).RunAsync);
         if (services.GetService<IUsageLedger>() is { } ledger)
             yield return ("ledger", token => LedgerAsync(ledger, token));
         if (services.GetService<SqliteLedger>() is { } file)
-            yield return ("room of ledger", _ => Task.FromResult(LedgerExamination.Run(file)));
-        foreach (var engine in EngineExamination.Settings(services)) yield return engine;
-        if (services.GetService<RabbitExamination>() is { } brokers)
-            yield return ("queue", token => EngineExamination.QueueAsync(brokers, token));
+            yield return ("room of ledger", _ => Task.FromResult(LedgerDiagnostics.Run(file)));
+        foreach (var engine in EngineDiagnostics.Settings(services)) yield return engine;
+        if (services.GetService<RabbitDiagnostics>() is { } brokers)
+            yield return ("queue", token => EngineDiagnostics.QueueAsync(brokers, token));
         if (services.GetService<IIdentityFeed>() is { } feed)
             yield return ("feed", token => FeedAsync(feed, token));
     }
@@ -203,15 +203,15 @@ internal sealed class Examination(DoctorArguments arguments, IReadOnlyList<Uri> 
         string part, Func<CancellationToken, Task<IReadOnlyList<Finding>>> examine,
         CancellationToken cancellationToken)
     {
-        using var patience = new CancellationTokenSource(Patience, TimeProvider.System);
-        using var linked = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
+        using var timeLimit = new CancellationTokenSource(TimeLimit, TimeProvider.System);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeLimit.Token, cancellationToken);
         try
         {
             return await examine(linked.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return [Finding.Bad(part, $"It did not answer within {Patience.TotalSeconds:0} s.")];
+            return [Finding.Bad(part, $"It did not answer within {TimeLimit.TotalSeconds:0} s.")];
         }
     }
 }

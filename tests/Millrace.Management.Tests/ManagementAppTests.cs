@@ -5,7 +5,7 @@ using Millrace.Management.Tenants;
 namespace Millrace.Management.Tests;
 
 /// <summary>The way of a tenant, from its plan to its end, as operators, edges and the audit see it.</summary>
-public sealed class DeskTests : IDisposable
+public sealed class ManagementAppTests : IDisposable
 {
     private static readonly IdentityReader Edge = new("edge-1", IdentityRole.Edge);
     private readonly string _folder = Directory.CreateTempSubdirectory("millrace-desk-").FullName;
@@ -17,17 +17,17 @@ public sealed class DeskTests : IDisposable
     [Fact]
     public async Task Tenant_FromPlanToRevokedKey_IsToldToEdgesAndAudited()
     {
-        await using var desk = await Desk.OpenAsync(Desk.Sqlite(_folder));
+        await using var app = await TestApp.OpenAsync(TestApp.Sqlite(_folder));
 
-        await desk.Plans.PutAsync(Desk.Actor, "free", Desk.Terms(), null, Token);
-        var tenant = (await desk.Tenants.CreateAsync(Desk.Actor, new NewTenant("Acme", "free"), Token)).Value!;
-        var wish = new KeyRequest("", KeyScopes.All, null);
-        var key = (await desk.Keys.CreateAsync(Desk.Actor, tenant.Id, wish, Token)).Value!;
-        var found = await desk.Feed.FindKeyAsync(Edge, KeyHash.Of(key.Text), Token);
-        var before = await desk.Feed.ChangesAsync(Edge, 0, TimeSpan.Zero, Token);
-        await desk.Keys.RevokeAsync(Desk.Actor, tenant.Id, key.Key.Id, Token);
-        var after = await desk.Feed.ChangesAsync(Edge, before.Reaches, TimeSpan.Zero, Token);
-        var digest = await desk.Feed.DigestAsync(Edge, Token);
+        await app.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Token);
+        var tenant = (await app.Tenants.CreateAsync(TestApp.Actor, new NewTenant("Acme", "free"), Token)).Value!;
+        var requested = new KeyRequest("", KeyScopes.All, null);
+        var key = (await app.Keys.CreateAsync(TestApp.Actor, tenant.Id, requested, Token)).Value!;
+        var found = await app.Feed.FindKeyAsync(Edge, KeyHash.Of(key.Text), Token);
+        var before = await app.Feed.ChangesAsync(Edge, 0, TimeSpan.Zero, Token);
+        await app.Keys.RevokeAsync(TestApp.Actor, tenant.Id, key.Key.Id, Token);
+        var after = await app.Feed.ChangesAsync(Edge, before.Reaches, TimeSpan.Zero, Token);
+        var digest = await app.Feed.DigestAsync(Edge, Token);
 
         Assert.Equal(3, found.Count);
         Assert.Equal(3, before.Entries.Count);
@@ -35,7 +35,7 @@ public sealed class DeskTests : IDisposable
         Assert.Equal(before.Entries.Where(entry => entry is not KeyEntry)
             .Aggregate(0UL, (sum, entry) => unchecked(sum + IdentityDigest.Of(entry))), digest.Sum);
         Assert.Equal(2, digest.Entries);
-        var audit = await desk.Audit.ListAsync(null, null, 100, Token);
+        var audit = await app.Audit.ListAsync(null, null, 100, Token);
         Assert.Equal(["key.revoke", "key.create", "tenant.create", "plan.create"], audit.Select(entry => entry.Action));
         Assert.DoesNotContain(audit, entry => entry.ToString().Contains(key.Text, StringComparison.Ordinal));
     }

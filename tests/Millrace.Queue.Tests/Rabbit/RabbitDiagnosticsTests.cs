@@ -7,7 +7,7 @@ using ToOptions = Microsoft.Extensions.Options.Options;
 namespace Millrace.Queue.Tests.Rabbit;
 
 [Collection(nameof(RabbitTests))]
-public sealed class RabbitExaminationTests(SharedRabbit shared) : IAsyncLifetime
+public sealed class RabbitDiagnosticsTests(SharedRabbit shared) : IAsyncLifetime
 {
     private RabbitStore _store = null!;
 
@@ -22,7 +22,7 @@ public sealed class RabbitExaminationTests(SharedRabbit shared) : IAsyncLifetime
     {
         var options = _store.Options with { Nodes = [.. _store.Options.Nodes, new Uri("amqp://127.0.0.1:1")] };
 
-        var nodes = await new RabbitExamination(ToOptions.Create(options)).NodesAsync(Token);
+        var nodes = await new RabbitDiagnostics(ToOptions.Create(options)).NodesAsync(Token);
 
         Assert.Equal(4, nodes.Count);
         Assert.All(nodes.Take(3), node => Assert.Null(node.Trouble));
@@ -35,7 +35,7 @@ public sealed class RabbitExaminationTests(SharedRabbit shared) : IAsyncLifetime
     {
         var nodes = _store.Cluster.Nodes;
 
-        // The broker's own default: with pause_minority the node starts anew by itself.
+        // The broker's own default: with pause_minority the node starts again by itself.
         foreach (var node in nodes) await HandlePartitionsAsync(node, "ignore");
         try
         {
@@ -51,7 +51,7 @@ public sealed class RabbitExaminationTests(SharedRabbit shared) : IAsyncLifetime
             await Deadline.UntilAsync(
                 async () =>
                 {
-                    findings = await new RabbitExamination(ToOptions.Create(_store.Options)).NodesAsync(Token);
+                    findings = await new RabbitDiagnostics(ToOptions.Create(_store.Options)).NodesAsync(Token);
                     return findings.Take(2).All(node => node.Trouble is null);
                 },
                 "the others are well");
@@ -60,7 +60,7 @@ public sealed class RabbitExaminationTests(SharedRabbit shared) : IAsyncLifetime
         }
         finally
         {
-            // The third starts anew before the next test, with its own settings.
+            // The third starts again before the next test, with its own settings.
             foreach (var node in nodes.Take(2)) await HandlePartitionsAsync(node, "pause_minority");
         }
     }
@@ -71,7 +71,7 @@ public sealed class RabbitExaminationTests(SharedRabbit shared) : IAsyncLifetime
         var file = Path.GetTempFileName();
         await File.WriteAllTextAsync(file, "wrong", Token);
 
-        var nodes = await new RabbitExamination(
+        var nodes = await new RabbitDiagnostics(
             ToOptions.Create(_store.Options with { PasswordFile = file })).NodesAsync(Token);
         File.Delete(file);
 
@@ -83,8 +83,8 @@ public sealed class RabbitExaminationTests(SharedRabbit shared) : IAsyncLifetime
     {
         var options = _store.Options with { Heartbeat = TimeSpan.FromSeconds(2) };
 
-        var nodes = await new RabbitExamination(ToOptions.Create(options)).NodesAsync(Token);
-        var usual = await new RabbitExamination(ToOptions.Create(_store.Options)).NodesAsync(Token);
+        var nodes = await new RabbitDiagnostics(ToOptions.Create(options)).NodesAsync(Token);
+        var usual = await new RabbitDiagnostics(ToOptions.Create(_store.Options)).NodesAsync(Token);
 
         Assert.All(nodes, node => Assert.Contains("Queue:Rabbit:Heartbeat to 00:00:05", node.Advice));
         Assert.All(usual, node => Assert.Null(node.Advice));
@@ -94,18 +94,18 @@ public sealed class RabbitExaminationTests(SharedRabbit shared) : IAsyncLifetime
     public async Task DeadLetters_ThatGoWhenTheyAreLookedAt_AreToldWithTheCommandThatKeepsThem()
     {
         var node = _store.Cluster.Nodes[0];
-        var examination = new RabbitExamination(ToOptions.Create(_store.Options));
-        var server = (await examination.NodesAsync(Token))[0].Server;
+        var diagnostics = new RabbitDiagnostics(ToOptions.Create(_store.Options));
+        var server = (await diagnostics.NodesAsync(Token))[0].Server;
 
         // RabbitMQ 4 has it so of itself, and 3 knows no policy against it.
         var is3 = server.StartsWith("RabbitMQ 3.", StringComparison.Ordinal);
         if (is3) await LimitAsync(node, "20");
-        var advice = await examination.DeadLettersAsync(Token) ?? "";
+        var advice = await diagnostics.DeadLettersAsync(Token) ?? "";
         Assert.Contains("looked at 20 times is deleted: rabbitmqctl ", advice, StringComparison.Ordinal);
 
         var command = Regex.Matches(advice[advice.IndexOf("set_policy", StringComparison.Ordinal)..], "'[^']*'|[^ ]+");
         await node.ControlAsync(is3 ? ["clear_policy", "limit"] : [.. command.Select(word => word.Value.Trim('\''))]);
-        Assert.Null(await examination.DeadLettersAsync(Token));
+        Assert.Null(await diagnostics.DeadLettersAsync(Token));
     }
 
     private Task<string> LimitAsync(RabbitNode node, string deliveries) => node.ControlAsync(
@@ -123,11 +123,11 @@ public sealed class RabbitExaminationTests(SharedRabbit shared) : IAsyncLifetime
     {
         // Told of, so that it is removed at the end.
         _store.Broker();
-        var examination = new RabbitExamination(ToOptions.Create(_store.Options));
-        var (fit, none) = await examination.QueuesAsync(Token);
+        var diagnostics = new RabbitDiagnostics(ToOptions.Create(_store.Options));
+        var (fit, none) = await diagnostics.QueuesAsync(Token);
         Assert.Empty(none);
 
-        var (fewer, misfits) = await new RabbitExamination(
+        var (fewer, misfits) = await new RabbitDiagnostics(
             ToOptions.Create(_store.Options with { BulkMax = _store.Options.BulkMax - 1 })).QueuesAsync(Token);
 
         Assert.Equal((6, 5), (fit, fewer));

@@ -5,7 +5,7 @@ namespace Millrace.Doctor;
 /// <summary>
 /// Looks at a folder: whether it can be written, how long its disk takes, and how much room there is.
 /// </summary>
-internal static class FolderExamination
+internal static class FolderDiagnostics
 {
     private const int Writes = 32;
     private const int WriteBytes = 4096;

@@ -1,7 +1,7 @@
 namespace Millrace.Identity.Tests;
 
 /// <summary>Waits for something that must come, so that a fault is a failure and not a hang.</summary>
-internal static class Patience
+internal static class Wait
 {
     public static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 

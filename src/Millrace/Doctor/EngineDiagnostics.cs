@@ -7,10 +7,10 @@ using Millrace.Storage.S3;
 namespace Millrace.Doctor;
 
 /// <summary>
-/// Looks at settings of engines as far as they tell them; of one that should be another there is the command that mends
-/// it.
+/// Looks at settings of engines as far as they tell them; of one that should be another there is the command that
+/// repairs it.
 /// </summary>
-internal static class EngineExamination
+internal static class EngineDiagnostics
 {
     /// <summary>Those of the object store, of the ledger, and of management's database, where there are such.</summary>
     public static IEnumerable<(string Part, Func<CancellationToken, Task<IReadOnlyList<Finding>>> Examine)> Settings(
@@ -27,7 +27,7 @@ internal static class EngineExamination
 
     /// <summary>The nodes of the broker, and their queues.</summary>
     public static async Task<IReadOnlyList<Finding>> QueueAsync(
-        RabbitExamination brokers, CancellationToken cancellationToken)
+        RabbitDiagnostics brokers, CancellationToken cancellationToken)
     {
         var nodes = await brokers.NodesAsync(cancellationToken);
         var (fit, misfits) = await brokers.QueuesAsync(cancellationToken);

@@ -7,7 +7,7 @@ namespace Millrace.Queue.Rabbit;
 
 /// <summary>Looks at each node and queue of a region once, as an operator who asks what is wrong.</summary>
 /// <param name="options">Nodes and queues.</param>
-public sealed class RabbitExamination(IOptions<RabbitQueueOptions> options)
+public sealed class RabbitDiagnostics(IOptions<RabbitQueueOptions> options)
 {
     private const string Purpose = "millrace doctor";
     private static readonly Version Oldest = new(3, 10);
@@ -135,7 +135,7 @@ public sealed class RabbitExamination(IOptions<RabbitQueueOptions> options)
             ? $"it is RabbitMQ {version}, and {Oldest} or newer is needed"
             : null;
 
-    // The lower of both sides' wishes.
+    // The lower of both sides' values.
     private static string? Advise(TimeSpan heartbeat) => heartbeat == TimeSpan.Zero || heartbeat >= HeartbeatLeast
         ? null
         : $"connections are given up after {heartbeat.TotalSeconds * 2:0} s of silence, which healthy ones have: set "

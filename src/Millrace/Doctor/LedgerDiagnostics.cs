@@ -5,7 +5,7 @@ using Millrace.Ledger.Sqlite;
 namespace Millrace.Doctor;
 
 /// <summary>Looks at how much room the embedded usage ledger has left.</summary>
-internal static class LedgerExamination
+internal static class LedgerDiagnostics
 {
     private const long Mebibyte = 1L << 20;
     private const int PercentPoor = 75;

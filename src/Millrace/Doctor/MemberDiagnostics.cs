@@ -7,22 +7,22 @@ namespace Millrace.Doctor;
 /// <summary>
 /// Looks at running members by what they say of themselves: what they are, whether they are ready, their clock.
 /// </summary>
-internal sealed class MemberExamination : IDisposable
+internal sealed class MemberDiagnostics : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ClockPoor = TimeSpan.FromSeconds(3);
     private const string Differs = "durable jobs wait there for nobody. Its log names them (event 3046); give all "
         + "members the same settings under Storage";
 
     private readonly HttpClient _client = new(new SocketsHttpHandler { UseProxy = false, UseCookies = false })
     {
-        Timeout = Patience,
+        Timeout = TimeLimit,
     };
 
     private readonly TimeProvider _time;
 
     /// <summary>Dials nobody yet.</summary>
-    public MemberExamination(TimeProvider time) => _time = time;
+    public MemberDiagnostics(TimeProvider time) => _time = time;
 
     /// <summary>Asks a member.</summary>
     /// <param name="address">Where it answers.</param>
@@ -41,7 +41,7 @@ internal sealed class MemberExamination : IDisposable
             if (StoresOf(service) == "differs")
                 return Finding.Bad(part, $"{seen} has workers with another object store, or none: {Differs}");
             if (ready.Headers.Date is { } told
-                && ClockExamination.Judge(part, told - _time.GetUtcNow()) is { Grade: Grade.Bad } off)
+                && ClockDiagnostics.Judge(part, told - _time.GetUtcNow()) is { Grade: Grade.Bad } off)
             {
                 return off;
             }

@@ -13,19 +13,19 @@ namespace Millrace.Ledger.Tests.Dynamo;
 /// Stands between a client and a store, and does to the requests what a test wants: passes them on, in part, or answers
 /// by itself.
 /// </summary>
-internal sealed class DynamoDoor : IAsyncDisposable
+internal sealed class DynamoProxy : IAsyncDisposable
 {
     private const string Prefix = "DynamoDB_20120810.";
 
     private readonly WebApplication _app;
     private readonly HttpClient _client = new(new SocketsHttpHandler { UseProxy = false });
     private readonly Uri _target;
-    private readonly Func<DoorCall, Task> _rule;
+    private readonly Func<ProxiedCall, Task> _rule;
     private readonly Lock _lock = new();
     private readonly List<(string Name, JsonObject Body)> _seen = [];
     private readonly Dictionary<string, int> _tries = [];
 
-    private DynamoDoor(Uri target, Func<DoorCall, Task> rule)
+    private DynamoProxy(Uri target, Func<ProxiedCall, Task> rule)
     {
         (_target, _rule) = (target, rule);
         var builder = WebApplication.CreateSlimBuilder();
@@ -50,11 +50,11 @@ internal sealed class DynamoDoor : IAsyncDisposable
     /// <summary>Opens it.</summary>
     /// <param name="target">What is behind it.</param>
     /// <param name="rule">What becomes of each request.</param>
-    public static async Task<DynamoDoor> OpenAsync(Uri target, Func<DoorCall, Task> rule)
+    public static async Task<DynamoProxy> OpenAsync(Uri target, Func<ProxiedCall, Task> rule)
     {
-        var door = new DynamoDoor(target, rule);
-        await door._app.StartAsync();
-        return door;
+        var proxy = new DynamoProxy(target, rule);
+        await proxy._app.StartAsync();
+        return proxy;
     }
 
     public int Count(string name) => Seen.Count(call => call.Name == name);
@@ -87,7 +87,7 @@ internal sealed class DynamoDoor : IAsyncDisposable
         using var reader = new StreamReader(context.Request.Body);
         var body = JsonNode.Parse(await reader.ReadToEndAsync())!.AsObject();
         var name = context.Request.Headers["X-Amz-Target"].ToString()[Prefix.Length..];
-        var call = new DoorCall(this, context, name, body, Note(name, body));
+        var call = new ProxiedCall(this, context, name, body, Note(name, body));
         try
         {
             await _rule(call);
@@ -111,26 +111,26 @@ internal sealed class DynamoDoor : IAsyncDisposable
 }
 
 /// <summary>One request at the door, and what may become of it.</summary>
-/// <param name="Door">The door.</param>
+/// <param name="Proxy">The door.</param>
 /// <param name="Context">The request.</param>
 /// <param name="Name">Of the operation.</param>
 /// <param name="Body">What it asks.</param>
 /// <param name="Try">Which time it comes with this body, from 1: what others ask meanwhile does not change it.</param>
-internal sealed record DoorCall(DynamoDoor Door, HttpContext Context, string Name, JsonObject Body, int Try)
+internal sealed record ProxiedCall(DynamoProxy Proxy, HttpContext Context, string Name, JsonObject Body, int Try)
 {
     public bool IsWrite => Name is "BatchWriteItem" or "PutItem";
 
     /// <summary>Passes it on, and its answer back.</summary>
     public async Task PassAsync()
     {
-        var (status, body) = await Door.ForwardAsync(Context, Body);
+        var (status, body) = await Proxy.ForwardAsync(Context, Body);
         await AnswerAsync(status, body);
     }
 
     /// <summary>Passes it on; its answer is lost.</summary>
     public async Task CutAfterAsync()
     {
-        await Door.ForwardAsync(Context, Body);
+        await Proxy.ForwardAsync(Context, Body);
         Context.Abort();
     }
 
@@ -146,7 +146,7 @@ internal sealed record DoorCall(DynamoDoor Door, HttpContext Context, string Nam
         var all = items!.AsArray().Select(item => item!.DeepClone()).ToList();
         var taken = all.Where((_, place) => takes(place)).ToArray();
         if (taken.Length > 0)
-            await Door.ForwardAsync(Context, Request(table, taken));
+            await Proxy.ForwardAsync(Context, Request(table, taken));
         var left = Request(table, [.. all.Where((_, place) => !takes(place))])["RequestItems"]!.DeepClone();
         await AnswerAsync(200, new JsonObject { ["UnprocessedItems"] = left }.ToJsonString());
     }

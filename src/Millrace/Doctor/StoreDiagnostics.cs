@@ -7,7 +7,7 @@ namespace Millrace.Doctor;
 /// <summary>Looks at the object store: its one promise, that a name is created once, and its clock.</summary>
 /// <param name="store">The store.</param>
 /// <param name="time">Measures, and is the clock that is compared.</param>
-internal sealed class StoreExamination(IObjectStore store, TimeProvider time)
+internal sealed class StoreDiagnostics(IObjectStore store, TimeProvider time)
 {
     private const int Racers = 8;
     private static readonly TimeSpan ClockPoor = TimeSpan.FromSeconds(3);

@@ -1,7 +1,7 @@
 namespace Millrace.Tests;
 
 /// <summary>Waits for conditions, and not for ever.</summary>
-internal static class Patience
+internal static class Wait
 {
     /// <summary>Longest wait for anything that a test waits for.</summary>
     public static readonly TimeSpan Longest = TimeSpan.FromSeconds(60);

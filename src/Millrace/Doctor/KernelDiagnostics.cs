@@ -8,7 +8,7 @@ using Millrace.Worker.Pool;
 namespace Millrace.Doctor;
 
 /// <summary>Starts one kernel in its sandbox, and has it convert its warm-up image.</summary>
-internal static class KernelExamination
+internal static class KernelDiagnostics
 {
     /// <summary>Starts it, asks it, ends it.</summary>
     public static async Task<Finding> RunAsync(CancellationToken cancellationToken)

@@ -13,13 +13,13 @@ using Millrace.Management.Tenants;
 namespace Millrace.Management.Tests;
 
 /// <summary>Management over one database, as a process has it.</summary>
-public sealed class Desk : IAsyncDisposable
+public sealed class TestApp : IAsyncDisposable
 {
     public const string Actor = "tests";
 
     private readonly ServiceProvider _services;
 
-    private Desk(ServiceProvider services) => _services = services;
+    private TestApp(ServiceProvider services) => _services = services;
 
     public PlanRepository Plans => _services.GetRequiredService<PlanRepository>();
 
@@ -35,7 +35,7 @@ public sealed class Desk : IAsyncDisposable
 
     public IIdentityFeed Feed => _services.GetRequiredService<IIdentityFeed>();
 
-    internal DatabaseConnector Door => _services.GetRequiredService<DatabaseConnector>();
+    internal DatabaseConnector Proxy => _services.GetRequiredService<DatabaseConnector>();
 
     internal Millrace.Management.Feed.Housekeeping Housekeeping =>
         _services.GetRequiredService<Millrace.Management.Feed.Housekeeping>();
@@ -44,7 +44,7 @@ public sealed class Desk : IAsyncDisposable
     /// <param name="settings">Where the database is, and what else differs from the defaults.</param>
     /// <param name="time">Null: the system's.</param>
     /// <param name="watchers">Who sees each statement, and may do harm.</param>
-    public static async Task<Desk> OpenAsync(
+    public static async Task<TestApp> OpenAsync(
         Dictionary<string, string?> settings, TimeProvider? time = null, params IInterceptor[] watchers)
     {
         var services = new ServiceCollection();
@@ -53,9 +53,9 @@ public sealed class Desk : IAsyncDisposable
         services.AddManagementStore();
         if (time is not null) services.AddSingleton(time);
         foreach (var watcher in watchers) services.AddSingleton(watcher);
-        var desk = new Desk(services.BuildServiceProvider());
-        await desk._services.GetRequiredService<StoreOpening>().RunAsync(TestContext.Current.CancellationToken);
-        return desk;
+        var app = new TestApp(services.BuildServiceProvider());
+        await app._services.GetRequiredService<StoreOpening>().RunAsync(TestContext.Current.CancellationToken);
+        return app;
     }
 
     public static Dictionary<string, string?> Sqlite(string folder) => new()

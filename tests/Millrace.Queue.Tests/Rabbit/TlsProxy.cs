@@ -10,7 +10,7 @@ namespace Millrace.Queue.Tests.Rabbit;
 /// <summary>
 /// TLS before a node that speaks none: shows the server's certificate, demands the client's, and passes bytes on.
 /// </summary>
-internal sealed class TlsDoor : IAsyncDisposable
+internal sealed class TlsProxy : IAsyncDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private readonly CancellationTokenSource _stop = new();
@@ -18,7 +18,7 @@ internal sealed class TlsDoor : IAsyncDisposable
     private readonly int _port;
     private readonly Task _accepting;
 
-    public TlsDoor(int port)
+    public TlsProxy(int port)
     {
         _port = port;
         Folder = Directory.CreateTempSubdirectory("millrace-tls-").FullName;
