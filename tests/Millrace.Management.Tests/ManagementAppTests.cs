@@ -8,7 +8,7 @@ namespace Millrace.Management.Tests;
 public sealed class ManagementAppTests : IDisposable
 {
     private static readonly IdentityReader Edge = new("edge-1", IdentityRole.Edge);
-    private readonly string _folder = Directory.CreateTempSubdirectory("millrace-desk-").FullName;
+    private readonly string _folder = Directory.CreateTempSubdirectory("millrace-management-").FullName;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 

@@ -77,7 +77,7 @@ public abstract partial class ManagementContract : IAsyncLifetime
         Assert.EndsWith(".", outcome.Refusal.Sentence, StringComparison.Ordinal);
     }
 
-    /// <summary>A reader that knows all that a desk tells now.</summary>
+    /// <summary>A reader that knows all that management tells now.</summary>
     protected static async Task<IdentityTable> FollowAsync(TestApp app, IdentityTable? table = null)
     {
         table ??= new IdentityTable();

@@ -110,8 +110,8 @@ internal sealed class DynamoProxy : IAsyncDisposable
     }
 }
 
-/// <summary>One request at the door, and what may become of it.</summary>
-/// <param name="Proxy">The door.</param>
+/// <summary>One request at the proxy, and what may become of it.</summary>
+/// <param name="Proxy">The proxy.</param>
 /// <param name="Context">The request.</param>
 /// <param name="Name">Of the operation.</param>
 /// <param name="Body">What it asks.</param>
