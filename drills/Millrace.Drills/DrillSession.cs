@@ -6,7 +6,7 @@ using Millrace.Region.Running;
 
 namespace Millrace.Drills;
 
-/// <summary>Drills one after the other, each kind of region started once, and what they came to.</summary>
+/// <summary>Drills one after the other, in as few regions as can be, and what they came to.</summary>
 /// <param name="root">The repository.</param>
 /// <param name="drills">Where regions and runs have their folders.</param>
 /// <param name="table">Gets a line for each run.</param>
@@ -39,15 +39,15 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
         var groups = wanted.GroupBy(drill => (drill.WantsStoreNodes, drill.WantsWebhooks)).ToList();
         foreach (var group in groups)
         {
+            var waiting = new Queue<Drill>(group);
             try
             {
-                await RunGroupAsync(
-                    OptionsOf(group.First()), [.. group], Length / groups.Count, cancellationToken);
+                while (waiting.Count > 0) await RunGroupAsync(waiting, Length / groups.Count, cancellationToken);
             }
             catch (Exception exception) when (IsOfTheMachine(exception))
             {
-                _results.AddRange(group.Select(drill => ($"{drill.Name}: no region: {exception.Message}", false)));
-                foreach (var drill in group) Results.Add(drill.Name, "no region", TimeSpan.Zero);
+                _results.Add(($"no region for {waiting.Count} drills: {exception.Message}", false));
+                foreach (var drill in waiting) Results.Add(drill.Name, "no region", TimeSpan.Zero);
             }
         }
         Console.Out.WriteLine();
@@ -87,9 +87,10 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
         },
     };
 
-    private async Task RunGroupAsync(
-        RegionOptions options, List<Drill> wanted, TimeSpan length, CancellationToken cancellationToken)
+    // Ends at the first drill that does not pass: what it left broken would fail the others, which get a new region.
+    private async Task RunGroupAsync(Queue<Drill> waiting, TimeSpan length, CancellationToken cancellationToken)
     {
+        var (options, wanted) = (OptionsOf(waiting.Peek()), waiting.ToList());
         var start = time.GetTimestamp();
         Console.Out.WriteLine($"starting a region in network namespaces; logs in {options.Folder}");
         await using var region = await DrillRegion.StartAsync(options, cancellationToken);
@@ -104,6 +105,8 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
                 var (verdict, passed) = await TryOneAsync(region, drill, seed, run, cancellationToken);
                 Results.Add(drill.Name, verdict, time.GetElapsedTime(began));
                 _results.Add(($"{drill.Name} (seed {seed}): {verdict}", passed));
+                waiting.TryDequeue(out _);
+                if (!passed) return;
             }
             seed++;
         }

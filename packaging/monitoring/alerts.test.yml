@@ -158,3 +158,16 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, instance: edge-1 }
             exp_annotations: { summary: "edge-1 cannot write its journal of usage, and will refuse work" }
+
+  - interval: 1m
+    input_series:
+      - { series: 'millrace_queue_rabbit_poison_behind{instance="edge-1"}', values: "0 1 0 0 1x5 0x5" }
+      - { series: 'millrace_queue_rabbit_poison_behind{instance="worker-1"}', values: "0 0 0 0 1x5 0x5" }
+    alert_rule_test:
+      - { alertname: MillracePoisonLedgerBehind, eval_time: 1m }
+      - alertname: MillracePoisonLedgerBehind
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations: { summary: "2 members cannot read the poison ledger: each has to find poison images by itself" }
+      - { alertname: MillracePoisonLedgerBehind, eval_time: 12m }

@@ -54,6 +54,11 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations: { summary: "{{ $labels.instance }} has heard nothing of management for {{ $value | humanizeDuration }}: revoked keys still work" }
+      - alert: MillracePoisonLedgerBehind
+        expr: sum(millrace_queue_rabbit_poison_behind) > 0
+        for: 2m
+        labels: { severity: critical }
+        annotations: { summary: "{{ $value }} members cannot read the poison ledger: each has to find poison images by itself" }
       - alert: MillraceDiskFull
         expr: sum by (instance) (increase(millrace_metering_failures_total{act!~"ledger|raw"}[5m])) > 0
         for: 5m

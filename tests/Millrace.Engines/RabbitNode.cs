@@ -132,6 +132,20 @@ public sealed class RabbitNode
             Directory.Delete(folder, recursive: true);
     }
 
+    /// <summary>
+    /// Ends its streams' files in zeros, while it does not run. RabbitMQ does not flush streams, so a power cut can
+    /// leave a file's new length on the disk without its data.
+    /// </summary>
+    public void TearStreams()
+    {
+        var streams = Path.Combine(_plan.StorePath, Name, "stream");
+        foreach (var segment in Directory.EnumerateFiles(streams, "*.segment", SearchOption.AllDirectories))
+        {
+            var bytes = File.ReadAllBytes(segment);
+            File.WriteAllBytes(segment, [.. bytes, .. new byte[4096]]);
+        }
+    }
+
     /// <summary>Whether something was done to it, or it ended by itself, since it was last repaired.</summary>
     internal bool IsHarmed => _isHarmed || NeedsStart;
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Millrace.Region.Load;
 using Millrace.Region.Running;
 
@@ -9,8 +10,8 @@ namespace Millrace.Cluster.Checks;
 /// <param name="Time">Measures and waits.</param>
 internal sealed record Ground(RunningRegion Region, Photos Photos, TimeProvider Time)
 {
-    /// <summary>Those edges that have not been told to stop.</summary>
-    public HashSet<string> Withdrawn { get; } = [];
+    /// <summary>Names of the edges that get no requests; replaced whole, as load reads it meanwhile.</summary>
+    public ImmutableHashSet<string> Withdrawn { get; set; } = [];
 
     public IReadOnlyList<Uri> EdgeAddresses =>
         [.. Region.Edges.Where(edge => !Withdrawn.Contains(edge.Name)).Select(edge => edge.Start.Address)];

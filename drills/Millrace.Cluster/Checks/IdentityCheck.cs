@@ -58,10 +58,14 @@ internal static class IdentityCheck
         await Task.Delay(KillAt, ground.Time, cancellationToken);
         await management.KillAsync();
         Console.Out.WriteLine("PostgreSQL and management are killed.");
-        await Task.Delay(ColdStartAt - KillAt, ground.Time, cancellationToken);
+        await Task.Delay(ColdStartAt - KillAt - Patience, ground.Time, cancellationToken);
+        // Drained first: a kill breaks the connections that it has, which says nothing about identity.
         var cold = ground.Region.Edges[^1];
+        ground.Withdrawn = [cold.Name];
+        await Task.Delay(Patience, ground.Time, cancellationToken);
         await cold.KillAsync();
         cold = await ground.Region.RestartAsync(cold, cancellationToken);
+        ground.Withdrawn = [];
         var known = 0;
         foreach (var key in keys)
         {

@@ -110,7 +110,7 @@ internal static class LossPart
         {
             var edge = ground.Region.Edges[^1];
             var exitCode = await edge.StopAsync();
-            ground.Withdrawn.Add(edge.Name);
+            ground.Withdrawn = [edge.Name];
             if (exitCode == 0) Note($"{edge.Name} drained");
         }
 

@@ -20,7 +20,10 @@ internal static class DiskDrills
         new("power-cut", "The power of the queue's leader is cut: what was acknowledged was on disks, and nobody sees "
             + "an error.", PowerCutAsync),
         new("power-cut-all", "The power of all of the queue's nodes is cut at one moment: every acknowledged job "
-            + "returns.", PowerCutAllAsync) { Limits = QueueDrills.Away },
+            + "returns. The poison stream may have to be replaced by hand.", PowerCutAllAsync)
+        {
+            Limits = QueueDrills.Away,
+        },
         new("disk-hung", "The disk of the queue's leader hangs for a minute: nothing is lost, and the others go on.",
             HangAsync) { Limits = new() { GapMax = TimeSpan.FromSeconds(15), FailedShareMax = 0.05 } },
         new("disk-failing", "Every write of the queue's leader is answered with an I/O error: it acknowledges nothing "
@@ -50,10 +53,15 @@ internal static class DiskDrills
         await scene.DoAsync(new PowerCutFault((target, disk)), DownSeconds, cancellationToken);
     }
 
-    private static Task PowerCutAllAsync(Scene scene, CancellationToken cancellationToken)
+    // RabbitMQ does not flush streams: at times the poison stream is left damaged, and is then
+    // repaired as operators are told to.
+    private static async Task PowerCutAllAsync(Scene scene, CancellationToken cancellationToken)
     {
         var nodes = scene.Region.Region.Brokers.Nodes.Select(node => Of(scene, node)).ToList();
-        return scene.DoAsync(new PowerCutFault(nodes), 5, cancellationToken);
+        await scene.DoAsync(new PowerCutFault(nodes), 5, cancellationToken);
+        if (await PoisonStream.StuckAsync(scene.Region.Region, scene.Time, cancellationToken) == 0) return;
+        Console.Out.WriteLine("  the poison stream is damaged, and is deleted as the runbook says");
+        await PoisonStream.DeleteAsync(scene.Region.Region);
     }
 
     private static async Task HangAsync(Scene scene, CancellationToken cancellationToken)

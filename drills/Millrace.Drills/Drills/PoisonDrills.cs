@@ -43,7 +43,14 @@ internal static class PoisonDrills
         new("poison-worker", "An image that takes its whole worker with it takes two with it, and is in quarantine "
             + "then; no bystander fails.", LoseWorkersAsync)
         {
-            Judge = JudgeLostWorkers,
+            Judge = static (scene, facts) => JudgeLostWorkers(scene, facts, DeathsInTurn),
+        },
+        new("poison-stream-torn", "The poison ledger's stream is damaged: edges stay ready, an image that takes its "
+            + "worker with it takes two for each edge, and none once the stream is replaced.", TearStreamAsync)
+        {
+            HasBalancer = true,
+            Limits = QueueDrills.Away,
+            Judge = JudgeTornStream,
         },
     ];
 
@@ -136,27 +143,58 @@ internal static class PoisonDrills
         yield return JudgeNames(facts);
     }
 
+    private static async Task TearStreamAsync(Scene scene, CancellationToken cancellationToken)
+    {
+        // Drills with one seed draw the same numbers, and another one's image is in quarantine already.
+        var pill = Pill(scene, "hang", scene.Random.Next() / 2);
+        var fault = new TornStreamFault(scene.Region.Region, scene.Time);
+        await scene.Faults.DoAsync(fault, WhileTornAsync, cancellationToken);
+        scene.Found["after"] = await KilledByAsync(scene, pill, cancellationToken);
+
+        async Task WhileTornAsync()
+        {
+            // The lanes elect their leaders first.
+            await scene.PassAsync(15, cancellationToken);
+            var before = Failed();
+            await scene.PassAsync(15, cancellationToken);
+            scene.Found["failed"] = Failed() - before;
+            scene.Found["workers"] = await KilledByAsync(scene, pill, cancellationToken);
+        }
+
+        int Failed() => new Facts(scene.Book.Entries).Of(Operation.Convert)
+            .Count(entry => entry.Type is not (EntryType.Invoke or EntryType.Ok));
+    }
+
+    private static IEnumerable<Ruling> JudgeTornStream(Scene scene, Facts facts) =>
+    [
+        Ruling.Expect("served", scene.Found["failed"] == 0, $"{scene.Found["failed"]} failed without the stream"),
+        .. JudgeLostWorkers(scene, facts, DeathsInTurn * DrillRegion.Edges),
+        Ruling.Expect("remembered", scene.Found["after"] == 0, $"{scene.Found["after"]} were lost after the repair"),
+    ];
+
     private static async Task LoseWorkersAsync(Scene scene, CancellationToken cancellationToken)
     {
-        const int copies = 10;
-        var callers = await scene.Region.CallersAsync($"lost {scene.Random.Next()}", Tenants, cancellationToken);
         scene.Faults.Note(Name, EntryType.Invoke, "");
-        var killer = new WorkerKiller(
-            scene.Region.Region, scene.Region.Role, callers.Select(caller => caller.Tenant).ToHashSet(), scene.Time);
-        var pill = Pill(scene, "hang", scene.Random.Next());
-        await Meanwhile.RunAsync(
-            killer.RunAsync, () => SendAsync(scene, callers, pill, copies, 1), cancellationToken);
-        scene.Found["workers"] = killer.Killed;
-        scene.Faults.Note(
-            Name, killer.Killed > 0 ? EntryType.Ok : EntryType.Info,
-            string.Create(CultureInfo.InvariantCulture, $"{killer.Killed} workers were lost"));
+        var killed = await KilledByAsync(scene, Pill(scene, "hang", scene.Random.Next()), cancellationToken);
+        scene.Found["workers"] = killed;
+        scene.Faults.Note(Name, killed > 0 ? EntryType.Ok : EntryType.Info, $"{killed} workers were lost");
         scene.Faults.Note(Name, EntryType.Ok, "", Operation.Heal);
     }
 
-    private static IEnumerable<Ruling> JudgeLostWorkers(Scene scene, Facts facts)
+    private static async Task<int> KilledByAsync(Scene scene, byte[] pill, CancellationToken cancellationToken)
     {
-        const int most = 2;
-        yield return Ruling.Expect("workers", scene.Found["workers"] <= most, string.Create(
+        const int copies = 10;
+        var callers = await scene.Region.CallersAsync($"lost {scene.Random.Next()}", Tenants, cancellationToken);
+        var killer = new WorkerKiller(
+            scene.Region.Region, scene.Region.Role, callers.Select(caller => caller.Tenant).ToHashSet(), scene.Time);
+        await Meanwhile.RunAsync(
+            killer.RunAsync, () => SendAsync(scene, callers, pill, copies, 1), cancellationToken);
+        return killer.Killed;
+    }
+
+    private static IEnumerable<Ruling> JudgeLostWorkers(Scene scene, Facts facts, int most)
+    {
+        yield return Ruling.Expect("workers", scene.Found["workers"] is > 0 and var lost && lost <= most, string.Create(
             CultureInfo.InvariantCulture, $"{scene.Found["workers"]} workers were lost (at most {most})"));
         yield return JudgeNames(facts);
     }

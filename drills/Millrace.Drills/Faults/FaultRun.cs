@@ -8,13 +8,17 @@ internal sealed class FaultRun(HistoryRecorder book, Action<string> say, TimePro
     private const string Nemesis = "nemesis";
 
     /// <summary>Makes a fault, leaves it for so long, notes its trace, and repairs it.</summary>
-    public async Task DoAsync(IFault fault, TimeSpan length, CancellationToken cancellationToken)
+    public Task DoAsync(IFault fault, TimeSpan length, CancellationToken cancellationToken) =>
+        DoAsync(fault, () => Task.Delay(length, time, cancellationToken), cancellationToken);
+
+    /// <summary>Makes a fault, leaves it while something is done, notes its trace, and repairs it.</summary>
+    public async Task DoAsync(IFault fault, Func<Task> meanwhile, CancellationToken cancellationToken)
     {
         Note(fault.Name, EntryType.Invoke, "", Operation.Fault);
         try
         {
             await fault.InjectAsync(cancellationToken);
-            await Task.Delay(length, time, cancellationToken);
+            await meanwhile();
             var trace = await fault.TraceAsync(cancellationToken);
             if (trace is null) Note(fault.Name, EntryType.Info, "no trace", Operation.Fault);
             else Note(fault.Name, EntryType.Ok, trace, Operation.Fault);

@@ -47,13 +47,15 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
         var scene = Stage(book, client, callers, balancer, cancellationToken);
         await PlayAsync(scene, client, cancellationToken);
         var copies = await CopiesAsync(cancellationToken);
+        var stuck = await PoisonStream.StuckAsync(region.Region, time, cancellationToken);
+        var ledger = Ruling.Expect("poison ledger", stuck == 0, $"{stuck} members do not follow it");
         if (drill.IsBilled)
         {
             Say("billing");
             await new DrillBill(region, drill, scene, lostBefore).RunAsync(cancellationToken);
         }
         logs.ReadInto(book);
-        return Judge(scene, new Facts(book.Entries), copies);
+        return Judge(scene, new Facts(book.Entries), [copies, ledger]);
     }
 
     // What a drill has left dead is made again for the next one.
@@ -156,7 +158,7 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
         return true;
     }
 
-    private DrillVerdict Judge(Scene scene, Facts facts, Ruling copies)
+    private DrillVerdict Judge(Scene scene, Facts facts, IEnumerable<Ruling> aftermath)
     {
         var phases = Phase.Of(facts, Operation.Convert);
         List<Ruling> rulings =
@@ -164,7 +166,7 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
             .. Court.Judge(facts, drill.Limits.TracelessShareMax),
             GapJudge.Judge(facts, Operation.Convert, drill.Limits.GapMax, drill.Limits.RecoveryMax),
             FailedJudge.Judge(facts, drill.Limits.FailedShareMax),
-            copies,
+            .. aftermath,
             .. drill.Judge(scene, facts),
         ];
         return new DrillVerdict(drill.Name, drill.Promise, seed, time.GetUtcNow(), Court.Sum(rulings), rulings, phases)

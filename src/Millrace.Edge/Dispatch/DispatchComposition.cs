@@ -63,10 +63,4 @@ public static class DispatchComposition
             provider.GetRequiredService<Dispatcher>(), () => worker(provider)));
         return services;
     }
-
-    // Verdicts would be too mild before all deaths are known.
-    private sealed class PoisonLedgerReadiness(IPoisonLedger ledger) : IReadinessCheck
-    {
-        public string? Unready => ledger.Behind;
-    }
 }

@@ -75,7 +75,9 @@ internal sealed partial class Dispatcher : IConverter
             permit.End(FirstSightEnd.Unknown);
             return Quarantined();
         }
+        var losses = verdict == PoisonVerdict.Suspect ? Poison.UnsharedLosses(order) : [];
         var outcome = await SendAsync(order, permit, waited, verdict, cancellationToken);
+        if (losses.Count > 0 && outcome.Image is not null) _ = Task.WhenAll(losses.Select(Poison.AcquitAsync));
         return outcome with { Timing = outcome.Timing with { Queued = outcome.Timing.Queued + waited } };
     }
 

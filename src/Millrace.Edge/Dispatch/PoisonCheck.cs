@@ -61,7 +61,32 @@ internal sealed partial class PoisonCheck(
         catch (Exception exception) when (exception is OperationCanceledException or IOException or TimeoutException)
         {
             LogStrikeLost(order.Id, exception.Message);
-            return PoisonVerdict.Suspect;
+            return Judge(order) == PoisonVerdict.Quarantined ? PoisonVerdict.Quarantined : PoisonVerdict.Suspect;
+        }
+    }
+
+    /// <summary>
+    /// The losses that a success of this order would disprove, while the ledger is away. Workers acquit otherwise, but
+    /// now they cannot hear of these. Ask before it is sent.
+    /// </summary>
+    public IReadOnlyList<Strike> UnsharedLosses(ConversionOrder order)
+    {
+        // With several builds alive, the edge does not know which of them succeeded.
+        if (ledger.Behind is null || fleet.Builds is not [var build]) return [];
+        return OfLoss(order, build) is (var image, { } request) ? ledger.Losses(image, request) : [];
+    }
+
+    /// <summary>Lifts one of <see cref="UnsharedLosses"/>; no answer is to wait for it.</summary>
+    public async Task AcquitAsync(Strike loss)
+    {
+        using var timeout = new CancellationTokenSource(options.Value.StrikeTimeout, time);
+        try
+        {
+            await ledger.AddAsync(PoisonEvent.Acquitted.Of(loss, options.Value.Name, time.GetUtcNow()), timeout.Token);
+        }
+        catch (Exception exception) when (exception is OperationCanceledException or IOException or TimeoutException)
+        {
+            // Expected of a ledger that is away: it counts the acquittal here, and stores it when it is back.
         }
     }
 

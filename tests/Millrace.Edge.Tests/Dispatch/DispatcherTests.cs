@@ -81,9 +81,9 @@ public sealed class DispatcherTests
 
         var posting = edge.ConvertAsync();
         var ticket = await edge.Queue.TakeAsync();
-        await KillAsync(first, ticket);
+        await first.DieOfAsync(ticket);
         var again = await edge.Queue.TakeAsync();
-        await KillAsync(second, again);
+        await second.DieOfAsync(again);
 
         await (await posting).ProblemAsync(422, "quarantined");
         await (await edge.ConvertAsync()).ProblemAsync(422, "quarantined");
@@ -102,7 +102,7 @@ public sealed class DispatcherTests
         using var second = await WireWorker.JoinAsync(edge, 2);
 
         var posting = edge.ConvertAsync();
-        await KillAsync(first, await edge.Queue.TakeAsync());
+        await first.DieOfAsync(await edge.Queue.TakeAsync());
         var again = await edge.Queue.TakeAsync();
         await second.ClaimAsync(again);
         // As its worker does that has converted it alone.
@@ -177,7 +177,7 @@ public sealed class DispatcherTests
         using var second = await WireWorker.JoinAsync(edge, 2);
 
         var posting = edge.ConvertAsync();
-        await KillAsync(first, await edge.Queue.TakeAsync());
+        await first.DieOfAsync(await edge.Queue.TakeAsync());
         var again = await edge.Queue.TakeAsync();
         await second.ClaimAsync(again);
         (await second.DeliverAsync(again)).Dispose();
@@ -384,13 +384,5 @@ public sealed class DispatcherTests
 
         Assert.Equal(HttpStatusCode.OK, (await posting).StatusCode);
         await stopping.WaitAsync(EdgeServer.Patience, TestContext.Current.CancellationToken);
-    }
-
-    private static async Task KillAsync(WireWorker worker, Ticket ticket)
-    {
-        await worker.ClaimAsync(ticket);
-        await worker.StartedAsync(ticket);
-        // What was said before is heard before the end.
-        worker.Die();
     }
 }

@@ -9,6 +9,7 @@ internal sealed class MemoryLedger : IPoisonLedger
     private volatile PoisonState _state = new(new PoisonRules());
     private int _deaths;
 
+    /// <summary>While it is set, what is added counts and is not stored, as on RabbitMQ.</summary>
     public string? Behind { get; set; }
 
     /// <summary>Thrown instead of storing a strike.</summary>
@@ -23,6 +24,7 @@ internal sealed class MemoryLedger : IPoisonLedger
         if (Broken is not null) throw Broken;
         if (happened is PoisonEvent.Released released) ReleasedBy = released.OperatorName;
         lock (_lock) _state = _state.Apply(happened);
+        if (Behind is not null) throw new TimeoutException(Behind);
         return Task.FromResult(_state.JudgeSubject(happened, Now));
     }
 

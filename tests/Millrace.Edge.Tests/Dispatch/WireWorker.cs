@@ -111,6 +111,15 @@ internal sealed class WireWorker : IDisposable
         return await response.Content.ReadAsByteArrayAsync(Cancelled);
     }
 
+    /// <summary>Takes a ticket, gives it to a kernel, and is lost.</summary>
+    public async Task DieOfAsync(Ticket ticket)
+    {
+        await ClaimAsync(ticket);
+        await StartedAsync(ticket);
+        // What was said before is heard before the end.
+        Die();
+    }
+
     /// <summary>Dies: its session ends without a word.</summary>
     public void Die() => _socket.Abort();
 

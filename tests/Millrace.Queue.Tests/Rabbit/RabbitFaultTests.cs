@@ -107,6 +107,11 @@ public sealed class RabbitFaultTests(SharedRabbit shared) : IAsyncLifetime
 
         await Task.WhenAll(_store.Cluster.Nodes.Select(node => node.KillAsync()));
         await Deadline.Until(() => ledger.Behind is not null, "the ledger knows that it is behind");
+        using var impatient = new CancellationTokenSource();
+        var abandoned = ledger.StrikeAsync(strike with { Id = PoisonStrike.Of(2).Id }, impatient.Token);
+        await impatient.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => abandoned);
+        Assert.True(Assert.Single(ledger.List()).IsQuarantined);
         await Task.WhenAll(_store.Cluster.Nodes.Select(
             node => node.StartAsync(TestContext.Current.CancellationToken)));
 
@@ -119,7 +124,7 @@ public sealed class RabbitFaultTests(SharedRabbit shared) : IAsyncLifetime
         }
         await Deadline.Until(() => ledger.Behind is null, "the ledger follows again");
         var after = _store.Ledger();
-        await Deadline.Until(() => after.Behind is null, "a new member has read all");
+        await Deadline.Until(() => after.List() is [{ Strikes: 2 }], "a new member knows of the strike made meanwhile");
         Assert.Equal(ledger.List(), after.List());
         Assert.Equal(strike.Fingerprint, Assert.Single(after.List()).Fingerprint);
     }

@@ -139,7 +139,8 @@ internal sealed partial class BrokerNode(
         Interlocked.Exchange(ref _paceTicks, pace + ((age.Ticks - pace) / PaceShare));
     }
 
-    private static bool IsExpected(Exception exception) => exception
+    /// <summary>Whether it is a failure of a node, or of the way to it.</summary>
+    public static bool IsExpected(Exception exception) => exception
         is RabbitMQClientException or QueueDiffersException or IOException or TimeoutException
         or OperationCanceledException or System.Net.Sockets.SocketException or UnauthorizedAccessException
         or System.Security.Cryptography.CryptographicException or InvalidOperationException;

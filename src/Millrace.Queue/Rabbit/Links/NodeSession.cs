@@ -22,10 +22,10 @@ internal sealed class NodeSession : IAsyncDisposable
     private volatile bool _isBlocked;
 
     private NodeSession(
-        string name, IConnection publishing, IConnection consuming, RabbitQueueOptions options, TimeProvider time,
-        Action<TimeSpan> confirmed)
+        NodeAddress address, IConnection publishing, IConnection consuming, RabbitQueueOptions options,
+        TimeProvider time, Action<TimeSpan> confirmed)
     {
-        Name = name;
+        Address = address;
         _options = options;
         _time = time;
         _confirmed = confirmed;
@@ -36,7 +36,9 @@ internal sealed class NodeSession : IAsyncDisposable
         consuming.ConnectionShutdownAsync += (_, reason) => LoseAsync(reason.ReplyText);
     }
 
-    public string Name { get; }
+    public NodeAddress Address { get; }
+
+    public string Name => Address.Name;
 
     /// <summary>Ends with the reason when anything of it is lost.</summary>
     public Task<string> Lost => _lost.Task;
@@ -56,7 +58,7 @@ internal sealed class NodeSession : IAsyncDisposable
         try
         {
             var consuming = await address.ConnectAsync("millrace consume", cancellationToken);
-            var session = new NodeSession(address.Name, publishing, consuming, options, time, confirmed);
+            var session = new NodeSession(address, publishing, consuming, options, time, confirmed);
             session.Watch(changed);
             return session;
         }
@@ -112,8 +114,8 @@ internal sealed class NodeSession : IAsyncDisposable
 
     private Task LoseAsync(string reason) => _lost.TrySetResult(reason) ? _ended.CancelAsync() : Task.CompletedTask;
 
-    // A node that hangs answers no close: the socket is closed all the same.
-    private static async Task CloseAsync(IConnection connection, TimeProvider time)
+    /// <summary>Closes a connection. A node that hangs answers no close: the socket is closed all the same.</summary>
+    public static async Task CloseAsync(IConnection connection, TimeProvider time)
     {
         try
         {

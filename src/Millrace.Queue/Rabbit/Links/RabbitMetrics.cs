@@ -44,5 +44,9 @@ public sealed class RabbitMetrics
         options.Nodes.Select(node => new NodeAddress(node, options).Name)
             .SelectMany(node => new[] { (node, "up"), (node, "failed") });
 
+    internal void ObservePoisonLog(Func<bool> isBehind) => _meter.CreateObservableGauge(
+        "millrace.queue.rabbit.poison.behind", () => isBehind() ? 1 : 0,
+        description: "1 while this member does not follow the poison ledger's stream.");
+
     internal void Parked() => _parked.Add(1);
 }

@@ -13,19 +13,20 @@ internal sealed class PoisonReader(
     private const string OffsetHeader = "x-stream-offset";
     private const ushort Prefetch = 256;
 
-    /// <summary>Begins to read.</summary>
+    /// <summary>
+    /// Begins to read, always from the start: a stream that was deleted or lost its end uses its offsets again.
+    /// </summary>
     /// <param name="channel">Its own.</param>
     /// <param name="stream">The log's name.</param>
-    /// <param name="from">The first entry, 0 for the first that there is. Earlier ones may come too.</param>
     /// <param name="read">Given each entry, one after the other.</param>
     /// <param name="lost">Ended when the broker takes the consumer away.</param>
     /// <param name="cancellationToken">Ends the try.</param>
     public static async Task SubscribeAsync(
-        IChannel channel, string stream, long from, PoisonEntryRead read, TaskCompletionSource<string> lost,
+        IChannel channel, string stream, PoisonEntryRead read, TaskCompletionSource<string> lost,
         CancellationToken cancellationToken)
     {
         await channel.BasicQosAsync(0, Prefetch, global: false, cancellationToken);
-        var arguments = new Dictionary<string, object?> { [OffsetHeader] = from == 0 ? "first" : from };
+        var arguments = new Dictionary<string, object?> { [OffsetHeader] = "first" };
         await channel.BasicConsumeAsync(
             stream, autoAck: false, consumerTag: "", noLocal: false, exclusive: false, arguments,
             new PoisonReader(channel, read, lost), cancellationToken);

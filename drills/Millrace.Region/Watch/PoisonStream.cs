@@ -1,0 +1,36 @@
+using Millrace.Region.Running;
+
+namespace Millrace.Region.Watch;
+
+/// <summary>The poison ledger's stream, watched and repaired as the runbook says.</summary>
+internal static class PoisonStream
+{
+    public const string Name = "millrace.v1.poison";
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+
+    /// <summary>How many edges and workers do not follow it now.</summary>
+    public static async Task<int> BehindAsync(RunningRegion region, CancellationToken cancellationToken)
+    {
+        using var client = new HttpClient();
+        return (int)await new Metrics(client).SumAsync(
+            region.Edges.Concat(region.Workers).Select(role => role.Start.Address),
+            "millrace_queue_rabbit_poison_behind", _ => true, cancellationToken);
+    }
+
+    /// <summary>How many still do not follow it after they have had time to reconnect.</summary>
+    public static async Task<int> StuckAsync(
+        RunningRegion region, TimeProvider time, CancellationToken cancellationToken)
+    {
+        var start = time.GetTimestamp();
+        while (true)
+        {
+            var behind = await BehindAsync(region, cancellationToken);
+            if (behind == 0 || time.GetElapsedTime(start) > Patience) return behind;
+            await Task.Delay(TimeSpan.FromSeconds(1), time, cancellationToken);
+        }
+    }
+
+    /// <summary>Deletes it; members declare it again.</summary>
+    public static Task DeleteAsync(RunningRegion region) => region.Brokers.Nodes[0].ControlAsync("delete_queue", Name);
+}

@@ -1,0 +1,69 @@
+using System.Net;
+using Microsoft.Extensions.Time.Testing;
+using Millrace.Edge.Dispatch;
+
+namespace Millrace.Edge.Tests.Dispatch;
+
+/// <summary>An edge contains poison by itself while the fleet's ledger stores nothing.</summary>
+public sealed class PoisonLedgerAwayTests
+{
+    [Fact]
+    public async Task Post_ThatKillsTwoWorkers_GetsNoThird()
+    {
+        await using var edge = await DispatchServer.StartAsync();
+        edge.Ledger.Behind = "away";
+        using var first = await WireWorker.JoinAsync(edge, 1);
+        using var second = await WireWorker.JoinAsync(edge, 2);
+        using var third = await WireWorker.JoinAsync(edge, 3);
+
+        var posting = edge.ConvertAsync();
+        await KillAsync(edge, first);
+        await KillAsync(edge, second);
+
+        Assert.Equal(HttpStatusCode.UnprocessableEntity, (await posting).StatusCode);
+        Assert.Equal(HttpStatusCode.UnprocessableEntity, (await edge.ConvertAsync()).StatusCode);
+    }
+
+    [Theory]
+    [InlineData("away", 0)]
+    [InlineData(null, 1)]
+    public async Task Post_ThatSucceedsAfterALoss_IsAcquittedByTheEdgeOnlyWhileTheLedgerIsAway(string? behind, int left)
+    {
+        await using var edge = await DispatchServer.StartAsync();
+        edge.Ledger.Behind = behind;
+        using var first = await WireWorker.JoinAsync(edge, 1);
+        using var second = await WireWorker.JoinAsync(edge, 2);
+        var posting = edge.ConvertAsync();
+        await KillAsync(edge, first);
+        await ServeAsync(edge, second, posting);
+        Assert.Single(edge.Ledger.List());
+
+        await ServeAsync(edge, second, edge.ConvertAsync());
+
+        Assert.Equal(left, edge.Ledger.List().Count);
+    }
+
+    [Fact]
+    public void Readiness_WaitsForTheLedgerOnlyAtTheStart()
+    {
+        var time = new FakeTimeProvider();
+        var readiness = new PoisonLedgerReadiness(new MemoryLedger { Behind = "away" }, time);
+
+        time.Advance(TimeSpan.FromSeconds(14));
+        Assert.Equal("away", readiness.Unready);
+
+        time.Advance(TimeSpan.FromSeconds(1));
+        Assert.Null(readiness.Unready);
+    }
+
+    private static async Task KillAsync(DispatchServer edge, WireWorker worker) =>
+        await worker.DieOfAsync(await edge.Queue.TakeAsync());
+
+    private static async Task ServeAsync(DispatchServer edge, WireWorker worker, Task<HttpResponseMessage> posting)
+    {
+        var ticket = await edge.Queue.TakeAsync();
+        await worker.ClaimAsync(ticket);
+        (await worker.DeliverAsync(ticket)).Dispose();
+        Assert.Equal(HttpStatusCode.OK, (await posting).StatusCode);
+    }
+}

@@ -1,0 +1,87 @@
+using Millrace.Core.Poison;
+using Millrace.Queue.Rabbit.Poison;
+
+namespace Millrace.Queue.Tests.Rabbit;
+
+public sealed class PoisonReplicaTests
+{
+    private readonly PoisonReplica _replica = new(new PoisonRules());
+    private readonly PoisonEvent.Struck _struck = new(PoisonStrike.Of(1));
+
+    private int Strikes => _replica.Known.StrikesOf(_struck.Subject, _struck.Time);
+
+    [Fact]
+    public void Add_CountsAtOnce_AndOnlyOnceWhenItIsReadBack()
+    {
+        var more = _replica.Pending().More;
+        var stored = _replica.AddAsync(_struck);
+        Assert.Equal((1, false, true), (Strikes, stored.IsCompleted, more.IsCompleted));
+
+        var read = _replica.BeginReading();
+        _replica.CaughtUp();
+        Assert.Equal(1, Strikes);
+        read(_struck);
+
+        Assert.Equal((1, true), (Strikes, stored.IsCompleted));
+        Assert.Empty(_replica.Pending().Events);
+        Assert.False(_replica.Pending().More.IsCompleted);
+    }
+
+    [Fact]
+    public void Known_WhileTheLogIsReadAgain_StaysUntilItsEnd()
+    {
+        _replica.BeginReading()(_struck);
+        _replica.CaughtUp();
+
+        _replica.BeginReading()(new PoisonEvent.Struck(PoisonStrike.Of(2)));
+        Assert.Equal(1, Strikes);
+
+        _replica.CaughtUp();
+        Assert.Equal(0, Strikes);
+    }
+
+    [Fact]
+    public void Known_OnceAllIsStored_FollowsTheOrderOfTheLog()
+    {
+        var read = _replica.BeginReading();
+        _replica.CaughtUp();
+        _ = _replica.AddAsync(_struck);
+
+        read(new PoisonEvent.Released(PoisonStrike.Of(2).Id, _struck.Subject, "operator", _struck.Time));
+        read(_struck);
+
+        Assert.Equal(1, Strikes);
+    }
+
+    [Fact]
+    public void Read_ByAnEarlierReader_IsIgnored()
+    {
+        var earlier = _replica.BeginReading();
+        _replica.BeginReading();
+
+        earlier(_struck);
+
+        Assert.Equal(0, Strikes);
+    }
+
+    [Fact]
+    public async Task Add_WhatNoReaderWouldAccept_IsRefusedAndHoldsNothingUp()
+    {
+        var unreadable = new PoisonEvent.Struck(_struck.Strike with { Tenant = "" });
+
+        await Assert.ThrowsAsync<ArgumentException>(() => _replica.AddAsync(unreadable));
+
+        Assert.Empty(_replica.Pending().Events);
+    }
+
+    [Fact]
+    public async Task Add_PastTheLimit_IsRefusedAndStillCounts()
+    {
+        for (var i = 0; i < PoisonReplica.PendingMax; i++)
+            _ = _replica.AddAsync(new PoisonEvent.Struck(PoisonStrike.Of(i + 2)));
+
+        await Assert.ThrowsAsync<IOException>(() => _replica.AddAsync(_struck));
+
+        Assert.Equal((1, PoisonReplica.PendingMax), (Strikes, _replica.Pending().Events.Count));
+    }
+}
