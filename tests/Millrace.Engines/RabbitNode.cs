@@ -133,8 +133,8 @@ public sealed class RabbitNode
     }
 
     /// <summary>
-    /// Ends its streams' files in zeros, while it does not run. RabbitMQ does not flush streams, so a power cut can
-    /// leave a file's new length on the disk without its data.
+    /// Zeroes the middle third of its streams' files, while it does not run. RabbitMQ does not flush streams, so a
+    /// power cut can leave such a hole. Zeros after the last entry it cuts off by itself.
     /// </summary>
     public void TearStreams()
     {
@@ -142,7 +142,8 @@ public sealed class RabbitNode
         foreach (var segment in Directory.EnumerateFiles(streams, "*.segment", SearchOption.AllDirectories))
         {
             var bytes = File.ReadAllBytes(segment);
-            File.WriteAllBytes(segment, [.. bytes, .. new byte[4096]]);
+            Array.Clear(bytes, bytes.Length / 3, bytes.Length / 3);
+            File.WriteAllBytes(segment, bytes);
         }
     }
 

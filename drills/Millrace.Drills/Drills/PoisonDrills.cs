@@ -14,6 +14,7 @@ internal static class PoisonDrills
     private const string Name = "pill";
     private const string Deaths = "millrace_worker_kernel_deaths_total";
     private const int Tenants = 5;
+    private const int Copies = 10;
     private const int InTurn = 200;
     private const int AtOnce = 200;
     private const int Concurrency = 20;
@@ -149,7 +150,7 @@ internal static class PoisonDrills
         var pill = Pill(scene, "hang", scene.Random.Next() / 2);
         var fault = new TornStreamFault(scene.Region.Region, scene.Time);
         await scene.Faults.DoAsync(fault, WhileTornAsync, cancellationToken);
-        scene.Found["after"] = await KilledByAsync(scene, pill, cancellationToken);
+        scene.Found["after"] = await KilledByAsync(scene, pill, Copies, cancellationToken);
 
         async Task WhileTornAsync()
         {
@@ -158,7 +159,10 @@ internal static class PoisonDrills
             var before = Failed();
             await scene.PassAsync(15, cancellationToken);
             scene.Found["failed"] = Failed() - before;
-            scene.Found["workers"] = await KilledByAsync(scene, pill, cancellationToken);
+            // Lost workers are back before the next copy: two for each edge are more than this region has.
+            scene.Found["workers"] = 0;
+            for (var copy = 0; copy < Copies; copy++)
+                scene.Found["workers"] += await KilledByAsync(scene, pill, 1, cancellationToken);
         }
 
         int Failed() => new Facts(scene.Book.Entries).Of(Operation.Convert)
@@ -175,15 +179,15 @@ internal static class PoisonDrills
     private static async Task LoseWorkersAsync(Scene scene, CancellationToken cancellationToken)
     {
         scene.Faults.Note(Name, EntryType.Invoke, "");
-        var killed = await KilledByAsync(scene, Pill(scene, "hang", scene.Random.Next()), cancellationToken);
+        var killed = await KilledByAsync(scene, Pill(scene, "hang", scene.Random.Next()), Copies, cancellationToken);
         scene.Found["workers"] = killed;
         scene.Faults.Note(Name, killed > 0 ? EntryType.Ok : EntryType.Info, $"{killed} workers were lost");
         scene.Faults.Note(Name, EntryType.Ok, "", Operation.Heal);
     }
 
-    private static async Task<int> KilledByAsync(Scene scene, byte[] pill, CancellationToken cancellationToken)
+    private static async Task<int> KilledByAsync(
+        Scene scene, byte[] pill, int copies, CancellationToken cancellationToken)
     {
-        const int copies = 10;
         var callers = await scene.Region.CallersAsync($"lost {scene.Random.Next()}", Tenants, cancellationToken);
         var killer = new WorkerKiller(
             scene.Region.Region, scene.Region.Role, callers.Select(caller => caller.Tenant).ToHashSet(), scene.Time);

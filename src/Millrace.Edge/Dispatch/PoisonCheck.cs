@@ -14,13 +14,15 @@ namespace Millrace.Edge.Dispatch;
 internal sealed partial class PoisonCheck(
     IPoisonLedger ledger, Fleet fleet, IOptions<DispatchOptions> options, TimeProvider time, ILogger<PoisonCheck> log)
 {
+    private volatile string? _lostBuild;
+
     /// <summary>
     /// Quarantined only if it is so for every build that lives, as another kernel may survive it; suspect if it is not
     /// clear for any.
     /// </summary>
     public PoisonVerdict Judge(ConversionOrder order)
     {
-        var builds = fleet.Builds;
+        var builds = Builds();
         if (builds.Count == 0) return PoisonVerdict.Clear;
         var transform = order.Request.Transform.ToString();
         var work = WorkKind.Of(order.Header.Format, order.Request.Transform);
@@ -47,6 +49,7 @@ internal sealed partial class PoisonCheck(
     public async Task<PoisonVerdict> StrikeAsync(ConversionOrder order, WorkerIdentity worker)
     {
         LogStrike(order.Id, worker.Name);
+        _lostBuild = worker.Build;
         var (fingerprint, request) = OfLoss(order, worker.Build);
         // It counts against no tenant's budget: most workers are lost for other reasons than images, with many of them
         // in progress, and a quarantine kernel would not save the next one.
@@ -101,6 +104,10 @@ internal sealed partial class PoisonCheck(
             ? (Fingerprint.OfImage(order.ContentHash, build), request)
             : (request, null);
     }
+
+    // With no worker alive, the next to come judges by the ledger. While that is away, only this edge can.
+    private IReadOnlyList<string> Builds() =>
+        fleet.Builds is [] && ledger.Behind is not null && _lostBuild is { } lost ? [lost] : fleet.Builds;
 
     // One loss is one strike, however many copies of an image the worker had and whichever edges tell of it: a picture
     // that many ask for at once would otherwise be quarantined by a single kill.

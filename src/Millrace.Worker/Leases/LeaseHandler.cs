@@ -81,6 +81,8 @@ internal sealed partial class LeaseHandler(
         }
         catch (OperationCanceledException)
         {
+            // Or its edge waits for word of it, and keeps equal images at its first-sight gate meanwhile.
+            if (image.IsClaimed) await edge.GiveUpAsync(ticket);
             return LeaseEnd.Complete(LeaseOutcome.Expired);
         }
     }

@@ -7,14 +7,16 @@ namespace Millrace.Edge.Tests.Dispatch;
 /// <summary>An edge contains poison by itself while the fleet's ledger stores nothing.</summary>
 public sealed class PoisonLedgerAwayTests
 {
-    [Fact]
-    public async Task Post_ThatKillsTwoWorkers_GetsNoThird()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Post_ThatKillsTwoWorkers_GetsNoThird(bool isOneLeft)
     {
         await using var edge = await DispatchServer.StartAsync();
         edge.Ledger.Behind = "away";
         using var first = await WireWorker.JoinAsync(edge, 1);
         using var second = await WireWorker.JoinAsync(edge, 2);
-        using var third = await WireWorker.JoinAsync(edge, 3);
+        using var third = isOneLeft ? await WireWorker.JoinAsync(edge, 3) : null;
 
         var posting = edge.ConvertAsync();
         await KillAsync(edge, first);

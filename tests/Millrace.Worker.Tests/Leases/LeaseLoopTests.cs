@@ -95,7 +95,7 @@ public sealed class LeaseLoopTests
     }
 
     [Fact]
-    public async Task Lease_WhoseCallerStopsWaitingInTheLine_IsDropped()
+    public async Task Lease_WhoseCallerStopsWaitingInTheLine_IsDroppedWithItsClaim()
     {
         await using var worker = await RunningWorker.StartAsync(Brief with { Kernels = 1 });
         var slow = worker.Ticket(BadImage.Faulty("hang"));
@@ -106,6 +106,7 @@ public sealed class LeaseLoopTests
         var late = worker.Queue.Put(worker.Ticket(Good));
 
         Assert.Null(await late.End);
+        Assert.Equal(late.Ticket.Id, Assert.Single(worker.Edge.GivenUp));
         Assert.Empty(worker.Edge.Delivered);
         Assert.False(held.End.IsCompleted);
     }
