@@ -9,9 +9,11 @@ namespace Millrace.Queue.Rabbit.Poison;
 /// only what a majority of its nodes has.
 /// </summary>
 internal sealed partial class PoisonChannel(
-    IChannel channel, string stream, TimeSpan timeout, TimeProvider time, ILogger logger)
+    IConnection connection, IChannel channel, string stream, TimeSpan timeout, TimeProvider time, ILogger logger)
 {
     private const string MarkPrefix = "mark/";
+
+    private static readonly TimeSpan ResendAfter = TimeSpan.FromSeconds(1);
 
     private readonly string _mark = $"{MarkPrefix}{Guid.CreateVersion7(time.GetUtcNow()):N}";
     private readonly TaskCompletionSource _markRead = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -26,7 +28,8 @@ internal sealed partial class PoisonChannel(
         // With confirms on, the node sends an entry again when the stream's leader changes.
         var settings = new CreateChannelOptions(
             publisherConfirmationsEnabled: true, publisherConfirmationTrackingEnabled: false);
-        return new(await connection.CreateChannelAsync(settings, cancellationToken), stream, timeout, time, logger);
+        var channel = await connection.CreateChannelAsync(settings, cancellationToken);
+        return new(connection, channel, stream, timeout, time, logger);
     }
 
     /// <summary>
@@ -41,18 +44,13 @@ internal sealed partial class PoisonChannel(
         };
         await PoisonReader.SubscribeAsync(
             channel, stream, (offset, id, body) => Read(offset, id, body, apply), _lost, cancellationToken);
-        await PublishAsync(_mark, new byte[] { 0 }, cancellationToken);
-        await ReadBackAsync(_markRead.Task, cancellationToken);
+        await WriteAsync([new Entry(_mark, [0], _markRead.Task)], cancellationToken);
     }
 
     /// <summary>Writes events, and returns once they are read back.</summary>
-    public async Task StoreAsync(IReadOnlyList<PendingEvent> events, CancellationToken cancellationToken)
-    {
-        foreach (var (happened, _) in events)
-            await PublishAsync($"{happened.EventId:N}", PoisonText.Write(happened), cancellationToken);
-        await WhileOpenAsync(Task.WhenAll(events.Select(pending => pending.Stored.Task)), cancellationToken)
-            .WaitAsync(timeout, time, cancellationToken);
-    }
+    public Task StoreAsync(IReadOnlyList<PendingEvent> events, CancellationToken cancellationToken) => WriteAsync(
+        [.. events.Select(one => new Entry($"{one.Event.EventId:N}", PoisonText.Write(one.Event), one.Stored.Task))],
+        cancellationToken);
 
     /// <summary>Waits for a task.</summary>
     /// <exception cref="IOException">The channel or its consumer was lost.</exception>
@@ -62,10 +60,35 @@ internal sealed partial class PoisonChannel(
         if (_lost.Task.IsCompleted) throw new IOException(await _lost.Task);
     }
 
-    // A long log takes as long as it takes: only a reader that makes no progress times out.
-    private async Task ReadBackAsync(Task read, CancellationToken cancellationToken)
+    private async Task WriteAsync(List<Entry> entries, CancellationToken cancellationToken)
     {
-        var reading = WhileOpenAsync(read, cancellationToken);
+        foreach (var entry in entries) await PublishAsync(channel, entry, cancellationToken);
+        var reading = WhileOpenAsync(Task.WhenAll(entries.Select(entry => entry.ReadBack)), cancellationToken);
+        try
+        {
+            await reading.WaitAsync(ResendAfter, time, cancellationToken);
+        }
+        catch (TimeoutException)
+        {
+            foreach (var entry in entries.Where(entry => !entry.ReadBack.IsCompleted))
+                await ResendAsync(entry, cancellationToken);
+            await ReadBackAsync(reading, cancellationToken);
+        }
+    }
+
+    // After a partition, RabbitMQ 3.10's record of the stream can name a dead leader for good. Only the first message
+    // of a channel reaches the real one then: the node sends it again when it learns who leads.
+    private async Task ResendAsync(Entry entry, CancellationToken cancellationToken)
+    {
+        var settings = new CreateChannelOptions(
+            publisherConfirmationsEnabled: true, publisherConfirmationTrackingEnabled: true);
+        await using var fresh = await connection.CreateChannelAsync(settings, cancellationToken);
+        await PublishAsync(fresh, entry, cancellationToken);
+    }
+
+    // A long log takes as long as it takes: only a reader that makes no progress times out.
+    private async Task ReadBackAsync(Task reading, CancellationToken cancellationToken)
+    {
         while (true)
         {
             var before = Volatile.Read(ref _entriesRead);
@@ -81,9 +104,9 @@ internal sealed partial class PoisonChannel(
         }
     }
 
-    private Task PublishAsync(string id, ReadOnlyMemory<byte> body, CancellationToken cancellationToken) => channel
+    private Task PublishAsync(IChannel over, Entry entry, CancellationToken cancellationToken) => over
         .BasicPublishAsync(
-            "", stream, mandatory: false, new BasicProperties { MessageId = id, Persistent = true }, body,
+            "", stream, mandatory: false, new BasicProperties { MessageId = entry.Id, Persistent = true }, entry.Body,
             cancellationToken)
         .AsTask().WaitAsync(timeout, time, cancellationToken);
 
@@ -99,4 +122,6 @@ internal sealed partial class PoisonChannel(
 
     [LoggerMessage(4121, LogLevel.Warning, "An entry of the log of poison at {Offset} is passed over: {Reason}")]
     private partial void LogUnread(long offset, string reason);
+
+    private sealed record Entry(string Id, byte[] Body, Task ReadBack);
 }
