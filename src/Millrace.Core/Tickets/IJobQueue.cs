@@ -25,7 +25,9 @@ public interface IJobQueue
     /// <param name="lanes">
     /// At least one: <see cref="Lanes.Images"/> for a worker, whoever sends webhooks takes theirs alone.
     /// </param>
-    /// <param name="credit">How many leases may be held at once; read again before each lease.</param>
+    /// <param name="credit">
+    /// How many leases may be held at once, by <see cref="LaneScheduler.HasRoom"/>; read again before each lease.
+    /// </param>
     /// <param name="cancellationToken">
     /// Takes no more; leases that are held stay so until completed or released, or until this queue is disposed.
     /// </param>

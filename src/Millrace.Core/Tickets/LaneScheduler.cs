@@ -41,6 +41,13 @@ public readonly record struct LaneScheduler
     /// <summary>How many of so many places slow work may have.</summary>
     public static int SlowMax(int places) => Math.Max(1, places - 1);
 
+    /// <summary>
+    /// Whether another ticket may be taken. Slow work that began while there were more places does not use up the one
+    /// that is kept for quick work: it may wait for a store that hangs.
+    /// </summary>
+    public static bool HasRoom(int held, int slowHeld, int places) =>
+        held - Math.Max(0, slowHeld - SlowMax(places)) < places;
+
     // A lane that did not wait for long has no claim on the time that it missed.
     private long Due(Lane lane) => Math.Max(Now, lane switch
     {

@@ -15,7 +15,8 @@ public sealed record DispatchOptions
 
     /// <summary>
     /// How long a stored ticket may wait for a worker while its cell is healthy; past it the caller is told
-    /// <c>queue-deadline</c>. Half as long again after an outage of any cell. 100 ms to 10 min; default 10 s.
+    /// <c>queue-deadline</c>. Half as long again after an outage of any cell, twice as long after the loss of a worker.
+    /// 100 ms to 10 min; default 10 s.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.100", "00:10:00")]
     public TimeSpan QueueTimeout { get; init; } = TimeSpan.FromSeconds(10);

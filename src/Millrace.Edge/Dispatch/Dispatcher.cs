@@ -19,6 +19,7 @@ internal sealed partial class Dispatcher : IConverter
     private readonly ConcurrentDictionary<Guid, OpenConversion> _all = new();
     private readonly FirstSightGate _gate;
     private readonly ILogger _log;
+    private long _workerLostAt = long.MinValue;
 
     public Dispatcher(
         IJobQueue queue, TicketWriter tickets, IHedgingPolicy hedging, Fleet fleet, PoisonCheck poison,
@@ -153,9 +154,14 @@ internal sealed partial class Dispatcher : IConverter
             return Task.CompletedTask;
         }
         Fleet.Failed(worker.Instance);
+        Volatile.Write(ref _workerLostAt, Time.GetTimestamp());
         Metrics.LostWorker();
         return Task.WhenAll(_all.Values.Select(conversion => conversion.WorkerLostAsync(worker)));
     }
+
+    /// <summary>Whether a worker was lost so recently.</summary>
+    public bool LostWorkerWithin(TimeSpan span) =>
+        Volatile.Read(ref _workerLostAt) is not long.MinValue and var at && Time.GetElapsedTime(at) <= span;
 
     private async Task<ConversionOutcome> SendAsync(
         ConversionOrder order, FirstSightPermit permit, TimeSpan waited, PoisonVerdict verdict,

@@ -104,17 +104,26 @@ internal sealed partial class OpenConversion
         return now < _hedgeDue ? default : HedgeDue();
     }
 
-    // A cell without a leader is a pause, inside the deadline. A broker that hangs also holds up healthy cells whose
-    // consumers it has, for two heartbeats: by default as long as a ticket may wait. So any outage extends it, once.
+    // A cell without a leader is a pause, inside the deadline. Other faults extend the wait once.
     private bool TryExtendWait(TimeSpan now, bool isHealthy)
     {
         lock (_lock)
         {
             if (!isHealthy) _unclaimedDue = now + UnhealthyRecheck;
-            else if (_isExtended || !_edge.Tickets.SawOutageSince(_startedAt)) _unclaimedDue = TimeSpan.MaxValue;
-            else (_isExtended, _unclaimedDue) = (true, now + (_edge.Options.QueueTimeout / 2));
+            else if (_isExtended || Extension() is not { } more) _unclaimedDue = TimeSpan.MaxValue;
+            else (_isExtended, _unclaimedDue) = (true, now + more);
             return _unclaimedDue != TimeSpan.MaxValue;
         }
+    }
+
+    private TimeSpan? Extension()
+    {
+        var timeout = _edge.Options.QueueTimeout;
+        // A worker that hangs is still handed tickets, and keeps them until the broker misses it: up to three
+        // heartbeats, long after this edge did.
+        if (_edge.LostWorkerWithin(timeout * 2)) return timeout;
+        // A broker that hangs also holds up healthy cells whose consumers it has, for two heartbeats.
+        return _edge.Tickets.SawOutageSince(_startedAt) ? timeout / 2 : null;
     }
 
     private DispatchStep HedgeDue()

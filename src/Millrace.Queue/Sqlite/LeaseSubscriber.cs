@@ -20,10 +20,11 @@ internal sealed class LeaseSubscriber(IReadOnlyList<Lane> wanted, LeaseCredit cr
     public WaitingTicket? Take(LaneBuffer[] lanes)
     {
         var places = credit.Tickets;
-        if (_held >= places) return null;
+        var slow = _keepsPlace ? _slowHeld : 0;
+        if (!LaneScheduler.HasRoom(_held, slow, places)) return null;
         Span<bool> waiting = stackalloc bool[Lanes.All.Count];
         foreach (var lane in wanted) waiting[(int)lane] = lanes[(int)lane].HasNext;
-        (var chosen, _turns) = _turns.Choose(waiting, _keepsPlace ? _slowHeld : 0, places);
+        (var chosen, _turns) = _turns.Choose(waiting, slow, places);
         if (chosen is not { } taken) return null;
         _held++;
         if (taken.IsSlow()) _slowHeld++;

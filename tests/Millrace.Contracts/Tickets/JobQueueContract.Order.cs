@@ -8,6 +8,20 @@ namespace Millrace.Contracts.Tickets;
 /// </summary>
 public abstract partial class JobQueueContract
 {
+    [Fact]
+    public async Task Lease_WhenSlowWorkFillsALoweredCredit_StillGivesQuickWorkItsPlace()
+    {
+        var queue = await CreateAsync();
+        await using var consumer = new Consumer(queue, credit: 4);
+        await EnqueueAsync(queue, Enumerable.Range(1, 3).Select(number => NumberedTicket.Of(number, Lane.Bulk)));
+        await consumer.NextAsync(3);
+
+        consumer.Credit.Tickets = 3;
+        await EnqueueAsync(queue, [NumberedTicket.Of(4, Lane.Bulk), NumberedTicket.Of(5, Lane.Interactive)]);
+
+        Assert.Equal(5, (await consumer.NextAsync()).Ticket.Number());
+    }
+
     private const int Enqueuers = 8;
     private const int Each = 60;
     private const int Consumers = 3;

@@ -10,12 +10,17 @@ namespace Millrace.Edge.Tests.Dispatch;
 
 public sealed class QueueOutageTests
 {
+    private static readonly WorkerIdentity Worker = new("w1", Guid.Empty, DispatchServer.Build, 1);
+
     [Theory]
-    [InlineData(false, 9, FetchAnswer.Granted)]
-    [InlineData(false, 11, FetchAnswer.Gone)]
-    [InlineData(true, 14, FetchAnswer.Granted)]
-    [InlineData(true, 16, FetchAnswer.Gone)]
-    public async Task Ticket_AfterAnOutage_WaitsHalfAsLongAgain(bool hasOutage, int seconds, FetchAnswer expected)
+    [InlineData("none", 9, FetchAnswer.Granted)]
+    [InlineData("none", 11, FetchAnswer.Gone)]
+    [InlineData("outage", 14, FetchAnswer.Granted)]
+    [InlineData("outage", 16, FetchAnswer.Gone)]
+    [InlineData("worker lost", 19, FetchAnswer.Granted)]
+    [InlineData("worker lost", 21, FetchAnswer.Gone)]
+    [InlineData("worker signed off", 11, FetchAnswer.Gone)]
+    public async Task Ticket_AfterAFault_WaitsLonger(string fault, int seconds, FetchAnswer expected)
     {
         var time = new FakeTimeProvider();
         await using var edge = await DispatchServer.StartAsync(services => services.AddSingleton<TimeProvider>(time));
@@ -30,10 +35,13 @@ public sealed class QueueOutageTests
             Remaining = TimeSpan.FromSeconds(30),
         };
 
+        if (fault.StartsWith("worker", StringComparison.Ordinal))
+            await dispatcher.WorkerLeftAsync(Worker, isOrderly: fault == "worker signed off");
+
         var converting = dispatcher.ConvertAsync(order, TestContext.Current.CancellationToken);
         for (var second = 0; second < seconds; second++)
         {
-            edge.Queue.HasLeader = !(hasOutage && second is > 2 and < 6);
+            edge.Queue.HasLeader = !(fault == "outage" && second is > 2 and < 6);
             time.Advance(TimeSpan.FromSeconds(1));
         }
 

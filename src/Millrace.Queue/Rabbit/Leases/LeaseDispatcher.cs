@@ -4,7 +4,7 @@ namespace Millrace.Queue.Rabbit.Leases;
 
 /// <summary>
 /// Where what the broker handed out waits until the worker takes it: lanes in their turns, the cells of a lane one
-/// after the other, and never more held than the worker's credit.
+/// after the other, within the worker's credit.
 /// </summary>
 /// <param name="cells">How many there are.</param>
 /// <param name="keepsPlace">Whether one place is kept free of slow work.</param>
@@ -44,11 +44,11 @@ internal sealed class LeaseDispatcher(int cells, bool keepsPlace, TimeProvider t
     {
         lock (_lock)
         {
-            if (_held.Sum() >= places) return null;
+            var slow = keepsPlace ? _held[(int)Lane.Heavy] + _held[(int)Lane.Bulk] : 0;
+            if (!LaneScheduler.HasRoom(_held.Sum(), slow, places)) return null;
             Span<bool> waiting = stackalloc bool[Lanes.All.Count];
             for (var lane = 0; lane < waiting.Length; lane++) waiting[lane] = CellWith(lane) >= 0;
             if (!waiting[(int)Lane.Interactive] && Expected() > TimeSpan.Zero) return null;
-            var slow = keepsPlace ? _held[(int)Lane.Heavy] + _held[(int)Lane.Bulk] : 0;
             var (chosen, next) = _turns.Choose(waiting, slow, places);
             if (chosen is not { } taken) return null;
             _turns = next;
