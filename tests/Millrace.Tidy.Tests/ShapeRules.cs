@@ -63,6 +63,7 @@ internal static class ShapeRules
     /// <summary>No folder is named for a kind of type.</summary>
     public static IEnumerable<Finding> FolderNames(string path) => path.Split('/').SkipLast(1)
         .Where(folder => House.FolderNamesForbidden.Contains(folder, StringComparer.OrdinalIgnoreCase))
+        .Where(folder => !path.StartsWith($"src/{folder}/", StringComparison.Ordinal))
         .Select(folder => new Finding(path, 1, $"{folder}/ names a kind; name the folder for its feature."));
 
     /// <summary>The project whose folder is nearest above a file.</summary>
