@@ -1,8 +1,10 @@
 using System.Text;
-using Millrace.Core.Images;
-using Millrace.Core.Jpeg;
-using Millrace.Core.PictureUrls;
-using Millrace.Core.Transforms;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
+using Millrace.Jpeg.Codec;
+using Millrace.Urls;
+using Millrace.Urls.Imgproxy;
+using Millrace.Urls.Signing;
 
 namespace Millrace.Fuzz;
 

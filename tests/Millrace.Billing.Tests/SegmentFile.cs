@@ -1,6 +1,6 @@
 using DuckDB.NET.Data;
-using Millrace.Core.Images;
 using Millrace.Core.Usage;
+using Millrace.Imaging.Formats;
 
 namespace Millrace.Billing.Tests;
 

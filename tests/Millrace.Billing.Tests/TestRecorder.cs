@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
-using Millrace.Core.Images;
 using Millrace.Core.Objects;
 using Millrace.Core.Tickets;
 using Millrace.Core.Usage;
+using Millrace.Imaging.Formats;
 using Millrace.Testing;
 
 namespace Millrace.Billing.Tests;

@@ -1,8 +1,8 @@
 using System.Threading.Channels;
-using Millrace.Core.Conversions;
-using Millrace.Core.Images;
-using Millrace.Core.Info;
-using Millrace.Core.Transforms;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Info;
+using Millrace.Imaging.Transforms;
 
 namespace Millrace.Edge.Tests;
 

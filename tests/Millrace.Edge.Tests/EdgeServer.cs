@@ -3,11 +3,11 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using Millrace.Core.Conversions;
-using Millrace.Core.Images;
 using Millrace.Core.Usage;
-using Millrace.Edge.Identity;
-using Millrace.Edge.Telemetry;
+using Millrace.Edge.Http.Callers;
+using Millrace.Edge.Http.Telemetry;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
 using Millrace.Testing;
 
 namespace Millrace.Edge.Tests;

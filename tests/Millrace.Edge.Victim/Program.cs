@@ -1,6 +1,6 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging;
-using Millrace.Edge.Pictures.Cache;
+using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Victim;
 using Millrace.Metering.Victim;
 

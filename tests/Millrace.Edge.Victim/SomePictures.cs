@@ -3,11 +3,11 @@ using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
-using Millrace.Core.Conversions;
-using Millrace.Core.Images;
-using Millrace.Edge.Pictures;
-using Millrace.Edge.Pictures.Cache;
-using Millrace.Edge.Pictures.Sources;
+using Millrace.Edge.Delivery;
+using Millrace.Edge.Delivery.Cache;
+using Millrace.Edge.Delivery.Sources;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
 
 namespace Millrace.Edge.Victim;
 

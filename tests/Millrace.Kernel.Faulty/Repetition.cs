@@ -1,9 +1,8 @@
 using System.Globalization;
-using Millrace.Core.Conversions;
-using Millrace.Core.Images;
-using Millrace.Core.Transforms;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
 using Millrace.Kernel.Conversion;
-using Millrace.Kernel.Planes;
 
 namespace Millrace.Kernel.Faulty;
 

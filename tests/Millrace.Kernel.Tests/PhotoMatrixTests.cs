@@ -1,5 +1,5 @@
 using ImageMagick;
-using Millrace.Core.Images;
+using Millrace.Imaging.Formats;
 using Millrace.Kernel.Tests.Pictures;
 using Millrace.Testing;
 

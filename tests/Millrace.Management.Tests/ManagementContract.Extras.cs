@@ -1,6 +1,7 @@
 using System.Text;
 using Microsoft.EntityFrameworkCore;
 using Millrace.Core.Identity;
+using Millrace.Imaging.Signing;
 
 namespace Millrace.Management.Tests;
 

@@ -3,9 +3,9 @@ using System.Globalization;
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
-using Millrace.Core.Images;
 using Millrace.Core.Tickets;
 using Millrace.Core.Usage;
+using Millrace.Imaging.Formats;
 
 namespace Millrace.Metering.Victim;
 

@@ -1,7 +1,7 @@
-using Millrace.Core.Conversions;
-using Millrace.Core.Images;
-using Millrace.Core.Kernels;
-using Millrace.Core.Transforms;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.KernelProtocol;
+using Millrace.Imaging.Transforms;
 using Millrace.Worker.Kernels;
 using Millrace.Worker.Pool;
 

@@ -26,26 +26,29 @@ internal static class House
     /// <summary>Every project under src, and what it may reference.</summary>
     public static IReadOnlyDictionary<string, Arrows> ProjectArrows { get; } = new Dictionary<string, Arrows>
     {
-        ["Millrace"] = new(
-            ["Millrace.Edge", "Millrace.Worker", "Millrace.Webhooks", "Millrace.Outbound", "Millrace.Queue",
-                "Millrace.Storage", "Millrace.Identity", "Millrace.Management", "Millrace.Metering",
-                "Millrace.Ledger", "Millrace.Billing", "Millrace.Core"],
-            BuiltBeside: ["Millrace.Kernel"]),
-        ["Millrace.Edge"] = new(["Millrace.Outbound", "Millrace.Identity", "Millrace.Web", "Millrace.Core"], []),
+        ["Millrace"] = new(["Millrace.Hosting"], BuiltBeside: ["Millrace.Kernel"]),
+        ["Millrace.Hosting"] = new(
+            ["Millrace.Edge", "Millrace.Worker", "Millrace.Webhooks", "Millrace.Management", "Millrace.Billing",
+                "Millrace.Queue", "Millrace.Storage", "Millrace.Ledger", "Millrace.Metering"], []),
+        ["Millrace.Edge"] = new(
+            ["Millrace.Outbound", "Millrace.Identity", "Millrace.Web", "Millrace.Urls", "Millrace.Core"], []),
         ["Millrace.Management"] = new(["Millrace.Web", "Millrace.Core"], []),
         ["Millrace.Worker"] = new(["Millrace.Core"], []),
         ["Millrace.Webhooks"] = new(["Millrace.Outbound", "Millrace.Core"], []),
+        ["Millrace.Billing"] = new(["Millrace.Core"], []),
         ["Millrace.Identity"] = new(["Millrace.Core"], []),
         ["Millrace.Outbound"] = new(["Millrace.Core"], []),
-        ["Millrace.Billing"] = new(["Millrace.Core"], []),
         ["Millrace.Ledger"] = new(["Millrace.Sqlite", "Millrace.Core"], []),
         ["Millrace.Metering"] = new(["Millrace.Core"], []),
         ["Millrace.Queue"] = new(["Millrace.Sqlite", "Millrace.Core"], []),
         ["Millrace.Storage"] = new(["Millrace.Sqlite", "Millrace.Core"], []),
-        ["Millrace.Sqlite"] = new([], []),
         ["Millrace.Web"] = new(["Millrace.Core"], []),
-        ["Millrace.Kernel"] = new(["Millrace.Core"], []),
-        ["Millrace.Core"] = new([], [], Packages: false),
+        ["Millrace.Sqlite"] = new([], []),
+        ["Millrace.Core"] = new(["Millrace.Imaging"], [], Packages: false),
+        ["Millrace.Kernel"] = new(["Millrace.Imaging", "Millrace.Jpeg"], []),
+        ["Millrace.Jpeg"] = new(["Millrace.Imaging"], [], Packages: false),
+        ["Millrace.Urls"] = new(["Millrace.Imaging"], [], Packages: false),
+        ["Millrace.Imaging"] = new([], [], Packages: false),
     };
 
     /// <summary>Folders are features, never kinds.</summary>

@@ -6,7 +6,7 @@ namespace Millrace.Tidy.Tests;
 internal static class SettingRules
 {
     /// <summary>The file with that list.</summary>
-    public const string ListPath = "src/app/Millrace/Roles/KnownSettings.cs";
+    public const string ListPath = "src/app/Millrace.Hosting/Roles/KnownSettings.cs";
 
     /// <summary>A class of options that is read and not in the list: its settings are refused.</summary>
     /// <param name="files">The .cs files of the whole product, the list among them.</param>

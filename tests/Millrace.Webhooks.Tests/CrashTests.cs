@@ -7,7 +7,7 @@ using Millrace.Core.Tickets;
 using Millrace.Core.Webhooks;
 using Millrace.Queue.Sqlite;
 using Millrace.Storage.Files;
-using Millrace.Webhooks.Later;
+using Millrace.Webhooks.Retries;
 using Millrace.Webhooks.Sending;
 
 namespace Millrace.Webhooks.Tests;

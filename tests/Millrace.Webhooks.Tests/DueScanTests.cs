@@ -6,7 +6,7 @@ using Millrace.Core.Objects;
 using Millrace.Core.Tickets;
 using Millrace.Core.Webhooks;
 using Millrace.Queue.Sqlite;
-using Millrace.Webhooks.Later;
+using Millrace.Webhooks.Retries;
 using Millrace.Webhooks.Sending;
 
 namespace Millrace.Webhooks.Tests;

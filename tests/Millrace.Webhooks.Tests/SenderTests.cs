@@ -3,9 +3,9 @@ using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Options;
 using Millrace.Contracts;
+using Millrace.Core.Availability;
 using Millrace.Core.Jobs;
 using Millrace.Core.Objects;
-using Millrace.Core.Promises;
 using Millrace.Core.Webhooks;
 using Millrace.Webhooks.Endpoints;
 using Millrace.Webhooks.Sending;
@@ -311,7 +311,7 @@ public sealed class SenderTests : IDisposable
         await sender.OpenAsync();
         var record = await sender.EndJobAsync();
         await sender.Get<DeliveryHandler>().HandleAsync(sender.TicketOf(record), CancellationToken.None);
-        var sweep = sender.Get<Later.LogSweep>();
+        var sweep = sender.Get<Webhooks.Retries.LogSweep>();
 
         sender.Time.Advance(TimeSpan.FromDays(29));
         await sweep.SweepAsync(CancellationToken.None);
@@ -338,7 +338,7 @@ public sealed class SenderTests : IDisposable
         sender.Time.Advance(TimeSpan.FromDays(31));
 
         var sweeps = 1;
-        while (await sender.Get<Later.LogSweep>().SweepAsync(CancellationToken.None)) Assert.True(++sweeps < 9);
+        while (await sender.Get<Webhooks.Retries.LogSweep>().SweepAsync(CancellationToken.None)) Assert.True(++sweeps < 9);
 
         Assert.Empty(await store.ListAsync(WebhookKeys.Deliveries, null, cancel).ToListAsync(cancel));
     }

@@ -1,9 +1,9 @@
 using System.CommandLine;
 using Millrace.Bench.Kernels;
-using Millrace.Core.Conversions;
-using Millrace.Core.Images;
-using Millrace.Core.Kernels;
-using Millrace.Core.Transforms;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.KernelProtocol;
+using Millrace.Imaging.Transforms;
 using Millrace.Worker.Kernels;
 using NetVips;
 

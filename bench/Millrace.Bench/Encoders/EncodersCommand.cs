@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Globalization;
 using Millrace.Bench.Kernels;
-using Millrace.Core.Images;
-using Millrace.Core.Transforms;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
 using Millrace.Worker.Kernels;
 
 namespace Millrace.Bench.Encoders;

@@ -1,6 +1,6 @@
 using System.Globalization;
-using Millrace.Core.Admission;
 using Millrace.Core.Tickets;
+using Millrace.Edge.Admission.State;
 
 namespace Millrace.Bench.Fairness;
 

@@ -1,5 +1,5 @@
 using Millrace.Bench.Identity;
-using Millrace.Core.Conversions;
+using Millrace.Imaging.Conversions;
 
 namespace Millrace.Bench.Fairness;
 

@@ -7,13 +7,13 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Millrace.Bench.SideBySide;
-using Millrace.Core.Conversions;
 using Millrace.Core.Identity;
-using Millrace.Core.Images;
 using Millrace.Core.Usage;
 using Millrace.Edge;
-using Millrace.Edge.Identity;
+using Millrace.Edge.Http.Callers;
 using Millrace.Identity.Following;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
 
 namespace Millrace.Bench.Identity;
 

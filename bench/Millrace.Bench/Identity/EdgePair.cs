@@ -1,6 +1,6 @@
 using Millrace.Bench.Kernels;
 using Millrace.Bench.SideBySide;
-using Millrace.Core.Conversions;
+using Millrace.Imaging.Conversions;
 
 namespace Millrace.Bench.Identity;
 

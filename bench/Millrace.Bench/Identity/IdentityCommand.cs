@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.Diagnostics;
 using Millrace.Bench.SideBySide;
 using Millrace.Core.Identity;
-using Millrace.Identity.Copies;
+using Millrace.Identity.Snapshots;
 
 namespace Millrace.Bench.Identity;
 

@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using Millrace.Core.Images;
+using Millrace.Imaging.Formats;
 using NetVips;
 
 namespace Millrace.Bench.Kernels;

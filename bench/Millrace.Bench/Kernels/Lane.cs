@@ -1,6 +1,6 @@
-using Millrace.Core.Conversions;
-using Millrace.Core.Kernels;
-using Millrace.Core.Transforms;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.KernelProtocol;
+using Millrace.Imaging.Transforms;
 using Millrace.Worker.Kernels;
 
 namespace Millrace.Bench.Kernels;

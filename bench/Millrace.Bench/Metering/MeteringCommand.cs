@@ -4,9 +4,9 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 using Millrace.Bench.Identity;
 using Millrace.Bench.SideBySide;
-using Millrace.Core.Images;
 using Millrace.Core.Tickets;
 using Millrace.Core.Usage;
+using Millrace.Imaging.Formats;
 using Millrace.Metering;
 
 namespace Millrace.Bench.Metering;

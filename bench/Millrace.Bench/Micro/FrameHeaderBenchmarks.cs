@@ -1,6 +1,6 @@
 using BenchmarkDotNet.Attributes;
-using Millrace.Core.Images;
-using Millrace.Core.Kernels;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.KernelProtocol;
 
 namespace Millrace.Bench.Micro;
 

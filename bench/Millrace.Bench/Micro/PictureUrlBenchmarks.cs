@@ -1,6 +1,8 @@
 using BenchmarkDotNet.Attributes;
-using Millrace.Core.Identity;
-using Millrace.Core.PictureUrls;
+using Millrace.Imaging.Signing;
+using Millrace.Urls;
+using Millrace.Urls.Imgproxy;
+using Millrace.Urls.Signing;
 
 namespace Millrace.Bench.Micro;
 

@@ -1,5 +1,5 @@
 using BenchmarkDotNet.Attributes;
-using Millrace.Core.Transforms;
+using Millrace.Imaging.Transforms;
 
 namespace Millrace.Bench.Micro;
 

@@ -3,8 +3,8 @@ using Microsoft.Extensions.DependencyInjection;
 using Millrace.Bench.Identity;
 using Millrace.Bench.SideBySide;
 using Millrace.Core.Objects;
+using Millrace.Edge.Api.Jobs;
 using Millrace.Edge.Dispatch;
-using Millrace.Edge.Jobs;
 using Millrace.Queue.Sqlite;
 
 namespace Millrace.Bench.Objects;

@@ -1,11 +1,11 @@
 using System.Security.Cryptography;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
-using Millrace.Core.Conversions;
-using Millrace.Core.Images;
 using Millrace.Core.Jobs;
 using Millrace.Core.Objects;
 using Millrace.Engines;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
 using Millrace.Region.Running;
 using Millrace.Storage.Files;
 using Millrace.Storage.S3;

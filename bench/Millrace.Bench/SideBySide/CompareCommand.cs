@@ -1,6 +1,6 @@
 using System.CommandLine;
-using Millrace.Core.Images;
-using Millrace.Core.Transforms;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
 using NetVips;
 
 namespace Millrace.Bench.SideBySide;

@@ -75,7 +75,7 @@ internal sealed record CompareJob(string Name, IReadOnlyList<Photo> Photos, int 
     private static bool Is(Photo photo, string extension) => photo.Name.EndsWith(extension, StringComparison.Ordinal);
 
     private static bool IsProgressive(Photo photo) =>
-        Millrace.Core.Images.HeaderProbe.Read(photo.Bytes).Header is { Progressive: true };
+        Millrace.Imaging.Formats.HeaderProbe.Read(photo.Bytes).Header is { Progressive: true };
 
     private static Photo Enlarged(Photo photo, int width, int height)
     {

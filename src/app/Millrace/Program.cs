@@ -1,11 +1,11 @@
 using System.CommandLine;
-using Millrace;
 using Millrace.Admin;
 using Millrace.Bills;
 using Millrace.Config;
 using Millrace.Convert;
 using Millrace.Doctor;
 using Millrace.Health;
+using Millrace.Hosting;
 using Millrace.Init;
 using Millrace.Jobs;
 using Millrace.Manage;
@@ -15,7 +15,7 @@ using Millrace.Poison;
 using Millrace.Roles;
 using Millrace.Serve;
 using Millrace.Top;
-using Millrace.Urls;
+using Millrace.Url;
 using Millrace.Usage;
 
 var root = new RootCommand("Millrace resizes and converts images, as a service or on the command line.")

@@ -1,10 +1,10 @@
 using System.Reflection;
-using Millrace.Core.Conversions;
-using Millrace.Core.Kernels;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.KernelProtocol;
 using Millrace.Kernel.Conversion;
-using Millrace.Kernel.Decoders;
+using Millrace.Kernel.Decode;
 using Millrace.Kernel.Frames;
-using Millrace.Kernel.Planes;
+using Millrace.Kernel.Pixels;
 using Millrace.Kernel.Sandbox;
 
 namespace Millrace.Kernel;

@@ -1,5 +1,5 @@
 using System.Diagnostics.Metrics;
-using Millrace.Core.Promises;
+using Millrace.Core.Availability;
 using Millrace.Core.Telemetry;
 using Millrace.Core.Webhooks;
 

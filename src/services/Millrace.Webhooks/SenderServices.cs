@@ -1,13 +1,13 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
+using Millrace.Core.Availability;
 using Millrace.Core.Jobs;
-using Millrace.Core.Promises;
 using Millrace.Core.Retries;
 using Millrace.Core.Webhooks;
 using Millrace.Outbound;
 using Millrace.Webhooks.Endpoints;
-using Millrace.Webhooks.Later;
+using Millrace.Webhooks.Retries;
 using Millrace.Webhooks.Sending;
 
 namespace Millrace.Webhooks;

@@ -1,7 +1,7 @@
 using System.Diagnostics.Metrics;
-using Millrace.Core.Conversions;
-using Millrace.Core.Images;
 using Millrace.Core.Telemetry;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
 using Millrace.Worker.Kernels;
 
 namespace Millrace.Worker;

@@ -2,6 +2,7 @@ using CsCheck;
 using Millrace.Core.Identity;
 using Millrace.Core.Plans;
 using Millrace.Core.Tickets;
+using Millrace.Imaging.Signing;
 
 namespace Millrace.Core.Tests.Identity;
 

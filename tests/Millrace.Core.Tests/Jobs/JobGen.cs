@@ -1,8 +1,8 @@
 using CsCheck;
-using Millrace.Core.Conversions;
-using Millrace.Core.Images;
 using Millrace.Core.Jobs;
-using Millrace.Core.Tests.Transforms;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Tests.Transforms;
 
 namespace Millrace.Core.Tests.Jobs;
 

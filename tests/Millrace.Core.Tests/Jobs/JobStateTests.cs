@@ -1,6 +1,6 @@
 using CsCheck;
-using Millrace.Core.Conversions;
 using Millrace.Core.Jobs;
+using Millrace.Imaging.Conversions;
 
 namespace Millrace.Core.Tests.Jobs;
 

@@ -1,8 +1,8 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using CsCheck;
-using Millrace.Core.Conversions;
 using Millrace.Core.Jobs;
+using Millrace.Imaging.Conversions;
 
 namespace Millrace.Core.Tests.Jobs;
 

@@ -1,6 +1,6 @@
-using Millrace.Core.Images;
 using Millrace.Core.Tickets;
-using Millrace.Core.Transforms;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
 
 namespace Millrace.Core.Tests.Tickets;
 

@@ -1,9 +1,9 @@
-using Millrace.Core.Conversions;
-using Millrace.Core.Images;
 using Millrace.Core.Jobs;
 using Millrace.Core.Objects;
 using Millrace.Core.Tickets;
 using Millrace.Core.Usage;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
 
 namespace Millrace.Core.Tests.Usage;
 

@@ -1,9 +1,9 @@
 using System.Text;
 using CsCheck;
-using Millrace.Core.Conversions;
 using Millrace.Core.Jobs;
 using Millrace.Core.Tests.Jobs;
 using Millrace.Core.Webhooks;
+using Millrace.Imaging.Conversions;
 
 namespace Millrace.Core.Tests.Webhooks;
 

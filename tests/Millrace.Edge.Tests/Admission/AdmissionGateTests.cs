@@ -1,5 +1,5 @@
 using System.Net;
-using Millrace.Core.Conversions;
+using Millrace.Imaging.Conversions;
 
 namespace Millrace.Edge.Tests.Admission;
 

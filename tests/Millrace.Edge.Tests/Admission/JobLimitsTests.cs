@@ -1,7 +1,7 @@
 using System.Net;
 using Millrace.Core.Plans;
 using Millrace.Core.Tickets;
-using Millrace.Edge.Tests.Jobs;
+using Millrace.Edge.Tests.Api.Jobs;
 
 namespace Millrace.Edge.Tests.Admission;
 

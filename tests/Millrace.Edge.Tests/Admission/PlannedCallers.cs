@@ -4,7 +4,7 @@ using Millrace.Core.Identity;
 using Millrace.Core.Plans;
 using Millrace.Core.Tickets;
 using Millrace.Edge.Admission;
-using Millrace.Edge.Identity;
+using Millrace.Edge.Http.Callers;
 
 namespace Millrace.Edge.Tests.Admission;
 
@@ -38,7 +38,7 @@ internal sealed class PlannedCallers(Func<string, TenantLimits?> limitsOf, int l
 
     /// <summary>An edge all of whose callers have these limits.</summary>
     public static Task<EdgeServer> ServeAsync(
-        TenantLimits limits, Core.Conversions.ConvertImage? convert = null, TimeProvider? time = null,
+        TenantLimits limits, Imaging.Conversions.ConvertImage? convert = null, TimeProvider? time = null,
         int liveEdges = 1, params (string Key, string Value)[] settings) =>
         EdgeServer.StartAsync(new PlannedCallers(_ => limits, liveEdges).AddTo, convert, time, null, settings);
 }

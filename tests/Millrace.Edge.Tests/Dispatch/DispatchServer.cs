@@ -3,12 +3,12 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using Millrace.Core.Handover;
 using Millrace.Core.Poison;
 using Millrace.Core.Tickets;
 using Millrace.Core.Usage;
+using Millrace.Core.WorkerProtocol;
 using Millrace.Edge.Dispatch;
-using Millrace.Edge.Identity;
+using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Internal;
 using Millrace.Testing;
 

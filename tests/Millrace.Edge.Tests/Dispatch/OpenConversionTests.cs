@@ -1,12 +1,12 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
-using Millrace.Core.Conversions;
-using Millrace.Core.Handover;
-using Millrace.Core.Images;
 using Millrace.Core.Poison;
 using Millrace.Core.Tickets;
-using Millrace.Core.Transforms;
+using Millrace.Core.WorkerProtocol;
 using Millrace.Edge.Dispatch;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
 
 namespace Millrace.Edge.Tests.Dispatch;
 

@@ -1,8 +1,8 @@
-using Millrace.Core.Conversions;
-using Millrace.Core.Images;
 using Millrace.Core.Poison;
-using Millrace.Core.Transforms;
 using Millrace.Edge.Dispatch;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
 
 namespace Millrace.Edge.Tests.Dispatch;
 

@@ -2,11 +2,11 @@ using System.Globalization;
 using System.Net;
 using System.Net.WebSockets;
 using System.Text;
-using Millrace.Core.Conversions;
-using Millrace.Core.Handover;
-using Millrace.Core.Images;
-using Millrace.Core.Kernels;
 using Millrace.Core.Tickets;
+using Millrace.Core.WorkerProtocol;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.KernelProtocol;
 
 namespace Millrace.Edge.Tests.Dispatch;
 

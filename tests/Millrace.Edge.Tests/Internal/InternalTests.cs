@@ -5,8 +5,8 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using Microsoft.Extensions.Options;
-using Millrace.Core.Handover;
 using Millrace.Core.Poison;
+using Millrace.Core.WorkerProtocol;
 using Millrace.Edge.Tests.Dispatch;
 
 namespace Millrace.Edge.Tests.Internal;

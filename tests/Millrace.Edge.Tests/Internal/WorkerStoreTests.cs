@@ -1,10 +1,10 @@
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
-using Millrace.Core.Handover;
 using Millrace.Core.Objects;
+using Millrace.Core.WorkerProtocol;
 using Millrace.Edge.Dispatch;
+using Millrace.Edge.Tests.Api.Jobs;
 using Millrace.Edge.Tests.Dispatch;
-using Millrace.Edge.Tests.Jobs;
 using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Internal;

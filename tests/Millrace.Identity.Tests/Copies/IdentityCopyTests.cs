@@ -1,6 +1,6 @@
 using Microsoft.Win32.SafeHandles;
 using Millrace.Core.Identity;
-using Millrace.Identity.Copies;
+using Millrace.Identity.Snapshots;
 using Millrace.Testing;
 
 namespace Millrace.Identity.Tests.Copies;

@@ -1,6 +1,6 @@
 using ImageMagick;
-using Millrace.Core.Conversions;
-using Millrace.Core.Transforms;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Transforms;
 using Millrace.Kernel.Tests.Pictures;
 
 namespace Millrace.Kernel.Tests.Animation;

@@ -1,5 +1,5 @@
 using ImageMagick;
-using Millrace.Core.Transforms;
+using Millrace.Imaging.Transforms;
 using Millrace.Kernel.Tests.Pictures;
 
 namespace Millrace.Kernel.Tests.Animation;

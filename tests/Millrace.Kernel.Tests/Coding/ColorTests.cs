@@ -1,5 +1,5 @@
 using ImageMagick;
-using Millrace.Core.Conversions;
+using Millrace.Imaging.Conversions;
 using Millrace.Kernel.Tests.Pictures;
 
 namespace Millrace.Kernel.Tests.Coding;

@@ -1,6 +1,6 @@
 using ImageMagick;
-using Millrace.Core.Images;
-using Millrace.Core.Transforms;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
 using Millrace.Kernel.Tests.Pictures;
 using Millrace.Testing;
 

@@ -1,8 +1,8 @@
 using CsCheck;
 using ImageMagick;
-using Millrace.Core.Conversions;
-using Millrace.Core.Jpeg;
-using Millrace.Core.Transforms;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Transforms;
+using Millrace.Jpeg.Codec;
 using Millrace.Kernel.Tests.Pictures;
 using Millrace.Testing;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Millrace.Core.Transforms;
+using Millrace.Imaging.Transforms;
 using Millrace.Kernel.Tests.Pictures;
 using Millrace.Testing;
 

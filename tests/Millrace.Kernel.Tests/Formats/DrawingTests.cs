@@ -1,7 +1,7 @@
 using System.Text;
-using Millrace.Core.Conversions;
-using Millrace.Core.Images;
-using Millrace.Core.Transforms;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
 using Millrace.Kernel.Tests.Pictures;
 
 namespace Millrace.Kernel.Tests.Formats;

@@ -1,7 +1,7 @@
 using System.Runtime.Versioning;
-using Millrace.Core.Conversions;
-using Millrace.Core.Images;
-using Millrace.Core.Kernels;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.KernelProtocol;
 using Millrace.Kernel.Tests.Pictures;
 using Millrace.Testing;
 using Millrace.Worker.Kernels;

@@ -1,7 +1,6 @@
 using System.Text;
-using Millrace.Core.Conversions;
-using Millrace.Core.Info;
-using Millrace.Core.PictureUrls;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Info;
 using Millrace.Testing;
 
 namespace Millrace.Kernel.Tests.Info;

@@ -1,4 +1,4 @@
-using Millrace.Core.Conversions;
+using Millrace.Imaging.Conversions;
 using Millrace.Kernel.Tests.Pictures;
 using Millrace.Testing;
 

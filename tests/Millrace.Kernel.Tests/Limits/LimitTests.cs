@@ -1,6 +1,6 @@
 using System.Globalization;
-using Millrace.Core.Conversions;
-using Millrace.Core.Images;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
 using Millrace.Testing;
 using Millrace.Worker.Kernels;
 

@@ -1,4 +1,4 @@
-using Millrace.Core.Transforms;
+using Millrace.Imaging.Transforms;
 
 namespace Millrace.Kernel.Tests.Pictures;
 

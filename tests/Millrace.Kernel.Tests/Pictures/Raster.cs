@@ -1,5 +1,5 @@
 using ImageMagick;
-using Millrace.Core.Transforms;
+using Millrace.Imaging.Transforms;
 
 namespace Millrace.Kernel.Tests.Pictures;
 

@@ -1,7 +1,7 @@
 using CsCheck;
 using ImageMagick;
-using Millrace.Core.Jpeg;
-using Millrace.Core.Transforms;
+using Millrace.Imaging.Transforms;
+using Millrace.Jpeg.Codec;
 using Millrace.Kernel.Tests.Pictures;
 
 namespace Millrace.Kernel.Tests.Planes;

@@ -1,6 +1,6 @@
 using System.Globalization;
 using ImageMagick;
-using Millrace.Core.Transforms;
+using Millrace.Imaging.Transforms;
 using Millrace.Kernel.Tests.Pictures;
 using Millrace.Testing;
 

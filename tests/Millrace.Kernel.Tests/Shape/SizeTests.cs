@@ -1,4 +1,4 @@
-using Millrace.Core.Transforms;
+using Millrace.Imaging.Transforms;
 using Millrace.Kernel.Tests.Pictures;
 
 namespace Millrace.Kernel.Tests.Shape;

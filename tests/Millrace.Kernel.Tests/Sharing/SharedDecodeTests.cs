@@ -1,4 +1,4 @@
-using Millrace.Core.Conversions;
+using Millrace.Imaging.Conversions;
 using Millrace.Testing;
 using Millrace.Worker.Kernels;
 

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
-using Millrace.Core.Promises;
+using Millrace.Core.Availability;
 using Millrace.Management.Store;
 
 namespace Millrace.Management.Tests.Serving;

@@ -1,7 +1,7 @@
 using CsCheck;
-using Millrace.Core.Images;
 using Millrace.Core.Tickets;
 using Millrace.Core.Usage;
+using Millrace.Imaging.Formats;
 using Millrace.Metering.Journal;
 
 namespace Millrace.Metering.Tests.Journal;

@@ -1,5 +1,5 @@
-using Millrace.Core.Dispatch;
 using Millrace.Core.Poison;
+using Millrace.Edge.Dispatch.State;
 
 namespace Millrace.Simulation.Bugs;
 

@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using Millrace.Core.Images;
+using Millrace.Imaging.Formats;
 
 namespace Millrace.Simulation.Ports;
 

@@ -1,5 +1,5 @@
-using Millrace.Core.Conversions;
-using Millrace.Core.Images;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
 using Millrace.Simulation.Clockwork;
 using Millrace.Simulation.Judging;
 using Millrace.Worker.Kernels;

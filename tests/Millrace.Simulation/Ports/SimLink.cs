@@ -1,7 +1,7 @@
-using Millrace.Core.Conversions;
-using Millrace.Core.Handover;
 using Millrace.Core.Tickets;
+using Millrace.Core.WorkerProtocol;
 using Millrace.Edge.Dispatch;
+using Millrace.Imaging.Conversions;
 using Millrace.Simulation.Bugs;
 using Millrace.Simulation.Clockwork;
 using Millrace.Worker.Edges;

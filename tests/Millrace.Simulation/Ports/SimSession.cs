@@ -1,4 +1,4 @@
-using Millrace.Core.Handover;
+using Millrace.Core.WorkerProtocol;
 using Millrace.Edge.Dispatch;
 using Millrace.Simulation.Bugs;
 using Millrace.Simulation.Clockwork;

@@ -1,13 +1,13 @@
 using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
-using Millrace.Core.Images;
 using Millrace.Core.Jobs;
 using Millrace.Core.Retries;
 using Millrace.Core.Tickets;
 using Millrace.Edge.Admission;
+using Millrace.Edge.Api.Jobs;
 using Millrace.Edge.Dispatch;
-using Millrace.Edge.Jobs;
 using Millrace.Identity.Following;
+using Millrace.Imaging.Formats;
 using Millrace.Simulation.Bugs;
 using Millrace.Simulation.Clockwork;
 using Millrace.Simulation.Ports;

@@ -1,10 +1,10 @@
-using Millrace.Core.Conversions;
 using Millrace.Core.Identity;
 using Millrace.Core.Jobs;
 using Millrace.Core.Poison;
 using Millrace.Core.Tickets;
-using Millrace.Core.Transforms;
-using Millrace.Edge.Jobs;
+using Millrace.Edge.Api.Jobs;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Transforms;
 using Millrace.Simulation.Bugs;
 using Millrace.Simulation.Clockwork;
 using Millrace.Simulation.Ports;

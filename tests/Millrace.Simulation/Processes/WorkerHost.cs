@@ -1,8 +1,8 @@
 using Microsoft.Extensions.Options;
-using Millrace.Core.Images;
+using Millrace.Core.Availability;
 using Millrace.Core.Jobs;
-using Millrace.Core.Promises;
 using Millrace.Core.Retries;
+using Millrace.Imaging.Formats;
 using Millrace.Simulation.Clockwork;
 using Millrace.Simulation.Ports;
 using Millrace.Worker;

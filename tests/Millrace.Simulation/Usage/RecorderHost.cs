@@ -1,7 +1,7 @@
-using Millrace.Core.Images;
 using Millrace.Core.Retries;
 using Millrace.Core.Tickets;
 using Millrace.Core.Usage;
+using Millrace.Imaging.Formats;
 using Millrace.Metering;
 using Millrace.Metering.Shipping;
 using Millrace.Simulation.Bugs;

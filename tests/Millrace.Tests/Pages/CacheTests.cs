@@ -1,6 +1,6 @@
 using System.Net;
-using Millrace.Core.Identity;
-using Millrace.Core.PictureUrls;
+using Millrace.Imaging.Signing;
+using Millrace.Urls.Signing;
 
 namespace Millrace.Tests.Pages;
 

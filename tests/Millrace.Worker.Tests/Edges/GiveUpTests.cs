@@ -1,5 +1,5 @@
 using Microsoft.AspNetCore.Http;
-using Millrace.Core.Handover;
+using Millrace.Core.WorkerProtocol;
 
 namespace Millrace.Worker.Tests.Edges;
 

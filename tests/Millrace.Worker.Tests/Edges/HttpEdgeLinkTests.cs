@@ -1,9 +1,9 @@
 using System.Text;
 using Microsoft.AspNetCore.Http;
-using Millrace.Core.Conversions;
-using Millrace.Core.Handover;
-using Millrace.Core.Images;
-using Millrace.Core.Kernels;
+using Millrace.Core.WorkerProtocol;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.KernelProtocol;
 using Millrace.Worker.Leases;
 
 namespace Millrace.Worker.Tests.Edges;

@@ -3,10 +3,10 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
-using Millrace.Core.Handover;
-using Millrace.Core.Images;
 using Millrace.Core.Objects;
 using Millrace.Core.Tickets;
+using Millrace.Core.WorkerProtocol;
+using Millrace.Imaging.Formats;
 using Millrace.Worker.Edges;
 
 namespace Millrace.Worker.Tests.Edges;

@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.Extensions.Logging;
-using Millrace.Core.Handover;
+using Millrace.Core.WorkerProtocol;
 
 namespace Millrace.Worker.Tests.Edges;
 

@@ -1,5 +1,5 @@
+using Millrace.Core.Availability;
 using Millrace.Core.Jobs;
-using Millrace.Core.Promises;
 using Millrace.Core.Tickets;
 using Millrace.Testing;
 using Millrace.Worker.Tests.Leases;

@@ -1,8 +1,8 @@
-using Millrace.Core.Conversions;
+using Millrace.Core.Availability;
 using Millrace.Core.Jobs;
-using Millrace.Core.Promises;
 using Millrace.Core.Tickets;
 using Millrace.Core.Usage;
+using Millrace.Imaging.Conversions;
 using Millrace.Testing;
 using Millrace.Worker.Jobs;
 using Millrace.Worker.Tests.Leases;

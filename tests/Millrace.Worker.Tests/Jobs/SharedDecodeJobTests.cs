@@ -1,5 +1,5 @@
-using Millrace.Core.Conversions;
 using Millrace.Core.Poison;
+using Millrace.Imaging.Conversions;
 using Millrace.Testing;
 using Millrace.Worker.Tests.Leases;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using ImageMagick;
-using Millrace.Core.Conversions;
-using Millrace.Core.Images;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
 using Millrace.Testing;
 using Millrace.Worker.Kernels;
 

@@ -1,6 +1,6 @@
-using Millrace.Core.Conversions;
 using Millrace.Core.Poison;
 using Millrace.Core.Tickets;
+using Millrace.Imaging.Conversions;
 using Millrace.Testing;
 using Millrace.Worker.Leases;
 

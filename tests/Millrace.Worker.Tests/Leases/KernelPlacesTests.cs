@@ -3,7 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 using Microsoft.Extensions.Time.Testing;
-using Millrace.Core.Promises;
+using Millrace.Core.Availability;
 using Millrace.Core.Tickets;
 using Millrace.Worker.Edges;
 using Millrace.Worker.Leases;

@@ -1,7 +1,7 @@
-using Millrace.Core.Conversions;
-using Millrace.Core.Handover;
-using Millrace.Core.Promises;
+using Millrace.Core.Availability;
 using Millrace.Core.Tickets;
+using Millrace.Core.WorkerProtocol;
+using Millrace.Imaging.Conversions;
 using Millrace.Testing;
 using Millrace.Worker.Leases;
 using Millrace.Worker.Pool;

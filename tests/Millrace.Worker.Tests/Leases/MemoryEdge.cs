@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Net.Sockets;
-using Millrace.Core.Conversions;
-using Millrace.Core.Handover;
 using Millrace.Core.Tickets;
+using Millrace.Core.WorkerProtocol;
+using Millrace.Imaging.Conversions;
 
 namespace Millrace.Worker.Tests.Leases;
 

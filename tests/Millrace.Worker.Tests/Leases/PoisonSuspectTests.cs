@@ -1,5 +1,5 @@
-using Millrace.Core.Images;
 using Millrace.Core.Poison;
+using Millrace.Imaging.Formats;
 using Millrace.Testing;
 using Millrace.Worker.Kernels;
 using Millrace.Worker.Leases;

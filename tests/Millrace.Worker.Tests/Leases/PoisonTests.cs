@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
-using Millrace.Core.Conversions;
 using Millrace.Core.Poison;
+using Millrace.Imaging.Conversions;
 using Millrace.Testing;
 using Millrace.Worker.Kernels;
 using Millrace.Worker.Leases;

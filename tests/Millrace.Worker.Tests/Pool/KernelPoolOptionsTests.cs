@@ -1,4 +1,4 @@
-using Millrace.Core.Images;
+using Millrace.Imaging.Formats;
 using Millrace.Worker.Pool;
 
 namespace Millrace.Worker.Tests.Pool;

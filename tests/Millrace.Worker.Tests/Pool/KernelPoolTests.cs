@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using Millrace.Core.Conversions;
+using Millrace.Imaging.Conversions;
 using Millrace.Testing;
 using Millrace.Worker.Kernels;
 using Millrace.Worker.Pool;

@@ -3,8 +3,9 @@ using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Millrace.Hosting;
+using Millrace.Hosting.Roles;
 using Millrace.Jobs;
-using Millrace.Roles;
 
 namespace Millrace.Admin;
 

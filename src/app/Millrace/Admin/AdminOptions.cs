@@ -1,7 +1,9 @@
 using System.CommandLine;
+using Millrace.Hosting;
+using Millrace.Hosting.Roles;
+using Millrace.Hosting.Secrets;
+using Millrace.Hosting.SingleServer;
 using Millrace.Roles;
-using Millrace.Secrets;
-using Millrace.Serve;
 
 namespace Millrace.Admin;
 

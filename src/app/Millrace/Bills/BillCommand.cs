@@ -1,8 +1,9 @@
 using System.CommandLine;
 using Millrace.Billing;
 using Millrace.Billing.Sealing;
-using Millrace.Core.Promises;
-using Millrace.Edge.Telemetry;
+using Millrace.Core.Availability;
+using Millrace.Edge.Http.Telemetry;
+using Millrace.Hosting.Roles;
 using Millrace.Roles;
 
 namespace Millrace.Bills;

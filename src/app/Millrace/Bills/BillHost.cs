@@ -1,10 +1,11 @@
 using Millrace.Billing;
 using Millrace.Billing.Plans;
+using Millrace.Hosting;
+using Millrace.Hosting.Roles;
+using Millrace.Hosting.SingleServer;
 using Millrace.Management;
 using Millrace.Management.Plans;
 using Millrace.Management.Tenants;
-using Millrace.Roles;
-using Millrace.Serve;
 
 namespace Millrace.Bills;
 

@@ -1,6 +1,6 @@
 using Millrace.Billing.Archive;
 using Millrace.Core.Objects;
-using Millrace.Roles;
+using Millrace.Hosting.Roles;
 
 namespace Millrace.Bills;
 

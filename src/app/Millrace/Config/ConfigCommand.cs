@@ -1,6 +1,8 @@
 using System.CommandLine;
+using Millrace.Hosting;
+using Millrace.Hosting.Roles;
+using Millrace.Hosting.SingleServer;
 using Millrace.Roles;
-using Millrace.Serve;
 
 namespace Millrace.Config;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using Millrace.Roles;
+using Millrace.Hosting.Roles;
 
 namespace Millrace.Config;
 

@@ -1,7 +1,8 @@
 using Microsoft.Extensions.Options;
-using Millrace.Core.Conversions;
-using Millrace.Core.Images;
-using Millrace.Core.Transforms;
+using Millrace.Hosting;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
 using Millrace.Worker;
 using Millrace.Worker.Kernels;
 using Millrace.Worker.Pool;

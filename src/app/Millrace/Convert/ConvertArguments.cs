@@ -1,5 +1,5 @@
-using Millrace.Core.Images;
-using Millrace.Core.Transforms;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
 using Millrace.Worker.Pool;
 
 namespace Millrace.Convert;

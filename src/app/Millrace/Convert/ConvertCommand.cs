@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Millrace.Core.Transforms;
+using Millrace.Imaging.Transforms;
 using Millrace.Roles;
 
 namespace Millrace.Convert;

@@ -1,3 +1,5 @@
+using Millrace.Hosting;
+
 namespace Millrace.Convert;
 
 /// <summary>

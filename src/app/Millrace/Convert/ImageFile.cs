@@ -1,4 +1,4 @@
-using Millrace.Core.Images;
+using Millrace.Imaging.Formats;
 
 namespace Millrace.Convert;
 

@@ -1,5 +1,6 @@
-using Millrace.Core.Images;
-using Millrace.Core.Transforms;
+using Millrace.Hosting;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
 
 namespace Millrace.Convert;
 

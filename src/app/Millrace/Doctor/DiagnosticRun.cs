@@ -4,12 +4,12 @@ using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
 using Millrace.Core.Objects;
 using Millrace.Core.Usage;
+using Millrace.Hosting.Roles;
+using Millrace.Hosting.Secrets;
+using Millrace.Hosting.SingleServer;
 using Millrace.Identity;
 using Millrace.Ledger.Sqlite;
 using Millrace.Queue.Rabbit;
-using Millrace.Roles;
-using Millrace.Secrets;
-using Millrace.Serve;
 
 namespace Millrace.Doctor;
 

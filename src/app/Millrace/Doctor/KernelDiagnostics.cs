@@ -1,6 +1,6 @@
-using Millrace.Core.Images;
-using Millrace.Core.Kernels;
-using Millrace.Roles;
+using Millrace.Hosting.Roles;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.KernelProtocol;
 using Millrace.Worker;
 using Millrace.Worker.Kernels;
 using Millrace.Worker.Pool;

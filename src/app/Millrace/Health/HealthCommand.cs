@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Millrace.Hosting;
 using Millrace.Roles;
 
 namespace Millrace.Health;

@@ -1,5 +1,6 @@
 using System.CommandLine;
-using Millrace.Roles;
+using Millrace.Hosting;
+using Millrace.Hosting.Roles;
 
 namespace Millrace.Init;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using Millrace.Secrets;
+using Millrace.Hosting.Secrets;
 
 namespace Millrace.Init;
 

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
-using Millrace.Core.Text;
-using Millrace.Roles;
+using Millrace.Hosting.Roles;
+using Millrace.Imaging.Text;
 
 namespace Millrace.Init;
 

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
-using Millrace.Roles;
-using Millrace.Secrets;
+using Millrace.Hosting.Roles;
+using Millrace.Hosting.Secrets;
 
 namespace Millrace.Init;
 

@@ -3,8 +3,9 @@ using System.Security.Cryptography;
 using System.Text;
 using Millrace.Convert;
 using Millrace.Core.Retries;
-using Millrace.Roles;
-using Millrace.Secrets;
+using Millrace.Hosting;
+using Millrace.Hosting.Roles;
+using Millrace.Hosting.Secrets;
 
 namespace Millrace.Jobs;
 

@@ -1,5 +1,5 @@
 using Millrace.Core.Jobs;
-using Millrace.Core.Transforms;
+using Millrace.Imaging.Transforms;
 
 namespace Millrace.Jobs;
 

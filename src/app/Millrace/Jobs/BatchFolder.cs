@@ -1,6 +1,7 @@
 using Millrace.Convert;
-using Millrace.Core.Images;
-using Millrace.Core.Transforms;
+using Millrace.Hosting;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
 
 namespace Millrace.Jobs;
 

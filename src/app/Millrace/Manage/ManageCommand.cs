@@ -1,6 +1,8 @@
 using System.CommandLine;
-using Millrace.Core.Promises;
-using Millrace.Edge.Telemetry;
+using Millrace.Core.Availability;
+using Millrace.Edge.Http.Telemetry;
+using Millrace.Hosting;
+using Millrace.Hosting.Roles;
 using Millrace.Management;
 using Millrace.Management.Operators;
 using Millrace.Roles;
@@ -99,7 +101,7 @@ internal static class ManageCommand
             settings["Management:Store:SealFile"] = Path.GetFullPath(database) + ".seal";
             settings["Service:Folder"] = Path.GetDirectoryName(Path.GetFullPath(database));
         }
-        if (parsed.GetValue(MetricsUrls) is { } metrics) settings[RoleOptions.MetricsSetting] = metrics;
+        if (parsed.GetValue(MetricsUrls) is { } metrics) settings[Settings.MetricsSetting] = metrics;
         if (parsed.GetValue(PasswordFile) is { } password)
             settings["Management:Store:PasswordFile"] = password.FullName;
         if (parsed.GetValue(SealFile) is { } seal) settings["Management:Store:SealFile"] = seal.FullName;

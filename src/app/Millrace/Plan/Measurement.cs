@@ -1,8 +1,9 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text;
-using Millrace.Core.Conversions;
-using Millrace.Core.Transforms;
+using Millrace.Hosting;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Transforms;
 using Millrace.Worker;
 using Millrace.Worker.Pool;
 

@@ -1,9 +1,10 @@
 using System.Net;
 using System.Net.Http.Headers;
 using System.Text.Json;
-using Millrace.Roles;
-using Millrace.Secrets;
-using Millrace.Serve;
+using Millrace.Hosting;
+using Millrace.Hosting.Roles;
+using Millrace.Hosting.Secrets;
+using Millrace.Hosting.SingleServer;
 using Spectre.Console;
 
 namespace Millrace.Poison;

@@ -1,14 +1,16 @@
 using System.CommandLine;
 using System.Security.Cryptography;
-using Millrace.Core.Promises;
+using Millrace.Core.Availability;
 using Millrace.Edge;
 using Millrace.Edge.Dispatch;
-using Millrace.Edge.Identity;
+using Millrace.Edge.Http.Callers;
+using Millrace.Edge.Http.Telemetry;
 using Millrace.Edge.Internal;
-using Millrace.Edge.Telemetry;
+using Millrace.Hosting;
+using Millrace.Hosting.Imgproxy;
+using Millrace.Hosting.Roles;
 using Millrace.Identity;
 using Millrace.Queue.Rabbit;
-using Millrace.Urls.Reading;
 
 namespace Millrace.Roles;
 
@@ -94,7 +96,7 @@ internal static class EdgeCommand
             ["Edge:Internal:Urls"] = parsed.GetRequiredValue(InternalUrls),
             ["Edge:Internal:SecretFile"] = parsed.GetRequiredValue(SecretFile).FullName,
         };
-        if (parsed.GetValue(MetricsUrls) is { } metrics) settings[RoleOptions.MetricsSetting] = metrics;
+        if (parsed.GetValue(MetricsUrls) is { } metrics) settings[Settings.MetricsSetting] = metrics;
         if (parsed.GetValue(Advertised) is { } advertised) settings["Edge:Internal:Advertised"] = advertised;
         if (parsed.GetValue(Name) is { } name) settings["Edge:Dispatch:Name"] = name;
         Follower.Write(settings, parsed, parsed.GetRequiredValue(SecretFile));

@@ -14,9 +14,6 @@ internal static class RoleOptions
         DefaultValueFactory = _ => address,
     };
 
-    /// <summary>The setting that <see cref="MetricsUrls"/> gives.</summary>
-    public const string MetricsSetting = "Telemetry:MetricsUrls";
-
     public static Option<string?> MetricsUrls() => new("--metrics-urls")
     {
         Description = "Where metrics are answered, apart from clients. Default: at /metrics of --urls, without the "

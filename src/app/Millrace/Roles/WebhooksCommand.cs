@@ -1,8 +1,10 @@
 using System.CommandLine;
 using System.Security.Cryptography;
+using Millrace.Core.Availability;
 using Millrace.Core.Identity;
-using Millrace.Core.Promises;
-using Millrace.Edge.Telemetry;
+using Millrace.Edge.Http.Telemetry;
+using Millrace.Hosting;
+using Millrace.Hosting.Roles;
 using Millrace.Identity;
 using Millrace.Identity.Following;
 using Millrace.Queue.Rabbit;

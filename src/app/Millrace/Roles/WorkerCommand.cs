@@ -1,11 +1,13 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Security.Cryptography;
-using Millrace.Core.Kernels;
+using Millrace.Core.Availability;
 using Millrace.Core.Poison;
-using Millrace.Core.Promises;
-using Millrace.Edge.Health;
-using Millrace.Edge.Telemetry;
+using Millrace.Edge.Http.Health;
+using Millrace.Edge.Http.Telemetry;
+using Millrace.Hosting;
+using Millrace.Hosting.Roles;
+using Millrace.Imaging.KernelProtocol;
 using Millrace.Queue.Rabbit;
 using Millrace.Worker;
 using Millrace.Worker.Leases;

@@ -1,6 +1,7 @@
 using System.CommandLine;
+using Millrace.Hosting.Imgproxy;
+using Millrace.Hosting.SingleServer;
 using Millrace.Roles;
-using Millrace.Urls.Reading;
 
 namespace Millrace.Serve;
 

@@ -1,4 +1,6 @@
 using System.CommandLine;
+using Millrace.Hosting;
+using Millrace.Hosting.Roles;
 using Millrace.Roles;
 
 namespace Millrace.Top;

@@ -7,10 +7,11 @@ using Millrace.Billing.Exporting;
 using Millrace.Bills;
 using Millrace.Core.Retries;
 using Millrace.Core.Usage;
+using Millrace.Hosting;
+using Millrace.Hosting.Roles;
+using Millrace.Hosting.Secrets;
+using Millrace.Hosting.SingleServer;
 using Millrace.Jobs;
-using Millrace.Roles;
-using Millrace.Secrets;
-using Millrace.Serve;
 
 namespace Millrace.Usage;
 

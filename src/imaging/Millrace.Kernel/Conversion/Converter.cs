@@ -1,10 +1,14 @@
 using System.Runtime.InteropServices;
-using Millrace.Core.Conversions;
-using Millrace.Core.Images;
-using Millrace.Core.Kernels;
-using Millrace.Core.Transforms;
-using Millrace.Kernel.Decoders;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.KernelProtocol;
+using Millrace.Imaging.Transforms;
+using Millrace.Kernel.Decode;
+using Millrace.Kernel.Encode;
+using Millrace.Kernel.Operations;
+using Millrace.Kernel.Pixels;
 using NetVips;
+using Source = Millrace.Kernel.Decode.Source;
 
 namespace Millrace.Kernel.Conversion;
 

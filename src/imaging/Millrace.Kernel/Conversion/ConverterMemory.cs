@@ -1,6 +1,7 @@
-using Millrace.Core.Conversions;
-using Millrace.Core.Images;
-using Millrace.Core.Transforms;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
+using Millrace.Kernel.Decode;
 using Millrace.Kernel.Sandbox;
 
 namespace Millrace.Kernel.Conversion;

@@ -1,10 +1,12 @@
-using Millrace.Core.Conversions;
-using Millrace.Core.Images;
-using Millrace.Core.Info;
-using Millrace.Core.PictureUrls;
-using Millrace.Core.Transforms;
-using Millrace.Kernel.Decoders;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Info;
+using Millrace.Imaging.Transforms;
+using Millrace.Kernel.Decode;
+using Millrace.Kernel.Operations;
+using Millrace.Kernel.Pixels;
 using NetVips;
+using Source = Millrace.Kernel.Decode.Source;
 
 namespace Millrace.Kernel.Conversion;
 

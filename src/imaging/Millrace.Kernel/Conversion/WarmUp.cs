@@ -1,10 +1,14 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
-using Millrace.Core.Conversions;
-using Millrace.Core.Images;
-using Millrace.Core.Transforms;
-using Millrace.Kernel.Decoders;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
+using Millrace.Jpeg.Codec;
+using Millrace.Kernel.Decode;
+using Millrace.Kernel.Encode;
+using Millrace.Kernel.Operations;
+using Millrace.Kernel.Pixels;
 using NetVips;
 
 namespace Millrace.Kernel.Conversion;
@@ -77,7 +81,7 @@ internal static class WarmUp
         Assembly[] users =
         [
             typeof(WarmUp).Assembly, typeof(ConversionRequest).Assembly, typeof(Image).Assembly,
-            .. ForeignFormats.Assemblies,
+            typeof(JpegPicture).Assembly, .. ForeignFormats.Assemblies,
         ];
         foreach (var reference in users.SelectMany(user => user.GetReferencedAssemblies()))
         {

@@ -1,8 +1,8 @@
 using System.Text;
-using Millrace.Core.Conversions;
-using Millrace.Core.Images;
-using Millrace.Core.Kernels;
-using Millrace.Core.Transforms;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.KernelProtocol;
+using Millrace.Imaging.Transforms;
 
 namespace Millrace.Kernel.Frames;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Millrace.Core.Kernels;
+using Millrace.Imaging.KernelProtocol;
 
 namespace Millrace.Kernel.Sandbox;
 

@@ -1,3 +1,5 @@
+using Millrace.Imaging.Signing;
+
 namespace Millrace.Core.Identity;
 
 /// <summary><see cref="TenantExtras"/> as they travel.</summary>

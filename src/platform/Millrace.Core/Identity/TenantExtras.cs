@@ -1,3 +1,5 @@
+using Millrace.Imaging.Signing;
+
 namespace Millrace.Core.Identity;
 
 /// <summary>What few tenants have, and edges need.</summary>
@@ -26,15 +28,6 @@ public sealed record TenantExtras
 
     /// <summary>Where its jobs' ends are told. At most 20.</summary>
     public IReadOnlyList<TenantEndpoint> Endpoints { get; init; } = [];
-}
-
-/// <summary>Key and salt of signed URLs. Its text tells neither.</summary>
-/// <param name="Id">Its name.</param>
-/// <param name="Key">Hexadecimal, 16 to 64 bytes.</param>
-/// <param name="Salt">Hexadecimal, 16 to 64 bytes.</param>
-public sealed record UrlSigningPair(string Id, string Key, string Salt)
-{
-    public override string ToString() => Id;
 }
 
 /// <summary>How a tenant's pictures are served by URL, beside who signs them.</summary>

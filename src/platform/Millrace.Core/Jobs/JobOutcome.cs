@@ -1,6 +1,6 @@
-using Millrace.Core.Conversions;
-using Millrace.Core.Images;
 using Millrace.Core.Objects;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
 
 namespace Millrace.Core.Jobs;
 

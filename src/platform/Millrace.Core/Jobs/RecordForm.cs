@@ -1,5 +1,5 @@
-using Millrace.Core.Images;
 using Millrace.Core.Objects;
+using Millrace.Imaging.Formats;
 
 namespace Millrace.Core.Jobs;
 

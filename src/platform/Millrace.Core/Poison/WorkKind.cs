@@ -1,6 +1,6 @@
-using Millrace.Core.Conversions;
-using Millrace.Core.Images;
-using Millrace.Core.Transforms;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
 
 namespace Millrace.Core.Poison;
 

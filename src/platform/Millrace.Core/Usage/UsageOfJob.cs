@@ -1,7 +1,7 @@
-using Millrace.Core.Images;
 using Millrace.Core.Jobs;
 using Millrace.Core.Tickets;
-using Millrace.Core.Transforms;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
 
 namespace Millrace.Core.Usage;
 

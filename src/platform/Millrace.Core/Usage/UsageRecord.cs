@@ -1,5 +1,5 @@
-using Millrace.Core.Images;
 using Millrace.Core.Tickets;
+using Millrace.Imaging.Formats;
 
 namespace Millrace.Core.Usage;
 

@@ -1,9 +1,9 @@
 using System.Buffers;
 using System.Text;
 using System.Text.Json;
-using Millrace.Core.Conversions;
-using Millrace.Core.Images;
 using Millrace.Core.Jobs;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
 
 namespace Millrace.Core.Webhooks;
 

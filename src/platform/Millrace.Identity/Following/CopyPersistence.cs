@@ -2,7 +2,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
-using Millrace.Identity.Copies;
+using Millrace.Identity.Snapshots;
 
 namespace Millrace.Identity.Following;
 

@@ -1,9 +1,9 @@
 using System.Buffers.Binary;
 using System.Numerics;
 using System.Text;
-using Millrace.Core.Images;
 using Millrace.Core.Tickets;
 using Millrace.Core.Usage;
+using Millrace.Imaging.Formats;
 
 namespace Millrace.Metering.Journal;
 

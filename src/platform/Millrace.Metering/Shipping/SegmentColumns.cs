@@ -1,5 +1,5 @@
-using Millrace.Core.Images;
 using Millrace.Core.Usage;
+using Millrace.Imaging.Formats;
 using Millrace.Metering.Journal;
 using Parquet;
 using Parquet.Schema;

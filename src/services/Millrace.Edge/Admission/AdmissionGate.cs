@@ -1,10 +1,10 @@
 using Microsoft.Extensions.Options;
-using Millrace.Core.Admission;
 using Millrace.Core.Identity;
-using Millrace.Core.Images;
 using Millrace.Core.Plans;
 using Millrace.Core.Tickets;
-using Millrace.Edge.Problems;
+using Millrace.Edge.Admission.State;
+using Millrace.Edge.Http.Problems;
+using Millrace.Imaging.Formats;
 
 namespace Millrace.Edge.Admission;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
 using Millrace.Core.Telemetry;
-using Millrace.Edge.Problems;
+using Millrace.Edge.Http.Problems;
 
 namespace Millrace.Edge.Admission;
 

@@ -1,8 +1,8 @@
-using Millrace.Core.Admission;
 using Millrace.Core.Identity;
-using Millrace.Core.Images;
 using Millrace.Core.Plans;
 using Millrace.Core.Tickets;
+using Millrace.Edge.Admission.State;
+using Millrace.Imaging.Formats;
 
 namespace Millrace.Edge.Admission;
 

@@ -1,8 +1,8 @@
-using Millrace.Core.Admission;
-using Millrace.Core.Images;
 using Millrace.Core.Plans;
 using Millrace.Core.Tickets;
-using Millrace.Edge.Problems;
+using Millrace.Edge.Admission.State;
+using Millrace.Edge.Http.Problems;
+using Millrace.Imaging.Formats;
 
 namespace Millrace.Edge.Admission;
 

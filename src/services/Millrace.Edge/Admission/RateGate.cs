@@ -1,9 +1,9 @@
 using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
-using Millrace.Core.Admission;
 using Millrace.Core.Plans;
-using Millrace.Edge.Identity;
+using Millrace.Edge.Admission.State;
+using Millrace.Edge.Http.Callers;
 
 namespace Millrace.Edge.Admission;
 

@@ -1,11 +1,11 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
-using Millrace.Core.Conversions;
-using Millrace.Core.Handover;
 using Millrace.Core.Objects;
 using Millrace.Core.Poison;
-using Millrace.Edge.Health;
+using Millrace.Core.WorkerProtocol;
+using Millrace.Edge.Http.Health;
+using Millrace.Imaging.Conversions;
 
 namespace Millrace.Edge.Dispatch;
 

@@ -1,8 +1,8 @@
 using System.Diagnostics.Metrics;
-using Millrace.Core.Dispatch;
 using Millrace.Core.Telemetry;
 using Millrace.Core.Tickets;
-using Millrace.Edge.Telemetry;
+using Millrace.Edge.Dispatch.State;
+using Millrace.Edge.Http.Telemetry;
 
 namespace Millrace.Edge.Dispatch;
 

@@ -1,11 +1,11 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
-using Millrace.Core.Conversions;
-using Millrace.Core.Dispatch;
-using Millrace.Core.Handover;
 using Millrace.Core.Poison;
 using Millrace.Core.Tickets;
+using Millrace.Core.WorkerProtocol;
+using Millrace.Edge.Dispatch.State;
+using Millrace.Imaging.Conversions;
 
 namespace Millrace.Edge.Dispatch;
 

@@ -1,4 +1,4 @@
-using Millrace.Core.Handover;
+using Millrace.Core.WorkerProtocol;
 
 namespace Millrace.Edge.Dispatch;
 

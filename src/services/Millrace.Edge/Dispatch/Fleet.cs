@@ -1,7 +1,7 @@
-using Millrace.Core.Dispatch;
-using Millrace.Core.Handover;
-using Millrace.Core.Images;
-using Millrace.Edge.Health;
+using Millrace.Core.WorkerProtocol;
+using Millrace.Edge.Dispatch.State;
+using Millrace.Edge.Http.Health;
+using Millrace.Imaging.Formats;
 
 namespace Millrace.Edge.Dispatch;
 

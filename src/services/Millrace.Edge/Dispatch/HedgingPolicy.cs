@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Options;
-using Millrace.Core.Dispatch;
 using Millrace.Core.Tickets;
+using Millrace.Edge.Dispatch.State;
 
 namespace Millrace.Edge.Dispatch;
 

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
-using Millrace.Core.Conversions;
-using Millrace.Core.Handover;
 using Millrace.Core.Tickets;
+using Millrace.Core.WorkerProtocol;
+using Millrace.Imaging.Conversions;
 
 namespace Millrace.Edge.Dispatch;
 

@@ -1,6 +1,6 @@
-using Millrace.Core.Conversions;
-using Millrace.Core.Dispatch;
 using Millrace.Core.Poison;
+using Millrace.Edge.Dispatch.State;
+using Millrace.Imaging.Conversions;
 
 namespace Millrace.Edge.Dispatch;
 

@@ -1,8 +1,8 @@
-using Millrace.Core.Conversions;
-using Millrace.Core.Dispatch;
-using Millrace.Core.Handover;
 using Millrace.Core.Poison;
 using Millrace.Core.Tickets;
+using Millrace.Core.WorkerProtocol;
+using Millrace.Edge.Dispatch.State;
+using Millrace.Imaging.Conversions;
 
 namespace Millrace.Edge.Dispatch;
 

@@ -2,9 +2,9 @@ using System.Security.Cryptography;
 using System.Text;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
-using Millrace.Core.Conversions;
-using Millrace.Core.Handover;
 using Millrace.Core.Poison;
+using Millrace.Core.WorkerProtocol;
+using Millrace.Imaging.Conversions;
 
 namespace Millrace.Edge.Dispatch;
 

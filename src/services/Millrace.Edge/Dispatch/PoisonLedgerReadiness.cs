@@ -1,5 +1,5 @@
 using Millrace.Core.Poison;
-using Millrace.Edge.Health;
+using Millrace.Edge.Http.Health;
 
 namespace Millrace.Edge.Dispatch;
 

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
-using Millrace.Core.Handover;
 using Millrace.Core.Tickets;
+using Millrace.Core.WorkerProtocol;
 
 namespace Millrace.Edge.Dispatch;
 

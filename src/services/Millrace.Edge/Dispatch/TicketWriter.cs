@@ -1,7 +1,7 @@
 using Millrace.Core.Cells;
-using Millrace.Core.Conversions;
-using Millrace.Core.Dispatch;
 using Millrace.Core.Tickets;
+using Millrace.Edge.Dispatch.State;
+using Millrace.Imaging.Conversions;
 
 namespace Millrace.Edge.Dispatch;
 

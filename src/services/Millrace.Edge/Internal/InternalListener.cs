@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
-using Millrace.Core.Kernels;
+using Millrace.Imaging.KernelProtocol;
 
 namespace Millrace.Edge.Internal;
 

@@ -7,10 +7,10 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
-using Millrace.Core.Handover;
+using Millrace.Core.WorkerProtocol;
+using Millrace.Edge.Api.Usage;
 using Millrace.Edge.Dispatch;
-using Millrace.Edge.Serving;
-using Millrace.Edge.Usage;
+using Millrace.Edge.Http.Serving;
 
 namespace Millrace.Edge.Internal;
 

@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
-using Millrace.Edge.Pictures.Cache;
+using Millrace.Edge.Delivery.Cache;
 
 namespace Millrace.Edge.Internal;
 

@@ -1,8 +1,8 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Options;
-using Millrace.Core.Conversions;
-using Millrace.Core.Handover;
+using Millrace.Core.WorkerProtocol;
 using Millrace.Edge.Dispatch;
+using Millrace.Imaging.Conversions;
 
 namespace Millrace.Edge.Internal;
 

@@ -1,9 +1,9 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
-using Millrace.Core.Handover;
+using Millrace.Core.WorkerProtocol;
 using Millrace.Edge.Dispatch;
-using Millrace.Edge.Health;
+using Millrace.Edge.Http.Health;
 
 namespace Millrace.Edge.Internal;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using Microsoft.AspNetCore.Http;
-using Millrace.Core.Handover;
+using Millrace.Core.WorkerProtocol;
 using Millrace.Edge.Dispatch;
 
 namespace Millrace.Edge.Internal;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Microsoft.AspNetCore.Http;
-using Millrace.Core.Conversions;
-using Millrace.Core.Handover;
+using Millrace.Core.WorkerProtocol;
+using Millrace.Imaging.Conversions;
 
 namespace Millrace.Edge.Internal;
 

@@ -1,6 +1,6 @@
 using System.Net.WebSockets;
 using System.Text;
-using Millrace.Core.Handover;
+using Millrace.Core.WorkerProtocol;
 using Millrace.Edge.Dispatch;
 
 namespace Millrace.Edge.Internal;

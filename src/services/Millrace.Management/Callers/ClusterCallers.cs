@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Options;
-using Millrace.Management.Answers;
+using Millrace.Management.Responses;
 
 namespace Millrace.Management.Callers;
 

@@ -2,7 +2,7 @@ using System.Data.Common;
 using Microsoft.AspNetCore.Http;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Logging;
-using Millrace.Management.Answers;
+using Millrace.Management.Responses;
 using Millrace.Management.Store;
 
 namespace Millrace.Management.Callers;

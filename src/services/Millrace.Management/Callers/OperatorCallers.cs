@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Options;
-using Millrace.Management.Answers;
 using Millrace.Management.Operators;
+using Millrace.Management.Responses;
 
 namespace Millrace.Management.Callers;
 

@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Millrace.Core.Identity;
-using Millrace.Management.Answers;
+using Millrace.Management.Responses;
 
 namespace Millrace.Management.Callers;
 

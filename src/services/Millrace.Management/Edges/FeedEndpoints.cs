@@ -1,8 +1,8 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Millrace.Core.Identity;
-using Millrace.Management.Answers;
 using Millrace.Management.Callers;
+using Millrace.Management.Responses;
 using Millrace.Management.Routes;
 
 namespace Millrace.Management.Edges;

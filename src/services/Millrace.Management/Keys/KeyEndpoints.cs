@@ -1,7 +1,7 @@
 using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using Millrace.Core.Identity;
-using Millrace.Management.Answers;
+using Millrace.Management.Responses;
 using Millrace.Management.Routes;
 
 namespace Millrace.Management.Keys;

@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using Millrace.Core.Plans;
 using Millrace.Core.Tickets;
-using Millrace.Management.Answers;
+using Millrace.Management.Responses;
 
 namespace Millrace.Management.Plans;
 

@@ -1,6 +1,6 @@
-using Millrace.Management.Answers;
 using Millrace.Management.Callers;
 using Millrace.Management.Operators;
+using Millrace.Management.Responses;
 using Millrace.Management.Routes;
 
 namespace Millrace.Management.Plans;

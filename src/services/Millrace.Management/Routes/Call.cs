@@ -1,7 +1,7 @@
 using System.Globalization;
 using Microsoft.AspNetCore.Http;
-using Millrace.Management.Answers;
 using Millrace.Management.Callers;
+using Millrace.Management.Responses;
 
 namespace Millrace.Management.Routes;
 

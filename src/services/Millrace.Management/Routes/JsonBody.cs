@@ -3,7 +3,7 @@ using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Primitives;
-using Millrace.Management.Answers;
+using Millrace.Management.Responses;
 
 namespace Millrace.Management.Routes;
 

@@ -2,8 +2,8 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
-using Millrace.Management.Answers;
 using Millrace.Management.Callers;
+using Millrace.Management.Responses;
 
 namespace Millrace.Management.Routes;
 

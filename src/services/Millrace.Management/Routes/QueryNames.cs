@@ -1,5 +1,5 @@
 using Microsoft.AspNetCore.Http;
-using Millrace.Management.Answers;
+using Millrace.Management.Responses;
 
 namespace Millrace.Management.Routes;
 

@@ -1,4 +1,4 @@
-using Millrace.Management.Answers;
+using Millrace.Management.Responses;
 
 namespace Millrace.Management.Routes;
 

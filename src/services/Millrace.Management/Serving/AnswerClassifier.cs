@@ -1,5 +1,5 @@
 using Microsoft.AspNetCore.Http;
-using Millrace.Core.Promises;
+using Millrace.Core.Availability;
 using Millrace.Management.Callers;
 
 namespace Millrace.Management.Serving;

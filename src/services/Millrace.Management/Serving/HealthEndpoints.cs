@@ -2,7 +2,7 @@ using System.Data.Common;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.EntityFrameworkCore;
-using Millrace.Core.Promises;
+using Millrace.Core.Availability;
 using Millrace.Management.Callers;
 using Millrace.Management.Routes;
 using Millrace.Management.Store;

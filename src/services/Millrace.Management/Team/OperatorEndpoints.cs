@@ -1,9 +1,9 @@
 using System.ComponentModel;
 using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Http;
-using Millrace.Management.Answers;
 using Millrace.Management.Callers;
 using Millrace.Management.Operators;
+using Millrace.Management.Responses;
 using Millrace.Management.Routes;
 
 namespace Millrace.Management.Team;

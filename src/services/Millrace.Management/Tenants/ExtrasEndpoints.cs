@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization.Metadata;
 using Millrace.Core.Identity;
-using Millrace.Management.Answers;
+using Millrace.Management.Responses;
 using Millrace.Management.Routes;
 
 namespace Millrace.Management.Tenants;

@@ -3,8 +3,9 @@ using System.Text.Json;
 using Microsoft.EntityFrameworkCore;
 using Millrace.Core.Identity;
 using Millrace.Core.Outbound;
-using Millrace.Core.Transforms;
 using Millrace.Core.Webhooks;
+using Millrace.Imaging.Signing;
+using Millrace.Imaging.Transforms;
 using Millrace.Management.Store;
 
 namespace Millrace.Management.Tenants;

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.Http;
-using Millrace.Core.Identity;
-using Millrace.Management.Answers;
+using Millrace.Imaging.Signing;
+using Millrace.Management.Responses;
 using Millrace.Management.Routes;
 
 namespace Millrace.Management.Tenants;

@@ -1,10 +1,10 @@
 using Microsoft.AspNetCore.Http;
 using Millrace.Core.Identity;
 using Millrace.Core.Plans;
-using Millrace.Management.Answers;
 using Millrace.Management.Callers;
 using Millrace.Management.Operators;
 using Millrace.Management.Plans;
+using Millrace.Management.Responses;
 using Millrace.Management.Routes;
 
 namespace Millrace.Management.Tenants;

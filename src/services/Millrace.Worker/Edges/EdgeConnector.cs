@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Options;
-using Millrace.Core.Handover;
+using Millrace.Core.WorkerProtocol;
 
 namespace Millrace.Worker.Edges;
 

@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Net.WebSockets;
 using System.Text;
-using Millrace.Core.Handover;
+using Millrace.Core.WorkerProtocol;
 
 namespace Millrace.Worker.Edges;
 

@@ -2,10 +2,10 @@ using System.Globalization;
 using System.Net;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
-using Millrace.Core.Conversions;
-using Millrace.Core.Handover;
-using Millrace.Core.Images;
 using Millrace.Core.Tickets;
+using Millrace.Core.WorkerProtocol;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
 
 namespace Millrace.Worker.Edges;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text;
-using Millrace.Core.Conversions;
-using Millrace.Core.Kernels;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.KernelProtocol;
 
 namespace Millrace.Worker.Edges;
 

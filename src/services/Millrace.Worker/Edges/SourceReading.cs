@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Globalization;
-using Millrace.Core.Handover;
-using Millrace.Core.Images;
+using Millrace.Core.WorkerProtocol;
+using Millrace.Imaging.Formats;
 
 namespace Millrace.Worker.Edges;
 

@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.Security.Cryptography;
-using Millrace.Core.Conversions;
 using Millrace.Core.Jobs;
 using Millrace.Core.Objects;
+using Millrace.Imaging.Conversions;
 using Millrace.Worker.Leases;
 
 namespace Millrace.Worker.Jobs;

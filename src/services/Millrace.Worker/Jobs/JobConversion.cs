@@ -1,10 +1,10 @@
-using Millrace.Core.Conversions;
-using Millrace.Core.Images;
 using Millrace.Core.Jobs;
-using Millrace.Core.Kernels;
 using Millrace.Core.Poison;
 using Millrace.Core.Tickets;
-using Millrace.Core.Transforms;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.KernelProtocol;
+using Millrace.Imaging.Transforms;
 using Millrace.Worker.Leases;
 
 namespace Millrace.Worker.Jobs;

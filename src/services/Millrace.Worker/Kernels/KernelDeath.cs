@@ -1,4 +1,4 @@
-using Millrace.Core.Conversions;
+using Millrace.Imaging.Conversions;
 
 namespace Millrace.Worker.Kernels;
 

@@ -3,8 +3,8 @@ using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Net.Sockets;
 using System.Text;
-using Millrace.Core.Conversions;
-using Millrace.Core.Kernels;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.KernelProtocol;
 
 namespace Millrace.Worker.Kernels;
 

@@ -1,9 +1,9 @@
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
-using Millrace.Core.Conversions;
-using Millrace.Core.Handover;
 using Millrace.Core.Retries;
 using Millrace.Core.Tickets;
+using Millrace.Core.WorkerProtocol;
+using Millrace.Imaging.Conversions;
 
 namespace Millrace.Worker.Leases;
 

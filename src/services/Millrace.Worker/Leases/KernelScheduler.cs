@@ -1,6 +1,6 @@
-using Millrace.Core.Conversions;
-using Millrace.Core.Handover;
 using Millrace.Core.Poison;
+using Millrace.Core.WorkerProtocol;
+using Millrace.Imaging.Conversions;
 using Millrace.Worker.Kernels;
 using Millrace.Worker.Pool;
 

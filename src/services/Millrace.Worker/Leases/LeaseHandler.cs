@@ -1,11 +1,11 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
-using Millrace.Core.Conversions;
-using Millrace.Core.Handover;
-using Millrace.Core.Images;
 using Millrace.Core.Retries;
 using Millrace.Core.Tickets;
-using Millrace.Core.Transforms;
+using Millrace.Core.WorkerProtocol;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
 using Millrace.Worker.Edges;
 
 namespace Millrace.Worker.Leases;

@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
+using Millrace.Core.Availability;
 using Millrace.Core.Poison;
-using Millrace.Core.Promises;
 using Millrace.Core.Telemetry;
 using Millrace.Core.Tickets;
 

@@ -1,5 +1,5 @@
-using Millrace.Core.Conversions;
 using Millrace.Core.Tickets;
+using Millrace.Imaging.Conversions;
 using Millrace.Worker.Kernels;
 
 namespace Millrace.Worker.Leases;

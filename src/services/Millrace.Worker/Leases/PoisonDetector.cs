@@ -1,8 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
-using Millrace.Core.Conversions;
 using Millrace.Core.Poison;
+using Millrace.Imaging.Conversions;
 using Millrace.Worker.Kernels;
 
 namespace Millrace.Worker.Leases;

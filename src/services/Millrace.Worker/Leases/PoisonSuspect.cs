@@ -1,8 +1,8 @@
-using Millrace.Core.Conversions;
-using Millrace.Core.Images;
 using Millrace.Core.Poison;
 using Millrace.Core.Tickets;
-using Millrace.Core.Transforms;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
 using Millrace.Worker.Kernels;
 
 namespace Millrace.Worker.Leases;

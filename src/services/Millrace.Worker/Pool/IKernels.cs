@@ -1,4 +1,4 @@
-using Millrace.Core.Conversions;
+using Millrace.Imaging.Conversions;
 using Millrace.Worker.Kernels;
 
 namespace Millrace.Worker.Pool;

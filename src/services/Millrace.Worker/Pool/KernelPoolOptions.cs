@@ -1,6 +1,6 @@
 using System.ComponentModel.DataAnnotations;
 using Microsoft.Extensions.Options;
-using Millrace.Core.Images;
+using Millrace.Imaging.Formats;
 using Millrace.Worker.Kernels;
 
 namespace Millrace.Worker.Pool;

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
-using Millrace.Core.Images;
-using Millrace.Core.Kernels;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.KernelProtocol;
 using Millrace.Worker.Kernels;
 
 namespace Millrace.Worker.Pool;

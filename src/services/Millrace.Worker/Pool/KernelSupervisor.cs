@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
-using Millrace.Core.Images;
 using Millrace.Core.Retries;
+using Millrace.Imaging.Formats;
 using Millrace.Worker.Kernels;
 
 namespace Millrace.Worker.Pool;

@@ -1,0 +1,98 @@
+using Millrace.Imaging.Formats;
+using Millrace.Urls;
+using Millrace.Urls.Imgproxy;
+using Millrace.Urls.Signing;
+
+namespace Millrace.Url;
+
+/// <summary>One part of a URL in words.</summary>
+/// <param name="Part">The part, or its name.</param>
+/// <param name="Meaning">What it means, or why it is refused.</param>
+/// <param name="IsRefused">Whether the URL would be refused for it.</param>
+internal sealed record UrlPart(string Part, string Meaning, bool IsRefused = false);
+
+/// <summary>Says part by part what the URL of a picture asks for.</summary>
+internal static class UrlExplanation
+{
+    private const string Example = "/plain/https://example.com/a";
+
+    /// <summary>The parts in their order, and what they come to.</summary>
+    public static IEnumerable<UrlPart> Of(PictureAddress address, UrlTerms terms, TimeProvider time)
+    {
+        yield return Signature(address, terms);
+        var options = address.Path[1..].Split('/').TakeWhile((segment, at) =>
+            segment.Contains(':', StringComparison.Ordinal) || (at == 0 && terms.Rules.OnlyPresets)).ToList();
+        var parts = options.ConvertAll(option => Option(option, address, terms.Rules));
+        foreach (var part in parts) yield return part;
+        var outcome = address.Info.Length > 0 ? OfInfo(address, terms, time) : OfPicture(address, terms, time);
+        foreach (var part in outcome)
+        {
+            // What is wrong with an option was said beside it.
+            if (!part.IsRefused || !parts.Exists(option => option.IsRefused)) yield return part;
+        }
+    }
+
+    private static UrlPart Signature(PictureAddress address, UrlTerms terms)
+    {
+        if (address.Signature is not { } signature) return new("signature", "none; millrace url sign makes one");
+        if (terms.Pairs.Count == 0 && terms.Trusted.Count == 0)
+            return new(signature, "signature, not checked: no key is known; name one with --key and --salt");
+        var path = new SignedPath(signature, address.Path);
+        return UrlSignature.IsValid(path, terms.Pairs, terms.SignatureSize, terms.Trusted)
+            ? new(signature, "signature, right")
+            : new(signature, "signature, wrong: no pair of key and salt makes it for this path", IsRefused: true);
+    }
+
+    private static UrlPart Option(string text, PictureAddress address, PictureUrlRules rules)
+    {
+        var alone = address with { Signature = null, Path = "/" + text + Example };
+        if (alone.Refusal(rules) is { } refusal) return new(text, $"refused: {refusal}", IsRefused: true);
+        if (rules.OnlyPresets) return new(text, "presets: " + Presets(text, rules));
+        var name = text.Split(':')[0];
+        var option = address.Info.Length > 0 ? InfoOptions.Find(name)! : PictureOptions.Find(name)!;
+        return new(text, option.Name == "preset"
+            ? $"{option.Name}: {Presets(text[(name.Length + 1)..], rules)}"
+            : $"{option.Name}: {option.Description}");
+    }
+
+    private static string Presets(string names, PictureUrlRules rules) =>
+        string.Join(", then ", names.Split(':').Select(name => $"{name} ({rules.Presets.GetValueOrDefault(name)})"));
+
+    private static IEnumerable<UrlPart> OfPicture(PictureAddress address, UrlTerms terms, TimeProvider time)
+    {
+        var reading = PictureUrlReader.Read(new SignedPath("-", address.Path), terms.Rules);
+        if (reading.Url is not { } url) return [Refused(reading.Refusal!)];
+        var format = url.Negotiable.Count > 0
+            ? $"{Names(url.Negotiable)} if the browser takes it, else {url.Format?.Name() ?? "that of the source"}"
+            : url.Format?.Name() ?? "that of the source";
+        // What holds for one format alone is known with it.
+        var transform = url is { Negotiable.Count: 0, Format: { } one } ? url.For(one) : url.Transform;
+        return
+        [
+            new("source", url.Source),
+            .. Expiry(url.ExpiresAt, time),
+            new("format", url.IsRaw ? "the source as it is" : format),
+            .. url.IsRaw ? Array.Empty<UrlPart>() : [new("by POST", $"/v1/images:convert?{transform}")],
+        ];
+    }
+
+    private static IEnumerable<UrlPart> OfInfo(PictureAddress address, UrlTerms terms, TimeProvider time)
+    {
+        var reading = PictureInfoReader.Read(new SignedPath("-", address.Path), terms.Rules);
+        return reading.Url is { } url
+            ? [new("source", url.Source), .. Expiry(url.ExpiresAt, time), new("tells", $"{url.Parts}")]
+            : [Refused(reading.Refusal!)];
+    }
+
+    private static UrlPart Refused(PictureUrlRefusal refusal) => new(refusal.Option, $"refused: {refusal}", true);
+
+    private static IEnumerable<UrlPart> Expiry(DateTimeOffset? expires, TimeProvider time)
+    {
+        if (expires is not { } end) yield break;
+        var isOver = end <= time.GetUtcNow();
+        yield return new("expires", $"{end:u}{(isOver ? ", which is over: refused" : "")}", isOver);
+    }
+
+    private static string Names(IEnumerable<ImageFormat> formats) =>
+        string.Join(" or ", formats.Select(format => format.Name()));
+}

@@ -1,0 +1,34 @@
+namespace Millrace.Imaging.Formats;
+
+/// <summary>
+/// Reads a PNG, and how many frames it has: those that its acTL chunk claims, which stands before the pixels.
+/// </summary>
+internal static class AnimatedPngHeader
+{
+    private const int FirstChunk = 8;
+    private const int ChunkFrame = 12;
+    private const int ChunksCap = 1024;
+
+    /// <summary>Reads sides, interlacing and frames.</summary>
+    public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
+    {
+        var outcome = PngHeader.Read(bytes);
+        return outcome.Header is { } header && Frames(bytes) is > 1 and var frames
+            ? outcome with { Header = header with { Frames = frames } }
+            : outcome;
+    }
+
+    private static int Frames(ReadOnlySpan<byte> bytes)
+    {
+        var reader = new ByteReader(bytes);
+        long position = FirstChunk;
+        for (var chunk = 0; chunk < ChunksCap && reader.TryUInt32(position, out var size); chunk++)
+        {
+            if (reader.Holds(position + 4, "IDAT"u8)) break;
+            if (reader.Holds(position + 4, "acTL"u8) && reader.TryUInt32(position + 8, out var frames))
+                return (int)Math.Min(frames, HeaderProbe.FramesCap);
+            position += ChunkFrame + (long)size;
+        }
+        return 1;
+    }
+}

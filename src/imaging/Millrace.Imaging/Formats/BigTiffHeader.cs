@@ -1,0 +1,61 @@
+namespace Millrace.Imaging.Formats;
+
+/// <summary>
+/// Reads a BigTIFF in either byte order, as <see cref="TiffHeader"/> does a classic one: numbers of eight bytes instead
+/// of four.
+/// </summary>
+internal static class BigTiffHeader
+{
+    private const int EntrySize = 20;
+    private const int EntriesCap = 4096;
+    private const ushort WidthTag = 256;
+    private const ushort HeightTag = 257;
+    private const ushort Short = 3;
+    private const ushort Long = 4;
+    private const ushort LongLong = 16;
+
+    /// <summary>Whether the bytes begin as a BigTIFF does.</summary>
+    public static bool Recognises(ReadOnlySpan<byte> bytes) =>
+        bytes.StartsWith("II+\0"u8) || bytes.StartsWith("MM\0+"u8);
+
+    /// <summary>Reads the first directory, and counts the others.</summary>
+    public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
+    {
+        var reader = new ByteReader(bytes, littleEndian: bytes[0] == (byte)'I');
+        if (!reader.TryUInt64(8, out var first) || Next(reader, first) is not { } next)
+            return ProbeOutcome.CutShort(ImageFormat.Tiff);
+        if (Side(reader, first, WidthTag) is not { } width || Side(reader, first, HeightTag) is not { } height)
+            return ProbeOutcome.Damaged("The first page of the TIFF data states no width or no height.");
+
+        // Directories that go back in the file could form a loop; none is known that has any.
+        var pages = 1;
+        for (var last = first; next > last && pages < HeaderProbe.FramesCap; pages++)
+        {
+            if (Next(reader, next) is not { } following) break;
+            (last, next) = (next, following);
+        }
+        return ProbeOutcome.Of(ImageFormat.Tiff, (long)width, (long)height, pages);
+    }
+
+    private static ulong? Side(ByteReader reader, ulong directory, ushort wanted)
+    {
+        reader.TryUInt64((long)directory, out var entries);
+        for (var i = 0; i < (int)entries; i++)
+        {
+            var entry = (long)directory + 8 + (i * EntrySize);
+            if (!reader.TryUInt16(entry, out var tag) || tag != wanted) continue;
+            reader.TryUInt16(entry + 2, out var type);
+            if (type == Short && reader.TryUInt16(entry + 12, out var small)) return small;
+            if (type == Long && reader.TryUInt32(entry + 12, out var middle)) return middle;
+            return type == LongLong && reader.TryUInt64(entry + 12, out var large)
+                ? Math.Min(large, long.MaxValue)
+                : null;
+        }
+        return null;
+    }
+
+    /// <summary>Offset of the directory after this one, 0 after the last; null where this one is not whole.</summary>
+    private static ulong? Next(ByteReader reader, ulong directory) =>
+        directory < (ulong)reader.Length && reader.TryUInt64((long)directory, out var entries) && entries <= EntriesCap
+        && reader.TryUInt64((long)directory + 8 + ((long)entries * EntrySize), out var next) ? next : null;
+}

@@ -1,0 +1,65 @@
+using static Millrace.Imaging.Formats.GifHeader;
+
+namespace Millrace.Imaging.Formats;
+
+/// <summary>
+/// Has cleared frames leave nothing behind, as browsers do. libvips leaves the file's background colour where the frame
+/// names no transparent one: so one is named that no pixel has.
+/// </summary>
+internal static class GifClearing
+{
+    private const int FrameFlags = 9;
+    private const byte Control = 0xF9;
+    private const int ControlFlags = 3;
+    private const int ControlColor = 6;
+    private const int RestoreBackground = 2;
+
+    /// <summary>
+    /// Names them where the next frame lets see what was left; not where pixels have all 256 colours.
+    /// </summary>
+    /// <param name="gif">The whole file.</param>
+    /// <returns>The same array where there is nothing to do; else a new one.</returns>
+    public static byte[] Apply(byte[] gif)
+    {
+        var reader = new ByteReader(gif, littleEndian: true);
+        long position = ScreenEnd + PaletteSize(reader, ScreenFlags);
+        var (repaired, control, cleared, frame) = (gif, 0L, 0L, 0L);
+        while (reader.TryByte(position, out var kind) && kind is Image or Extension)
+        {
+            if (kind == Image)
+            {
+                if (cleared > 0 && !CoversScreen(reader, position))
+                    repaired = Named(gif, repaired, cleared, Unused(gif, reader, frame));
+                (cleared, control, frame) = (IsClearedToColor(reader, control) ? control : 0, 0, position);
+            }
+            else if (reader.Holds(position + 1, [Control]))
+            {
+                control = position;
+            }
+            position = SkipBlock(reader, position, kind == Image);
+        }
+        return repaired;
+    }
+
+    private static byte[] Named(byte[] gif, byte[] repaired, long control, int color)
+    {
+        if (color < 0) return repaired;
+        if (ReferenceEquals(gif, repaired)) repaired = gif.ToArray();
+        repaired[control + ControlFlags] |= 1;
+        repaired[control + ControlColor] = (byte)color;
+        return repaired;
+    }
+
+    private static bool IsClearedToColor(ByteReader reader, long control) =>
+        control > 0 && reader.TryByte(control + ControlFlags, out var flags) && (flags & 1) == 0
+        && ((flags >> 2) & 7) == RestoreBackground;
+
+    // Negative: there is none.
+    private static int Unused(byte[] gif, ByteReader reader, long frame)
+    {
+        var data = (int)frame + DescriptorSize + PaletteSize(reader, frame + FrameFlags);
+        var used = new bool[GifCodes.ColorsMax];
+        GifCodes.Read(gif.AsSpan(data..(int)SkipBlock(reader, frame, isImage: true)), used);
+        return Array.IndexOf(used, false);
+    }
+}

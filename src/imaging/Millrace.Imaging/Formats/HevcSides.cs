@@ -1,0 +1,105 @@
+namespace Millrace.Imaging.Formats;
+
+/// <summary>Reads how large the pictures are that a decoder of HEVC is set up for (ITU-T H.265, 7.3.2.2).</summary>
+internal static class HevcSides
+{
+    private const int ArraysAt = 22;
+    private const int SequenceParameters = 33;
+    private const int UnitHeader = 2;
+    private const int UnitBytesMax = 256;
+    private const int ProfileBits = 88;
+    private const int LevelBits = 8;
+    private const int LayersMax = 8;
+
+    /// <summary>Pixels of the first sequence that is described; 0 when none is.</summary>
+    /// <param name="configuration">From the body of an hvcC box on (ISO/IEC 14496-15, 8.3.3.1).</param>
+    public static long Pixels(ReadOnlySpan<byte> configuration)
+    {
+        var reader = new ByteReader(configuration);
+        reader.TryByte(ArraysAt, out var arrays);
+        long position = ArraysAt + 1;
+        for (var array = 0; array < arrays; array++)
+        {
+            if (!reader.TryByte(position, out var kind) || !reader.TryUInt16(position + 1, out var units)) return 0;
+            position += 3;
+            for (var unit = 0; unit < units; unit++)
+            {
+                if (!reader.TryUInt16(position, out var length)) return 0;
+                if ((kind & 0x3F) == SequenceParameters)
+                    return Sequence(reader.Slice(position + 2 + UnitHeader, Math.Min((int)length, UnitBytesMax)));
+                position += 2 + length;
+            }
+        }
+        return 0;
+    }
+
+    private static long Sequence(ReadOnlySpan<byte> unit)
+    {
+        Span<byte> plain = stackalloc byte[UnitBytesMax];
+        var bits = new BitReader(plain[..Unescape(unit, plain)]);
+        bits.Take(4);
+        var layers = bits.Take(3);
+        bits.Take(1);
+        SkipLayers(ref bits, layers);
+        bits.TakeCounted();
+        if (bits.TakeCounted() == 3) bits.Take(1);
+        return Math.Min(bits.TakeCounted(), int.MaxValue) * Math.Min(bits.TakeCounted(), int.MaxValue);
+    }
+
+    private static void SkipLayers(ref BitReader bits, long layers)
+    {
+        bits.Skip(ProfileBits + LevelBits);
+        Span<long> present = stackalloc long[LayersMax];
+        for (var i = 0; i < layers; i++) present[i] = bits.Take(2);
+        if (layers > 0) bits.Skip((int)(LayersMax - layers) * 2);
+        for (var i = 0; i < layers; i++)
+        {
+            bits.Skip(((present[i] & 2) != 0 ? ProfileBits : 0) + ((present[i] & 1) != 0 ? LevelBits : 0));
+        }
+    }
+
+    // A 3 after two zeros stands for nothing.
+    private static int Unescape(ReadOnlySpan<byte> unit, Span<byte> plain)
+    {
+        var (length, zeros) = (0, 0);
+        foreach (var value in unit)
+        {
+            if (zeros >= 2 && value == 3)
+            {
+                zeros = 0;
+                continue;
+            }
+            zeros = value == 0 ? zeros + 1 : 0;
+            plain[length++] = value;
+        }
+        return length;
+    }
+
+    /// <summary>Takes bits from the highest of each byte on; zeros past the end.</summary>
+    private ref struct BitReader(ReadOnlySpan<byte> bytes)
+    {
+        private readonly ReadOnlySpan<byte> _bytes = bytes;
+        private int _position;
+
+        public void Skip(int count) => _position += count;
+
+        public long Take(int count)
+        {
+            long value = 0;
+            for (var i = 0; i < count; i++, _position++)
+            {
+                var at = _position / 8;
+                value = (value << 1) | (uint)(at < _bytes.Length ? (_bytes[at] >> (7 - (_position % 8))) & 1 : 0);
+            }
+            return value;
+        }
+
+        /// <summary>A number whose zeros in front say how long it is (9.2); 0 where that is too long.</summary>
+        public long TakeCounted()
+        {
+            var zeros = 0;
+            while (zeros < 32 && Take(1) == 0) zeros++;
+            return zeros < 32 ? (1L << zeros) - 1 + Take(zeros) : 0;
+        }
+    }
+}

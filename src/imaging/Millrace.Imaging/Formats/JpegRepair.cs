@@ -1,0 +1,165 @@
+namespace Millrace.Imaging.Formats;
+
+/// <summary>
+/// Puts right what cameras and programs write into JPEGs and viewers overlook, though libjpeg warns of it: so that a
+/// warning that is left means missing or broken pixels. No byte of pixels is touched.
+/// </summary>
+public static class JpegRepair
+{
+    private const int MarkerBytes = 2;
+    private const int ApplicationBody = MarkerBytes + 2;
+    private const int ScanLengthMin = 8;
+    private const int FrameComponents = ApplicationBody + 5;
+    private const int ZerosOfAHole = 16;
+    private const byte Jfif = 0xE0;
+    private const byte Adobe = 0xEE;
+    private const int JfifVersion = ApplicationBody + 5;
+    private const int AdobeTransform = ApplicationBody + 11;
+
+    /// <summary>
+    /// Drops stray bytes between segments, corrects the ranges that a sequential scan names, version and transform that
+    /// no standard knows, and adds an end marker where the file does not end with one. Zeros that a broken download
+    /// left behind the pixels are dropped too: they would decode to a grey rest.
+    /// </summary>
+    /// <param name="jpeg">The whole file.</param>
+    /// <returns>The same array where there is nothing to do; else a new one.</returns>
+    public static byte[] Apply(byte[] jpeg)
+    {
+        List<Range> kept = [new(0, MarkerBytes)];
+        var wrong = new List<(int At, byte Value)>();
+        if (!ReadHeader(jpeg, kept, wrong)) return jpeg;
+        var pixels = kept[^1].End.Value;
+        var whole = jpeg.AsSpan(pixels);
+        var body = whole.EndsWith(new byte[ZerosOfAHole]) ? whole.TrimEnd((byte)0) : whole;
+        var hasEnd = body is [.., 0xFF, JpegHeader.EndOfImage];
+        KeepScans(jpeg, pixels..(pixels + body.Length), kept);
+        var isStraight = kept.Sum(range => range.End.Value - range.Start.Value) == pixels + body.Length;
+        if (isStraight && wrong.Count == 0 && hasEnd) return jpeg;
+
+        var repaired = wrong.Count == 0 ? jpeg : jpeg.ToArray();
+        foreach (var (at, value) in wrong)
+        {
+            repaired[at] = value;
+        }
+        return Join(repaired, kept, hasEnd ? [] : [0xFF, JpegHeader.EndOfImage]);
+    }
+
+    /// <returns>False where there is no whole header before a scan: libjpeg says what is wrong.</returns>
+    private static bool ReadHeader(byte[] jpeg, List<Range> kept, List<(int At, byte Value)> wrong)
+    {
+        var (position, frame, adobe) = (MarkerBytes, default(byte), -1);
+        while (JpegHeader.NextMarker(jpeg, ref position) is { } marker and not JpegHeader.EndOfImage)
+        {
+            var start = position - MarkerBytes;
+            if (!TryPass(jpeg, marker, ref position)) return false;
+            kept.Add(start..position);
+            if (JpegHeader.IsFrameHeader(marker))
+            {
+                if (!IsWholeFrame(jpeg, start, position)) return false;
+                frame = marker;
+            }
+            if (marker == Jfif) JudgeVersion(jpeg, start, position, wrong);
+            if (marker == Adobe) adobe = TransformOf(jpeg, start, position) ?? adobe;
+            if (marker != JpegHeader.StartOfScan) continue;
+            JudgeTransform(jpeg, adobe, start, wrong);
+            if (frame is 0xC0 or 0xC1 or 0xC9) JudgeScans(jpeg, start, wrong);
+            return true;
+        }
+        return false;
+    }
+
+    private static bool TryPass(byte[] jpeg, byte marker, ref int position)
+    {
+        if (JpegHeader.IsBare(marker)) return true;
+        if (!new ByteReader(jpeg).TryUInt16(position, out var length) || length < 2) return false;
+        position += length;
+        return position <= jpeg.Length;
+    }
+
+    // Its length follows from its components: where it does not, what comes behind is part of it.
+    private static bool IsWholeFrame(byte[] jpeg, int start, int end) =>
+        new ByteReader(jpeg).TryByte(start + FrameComponents, out var count) && end - start == FrameBytes(count);
+
+    private static void JudgeVersion(byte[] jpeg, int start, int end, List<(int At, byte Value)> wrong)
+    {
+        var reader = new ByteReader(jpeg);
+        var isJfif = start + JfifVersion < end && reader.Holds(start + ApplicationBody, "JFIF\0"u8);
+        if (isJfif && reader.TryByte(start + JfifVersion, out var version) && version is 0 or > 2)
+            wrong.Add((start + JfifVersion, 1));
+    }
+
+    private static int? TransformOf(byte[] jpeg, int start, int end) =>
+        new ByteReader(jpeg).Holds(start + ApplicationBody, "Adobe"u8) && start + AdobeTransform < end
+            ? start + AdobeTransform
+            : null;
+
+    private static int FrameBytes(int components) => FrameComponents + 1 + (3 * components);
+
+    // What libjpeg takes an unknown one for: YCbCr of three colours, YCCK of four.
+    private static void JudgeTransform(byte[] jpeg, int adobe, int scan, List<(int At, byte Value)> wrong)
+    {
+        var reader = new ByteReader(jpeg);
+        if (!reader.TryByte(adobe, out var transform) || transform <= 2) return;
+        reader.TryByte(scan + ApplicationBody, out var colors);
+        wrong.Add((adobe, colors == 4 ? (byte)2 : (byte)1));
+    }
+
+    /// <summary>
+    /// A sequential scan has all coefficients, 0 to 63; Samsung's phones say that it has the first. Where the first
+    /// scan is right, so are the others.
+    /// </summary>
+    private static void JudgeScans(byte[] jpeg, int start, List<(int At, byte Value)> wrong)
+    {
+        var position = start;
+        var reader = new ByteReader(jpeg);
+        while (JpegHeader.NextMarker(jpeg, ref position) is { } marker and not JpegHeader.EndOfImage)
+        {
+            if (JpegHeader.IsBare(marker)) continue;
+            if (!reader.TryUInt16(position, out var length)) return;
+            var end = position + Math.Max((int)length, 2);
+            if (marker == JpegHeader.StartOfScan && length >= ScanLengthMin && end <= jpeg.Length)
+            {
+                if (jpeg.AsSpan(end - 3, 3).SequenceEqual<byte>([0, 63, 0])) return;
+                wrong.AddRange([(end - 3, 0), (end - 2, 63), (end - 1, 0)]);
+            }
+            position = Math.Min(end, jpeg.Length);
+        }
+    }
+
+    // Behind a scan's header stand its pixels, whatever those are; behind a table the next marker has to.
+    private static void KeepScans(byte[] jpeg, Range scans, List<Range> kept)
+    {
+        var hasFurther = HasFurtherScans(jpeg, kept);
+        var (start, end, last) = (scans.Start.Value, scans.Start.Value, scans.End.Value);
+        var (position, isInScan) = (start, true);
+        while (hasFurther && JpegHeader.NextMarker(jpeg, ref position) is { } marker and not JpegHeader.EndOfImage)
+        {
+            if (JpegHeader.IsBare(marker)) continue;
+            var at = position - MarkerBytes;
+            if (!isInScan && at > end)
+            {
+                kept.Add(start..end);
+                start = at;
+            }
+            if (!TryPass(jpeg, marker, ref position) || position > last) break;
+            (end, isInScan) = (position, marker == JpegHeader.StartOfScan);
+        }
+        kept.Add(start..last);
+    }
+
+    // Progressive, or colour by colour. The last segment that is kept is the first scan's header.
+    private static bool HasFurtherScans(byte[] jpeg, List<Range> kept) =>
+        kept.Exists(segment => jpeg[segment.Start.Value + 1] is 0xC2 or 0xCA)
+        || new ByteReader(jpeg).Holds(kept[^1].Start.Value + ApplicationBody, [1]);
+
+    private static byte[] Join(byte[] jpeg, List<Range> kept, ReadOnlySpan<byte> end)
+    {
+        using var joined = new MemoryStream(jpeg.Length + end.Length);
+        foreach (var range in kept)
+        {
+            joined.Write(jpeg.AsSpan(range));
+        }
+        joined.Write(end);
+        return joined.ToArray();
+    }
+}

@@ -1,0 +1,104 @@
+namespace Millrace.Imaging.Formats;
+
+/// <summary>
+/// Reads the sides of a JPEG XL from the first bits of its codestream (ISO/IEC 18181-1), which stands by itself or in
+/// boxes. Always one frame: of an animation the first is read.
+/// </summary>
+internal static class JxlHeader
+{
+    private const int BoxesCap = 1024;
+
+    // Bits of a side, by two bits before it.
+    private static ReadOnlySpan<byte> SideBits => [9, 13, 18, 30];
+
+    // Width for height, by three bits; none is the first.
+    private static readonly (uint Width, uint Height)[] Ratios =
+        [(0, 1), (1, 1), (12, 10), (4, 3), (3, 2), (16, 9), (5, 4), (2, 1)];
+
+    /// <summary>Whether the bytes begin as a codestream or as a file of boxes does.</summary>
+    public static bool Recognises(ReadOnlySpan<byte> bytes) =>
+        bytes is [0xFF, 0x0A, ..] || bytes.StartsWith((ReadOnlySpan<byte>)[0, 0, 0, 12, .. "JXL "u8]);
+
+    /// <summary>Reads the sides.</summary>
+    public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
+    {
+        var codestream = Codestream(bytes);
+        if (codestream.Length < 2) return ProbeOutcome.CutShort(ImageFormat.Jxl);
+        var bits = new BitReader(codestream[2..]);
+        var isSmall = bits.Take(1) == 1;
+        var height = Side(ref bits, isSmall);
+        var (across, down) = Ratios[bits.Take(3)];
+        var width = across == 0 ? Side(ref bits, isSmall) : height * across / down;
+        return bits.IsPastEnd
+            ? ProbeOutcome.CutShort(ImageFormat.Jxl)
+            : ProbeOutcome.Of(ImageFormat.Jxl, width, height);
+    }
+
+    /// <summary>
+    /// Whether there is more than the colours, which transparency may be; also where that stands behind what is not
+    /// looked at.
+    /// </summary>
+    public static bool HasMoreChannels(ReadOnlySpan<byte> bytes)
+    {
+        var codestream = Codestream(bytes);
+        if (codestream.Length < 2) return true;
+        var bits = new BitReader(codestream[2..]);
+        var isSmall = bits.Take(1) == 1;
+        Side(ref bits, isSmall);
+        if (bits.Take(3) == 0) Side(ref bits, isSmall);
+        var isUsual = bits.Take(1) == 1;
+        if (isUsual) return false;
+        if (bits.Take(1) == 1)
+        {
+            // The turn, then whether other sides, a preview and an animation follow.
+            bits.Take(3);
+            if (bits.Take(3) != 0) return true;
+        }
+        SkipDepth(ref bits);
+        return bits.Take(2) != 0;
+    }
+
+    private static void SkipDepth(ref BitReader bits)
+    {
+        var hasPoint = bits.Take(1) == 1;
+        if (bits.Take(2) == 3) bits.Take(6);
+        if (hasPoint) bits.Take(4);
+        bits.Take(1);
+    }
+
+    private static long Side(ref BitReader bits, bool isSmall) =>
+        isSmall ? (bits.Take(5) + 1) * 8 : bits.Take(SideBits[(int)bits.Take(2)]) + 1;
+
+    /// <summary>A codestream in parts has its beginning in the first, after four bytes with a number.</summary>
+    private static ReadOnlySpan<byte> Codestream(ReadOnlySpan<byte> bytes)
+    {
+        if (bytes is [0xFF, ..]) return bytes;
+        var walk = new BoxWalk(bytes, BoxesCap);
+        while (walk.TryNext(out var box))
+        {
+            if (box.Is("jxlc"u8)) return box.Body;
+            if (box.Is("jxlp"u8)) return new ByteReader(box.Body).From(4);
+        }
+        return [];
+    }
+
+    /// <summary>Takes bits from the lowest of each byte on; zeros past the end.</summary>
+    private ref struct BitReader(ReadOnlySpan<byte> bytes)
+    {
+        private readonly ReadOnlySpan<byte> _bytes = bytes;
+        private int _position;
+
+        public readonly bool IsPastEnd => _position > _bytes.Length * 8;
+
+        public long Take(int count)
+        {
+            long value = 0;
+            for (var i = 0; i < count; i++, _position++)
+            {
+                var at = _position / 8;
+                if (at < _bytes.Length) value |= (long)((_bytes[at] >> (_position % 8)) & 1) << i;
+            }
+            return value;
+        }
+    }
+}

@@ -1,0 +1,48 @@
+using System.Globalization;
+using System.Text;
+
+namespace Millrace.Imaging.Formats;
+
+/// <summary>
+/// Reads the size of a PDF's pages in points, 1/72 inch, each of which is a pixel where a transform names no size. It
+/// is that of the first media box that stands in plain text; newer files compress it, and are told to be of letter
+/// size. The kernel asks the page itself before it draws.
+/// </summary>
+internal static class PdfHeader
+{
+    private const int BoxBytesMax = 100;
+    private const int LetterWidth = 612;
+    private const int LetterHeight = 792;
+
+    /// <summary>Whether the bytes begin as a PDF does.</summary>
+    public static bool Recognises(ReadOnlySpan<byte> bytes) => bytes.StartsWith("%PDF-"u8);
+
+    /// <summary>Reads the size of a page.</summary>
+    public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
+    {
+        var (width, height) = MediaBox(bytes) ?? (LetterWidth, LetterHeight);
+        return ProbeOutcome.Of(ImageFormat.Pdf, width, height);
+    }
+
+    private static (long Width, long Height)? MediaBox(ReadOnlySpan<byte> bytes)
+    {
+        var name = bytes.IndexOf("/MediaBox"u8);
+        if (name < 0) return null;
+        var box = new ByteReader(bytes).Slice(name, BoxBytesMax);
+        var (start, end) = (box.IndexOf((byte)'['), box.IndexOf((byte)']'));
+        if (start < 0 || end < start) return null;
+        var numbers = Encoding.Latin1.GetString(box[(start + 1)..end])
+            .Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
+        var corners = new double[4];
+        if (numbers.Length != corners.Length) return null;
+        for (var i = 0; i < corners.Length; i++)
+        {
+            if (!double.TryParse(numbers[i], NumberStyles.Float, CultureInfo.InvariantCulture, out corners[i]))
+                return null;
+        }
+        var (width, height) = (Math.Abs(corners[2] - corners[0]), Math.Abs(corners[3] - corners[1]));
+        return width is >= 1 and < int.MaxValue && height is >= 1 and < int.MaxValue
+            ? ((long)Math.Ceiling(width), (long)Math.Ceiling(height))
+            : null;
+    }
+}

@@ -1,0 +1,113 @@
+using System.Globalization;
+using System.Text;
+
+namespace Millrace.Imaging.Formats;
+
+/// <summary>
+/// Reads the size of an SVG from its root element, in CSS pixels: width and height, or the view box where those are
+/// missing or parts of a page. The kernel asks the drawing itself before it draws.
+/// </summary>
+internal static class SvgHeader
+{
+    // Editors write long comments and tables of entities before the root.
+    private const int Window = 64 * 1024;
+    private const int DefaultWidth = 300;
+    private const int DefaultHeight = 150;
+
+    private static readonly (string Unit, double Pixels)[] Units =
+    [
+        ("px", 1), ("pt", 96 / 72.0), ("pc", 16), ("mm", 96 / 25.4), ("cm", 96 / 2.54), ("in", 96), ("em", 16),
+        ("ex", 8), ("", 1),
+    ];
+
+    // What may stand before the root, by how it begins and ends.
+    private static readonly (string Start, string End)[] Prolog = [("<!--", "-->"), ("<?", "?>"), ("<!", ">")];
+
+    /// <summary>Whether the first element is one named svg.</summary>
+    public static bool Recognises(ReadOnlySpan<byte> bytes) => Root(bytes) is not null;
+
+    /// <summary>Reads the size.</summary>
+    public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
+    {
+        var root = Root(bytes) ?? "";
+        var box = Attribute(root, "viewBox").Split([' ', ',', '\t', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries);
+        var (boxWidth, boxHeight) = box.Length == 4 ? (Number(box[2]), Number(box[3])) : (null, null);
+        var (width, height) = (Length(Attribute(root, "width")), Length(Attribute(root, "height")));
+        var ratio = boxWidth / boxHeight;
+        return ProbeOutcome.Of(
+            ImageFormat.Svg,
+            Side(width ?? (height * ratio) ?? boxWidth ?? DefaultWidth),
+            Side(height ?? (width / ratio) ?? boxHeight ?? DefaultHeight));
+    }
+
+    private static long Side(double length) => (long)Math.Clamp(Math.Ceiling(length), 1, uint.MaxValue);
+
+    /// <summary>The attributes of the root element; null when that is no svg, or there is none.</summary>
+    private static string? Root(ReadOnlySpan<byte> bytes)
+    {
+        var start = bytes.IndexOfAnyExcept(" \t\r\n"u8);
+        if (start < 0 || bytes[start] is not ((byte)'<' or 0xEF or 0xFE or 0xFF)) return null;
+        var text = Text(bytes[..Math.Min(bytes.Length, Window)]).TrimStart('\uFEFF').TrimStart();
+        while (AfterProlog(text) is { } rest)
+        {
+            text = rest;
+        }
+        var name = text.IndexOfAny([' ', '\t', '\r', '\n', '/', '>']);
+        if (name < 0 || text[0] != '<') return null;
+        var local = text[(text[..name].LastIndexOf(':') is > 0 and var colon ? colon + 1 : 1)..name];
+        return local.Equals("svg", StringComparison.OrdinalIgnoreCase) ? text[name..] : null;
+    }
+
+    private static string Text(ReadOnlySpan<byte> window) => window switch
+    {
+        [0xFF, 0xFE, ..] => Encoding.Unicode.GetString(window),
+        [0xFE, 0xFF, ..] => Encoding.BigEndianUnicode.GetString(window),
+        _ => Encoding.UTF8.GetString(window),
+    };
+
+    private static string? AfterProlog(string text)
+    {
+        foreach (var (start, end) in Prolog)
+        {
+            if (!text.StartsWith(start, StringComparison.Ordinal)) continue;
+            // A document type may declare entities, in brackets.
+            var from = start == "<!" && text.IndexOfAny(['[', '>']) is >= 0 and var first && text[first] == '['
+                ? text.IndexOf(']', first)
+                : 0;
+            var stop = from < 0 ? -1 : text.IndexOf(end, from, StringComparison.Ordinal);
+            return stop < 0 ? "" : text[(stop + end.Length)..].TrimStart();
+        }
+        return null;
+    }
+
+    /// <summary>The value of the root's attribute of that name; empty where it has none.</summary>
+    private static string Attribute(string tag, string name)
+    {
+        var at = 0;
+        while (tag.IndexOfAny(['=', '>'], at) is >= 0 and var equals && tag[equals] == '=')
+        {
+            var open = tag.IndexOfAny(['"', '\''], equals);
+            var close = open < 0 ? -1 : tag.IndexOf(tag[open], open + 1);
+            if (close < 0) return "";
+            if (tag.AsSpan(at, equals - at).Trim().SequenceEqual(name)) return tag[(open + 1)..close];
+            at = close + 1;
+        }
+        return "";
+    }
+
+    /// <summary>Null for what is missing, no length, or a part of something.</summary>
+    private static double? Length(string text)
+    {
+        var trimmed = text.Trim();
+        foreach (var (unit, pixels) in Units)
+        {
+            if (trimmed.EndsWith(unit, StringComparison.OrdinalIgnoreCase))
+                return Number(trimmed[..^unit.Length]) * pixels;
+        }
+        return null;
+    }
+
+    private static double? Number(string text) =>
+        double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
+        && number is > 0 and < uint.MaxValue ? number : null;
+}

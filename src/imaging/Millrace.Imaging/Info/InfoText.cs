@@ -1,0 +1,160 @@
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using Millrace.Imaging.Formats;
+
+namespace Millrace.Imaging.Info;
+
+/// <summary>Writes what is told of a picture, in the names that imgproxy has for it.</summary>
+public static class InfoText
+{
+    // It is no page: what HTML reads otherwise may stand as it is.
+    private static readonly JsonWriterOptions Options = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+
+    /// <summary>The JSON.</summary>
+    /// <param name="parts">What was asked for.</param>
+    /// <param name="header">What the image is.</param>
+    /// <param name="bytes">Its length.</param>
+    /// <param name="found">What a kernel has found.</param>
+    /// <param name="hashes">Of its bytes, in hexadecimal, by name.</param>
+    public static byte[] Write(
+        InfoParts parts, ImageHeader header, long bytes, ImageFacts found,
+        IReadOnlyDictionary<string, string> hashes)
+    {
+        using var text = new MemoryStream();
+        using (var json = new Utf8JsonWriter(text, Options))
+        {
+            json.WriteStartObject();
+            WriteFile(json, parts, header, bytes, found);
+            WriteNumbers(json, parts, header, found);
+            WriteMetadata(json, parts, found);
+            WriteColors(json, found);
+            if (hashes.Count > 0) WriteTexts(json, "hashsums", hashes);
+            json.WriteEndObject();
+        }
+        return text.ToArray();
+    }
+
+    private static void WriteFile(
+        Utf8JsonWriter json, InfoParts parts, ImageHeader header, long bytes, ImageFacts found)
+    {
+        if (parts.HasFlag(InfoParts.Format))
+        {
+            json.WriteString("format", header.Format.Name());
+            json.WriteString("mime_type", header.Format.MediaType());
+        }
+        if (parts.HasFlag(InfoParts.Dimensions))
+        {
+            json.WriteNumber("width", header.Width);
+            json.WriteNumber("height", header.Height);
+            json.WriteNumber("orientation", found.Orientation);
+        }
+        if (parts.HasFlag(InfoParts.Size)) json.WriteNumber("size", bytes);
+    }
+
+    private static void WriteNumbers(Utf8JsonWriter json, InfoParts parts, ImageHeader header, ImageFacts found)
+    {
+        if (found.ColorSpace is { } space) json.WriteString("colorspace", space);
+        if (found.Bands is { } bands) json.WriteNumber("bands", bands);
+        if (found.SampleFormat is { } format) json.WriteString("sample_format", format);
+        if (parts.HasFlag(InfoParts.Pages)) json.WriteNumber("pages_number", header.Frames);
+        if (found.HasAlpha is { } alpha) json.WriteBoolean("has_alpha", alpha);
+        if (found.HasTransparency is { } transparency) json.WriteBoolean("has_transparency", transparency);
+    }
+
+    private static void WriteMetadata(Utf8JsonWriter json, InfoParts parts, ImageFacts found)
+    {
+        if (parts.HasFlag(InfoParts.Exif))
+        {
+            var fields = ExifFields.Read(
+                found.Exif ?? new Dictionary<string, string>(), parts.HasFlag(InfoParts.ExifNames));
+            WriteTexts(json, "exif", fields);
+        }
+        if (parts.HasFlag(InfoParts.Iptc))
+        {
+            var iptc = IptcBlock.Read(found.Iptc);
+            WriteValue(json, "iptc", iptc.Fields);
+            if (iptc.Resolution is { } resolution) Write(json, resolution);
+        }
+        if (parts.HasFlag(InfoParts.Xmp)) WriteValue(json, "xmp", XmpFields.Read(found.Xmp ?? []));
+    }
+
+    private static void WriteColors(Utf8JsonWriter json, ImageFacts found)
+    {
+        if (found.Palette is { } palette)
+        {
+            json.WriteStartArray("palette");
+            foreach (var color in palette) Write(json, color, hasAlpha: true);
+            json.WriteEndArray();
+        }
+        if (found.Average is { } average)
+        {
+            json.WritePropertyName("average");
+            Write(json, average, hasAlpha: true);
+        }
+        if (found.DominantColors is { } colors)
+        {
+            json.WriteStartObject("dominant_colors");
+            foreach (var (name, color) in colors.OrderBy(each => each.Key, StringComparer.Ordinal))
+            {
+                json.WritePropertyName(name);
+                Write(json, color, hasAlpha: false);
+            }
+            json.WriteEndObject();
+        }
+        if (found.Blurhash is { } blurhash) json.WriteString("blurhash", blurhash);
+        if (found.Thumbhash is { } thumbhash) json.WriteBase64String("thumbhash", thumbhash);
+    }
+
+    private static void Write(Utf8JsonWriter json, InfoColor color, bool hasAlpha)
+    {
+        json.WriteStartObject();
+        json.WriteNumber("R", color.R);
+        json.WriteNumber("G", color.G);
+        json.WriteNumber("B", color.B);
+        if (hasAlpha) json.WriteNumber("A", color.A);
+        json.WriteEndObject();
+    }
+
+    private static void Write(Utf8JsonWriter json, PhotoshopResolution resolution)
+    {
+        json.WriteStartObject("photoshop");
+        json.WriteStartObject("resolution");
+        json.WriteNumber("XResolution", resolution.X);
+        json.WriteString("XResolutionUnit", resolution.XUnit);
+        json.WriteString("WidthUnit", resolution.WidthUnit);
+        json.WriteNumber("YResolution", resolution.Y);
+        json.WriteString("YResolutionUnit", resolution.YUnit);
+        json.WriteString("HeightUnit", resolution.HeightUnit);
+        json.WriteEndObject();
+        json.WriteEndObject();
+    }
+
+    private static void WriteTexts(Utf8JsonWriter json, string name, IReadOnlyDictionary<string, string> texts)
+    {
+        json.WriteStartObject(name);
+        foreach (var (key, text) in texts) json.WriteString(key, text);
+        json.WriteEndObject();
+    }
+
+    // A text, a list or a structure of such.
+    private static void WriteValue(Utf8JsonWriter json, string? name, object value)
+    {
+        if (name is not null) json.WritePropertyName(name);
+        switch (value)
+        {
+            case IReadOnlyDictionary<string, object> structure:
+                json.WriteStartObject();
+                foreach (var (key, part) in structure) WriteValue(json, key, part);
+                json.WriteEndObject();
+                break;
+            case IEnumerable<object> list:
+                json.WriteStartArray();
+                foreach (var part in list) WriteValue(json, null, part);
+                json.WriteEndArray();
+                break;
+            default:
+                json.WriteStringValue((string)value);
+                break;
+        }
+    }
+}

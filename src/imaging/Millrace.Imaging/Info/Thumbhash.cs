@@ -1,0 +1,113 @@
+namespace Millrace.Imaging.Info;
+
+/// <summary>
+/// Writes a ThumbHash (evanw.github.io/thumbhash): a blurred picture with its ratio and transparency in some 25 bytes,
+/// as weights of cosines of lightness, two colour differences and alpha. Pure.
+/// </summary>
+public static class Thumbhash
+{
+    /// <summary>The bytes.</summary>
+    /// <param name="pixels">At most 100 a side, as the form has it.</param>
+    public static byte[] Of(PixelView pixels)
+    {
+        var average = Average(pixels, out var hasAlpha);
+        var (lightness, yellow, red, alpha) = Channels(pixels, average);
+        var (width, height) = (pixels.Width, pixels.Height);
+        var finest = hasAlpha ? 5 : 7;
+        var across = Side(width);
+        var down = Side(height);
+        var l = Wave.Of(lightness, width, height, Math.Max(3, across), Math.Max(3, down));
+        var p = Wave.Of(yellow, width, height, 3, 3);
+        var q = Wave.Of(red, width, height, 3, 3);
+        var isWide = width > height;
+        var bytes = new List<byte>();
+        Put(Round(63 * l.Constant) | Round(31.5 + 31.5 * p.Constant) << 6 | Round(31.5 + 31.5 * q.Constant) << 12
+            | Round(31 * l.Scale) << 18 | (hasAlpha ? 1 << 23 : 0), 3);
+        Put((isWide ? down : across) | Round(63 * p.Scale) << 3 | Round(63 * q.Scale) << 9 | (isWide ? 1 << 15 : 0), 2);
+        List<double> varying = [.. l.Varying, .. p.Varying, .. q.Varying];
+        if (hasAlpha)
+        {
+            var a = Wave.Of(alpha, width, height, 5, 5);
+            Put(Round(15 * a.Constant) | Round(15 * a.Scale) << 4, 1);
+            varying.AddRange(a.Varying);
+        }
+        for (var i = 0; i < varying.Count; i += 2)
+            Put(Round(15 * varying[i]) | (i + 1 < varying.Count ? Round(15 * varying[i + 1]) << 4 : 0), 1);
+        return [.. bytes];
+
+        int Side(int length) => Math.Max(1, Round((double)finest * length / Math.Max(width, height)));
+
+        void Put(int value, int count)
+        {
+            for (var i = 0; i < count; i++) bytes.Add((byte)(value >> (8 * i)));
+        }
+    }
+
+    private static int Round(double value) => (int)Math.Floor(value + 0.5);
+
+    private static (double Red, double Green, double Blue) Average(PixelView pixels, out bool hasAlpha)
+    {
+        var (red, green, blue, alpha) = (0d, 0d, 0d, 0d);
+        for (var i = 0; i < pixels.Count; i++)
+        {
+            var (pixel, opacity) = (pixels[i], pixels[i].A / 255d);
+            (red, green) = (red + opacity / 255 * pixel.R, green + opacity / 255 * pixel.G);
+            (blue, alpha) = (blue + opacity / 255 * pixel.B, alpha + opacity);
+        }
+        hasAlpha = alpha < pixels.Count;
+        return alpha == 0 ? default : (red / alpha, green / alpha, blue / alpha);
+    }
+
+    // What is transparent lies on the average colour.
+    private static (double[] Lightness, double[] Yellow, double[] Red, double[] Alpha) Channels(
+        PixelView pixels, (double Red, double Green, double Blue) below)
+    {
+        var (lightness, yellow) = (new double[pixels.Count], new double[pixels.Count]);
+        var (redness, alpha) = (new double[pixels.Count], new double[pixels.Count]);
+        for (var i = 0; i < pixels.Count; i++)
+        {
+            var (pixel, opacity) = (pixels[i], pixels[i].A / 255d);
+            var red = below.Red * (1 - opacity) + opacity / 255 * pixel.R;
+            var green = below.Green * (1 - opacity) + opacity / 255 * pixel.G;
+            var blue = below.Blue * (1 - opacity) + opacity / 255 * pixel.B;
+            (lightness[i], yellow[i]) = ((red + green + blue) / 3, (red + green) / 2 - blue);
+            (redness[i], alpha[i]) = (red - green, opacity);
+        }
+        return (lightness, yellow, redness, alpha);
+    }
+
+    /// <summary>One channel as weights of cosines.</summary>
+    /// <param name="Constant">Its average.</param>
+    /// <param name="Varying">The others, 0 to 1 where 0.5 is none.</param>
+    /// <param name="Scale">The largest of these before that.</param>
+    private sealed record Wave(double Constant, double[] Varying, double Scale)
+    {
+        public static Wave Of(double[] channel, int width, int height, int across, int down)
+        {
+            var (constant, varying) = (0d, new List<double>());
+            for (var y = 0; y < down; y++)
+            {
+                for (var x = 0; x * down < across * (down - y); x++)
+                {
+                    var factor = Factor(channel, width, height, x, y);
+                    if (x == 0 && y == 0) constant = factor;
+                    else varying.Add(factor);
+                }
+            }
+            var scale = varying.Select(Math.Abs).DefaultIfEmpty(0).Max();
+            return new(constant, [.. varying.Select(each => scale == 0 ? each : 0.5 + 0.5 / scale * each)], scale);
+        }
+
+        private static double Factor(double[] channel, int width, int height, int x, int y)
+        {
+            var sum = 0d;
+            for (var row = 0; row < height; row++)
+            {
+                var down = Math.Cos(Math.PI / height * y * (row + 0.5));
+                for (var column = 0; column < width; column++)
+                    sum += channel[row * width + column] * Math.Cos(Math.PI / width * x * (column + 0.5)) * down;
+            }
+            return sum / (width * height);
+        }
+    }
+}

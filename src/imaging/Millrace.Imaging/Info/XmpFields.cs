@@ -1,0 +1,100 @@
+using System.Xml;
+using System.Xml.Linq;
+
+namespace Millrace.Imaging.Info;
+
+/// <summary>
+/// Reads XMP: texts, lists and structures by the prefixes of their namespaces. Never throws for what a file holds.
+/// </summary>
+public static class XmpFields
+{
+    private const int DepthMax = 16;
+    private const int LevelsMax = 64;
+    private const int CharactersMax = 1 << 20;
+    private static readonly XNamespace Rdf = "http://www.w3.org/1999/02/22-rdf-syntax-ns#";
+
+    private static readonly XmlReaderSettings Settings = new()
+    {
+        DtdProcessing = DtdProcessing.Prohibit,
+        XmlResolver = null,
+        CloseInput = true,
+        MaxCharactersInDocument = CharactersMax,
+        IgnoreComments = true,
+        IgnoreProcessingInstructions = true,
+    };
+
+    /// <summary>
+    /// By prefix: by name a text, a list of such values, or a structure by name; empty where it cannot be read.
+    /// </summary>
+    public static IReadOnlyDictionary<string, object> Read(byte[] xml)
+    {
+        try
+        {
+            if (IsTooDeep(xml)) return new Dictionary<string, object>();
+            using var reader = Open(xml);
+            return XDocument.Load(reader).Descendants(Rdf + "Description")
+                .Where(each => each.Parent?.Name == Rdf + "RDF")
+                .Aggregate(new Dictionary<string, object>(), Take);
+        }
+        catch (XmlException)
+        {
+            return new Dictionary<string, object>();
+        }
+    }
+
+    // Of a document that is, .NET takes the texts by calls within calls, and no exception ends a stack that is full.
+    private static bool IsTooDeep(byte[] xml)
+    {
+        using var reader = Open(xml);
+        while (reader.Read())
+        {
+            if (reader.Depth > LevelsMax) return true;
+        }
+        return false;
+    }
+
+    // What stands in a file may end with zeros.
+    private static XmlReader Open(byte[] xml) =>
+        XmlReader.Create(new MemoryStream(xml, 0, xml.AsSpan().TrimEnd((byte)0).Length), Settings);
+
+    private static Dictionary<string, object> Take(Dictionary<string, object> found, XElement description)
+    {
+        foreach (var (name, value) in Properties(description, depth: 0))
+        {
+            // A namespace may be declared at the property itself.
+            var prefix = description.GetPrefixOfNamespace(name.Namespace)
+                ?? description.Element(name)?.GetPrefixOfNamespace(name.Namespace);
+            if (string.IsNullOrEmpty(prefix)) continue;
+            if (!found.TryGetValue(prefix, out var known)) found[prefix] = known = new Dictionary<string, object>();
+            ((Dictionary<string, object>)known)[name.LocalName] = value;
+        }
+        return found;
+    }
+
+    private static IEnumerable<(XName Name, object Value)> Properties(XElement element, int depth)
+    {
+        foreach (var attribute in element.Attributes())
+        {
+            var isMeta = attribute.IsNamespaceDeclaration || attribute.Name.Namespace == Rdf
+                || attribute.Name.Namespace == XNamespace.Xml;
+            if (!isMeta) yield return (attribute.Name, attribute.Value);
+        }
+        foreach (var child in element.Elements()) yield return (child.Name, Value(child, depth + 1));
+    }
+
+    private static object Value(XElement element, int depth)
+    {
+        if (depth > DepthMax) return "";
+        // Of texts in several languages the first is the default.
+        if (element.Element(Rdf + "Alt") is { } languages)
+            return languages.Elements(Rdf + "li").Select(each => Value(each, depth + 1)).FirstOrDefault("");
+        if ((element.Element(Rdf + "Seq") ?? element.Element(Rdf + "Bag")) is { } list)
+            return list.Elements(Rdf + "li").Select(each => Value(each, depth + 1)).ToList();
+        var structure = element.Element(Rdf + "Description") ?? element;
+        var properties = Properties(structure, depth).ToList();
+        return properties.Count == 0
+            ? element.Value
+            : properties.GroupBy(each => each.Name.LocalName)
+                .ToDictionary(each => each.Key, each => each.Last().Value);
+    }
+}

@@ -1,0 +1,66 @@
+namespace Millrace.Imaging.Transforms;
+
+/// <summary>The value of auto-quality: up to five parts with commas between them; the last may miss.</summary>
+internal static class AutoQualityValue
+{
+    private const string Dssim = "dssim";
+    private const string Size = "size";
+    private const int PartsMax = 5;
+
+    private static readonly ParameterValue<decimal> Targets = TransformValues.TenThousandths(0.0001m, 0.5m);
+    private static readonly ParameterValue<decimal> Errors = TransformValues.TenThousandths(0, 0.5m);
+    private static readonly ParameterValue<int> Bytes = TransformValues.Whole(1, TransformValues.WholeMax);
+    private static readonly ParameterValue<int> Qualities = TransformValues.Whole(1, 100);
+
+    public static ParameterValue<AutoQuality> Value { get; } = new(
+        $"{Dssim},TARGET,MIN,MAX,ERROR with a target from 0.0001 to 0.5, or {Size},BYTES,MIN,MAX; the last ones may "
+        + "miss", Read);
+
+    public static string? Text(AutoQuality? value)
+    {
+        if (value is null) return null;
+        var isSize = value.Measure == QualityMeasure.Size;
+        var error = value.Error == AutoQuality.ErrorDefault ? null : TransformText.Factor(value.Error);
+        string?[] parts =
+        [
+            isSize ? Size : Dssim, TransformText.Factor(value.Target), TransformText.Number(value.Min),
+            TransformText.Number(value.Max), error,
+        ];
+        return string.Join(',', parts).TrimEnd(',');
+    }
+
+    private static bool Read(string text, out AutoQuality value)
+    {
+        value = null!;
+        var parts = text.Split(',');
+        var isSize = parts[0] == Size;
+        if (!AreParts(parts, isSize)) return false;
+        if (!ReadTarget(parts[1], isSize, out var target)) return false;
+        if (!ReadQuality(parts, 2, out var min) || !ReadQuality(parts, 3, out var max) || min > max) return false;
+        var error = AutoQuality.ErrorDefault;
+        if (parts.Length == PartsMax && !Errors.Read(parts[^1], out error)) return false;
+        value = new AutoQuality(isSize ? QualityMeasure.Size : QualityMeasure.Dssim, target, min, max, error);
+        return true;
+    }
+
+    private static bool AreParts(string[] parts, bool isSize) =>
+        (isSize || parts[0] == Dssim) && parts.Length >= 2 && parts[^1].Length > 0
+        && parts.Length <= (isSize ? PartsMax - 1 : PartsMax);
+
+    private static bool ReadTarget(string text, bool isSize, out decimal target)
+    {
+        if (!isSize) return Targets.Read(text, out target);
+        var read = Bytes.Read(text, out var bytes);
+        target = bytes;
+        return read;
+    }
+
+    private static bool ReadQuality(string[] parts, int at, out int? quality)
+    {
+        quality = null;
+        if (at >= parts.Length || parts[at].Length == 0) return true;
+        var read = Qualities.Read(parts[at], out var number);
+        quality = number;
+        return read;
+    }
+}

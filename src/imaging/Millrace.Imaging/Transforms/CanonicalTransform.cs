@@ -1,0 +1,224 @@
+using Millrace.Imaging.Formats;
+
+namespace Millrace.Imaging.Transforms;
+
+using Placement = TransformPlacement;
+
+/// <summary>
+/// The one form that stands for all transforms giving the same pixels, as far as that is cheap to know: what has no
+/// effect is dropped, and of two ways to say a thing one is chosen. The parser gives nothing else.
+/// </summary>
+public static class CanonicalTransform
+{
+    /// <summary>
+    /// The normal form of a transform whose values are within their ranges; applying it twice changes nothing more.
+    /// </summary>
+    public static Transform Of(Transform t) =>
+        Encoding(Marked(Colored(Placement.Of(Sized(Turned(Cropped(Trimmed(t))))))));
+
+    /// <summary>
+    /// The transform with its format made explicit and without the options that this format does not have: what the
+    /// edge makes of <see cref="OutputFormat.Auto"/>, equal to what a caller who names the format would have written.
+    /// </summary>
+    public static Transform For(Transform t, ImageFormat format) => Of(t with { Format = Named(format) });
+
+    /// <summary>The format that a transform names; null for source and auto.</summary>
+    public static ImageFormat? Explicit(OutputFormat format) => format switch
+    {
+        OutputFormat.Jpeg => ImageFormat.Jpeg,
+        OutputFormat.Png => ImageFormat.Png,
+        OutputFormat.Webp => ImageFormat.Webp,
+        OutputFormat.Avif => ImageFormat.Avif,
+        OutputFormat.Gif => ImageFormat.Gif,
+        OutputFormat.Tiff => ImageFormat.Tiff,
+        OutputFormat.Heic => ImageFormat.Heic,
+        OutputFormat.Jxl => ImageFormat.Jxl,
+        _ => null,
+    };
+
+    /// <summary>Whether a watermark's gravity names an edge that a margin can be kept from.</summary>
+    internal static bool NamesEdge(Gravity gravity) => !Placement.Compass(gravity).Focus
+        && (gravity.X, gravity.Y) != (Gravity.Center.X, Gravity.Center.Y);
+
+    /// <summary>Whether a format is named whose results do not move, whatever their source.</summary>
+    internal static bool IsStill(OutputFormat format) =>
+        Explicit(format) is { } named && !named.HoldsAnimationOf(named);
+
+    internal static OutputFormat Named(ImageFormat format) => format switch
+    {
+        ImageFormat.Jpeg => OutputFormat.Jpeg,
+        ImageFormat.Png => OutputFormat.Png,
+        ImageFormat.Webp => OutputFormat.Webp,
+        ImageFormat.Avif => OutputFormat.Avif,
+        ImageFormat.Gif => OutputFormat.Gif,
+        ImageFormat.Tiff => OutputFormat.Tiff,
+        ImageFormat.Heic => OutputFormat.Heic,
+        ImageFormat.Jxl => OutputFormat.Jxl,
+        _ => throw new ArgumentOutOfRangeException(nameof(format), format, null),
+    };
+
+    private static Transform Cropped(Transform t)
+    {
+        if (t.CropRatio is not null)
+            return Placement.PlacesCrop(t) ? t : Cropped(t with { CropRatio = null });
+        if (t.Crop is not { } crop) return t;
+        var whole = new Extent(Geometry.Whole, IsShare: true);
+        var all = crop.Width == whole && crop.Height == whole && IsZero(crop.X) && IsZero(crop.Y);
+        return all
+            ? t with { Crop = null }
+            : t with { Crop = crop with { X = ZeroInPixels(crop.X), Y = ZeroInPixels(crop.Y) } };
+    }
+
+    private static Transform Trimmed(Transform t) =>
+        t is { Trim: null } and not { TrimColor: null, TrimEqual: TrimAxes.None, TrimAnimations: true }
+            ? t with { TrimColor = null, TrimEqual = TrimAxes.None, TrimAnimations = true }
+            : t;
+
+    private static bool IsZero(Extent? extent) => extent is null or { Value: 0 };
+
+    private static Extent? ZeroInPixels(Extent? extent) => extent is { Value: 0 } ? new Extent(0) : extent;
+
+    // Turn then mirror is one of eight: a half turn takes part in it as the other mirror.
+    private static Transform Turned(Transform t) => (t.Flip, t.Rotate) switch
+    {
+        (Flip.Both, _) => t with { Flip = Flip.None, Rotate = (t.Rotate + 180) % 360 },
+        (Flip.Horizontal, >= 180) => t with { Flip = Flip.Vertical, Rotate = t.Rotate - 180 },
+        (Flip.Vertical, >= 180) => t with { Flip = Flip.Horizontal, Rotate = t.Rotate - 180 },
+        _ => t,
+    };
+
+    private static Transform Sized(Transform t)
+    {
+        t = t switch
+        {
+            { Width: null, Height: null } => Boxless(t),
+            { Width: null } or { Height: null } => OneSided(t),
+            { Fit: Fit.Inside, Extend: true } => t with { Fit = Fit.Contain },
+            _ => t,
+        };
+        return Folded(Extended(t.Enlarge ? Enlarged(t) : t));
+    }
+
+    private static Transform OneSided(Transform t) => t is { Fit: Fit.Stretch or Fit.Inside, ExtendRatio: false }
+        ? t
+        : t with { Fit = t.Fit == Fit.Stretch ? Fit.Stretch : Fit.Inside, ExtendRatio = false };
+
+    // Contain extends anyway, and what is extended to the box has its ratio.
+    private static Transform Extended(Transform t) => t switch
+    {
+        { Fit: Fit.Contain, Extend: true } or { Fit: Fit.Contain, ExtendRatio: true } =>
+            t with { Extend = false, ExtendRatio = false },
+        { Extend: true, ExtendRatio: true } => t with { ExtendRatio = false },
+        _ => t,
+    };
+
+    // Where nothing but the box follows density, a denser box is a larger one.
+    private static Transform Folded(Transform t)
+    {
+        var isBoxAlone = t.Padding == default && (t.Width ?? t.Height) is not null && t is
+        {
+            Fit: Fit.Inside, Extend: false, ExtendRatio: false, Zoom: null, MinWidth: null, MinHeight: null,
+            SideLimit: null,
+        };
+        var (width, height) = (t.Width * t.Density, t.Height * t.Density);
+        return t.Density > 1 && isBoxAlone && IsSide(width) && IsSide(height)
+            ? t with { Width = (int?)width, Height = (int?)height, Density = 1 }
+            : t;
+    }
+
+    private static bool IsSide(decimal? side) =>
+        side is not { } length || (length <= Transform.SideMax && decimal.IsInteger(length));
+
+    // Without enlarge an image has pixels for no more than its own size.
+    private static Transform Boxless(Transform t)
+    {
+        var density = t is { Enlarge: false, Zoom: null, Density: > 1 } ? 1 : t.Density;
+        var enlarge = t.Enlarge && (t.Zoom is not null || density != 1);
+        return t is { Fit: Fit.Inside, Extend: false, ExtendRatio: false }
+            && (t.Density, t.Enlarge) == (density, enlarge)
+                ? t
+                : t with
+                {
+                    Fit = Fit.Inside,
+                    Density = density,
+                    Enlarge = enlarge,
+                    Extend = false,
+                    ExtendRatio = false,
+                };
+    }
+
+    // What is enlarged to its box leaves nothing to extend, unless it is auto, which may leave some.
+    private static Transform Enlarged(Transform t) => t.Fit switch
+    {
+        Fit.Auto => t,
+        Fit.CoverDown => t with { Fit = Fit.Cover, Extend = false },
+        Fit.Stretch when t is { Width: not null, Height: not null } => t with { Fit = Fit.Fill, Extend = false },
+        _ => t with { Extend = false },
+    };
+
+    private static Transform Colored(Transform t)
+    {
+        if (t.Background is { Alpha: 0 }) t = t with { Background = null };
+        if (t.Tones == Tones.None) t = t with { Tones = null };
+        return t.Jpeg == JpegDetails.None ? t with { Jpeg = null } : t;
+    }
+
+    private static Transform Marked(Transform t)
+    {
+        if (t.Watermark is not { } mark) return t;
+        var gravity = Placement.Compass(mark.Gravity);
+        return t with { Watermark = mark with { Gravity = gravity, Margin = NamesEdge(gravity) ? mark.Margin : 0 } };
+    }
+
+    private static Transform Encoding(Transform t)
+    {
+        if (Explicit(t.Format) is not { } format) return t;
+        var has = EncodingDefaults.Abilities(format);
+        var lossless = t.Lossless && has.Lossless;
+        var hasQuality = has.Quality is not null && !lossless;
+        var quality = hasQuality ? t.Quality : null;
+        var bytesMax = hasQuality ? t.BytesMax : null;
+        var effort = has.Effort is null ? null : t.Effort;
+        var progressive = t.Progressive && has.Progressive;
+        var frames = IsStill(t.Format) ? null : t.FramesMax;
+        var palette = PaletteFor(t, format);
+        var isSo = (quality, bytesMax, effort, progressive, lossless, frames, palette)
+            == (t.Quality, t.BytesMax, t.Effort, t.Progressive, t.Lossless, t.FramesMax, t.Palette);
+        return Detailed(
+            isSo ? t : t with
+            {
+                Quality = quality,
+                BytesMax = bytesMax,
+                Effort = effort,
+                Progressive = progressive,
+                Lossless = lossless,
+                FramesMax = frames,
+                Palette = palette,
+            },
+            format);
+    }
+
+    private static PaletteUse PaletteFor(Transform t, ImageFormat format) =>
+        format == ImageFormat.Png ? t.Palette : PaletteUse.Auto;
+
+    // What only one or two encoders know.
+    private static Transform Detailed(Transform t, ImageFormat format)
+    {
+        var alone = FormatSets.Of(format);
+        if (t.OrFormats != FormatSet.None)
+            t = t with { OrFormats = alone == FormatSet.None ? FormatSet.None : t.OrFormats & ~alone };
+        if (t is { AutoQuality: null, NearLossless: false, Subsampling: Subsampling.Auto, Jpeg: null, Colors: null })
+            return t;
+        var hasQuality = EncodingDefaults.Abilities(format).Quality is not null && !t.Lossless;
+        return t with
+        {
+            AutoQuality = hasQuality ? t.AutoQuality : null,
+            NearLossless = t is { NearLossless: true, Lossless: false } && format == ImageFormat.Webp,
+            Subsampling = format is ImageFormat.Jpeg or ImageFormat.Avif or ImageFormat.Heic
+                ? t.Subsampling
+                : Subsampling.Auto,
+            Jpeg = format == ImageFormat.Jpeg ? t.Jpeg : null,
+            Colors = format == ImageFormat.Png ? t.Colors : null,
+        };
+    }
+}

@@ -1,0 +1,119 @@
+using System.Globalization;
+
+namespace Millrace.Imaging.Transforms;
+
+/// <summary>The values of filters: parts with commas between them.</summary>
+internal static class FilterValues
+{
+    private const string Always = "always";
+    private const string Sigma = "a number from 0.3 to 100 with at most two decimals";
+    private const string FadeAllowed = "down, left, up, right or degrees from 0 to 359, clockwise from down, and two "
+        + "numbers from 0 to 1, the second larger";
+
+    private static readonly (string Name, int Angle)[] Directions =
+        [("down", 0), ("left", 90), ("up", 180), ("right", 270)];
+
+    private static readonly ParameterValue<decimal> Sigmas = TransformValues.Hundredths(0.3m, 100);
+    private static readonly ParameterValue<decimal> Strength = TransformValues.TenThousandths(0.0001m, 1_000);
+    private static readonly ParameterValue<decimal> Place = TransformValues.TenThousandths(0, 1);
+    private static readonly ParameterValue<decimal> Side = TransformValues.TenThousandths(0.0001m, 1);
+    private static readonly ParameterValue<int> Degrees = TransformValues.Whole(0, 359);
+
+    public static ParameterValue<Unsharp> Unsharp { get; } =
+        new($"WEIGHT,DIVIDER or WEIGHT,DIVIDER,{Always}, each {Strength.Allowed}", ReadUnsharp);
+
+    public static ParameterValue<ProgressiveBlur> ProgressiveBlur { get; } =
+        new($"SIGMA,DIRECTION,START,STOP: {Sigma}, {FadeAllowed}", ReadProgressive);
+
+    public static ParameterValue<BlurAreas> BlurAreas { get; } = new(
+        $"SIGMA and 1 to {Imaging.Transforms.BlurAreas.AreasMax} times LEFT,TOP,WIDTH,HEIGHT: {Sigma}, and shares of the "
+        + "source's sides from 0 to 1", ReadAreas);
+
+    /// <summary>What stands for a direction in a refusal.</summary>
+    public static string FadesAllowed => FadeAllowed;
+
+    public static string? Text(Unsharp? value) => value is null
+        ? null
+        : $"{Number(value.Weight)},{Number(value.Divider)}{(value.Always ? "," + Always : "")}";
+
+    public static string? Text(ProgressiveBlur? value) =>
+        value is null ? null : $"{Number(value.Sigma)},{Text(value.Fade)}";
+
+    public static string? Text(BlurAreas? value) => value is null
+        ? null
+        : Number(value.Sigma) + string.Concat(value.Areas.Select(area =>
+            $",{Number(area.Left)},{Number(area.Top)},{Number(area.Width)},{Number(area.Height)}"));
+
+    public static string Text(Fade fade)
+    {
+        var name = Array.Find(Directions, direction => direction.Angle == fade.Angle).Name;
+        return $"{name ?? fade.Angle.ToString(CultureInfo.InvariantCulture)},{Number(fade.Start)},{Number(fade.Stop)}";
+    }
+
+    /// <summary>Reads direction, start and stop.</summary>
+    public static bool ReadFade(ReadOnlySpan<string> parts, out Fade fade)
+    {
+        fade = default;
+        if (parts.Length != 3 || Angle(parts[0]) is not { } angle) return false;
+        if (!Place.Read(parts[1], out var start) || !Place.Read(parts[2], out var stop)) return false;
+        fade = new Fade(angle, start, stop);
+        return start < stop;
+    }
+
+    /// <summary>Degrees that a name or a number stands for; null: neither.</summary>
+    public static int? Angle(string text)
+    {
+        foreach (var direction in Directions)
+        {
+            if (direction.Name == text) return direction.Angle;
+        }
+        return Degrees.Read(text, out var angle) ? angle : null;
+    }
+
+    private static string Number(decimal value) => TransformText.Factor(value);
+
+    private static bool ReadUnsharp(string text, out Unsharp value)
+    {
+        value = null!;
+        var parts = text.Split(',');
+        var isAlways = parts.Length == 3 && parts[2] == Always;
+        if (parts.Length != 2 && !isAlways) return false;
+        if (!Strength.Read(parts[0], out var weight) || !Strength.Read(parts[1], out var divider)) return false;
+        value = new Unsharp(weight, divider, isAlways);
+        return true;
+    }
+
+    private static bool ReadProgressive(string text, out ProgressiveBlur value)
+    {
+        value = null!;
+        var parts = text.Split(',');
+        if (!Sigmas.Read(parts[0], out var sigma) || !ReadFade(parts.AsSpan(1), out var fade)) return false;
+        value = new ProgressiveBlur(sigma, fade);
+        return true;
+    }
+
+    private static bool ReadAreas(string text, out BlurAreas value)
+    {
+        value = null!;
+        var parts = text.Split(',');
+        var count = parts.Length / 4;
+        if (parts.Length % 4 != 1 || count is 0 or > Imaging.Transforms.BlurAreas.AreasMax) return false;
+        if (!Sigmas.Read(parts[0], out var sigma)) return false;
+        var areas = new SourceArea[count];
+        for (var at = 0; at < count; at++)
+        {
+            if (!ReadArea(parts.AsSpan((at * 4) + 1, 4), out areas[at])) return false;
+        }
+        value = new BlurAreas(sigma, areas);
+        return true;
+    }
+
+    private static bool ReadArea(ReadOnlySpan<string> parts, out SourceArea area)
+    {
+        area = default;
+        if (!Place.Read(parts[0], out var left) || !Place.Read(parts[1], out var top)) return false;
+        if (!Side.Read(parts[2], out var width) || !Side.Read(parts[3], out var height)) return false;
+        area = new SourceArea(left, top, width, height);
+        return true;
+    }
+}

@@ -1,0 +1,112 @@
+namespace Millrace.Imaging.Transforms;
+
+/// <summary>
+/// By what an image is multiplied where more than its box decides: zoom, density, least sides, a type of fit that keeps
+/// proportions. What would grow without enlarge is taken back on both axes alike, and density with it.
+/// </summary>
+/// <param name="X">Factor of the width, density included.</param>
+/// <param name="Y">Factor of the height, density included.</param>
+/// <param name="Density">Device pixels in a pixel, as far as the image has them.</param>
+internal readonly record struct ScaleFactors(double X, double Y, double Density)
+{
+    /// <summary>Whether <see cref="Geometry"/> needs them: the box alone is whole numbers throughout.</summary>
+    public static bool Decide(Transform t) => t.Fit > Fit.Fill || t.ExtendRatio || t.Density != 1
+        || t.SideLimit is not null || t.Zoom is not null || t.MinWidth is not null || t.MinHeight is not null;
+
+    // The image is cropped and turned already.
+    private static ScaleFactors Of(Transform t, int width, int height)
+    {
+        var (x, y) = ToBox(t, width, height);
+        if (t.Zoom is { } zoom) (x, y) = (x * (double)zoom.X, y * (double)zoom.Y);
+        var density = (double)t.Density;
+        if (!t.Enlarge)
+        {
+            var excess = Math.Max(1, Math.Max(x, y));
+            (x, y) = (x / excess, y / excess);
+            density = Math.Min(density, 1 / Math.Max(x, y));
+        }
+        // Least sides are kept whatever enlarge says, each by scaling both axes.
+        var growth = Math.Max(1, (t.MinWidth ?? 0) / (x * width));
+        growth = Math.Max(growth, (t.MinHeight ?? 0) / (y * height));
+        return new ScaleFactors(x * growth * density, y * growth * density, density);
+    }
+
+    /// <summary>The sizes from scaling to padding.</summary>
+    public static ScalePlan Plan(Transform t, int width, int height)
+    {
+        var factors = Of(t, width, height);
+        var plan = factors.Sizes(t, width, height);
+        var longest = Math.Max(
+            (long)plan.CanvasWidth + plan.Padding.Left + plan.Padding.Right,
+            (long)plan.CanvasHeight + plan.Padding.Top + plan.Padding.Bottom);
+        if (t.SideLimit is not { } limit || longest <= limit) return plan;
+        var down = (double)limit / longest;
+        return new ScaleFactors(factors.X * down, factors.Y * down, factors.Density * down).Sizes(t, width, height);
+    }
+
+    // A product of factors may miss a half by the last bits.
+    private static int Side(double length) =>
+        (int)Math.Clamp(Math.Round(Math.Round(length, 4), MidpointRounding.AwayFromZero), 1, int.MaxValue);
+
+    private ScalePlan Sizes(Transform t, int width, int height)
+    {
+        var (scaledWidth, scaledHeight) = (Side(width * X), Side(height * Y));
+        var boxWidth = Box(t.Width, t.Zoom?.X);
+        var boxHeight = Box(t.Height, t.Zoom?.Y);
+        var (cropWidth, cropHeight) = t.Fit == Fit.CoverDown
+            ? Within(scaledWidth, scaledHeight, boxWidth!.Value, boxHeight!.Value)
+            : (Math.Min(scaledWidth, boxWidth ?? int.MaxValue), Math.Min(scaledHeight, boxHeight ?? int.MaxValue));
+        var (canvasWidth, canvasHeight) = Canvas(t, cropWidth, cropHeight, boxWidth, boxHeight);
+        return new ScalePlan(scaledWidth, scaledHeight, cropWidth, cropHeight, canvasWidth, canvasHeight)
+        {
+            Density = Density,
+            Padding = Padded(t.Padding),
+        };
+    }
+
+    private static (int Width, int Height) Canvas(Transform t, int width, int height, int? boxWidth, int? boxHeight)
+    {
+        if (t.Extend || t.Fit == Fit.Contain) return (Math.Max(width, boxWidth ?? 1), Math.Max(height, boxHeight ?? 1));
+        return t.ExtendRatio ? Around(width, height, boxWidth!.Value, boxHeight!.Value) : (width, height);
+    }
+
+    private static (double X, double Y) ToBox(Transform t, int width, int height)
+    {
+        var x = (double)(t.Width ?? width) / width;
+        var y = (double)(t.Height ?? height) / height;
+        return t switch
+        {
+            { Fit: Fit.Stretch } => (x, y),
+            { Width: null } => (y, y),
+            { Height: null } => (x, x),
+            { Fit: Fit.Fill, Enlarge: false } => (Math.Min(1, x), Math.Min(1, y)),
+            { Fit: Fit.Fill } => (x, y),
+            _ when Covers(t, width, height) => (Math.Max(x, y), Math.Max(x, y)),
+            _ => (Math.Min(x, y), Math.Min(x, y)),
+        };
+    }
+
+    private static bool Covers(Transform t, int width, int height) => t.Fit is Fit.Cover or Fit.CoverDown
+        || (t.Fit == Fit.Auto && width >= height == t.Width >= t.Height);
+
+    // The largest part of an image, and not larger than the box, that has the ratio of the box.
+    private static (int Width, int Height) Within(int width, int height, int boxWidth, int boxHeight)
+    {
+        var excess = Math.Max(1, Math.Max((double)boxWidth / width, (double)boxHeight / height));
+        return (Math.Min(width, Side(boxWidth / excess)), Math.Min(height, Side(boxHeight / excess)));
+    }
+
+    // The smallest canvas that has the ratio of the box and holds an image.
+    private static (int Width, int Height) Around(int width, int height, int boxWidth, int boxHeight)
+    {
+        var scale = Math.Max((double)width / boxWidth, (double)height / boxHeight);
+        return (Math.Max(width, Side(boxWidth * scale)), Math.Max(height, Side(boxHeight * scale)));
+    }
+
+    private int? Box(int? side, decimal? zoom) =>
+        side is { } length ? Side(length * Density * (double)(zoom ?? 1)) : null;
+
+    private Padding Padded(Padding p) => new(Border(p.Top), Border(p.Right), Border(p.Bottom), Border(p.Left));
+
+    private int Border(int length) => (int)Math.Round(length * Density, MidpointRounding.AwayFromZero);
+}

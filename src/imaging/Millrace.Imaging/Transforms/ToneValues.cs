@@ -1,0 +1,86 @@
+namespace Millrace.Imaging.Transforms;
+
+/// <summary>The values of parameters that change colours: parts with commas between them.</summary>
+internal static class ToneValues
+{
+    private const string Share = "a number above 0 and up to 1 with at most four decimals";
+
+    private static readonly ParameterValue<decimal> Opacity = TransformValues.TenThousandths(0.0001m, 1);
+
+    public static ParameterValue<Monochrome> Monochrome { get; } =
+        new($"INTENSITY,COLOR: {Share}, and rrggbb", ReadMonochrome);
+
+    public static ParameterValue<Duotone> Duotone { get; } =
+        new($"INTENSITY,DARK,LIGHT: {Share}, and twice rrggbb", ReadDuotone);
+
+    public static ParameterValue<Colorize> Colorize { get; } =
+        new($"OPACITY,COLOR or OPACITY,COLOR,keep-alpha: {Share}, and rrggbb", ReadColorize);
+
+    public static ParameterValue<Gradient> Gradient { get; } = new(
+        $"OPACITY,COLOR,DIRECTION,START,STOP: {Share}, rrggbb, {FilterValues.FadesAllowed}", ReadGradient);
+
+    public static string? Text(Monochrome? value) =>
+        value is { } v ? $"{TransformText.Factor(v.Intensity)},{TransformText.Color(v.Color)}" : null;
+
+    public static string? Text(Duotone? value) => value is { } v
+        ? $"{TransformText.Factor(v.Intensity)},{TransformText.Color(v.Dark)},{TransformText.Color(v.Light)}"
+        : null;
+
+    public static string? Text(Colorize? value) => value is { } v
+        ? $"{TransformText.Factor(v.Opacity)},{TransformText.Color(v.Color)}{(v.KeepsAlpha ? ",keep-alpha" : "")}"
+        : null;
+
+    public static string? Text(Gradient? value) => value is { } v
+        ? $"{TransformText.Factor(v.Opacity)},{TransformText.Color(v.Color)},{FilterValues.Text(v.Fade)}"
+        : null;
+
+    private static bool ReadMonochrome(string text, out Monochrome value)
+    {
+        var parts = text.Split(',');
+        var read = ReadStart(parts, out var intensity, out var color) && parts.Length == 2;
+        value = new Monochrome(intensity, color);
+        return read;
+    }
+
+    private static bool ReadDuotone(string text, out Duotone value)
+    {
+        var parts = text.Split(',');
+        var light = default(Color);
+        var read = ReadStart(parts, out var intensity, out var dark) && parts.Length == 3
+            && ReadColor(parts[2], out light);
+        value = new Duotone(intensity, dark, light);
+        return read;
+    }
+
+    private static bool ReadColorize(string text, out Colorize value)
+    {
+        var parts = text.Split(',');
+        var read = ReadStart(parts, out var opacity, out var color)
+            && (parts.Length == 2 || (parts.Length == 3 && parts[2] == "keep-alpha"));
+        value = new Colorize(opacity, color, parts.Length == 3);
+        return read;
+    }
+
+    private static bool ReadGradient(string text, out Gradient value)
+    {
+        value = default;
+        var parts = text.Split(',');
+        if (!ReadStart(parts, out var opacity, out var color)) return false;
+        if (!FilterValues.ReadFade(parts.AsSpan(2), out var fade)) return false;
+        value = new Gradient(opacity, color, fade);
+        return true;
+    }
+
+    private static bool ReadStart(string[] parts, out decimal share, out Color color)
+    {
+        (share, color) = (0, default);
+        return parts.Length > 1 && Opacity.Read(parts[0], out share) && ReadColor(parts[1], out color);
+    }
+
+    private static bool ReadColor(string text, out Color color)
+    {
+        var read = TransformValues.Background.Read(text, out var found);
+        color = found ?? default;
+        return read && color.Alpha == byte.MaxValue;
+    }
+}

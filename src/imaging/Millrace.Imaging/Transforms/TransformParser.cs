@@ -1,0 +1,87 @@
+using System.Collections.Frozen;
+using Millrace.Imaging.Text;
+
+namespace Millrace.Imaging.Transforms;
+
+/// <summary>
+/// Reads a transform from a query string, by the catalogue in <see cref="TransformParameters"/>. Never throws for what
+/// a caller wrote: the first thing wrong is refused by name, with what is allowed.
+/// </summary>
+public static class TransformParser
+{
+    /// <summary>Longest query string, or names and values together, in characters; all need some 1,500.</summary>
+    public const int QueryLengthMax = 4_096;
+
+    private const string AllowedEncoding = "percent-encoded UTF-8, in which a percent sign is %25";
+
+    private static readonly string[] Names = [.. TransformParameters.All.Select(parameter => parameter.Name)];
+
+    // What other services call them.
+    private static readonly FrozenDictionary<string, string> Elsewhere = new Dictionary<string, string>
+    {
+        ["w"] = "width",
+        ["h"] = "height",
+        ["q"] = "quality",
+        ["f"] = "format",
+        ["fm"] = "format",
+        ["fmt"] = "format",
+        ["output"] = "format",
+        ["bg"] = "background",
+        ["g"] = "gravity",
+        ["or"] = "rotate",
+        ["rot"] = "rotate",
+        ["mode"] = "fit",
+        ["resize"] = "fit",
+        ["strip"] = "metadata",
+        ["upscale"] = "enlarge",
+        ["pad"] = "padding",
+    }.ToFrozenDictionary(StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>Parses a query string, with or without its '?', percent-encoded, '+' standing for a space.</summary>
+    public static TransformParsing Parse(string query)
+    {
+        if (query.Length > QueryLengthMax) return TooLong("query", query);
+        var decoded = new List<KeyValuePair<string, string>>();
+        foreach (var (name, value) in QueryText.Split(query))
+        {
+            if (QueryText.Decode(name) is not { } plainName || QueryText.Decode(value) is not { } plainValue)
+                return Refused(name, value, AllowedEncoding);
+            decoded.Add(new(plainName, plainValue));
+        }
+        return Parse(decoded);
+    }
+
+    /// <summary>Parses names and values that are already decoded, in any order.</summary>
+    public static TransformParsing Parse(IEnumerable<KeyValuePair<string, string>> parameters)
+    {
+        var draft = TransformDraft.Empty;
+        var given = new Dictionary<string, string>(StringComparer.Ordinal);
+        var length = 0;
+        foreach (var (name, value) in parameters)
+        {
+            length += name.Length + value.Length;
+            if (length > QueryLengthMax) return TooLong(name, value);
+            if (TransformParameters.Find(name) is not { } parameter) return Unknown(name, value);
+            if (!given.TryAdd(name, value)) return Refused(name, value, "it once");
+            if (parameter.Read(draft, value) is not { } read) return Refused(name, value, parameter.Allowed);
+            draft = read;
+        }
+        return TransformContradictions.Find(draft, given) is { } refusal
+            ? new(null, refusal)
+            : new(draft.ToTransform(), null);
+    }
+
+    private static TransformParsing Unknown(string name, string value)
+    {
+        var meant = Elsewhere.GetValueOrDefault(name) ?? NearestName.Find(name, Names);
+        var allowed = (meant is null ? "one" : $"{meant}, or another") + " of the parameters "
+            + string.Join(", ", Names);
+        return new(null, TransformRefusal.Of(name, value, allowed) with { IsUnknown = true, Meant = meant });
+    }
+
+    private static TransformParsing TooLong(string name, string value) =>
+        Refused(name, value, $"at most {QueryLengthMax} characters in all");
+
+    private static TransformParsing Refused(string name, string value, string allowed) =>
+        new(null, TransformRefusal.Of(name, value, allowed));
+}

@@ -1,0 +1,83 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Text;
+
+namespace Millrace.Imaging.Transforms;
+
+/// <summary>The values of what a watermark is, and of its sizes.</summary>
+internal static class WatermarkValues
+{
+    private const string Own = "own";
+    private const int ShareMax = 10 * Geometry.Whole;
+
+    public static ParameterValue<string> Source { get; } = new(
+        $"upload, sha256: and 64 hex digits, or text: and up to {Watermark.TextLengthMax} characters, in which "
+        + $"there may be Pango's markup: {WatermarkMarkup.Allowed}", ReadSource);
+
+    public static ParameterValue<MarkSize> Size { get; } = new(
+        $"{Own}, or W,H, each in pixels (1 to 65535) or shares of the result (0.01% to 1000%), one of them may be 0",
+        ReadSize);
+
+    public static ParameterValue<MarkGaps> Gaps { get; } = new(
+        "X,Y, each in pixels (0 to 65535) or shares of the result (0.01% to 1000%)", ReadGaps);
+
+    public static string? Text(MarkSize? size) => size switch
+    {
+        null => null,
+        { Width.Value: 0, Height.Value: 0 } => Own,
+        { } s => $"{TransformText.Length(s.Width)},{TransformText.Length(s.Height)}",
+    };
+
+    public static string? Text(MarkGaps? gaps) =>
+        gaps is { } g ? $"{TransformText.Length(g.X)},{TransformText.Length(g.Y)}" : null;
+
+    /// <summary>Whether a text may be drawn: of some length, of whole characters, none of them for control.</summary>
+    public static bool IsDrawable(string text) =>
+        text.Length is > 0 and <= Watermark.TextLengthMax
+        && !text.Any(letter => char.IsControl(letter) && letter != '\n')
+        && Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text)) == text
+        && WatermarkMarkup.IsAllowed(text);
+
+    private static bool ReadSource(string text, [MaybeNullWhen(false)] out string value)
+    {
+        value = text;
+        if (text == Watermark.Upload) return true;
+        if (text.StartsWith(Watermark.Text, StringComparison.Ordinal))
+            return IsDrawable(text[Watermark.Text.Length..]);
+        if (!text.StartsWith(Watermark.Sha256, StringComparison.Ordinal)) return false;
+        var digits = text[Watermark.Sha256.Length..];
+        if (digits.Length != 64 || !digits.All(char.IsAsciiHexDigit)) return false;
+        value = text.ToLowerInvariant();
+        return true;
+    }
+
+    private static bool ReadSize(string text, out MarkSize value)
+    {
+        value = default;
+        if (text == Own) return true;
+        var read = ReadPair(text, out var width, out var height);
+        value = new MarkSize(width, height);
+        return read && (width.Value > 0 || height.Value > 0);
+    }
+
+    private static bool ReadGaps(string text, out MarkGaps value)
+    {
+        var read = ReadPair(text, out var x, out var y);
+        value = new MarkGaps(x, y);
+        return read;
+    }
+
+    private static bool ReadPair(string text, out Extent first, out Extent second)
+    {
+        (first, second) = (default, default);
+        var parts = text.Split(',');
+        return parts.Length == 2 && Read(parts[0], out first) && Read(parts[1], out second);
+    }
+
+    // Nothing is nothing, in pixels and in shares.
+    private static bool Read(string text, out Extent value)
+    {
+        var read = TransformValues.TryExtent(text, 0, ShareMax, out value);
+        if (value.Value == 0) value = default;
+        return read;
+    }
+}

@@ -1,0 +1,98 @@
+using Millrace.Imaging.Formats;
+
+namespace Millrace.Jpeg.Codec;
+
+/// <summary>
+/// What APP segments tell of a JPEG's pixels: orientation, colour profile, and what its components are.
+/// </summary>
+internal sealed class ApplicationSegments
+{
+    private const byte Jfif = 0xE0;
+    private const byte Exif = 0xE1;
+    private const byte Profiles = 0xE2;
+    private const byte Adobe = 0xEE;
+    private const byte AdobeYcc = 1;
+    private const int AdobeLength = 12;
+
+    // libjpeg warns of any version but the first.
+    private const int JfifLength = 14;
+
+    private bool _hasExif;
+
+    /// <summary>As EXIF has it, 1 to 8. Default 1.</summary>
+    public int Orientation { get; private set; } = 1;
+
+    /// <summary>ICC profile; empty where there is none.</summary>
+    public ReadOnlyMemory<byte> Profile { get; private set; }
+
+    /// <summary>Whether a segment says that three components are YCbCr.</summary>
+    public bool NameYcc { get; private set; }
+
+    /// <summary>Reads a segment.</summary>
+    /// <param name="code">Of its marker.</param>
+    /// <param name="body">Behind its length.</param>
+    /// <returns>False where it tells something out of the ordinary.</returns>
+    public bool Take(byte code, ReadOnlyMemory<byte> body)
+    {
+        var bytes = body.Span;
+        switch (code)
+        {
+            case Jfif when bytes.StartsWith("JFIF\0"u8):
+                NameYcc = true;
+                return bytes.Length >= JfifLength && bytes[5] == 1;
+            case Exif when bytes.StartsWith("Exif\0"u8):
+                return TakeExif(bytes);
+            case Profiles when bytes.StartsWith("ICC_PROFILE\0"u8):
+                return TakeProfile(body);
+            case Adobe when bytes.StartsWith("Adobe"u8):
+                NameYcc = true;
+                return bytes.Length >= AdobeLength && bytes[AdobeLength - 1] == AdobeYcc;
+            default:
+                return true;
+        }
+    }
+
+    // One profile in one segment: larger ones are not sRGB's.
+    private bool TakeProfile(ReadOnlyMemory<byte> body)
+    {
+        const int head = 14;
+        if (!Profile.IsEmpty || body.Length <= head || body.Span[12] != 1 || body.Span[13] != 1) return false;
+        Profile = body[head..];
+        return true;
+    }
+
+    private bool TakeExif(ReadOnlySpan<byte> body)
+    {
+        const int head = 6;
+        if (_hasExif || body.Length <= head || body[head - 1] != 0) return false;
+        _hasExif = true;
+        var tiff = body[head..];
+        var isLittle = tiff.StartsWith("II*\0"u8);
+        return (isLittle || tiff.StartsWith("MM\0*"u8)) && TakeFields(new ByteReader(tiff, isLittle));
+    }
+
+    private bool TakeFields(ByteReader tiff)
+    {
+        const int tag = 0x0112, entry = 12;
+        if (!tiff.TryUInt32(4, out var first) || !tiff.TryUInt16(first, out var count)) return false;
+        var isFound = false;
+        for (var at = first + 2L; at < first + 2L + (count * entry); at += entry)
+        {
+            if (!tiff.TryUInt16(at, out var name) || !tiff.TryUInt32(at + 8, out _)) return false;
+            if (name != tag) continue;
+            if (isFound || !TakeOrientation(tiff, at)) return false;
+            isFound = true;
+        }
+        return true;
+    }
+
+    private bool TakeOrientation(ByteReader tiff, long at)
+    {
+        const int isShort = 3, last = 8;
+        _ = tiff.TryUInt16(at + 2, out var type);
+        _ = tiff.TryUInt32(at + 4, out var length);
+        _ = tiff.TryUInt16(at + 8, out var value);
+        Orientation = value;
+        return (type, length) == (isShort, 1u) && value is > 0 and <= last;
+    }
+}

@@ -1,0 +1,94 @@
+using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics;
+using Millrace.Jpeg.Planes;
+
+namespace Millrace.Jpeg.Codec;
+
+/// <summary>
+/// The forward DCT of a block and its quantization. It is the factorization of Arai, Agui and Nakajima, whose scale
+/// factors are part of the divisors.
+/// </summary>
+internal sealed class BlockQuantizer
+{
+    private const int Side = Component.BlockSide;
+
+    // 1.5 × 2^23. Adding it leaves no bits for a fraction, so it rounds, in the same way on every processor.
+    private const float NoFraction = 12_582_912;
+
+    private static readonly double[] Scales =
+        [.. Enumerable.Range(0, Side).Select(k => k == 0 ? Math.Sqrt(Side) : 4 * Math.Cos(k * Math.PI / 16))];
+
+    private readonly FloatSquare _factors;
+    private FloatSquare _rows;
+    private FloatSquare _columns;
+
+    /// <param name="steps">Row by row.</param>
+    public BlockQuantizer(byte[] steps)
+    {
+        var factors = MemoryMarshal.Cast<Vector256<float>, float>((Span<Vector256<float>>)_factors);
+        for (var i = 0; i < steps.Length; i++)
+            factors[Transposed(i)] = (float)(1 / (steps[i] * Scales[i / Side] * Scales[i % Side]));
+    }
+
+    /// <summary>Where <see cref="Quantize"/> puts each coefficient, by its number in the zigzag.</summary>
+    public static byte[] Places { get; } = [.. Zigzag.Places.Select(place => (byte)Transposed(place))];
+
+    // By column, then by a mask of its eight coefficients: the same mask in zigzag order.
+    private static ulong[] ZigzagMasks { get; } = MakeZigzagMasks();
+
+    /// <summary>Computes a block's coefficients. Those of 8-bit samples always fit a baseline JPEG.</summary>
+    /// <param name="pixels">From the block's first one on.</param>
+    /// <param name="stride">Bytes from one row to the next.</param>
+    /// <param name="coefficients">Gets all 64, column by column.</param>
+    /// <returns>A bit in zigzag order for each that is not zero, but for the first.</returns>
+    public ulong Quantize(ReadOnlySpan<byte> pixels, int stride, Span<short> coefficients)
+    {
+        for (var y = 0; y < Side; y++) _rows[y] = Packing.ToFloats(pixels[(y * stride)..]) - Vector256.Create(128f);
+        Transform(ref _rows);
+        _rows.Transpose(ref _columns);
+        Transform(ref _columns);
+        var target = MemoryMarshal.Cast<short, Vector128<short>>(coefficients)[..Side];
+        var (masks, zeros, magic) = (ZigzagMasks, 1UL, Vector256.Create(NoFraction));
+        for (var x = 0; x < Side; x++)
+        {
+            var whole = ((_columns[x] * _factors[x]) + magic).AsInt32() - magic.AsInt32();
+            target[x] = Packing.ToWords(whole);
+            zeros |= masks[(x << Side) + (int)Vector256.Equals(whole, default).ExtractMostSignificantBits()];
+        }
+        return ~zeros;
+    }
+
+    // Of all eight columns at once. Sums of mirrored rows make the even frequencies, their differences the odd ones.
+    private static void Transform(ref FloatSquare rows)
+    {
+        const float cos4 = 0.70710678f, cos6 = 0.38268343f, cos2 = 0.92387953f;
+        var (s0, s1, s2, s3) = (rows[0] + rows[7], rows[1] + rows[6], rows[2] + rows[5], rows[3] + rows[4]);
+        var (d0, d1, d2, d3) = (rows[0] - rows[7], rows[1] - rows[6], rows[2] - rows[5], rows[3] - rows[4]);
+        var (outer, inner, slope) = (s0 + s3, s1 + s2, s0 - s3);
+        var bend = (s1 - s2 + slope) * cos4;
+        rows[0] = outer + inner;
+        rows[4] = outer - inner;
+        rows[2] = slope + bend;
+        rows[6] = slope - bend;
+        var (near, middle, far) = (d3 + d2, (d2 + d1) * cos4, d1 + d0);
+        var (low, high) = ((far * cos2) + (near * cos6), (near * cos2) - (far * cos6));
+        rows[1] = d0 + middle + low;
+        rows[7] = d0 + middle - low;
+        rows[5] = d0 - middle + high;
+        rows[3] = d0 - middle - high;
+    }
+
+    private static int Transposed(int place) => (place % Side * Side) + (place / Side);
+
+    private static ulong[] MakeZigzagMasks()
+    {
+        var masks = new ulong[Side << Side];
+        for (var number = 0; number < Places.Length; number++)
+        {
+            var (column, row) = Math.DivRem((int)Places[number], Side);
+            for (var mask = 0; mask < 1 << Side; mask++)
+                masks[(column << Side) + mask] |= (ulong)((mask >> row) & 1) << number;
+        }
+        return masks;
+    }
+}

@@ -1,0 +1,97 @@
+using System.Buffers;
+using System.Numerics;
+using System.Runtime.CompilerServices;
+
+namespace Millrace.Jpeg.Codec;
+
+/// <summary>
+/// The symbols of a picture's blocks, in order, and how often each comes: noted first, written once the codes are
+/// known. Pooled: dispose it.
+/// </summary>
+internal sealed class BlockTokens : IDisposable
+{
+    /// <summary>DC and AC, of luminance and of colour.</summary>
+    public const int Tables = 4;
+
+    private const int BlockTokensMax = Component.BlockSize + 1;
+    private const int LongRun = 0xF0;
+    private const int ZerosMax = 15;
+    private const int Symbols = 256;
+
+    // A token is value << 10 | table << 8 | symbol.
+    private const int ValueAt = 10;
+    private const int CodeMask = (1 << ValueAt) - 1;
+
+    private readonly int[] _frequencies = new int[Tables * Symbols];
+    private int[] _tokens;
+    private int _count;
+
+    /// <param name="blocks">Blocks that will come.</param>
+    public BlockTokens(int blocks) => _tokens = ArrayPool<int>.Shared.Rent(Math.Max(BlockTokensMax, blocks * 8));
+
+    /// <summary>How often each symbol of a table came, and a last place for <see cref="OptimalCodes"/>.</summary>
+    public int[] Frequencies(int table) => [.. _frequencies.AsSpan(table * Symbols, Symbols), 0];
+
+    /// <summary>Notes a block.</summary>
+    /// <param name="isColor">Whether it is of Cb or Cr.</param>
+    /// <param name="difference">Of its first coefficient to that of the block before.</param>
+    /// <param name="coefficients">As <see cref="BlockQuantizer"/> leaves them; the first does not count.</param>
+    /// <param name="nonZero">A bit for each that is not zero but the first.</param>
+    public void Add(bool isColor, int difference, ReadOnlySpan<short> coefficients, ulong nonZero)
+    {
+        if (_count > _tokens.Length - BlockTokensMax) Grow();
+        var (tokens, count, places) = (_tokens, _count, BlockQuantizer.Places);
+        var ac = (isColor ? 3 : 1) * Symbols;
+        tokens[count++] = Token(ac - Symbols, difference);
+        var before = 0;
+        for (; nonZero != 0; nonZero &= nonZero - 1)
+        {
+            var at = BitOperations.TrailingZeroCount(nonZero);
+            var zeros = at - before - 1;
+            for (; zeros > ZerosMax; zeros -= ZerosMax + 1) tokens[count++] = Token(ac | LongRun, 0);
+            tokens[count++] = Token(ac | (zeros << 4), coefficients[places[at]]);
+            before = at;
+        }
+        if (before < Component.BlockSize - 1) tokens[count++] = Token(ac, 0);
+        _count = count;
+    }
+
+    /// <summary>Writes all blocks; false where there is no room.</summary>
+    /// <param name="codes">For each table.</param>
+    /// <param name="writer">Behind the scan's header.</param>
+    public bool Write(HuffmanCodes[] codes, SequentialWriter writer)
+    {
+        Span<BitString> all = stackalloc BitString[Tables * Symbols];
+        for (var i = 0; i < codes.Length * Symbols; i++)
+            all[i] = codes[i / Symbols][i % Symbols].Then(new BitString(0, i & 0xF));
+        for (var first = 0; first < _count; first += Component.BlockSize)
+        {
+            if (!writer.HasBlockRoom()) return false;
+            foreach (var token in _tokens.AsSpan(first, Math.Min(Component.BlockSize, _count - first)))
+            {
+                var code = all[token & CodeMask];
+                writer.Put(new BitString(code.Bits | (token >> ValueAt), code.Length));
+            }
+        }
+        return true;
+    }
+
+    public void Dispose() => ArrayPool<int>.Shared.Return(_tokens);
+
+    // Counts it too.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private int Token(int tableAndRun, int value)
+    {
+        var size = SequentialWriter.Size(value);
+        _frequencies[tableAndRun | size]++;
+        return tableAndRun | size | (((value + (value >> 31)) & ((1 << size) - 1)) << ValueAt);
+    }
+
+    private void Grow()
+    {
+        var larger = ArrayPool<int>.Shared.Rent(_tokens.Length * 2);
+        _tokens.AsSpan(0, _count).CopyTo(larger);
+        ArrayPool<int>.Shared.Return(_tokens);
+        _tokens = larger;
+    }
+}

@@ -1,0 +1,100 @@
+using System.Runtime.CompilerServices;
+
+namespace Millrace.Jpeg.Codec;
+
+/// <summary>
+/// One of the blocks that every MCU of a sequential scan has, with its coefficients for eight MCUs. The blocks form a
+/// ring, which the entropy decoder follows.
+/// </summary>
+internal sealed class McuBlock(int component, int x, int y, CoefficientCodes codes)
+{
+    private const int PlaceMask = BlockGroup.Length - 1;
+    private const int LastPlace = BlockGroup.Length - BlockGroup.Mcus;
+
+    private readonly CoefficientCodes _codes = codes;
+    private McuBlock? _next;
+    private int _mcusToNext;
+    private BlockGroup _group;
+
+    public int Component => component;
+
+    public int X => x;
+
+    public int Y => y;
+
+    public ref BlockGroup Group => ref _group;
+
+    /// <summary>Joins the blocks of an MCU, in the order of the scan.</summary>
+    public static void Link(McuBlock[] blocks)
+    {
+        for (var i = 0; i < blocks.Length; i++) blocks[i]._next = blocks[(i + 1) % blocks.Length];
+        blocks[^1]._mcusToNext = 1;
+    }
+
+    /// <summary>
+    /// Reads whole MCUs, beginning with this block. DC coefficients are left as differences. A third of a conversion is
+    /// spent here: everything is inlined, so that the state stays in registers.
+    /// </summary>
+    /// <param name="source">Filled. A block takes at most 64 × 27 bits of it.</param>
+    /// <param name="data">What the bits are read from.</param>
+    /// <param name="mcu">The first one, counted within its group.</param>
+    /// <param name="end">The one behind the last, at most 8.</param>
+    /// <returns>False where the bits are no blocks.</returns>
+    public bool ReadMcus(ref CodedBits source, ReadOnlySpan<byte> data, int mcu, int end)
+    {
+        var bits = source;
+        for (var block = this; mcu < end; mcu += block._mcusToNext, block = block._next!)
+        {
+            var (table, at) = (block._codes, mcu - BlockGroup.Mcus);
+            ref readonly var step = ref table.FromDc(bits);
+            while (true)
+            {
+                bits.Fill(data);
+                if (at + step.ToLast < LastPlace)
+                {
+                    step = ref block.PutAndLook(step, table, ref bits, ref at);
+                    if (at + step.ToLast < LastPlace)
+                    {
+                        step = ref block.PutAndLook(step, table, ref bits, ref at);
+                        if (at + step.ToLast < LastPlace)
+                        {
+                            step = ref block.PutAndLook(step, table, ref bits, ref at);
+                            continue;
+                        }
+                    }
+                }
+                if ((uint)(at + step.ToLast - CodedStep.EndOfBlock) < LastPlace)
+                {
+                    block.Put(step, ref bits, ref at);
+                    break;
+                }
+                // A long code; or the last coefficient, behind which the table has misread the next block.
+                bits.Fill(data);
+                block.Put(table.Single(bits.Ahead, isDc: at < 0), ref bits, ref at);
+                if ((at & ~CodedStep.EndOfBlock) > PlaceMask) return false;
+                if (at >= LastPlace) break;
+                step = ref table.FromAc(bits);
+            }
+        }
+        source = bits;
+        return true;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private ref readonly CodedStep PutAndLook(
+        scoped in CodedStep step, CoefficientCodes table, scoped ref CodedBits bits, scoped ref int at)
+    {
+        Put(step, ref bits, ref at);
+        return ref table.FromAc(bits);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private void Put(in CodedStep step, ref CodedBits bits, ref int at)
+    {
+        var first = at + step.ToFirst;
+        at += step.ToLast;
+        bits.Skip(step.Bits);
+        _group[first & PlaceMask] = step.First;
+        _group[at & PlaceMask] = step.Last;
+    }
+}

@@ -1,0 +1,67 @@
+namespace Millrace.Jpeg.Codec;
+
+/// <summary>Finds the Huffman codes that write symbols of known frequencies with the fewest bits (T.81 K.2).</summary>
+internal static class OptimalCodes
+{
+    /// <summary>Frequencies to pass: of 256 symbols, and of one that keeps the code of ones alone free.</summary>
+    public const int Room = 257;
+
+    private const int LengthMax = 16;
+    private const int LengthBefore = 48;
+
+    /// <param name="frequencies">Of each symbol; one is added for the code of ones.</param>
+    public static HuffmanCodes Of(int[] frequencies)
+    {
+        frequencies[Room - 1] = 1;
+        var lengths = Lengths(frequencies);
+        var counts = new int[LengthBefore + 1];
+        foreach (var length in lengths) counts[length]++;
+        counts[0] = 0;
+        Shorten(counts);
+        var symbols = Enumerable.Range(0, Room - 1).Where(symbol => lengths[symbol] > 0)
+            .OrderBy(symbol => lengths[symbol]).Select(symbol => (byte)symbol);
+        return new HuffmanCodes([.. counts.Skip(1).Take(LengthMax).Select(count => (byte)count)], [.. symbols]);
+    }
+
+    // Two lists are enough: leaves by frequency, and nodes as they are made, none of which weighs less than the last.
+    private static int[] Lengths(int[] frequencies)
+    {
+        var leaves = Enumerable.Range(0, Room).Where(symbol => frequencies[symbol] > 0)
+            .OrderBy(symbol => frequencies[symbol]).ThenByDescending(symbol => symbol).ToArray();
+        var (weights, parents) = (new long[2 * leaves.Length], new int[2 * leaves.Length]);
+        for (var i = 0; i < leaves.Length; i++) weights[i] = frequencies[leaves[i]];
+        var (leaf, node) = (0, leaves.Length);
+        for (var made = node; made < (2 * leaves.Length) - 1; made++)
+        {
+            var (one, other) = (Least(made), Least(made));
+            weights[made] = weights[one] + weights[other];
+            (parents[one], parents[other]) = (made, made);
+        }
+        var (depths, lengths) = (new int[2 * leaves.Length], new int[Room]);
+        for (var i = (2 * leaves.Length) - 3; i >= 0; i--) depths[i] = depths[parents[i]] + 1;
+        for (var i = 0; i < leaves.Length; i++) lengths[leaves[i]] = depths[i];
+        return lengths;
+
+        int Least(int made) =>
+            leaf < leaves.Length && (node == made || weights[leaf] <= weights[node]) ? leaf++ : node++;
+    }
+
+    private static void Shorten(int[] counts)
+    {
+        for (var length = LengthBefore; length > LengthMax; length--)
+        {
+            while (counts[length] > 0)
+            {
+                var shorter = length - 2;
+                while (counts[shorter] == 0) shorter--;
+                counts[length] -= 2;
+                counts[length - 1]++;
+                counts[shorter + 1] += 2;
+                counts[shorter]--;
+            }
+        }
+        var longest = LengthMax;
+        while (counts[longest] == 0) longest--;
+        counts[longest]--;
+    }
+}

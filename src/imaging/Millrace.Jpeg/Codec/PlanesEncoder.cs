@@ -1,0 +1,116 @@
+using Millrace.Jpeg.Planes;
+
+namespace Millrace.Jpeg.Codec;
+
+/// <summary>Codes planes as a sequential JPEG.</summary>
+internal sealed class PlanesEncoder
+{
+    private const int Side = Component.BlockSide;
+    private const int Overhead = 1024;
+
+    /// <summary>Bytes that a pixel takes at most, at quality 100 with all its colour.</summary>
+    private const int PixelBytesMax = 12;
+
+    private static readonly HuffmanCodes[] Plain =
+    [
+        BlockCodes.Luminance.DcCodes, BlockCodes.Luminance.AcCodes,
+        BlockCodes.Chrominance.DcCodes, BlockCodes.Chrominance.AcCodes,
+    ];
+
+    private readonly Plane[] _planes;
+    private readonly int _sampling;
+    private readonly BlockQuantizer[] _quantizers;
+    private readonly int[] _predicted;
+    private readonly byte[][] _steps;
+    private readonly short[] _coefficients = new short[Component.BlockSize];
+
+    private PlanesEncoder(Plane[] planes, int sampling, int quality)
+    {
+        (_planes, _sampling) = (planes, planes.Length == 1 ? 1 : sampling);
+        var tables = Enumerable.Range(0, Math.Min(2, planes.Length));
+        _steps = [.. tables.Select(i => QuantizationTables.Of(i > 0, quality))];
+        _quantizers = [.. _steps.Select(steps => new BlockQuantizer(steps))];
+        _predicted = new int[planes.Length];
+    }
+
+    /// <summary>Codes them.</summary>
+    /// <param name="planes">Grey alone, or Y, Cb and Cr.</param>
+    /// <param name="sampling">Samples of Y for one of Cb and Cr in each direction: 1 or 2.</param>
+    /// <param name="quality">1 to 100, as libjpeg has it.</param>
+    /// <param name="optimised">Whether Huffman codes are made for the picture: smaller by some 4 %.</param>
+    public static byte[] Encode(Plane[] planes, int sampling, int quality, bool optimised)
+    {
+        var encoder = new PlanesEncoder(planes, sampling, quality);
+        var (width, height) = (planes[0].Width, planes[0].Height);
+        using var tokens = new BlockTokens(Blocks(width) * Blocks(height) * 2);
+        encoder.Quantize(tokens);
+        var bytesMax = Math.Min(((long)width * height * PixelBytesMax) + (64 * Overhead), Array.MaxLength);
+        var writer = new SequentialWriter(Overhead + (width * height / 2), (int)bytesMax);
+        var codes = Enumerable.Range(0, 2 * encoder._steps.Length)
+            .Select(i => optimised ? OptimalCodes.Of(tokens.Frequencies(i)) : Plain[i]).ToArray();
+        var isWritten = writer.Append(encoder.Headers(codes)) && tokens.Write(codes, writer) && writer.EndScan()
+            && writer.Append([0xFF, 0xD9]);
+        if (!isWritten) throw new InvalidOperationException("A JPEG came out larger than any can be.");
+        return writer.ToArray();
+    }
+
+    private static int Blocks(int length) => Component.Divided(length, Side);
+
+    private void Quantize(BlockTokens tokens)
+    {
+        foreach (var plane in _planes) plane.RepeatEdges();
+        var mcu = Side * _sampling;
+        var (across, down) = (Component.Divided(_planes[0].Width, mcu), Component.Divided(_planes[0].Height, mcu));
+        for (var row = 0; row < down; row++)
+        {
+            for (var column = 0; column < across; column++)
+            {
+                for (var i = 0; i < _planes.Length; i++) QuantizeMcu(i, row, column, tokens);
+            }
+        }
+    }
+
+    private void QuantizeMcu(int index, int row, int column, BlockTokens tokens)
+    {
+        var blocks = index == 0 ? _sampling : 1;
+        var (plane, coefficients) = (_planes[index], _coefficients);
+        for (var y = row * blocks; y < (row + 1) * blocks; y++)
+        {
+            for (var x = column * blocks; x < (column + 1) * blocks; x++)
+            {
+                var pixels = plane.RowAt(y * Side)[(x * Side)..];
+                var nonZero = _quantizers[index == 0 ? 0 : 1].Quantize(pixels, plane.Stride, coefficients);
+                tokens.Add(index > 0, coefficients[0] - _predicted[index], coefficients, nonZero);
+                _predicted[index] = coefficients[0];
+            }
+        }
+    }
+
+    private byte[] Headers(HuffmanCodes[] codes)
+    {
+        var (width, height) = (_planes[0].Width, _planes[0].Height);
+        var count = (byte)_planes.Length;
+        var sampling = (byte)((_sampling << 4) | _sampling);
+        byte[] steps = [.. _steps.SelectMany((one, i) => Zigzag.Places.Select(place => one[place]).Prepend((byte)i))];
+        byte[] tables = [.. codes.SelectMany((one, i) => one.Table.Prepend((byte)(((i & 1) << 4) | (i >> 1))))];
+        var frame = _planes.SelectMany((_, i) => new[] { (byte)(i + 1), i == 0 ? sampling : (byte)0x11, Choice(i, 1) });
+        var scan = _planes.SelectMany((_, i) => new[] { (byte)(i + 1), Choice(i, 0x11) });
+        return
+        [
+            0xFF, 0xD8,
+            .. Segment(0xDB, steps),
+            .. Segment(0xC0,
+            [
+                8, (byte)(height >> 8), (byte)height, (byte)(width >> 8), (byte)width, count,
+                .. frame,
+            ]),
+            .. Segment(0xC4, tables),
+            .. Segment(0xDA, [count, .. scan, 0, Component.BlockSize - 1, 0]),
+        ];
+    }
+
+    private static byte Choice(int component, byte color) => component == 0 ? (byte)0 : color;
+
+    private static byte[] Segment(byte code, byte[] body) =>
+        [0xFF, code, (byte)((body.Length + 2) >> 8), (byte)(body.Length + 2), .. body];
+}

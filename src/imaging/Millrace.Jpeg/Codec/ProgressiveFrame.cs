@@ -1,0 +1,263 @@
+using System.Buffers.Binary;
+
+namespace Millrace.Jpeg.Codec;
+
+/// <summary>
+/// Where things stand in a progressive JPEG of the ordinary kind: Huffman codes, no restarts, all tables but those of
+/// the codes before the first scan, nothing but scans after it, and each coefficient told to its last bit. Or in a
+/// sequential one of 12 bits, which libjpeg does not read as libvips has it. Whatever else there is, or is wrong, is
+/// for libjpeg.
+/// </summary>
+internal sealed class ProgressiveFrame : IPlanarFrame
+{
+    private const byte SequentialFrame = 0xC1;
+    private const byte StartOfFrame = 0xC2;
+    private const byte HuffmanTables = 0xC4;
+    private const byte StartOfImage = 0xD8;
+    private const byte EndOfImage = 0xD9;
+    private const byte StartOfScan = 0xDA;
+    private const byte QuantizationTables = 0xDB;
+    private const byte RestartInterval = 0xDD;
+    private const byte FirstRestart = 0xD0;
+    private const int Restarts = 8;
+    private const byte FirstApplication = 0xE0;
+    private const byte LastApplication = 0xEF;
+    private const byte Comment = 0xFE;
+
+    private const int ComponentsMax = 4;
+    private const int SamplingMax = 4;
+
+    /// <summary>Of an interleaved MCU (T.81 B.2.3).</summary>
+    private const int McuBlocksMax = 10;
+
+    /// <summary>An encoder's own script has about ten.</summary>
+    private const int ScansMax = 64;
+
+    private readonly byte[] _bytes;
+    private readonly HuffmanTables _tables = new();
+    private readonly QuantizationSegments _steps = new();
+    private readonly List<IScan> _scans = [];
+    private readonly List<Range> _kept = [];
+    private int _position;
+    private int _partMcus;
+    private bool _isSequential;
+
+    private ProgressiveFrame(byte[] bytes) => _bytes = bytes;
+
+    /// <summary>1 to 4, in the order of the frame header.</summary>
+    public Component[] Components { get; private set; } = [];
+
+    /// <summary>In the order of the file.</summary>
+    public IReadOnlyList<IScan> Scans => _scans;
+
+    /// <summary>Segments before the first scan, without the tables of its codes.</summary>
+    public IReadOnlyList<Range> Kept => _kept;
+
+    /// <summary>Where the code of the frame header stands, which says that it is progressive.</summary>
+    public int FrameCode { get; private set; }
+
+    /// <summary>Whether samples have 12 bits, not 8.</summary>
+    public bool IsDeep { get; private set; }
+
+    public int Width { get; private set; }
+
+    public int Height { get; private set; }
+
+    public IReadOnlyList<(int Across, int Down)> Sampling { get; private set; } = [];
+
+    public ApplicationSegments Applications { get; } = new();
+
+    /// <summary>Whether its planes can be decoded: they are YCbCr or grey, and nothing unusual is told.</summary>
+    public bool IsPlanar { get; private set; } = true;
+
+    /// <summary>MCUs from left to right.</summary>
+    public int McusAcross { get; private set; }
+
+    /// <summary>MCUs from top to bottom.</summary>
+    public int McusDown { get; private set; }
+
+    /// <returns>Null where it is of another kind.</returns>
+    public static ProgressiveFrame? Parse(byte[] bytes)
+    {
+        var frame = new ProgressiveFrame(bytes);
+        return frame.Read() ? frame : null;
+    }
+
+    /// <summary>By what a component's coefficients are multiplied; null where that is not told.</summary>
+    public ushort[]? StepsOf(Component component) => _steps[component.StepsNumber];
+
+    public ushort[] StepsOf(int component) => StepsOf(Components[component])!;
+
+    public bool Decode(ScaledComponent[] targets) => ProgressivePlanes.Decode(this, targets);
+
+    private bool Read()
+    {
+        if (!_bytes.AsSpan().StartsWith<byte>([0xFF, StartOfImage])) return false;
+        _position = 2;
+        while (NextCode() is { } code)
+        {
+            if (code == EndOfImage)
+            {
+                if (!IsWhole()) return false;
+                IsPlanar &= ArePlanes();
+                return true;
+            }
+            if (_position + 2 > _bytes.Length) return false;
+            var length = BinaryPrimitives.ReadUInt16BigEndian(_bytes.AsSpan(_position));
+            if (length < 2 || _position + length > _bytes.Length) return false;
+            var segment = new Range(_position - 2, _position + length);
+            var body = _bytes.AsSpan(_position + 2, length - 2);
+            _position += length;
+            if (!Take(code, segment, body)) return false;
+            IsPlanar &= code == QuantizationTables ? _steps.Take(body)
+                : Applications.Take(code, _bytes.AsMemory(segment)[4..]);
+        }
+        return false;
+    }
+
+    private byte? NextCode() =>
+        _position + 2 <= _bytes.Length && _bytes[_position++] == 0xFF ? _bytes[_position++] : null;
+
+    private bool ArePlanes() => !IsDeep && !_steps.AreWide && PlanarFrames.IsOrdinary(Sampling)
+        && (Components.Length == 1 || PlanarFrames.IsYcc(Applications, Components.Select(one => one.Id)))
+        && Components.All(one => StepsOf(one) is not null);
+
+    private bool IsWhole() =>
+        _scans.Count > 0 && Array.TrueForAll(Components, one => !one.Precision.AsSpan().ContainsAnyExcept(0))
+        && (!IsDeep || Array.TrueForAll(Components, one => StepsOf(one) is not null));
+
+    private bool Take(byte code, Range segment, ReadOnlySpan<byte> body)
+    {
+        if (code == HuffmanTables) return _tables.Take(body);
+        if (code == StartOfScan) return TakeScan(body);
+        if (_scans.Count > 0) return false;
+        if (code == RestartInterval) return TakeRestart(body);
+        _kept.Add(segment);
+        if (code is not (StartOfFrame or SequentialFrame))
+            return code is QuantizationTables or Comment or (>= FirstApplication and <= LastApplication);
+        (FrameCode, _isSequential) = (segment.Start.Value + 1, code == SequentialFrame);
+        return Components.Length == 0 && TakeFrame(body);
+    }
+
+    private bool TakeRestart(ReadOnlySpan<byte> body)
+    {
+        if (body.Length != 2) return false;
+        _partMcus = BinaryPrimitives.ReadUInt16BigEndian(body);
+        return true;
+    }
+
+    private bool TakeFrame(ReadOnlySpan<byte> body)
+    {
+        const int fixedLength = 6, eachLength = 3, shallow = 8, deep = 12;
+        if (body.Length < fixedLength || body[0] is not (shallow or deep)) return false;
+        IsDeep = body[0] == deep;
+        if (_isSequential && !IsDeep) return false;
+        var height = BinaryPrimitives.ReadUInt16BigEndian(body[1..]);
+        var width = BinaryPrimitives.ReadUInt16BigEndian(body[3..]);
+        var count = body[5];
+        if (width == 0 || height == 0 || count is 0 or > ComponentsMax) return false;
+        if (body.Length != fixedLength + (count * eachLength)) return false;
+        Components = new Component[count];
+        for (var i = 0; i < count; i++)
+        {
+            var each = body[(fixedLength + (i * eachLength))..];
+            Components[i] = new Component(each[0], each[1] >> 4, each[1] & 0xF, each[2]);
+        }
+        (Width, Height, Sampling) = (width, height, [.. Components.Select(one => (one.Across, one.Down))]);
+        return Measure(width, height);
+    }
+
+    private bool Measure(int width, int height)
+    {
+        if (Components.Any(one => one.Across is 0 or > SamplingMax || one.Down is 0 or > SamplingMax)) return false;
+        if (Components.DistinctBy(one => one.Id).Count() < Components.Length) return false;
+        if (Components.Length > 1 && Components.Sum(one => one.Across * one.Down) > McuBlocksMax) return false;
+        var (across, down) = (Components.Max(one => one.Across), Components.Max(one => one.Down));
+        McusAcross = Component.Divided(width, Component.BlockSide * across);
+        McusDown = Component.Divided(height, Component.BlockSide * down);
+        foreach (var component in Components)
+        {
+            component.Measure(width, height, across, down);
+        }
+        return true;
+    }
+
+    private bool TakeScan(ReadOnlySpan<byte> body)
+    {
+        if (_scans.Count == ScansMax || ComponentsOf(body) is not { } components) return false;
+        if (_isSequential) return TakeSequential(components, body);
+        var header = new ScanHeader(components, body[^3], body[^2], body[^1] >> 4, body[^1] & 0xF);
+        if (!header.Follows() || TablesOf(header, body) is not { } tables) return false;
+        if (_partMcus > 0 || CodedParts() is not [var coded]) return false;
+        _scans.Add(new ProgressiveScan(header, tables, coded, McusAcross));
+        return true;
+    }
+
+    private Component[]? ComponentsOf(ReadOnlySpan<byte> body)
+    {
+        var count = body.IsEmpty ? 0 : body[0];
+        if (count == 0 || body.Length != 4 + (2 * count)) return null;
+        var components = new Component[count];
+        for (var i = 0; i < count; i++)
+        {
+            var id = body[1 + (2 * i)];
+            if (Array.Find(Components, one => one.Id == id) is not { } component) return null;
+            if (components.Contains(component)) return null;
+            components[i] = component;
+        }
+        return components;
+    }
+
+    private bool TakeSequential(Component[] components, ReadOnlySpan<byte> body)
+    {
+        ReadOnlySpan<byte> wholeBlocks = [0, Component.BlockSize - 1, 0];
+        if (!body.EndsWith(wholeBlocks)) return false;
+        var (dc, ac) = (new HuffmanTable[components.Length], new HuffmanTable[components.Length]);
+        for (var i = 0; i < components.Length; i++)
+        {
+            var choice = body[2 + (2 * i)];
+            if (_tables.Dc(choice >> 4) is not { FitsDc: true } first || _tables.Ac(choice & 0xF) is not { } others)
+                return false;
+            if (components[i].Precision.Contains(0)) return false;
+            (dc[i], ac[i]) = (first, others);
+            components[i].Precision.AsSpan().Clear();
+        }
+        if (CodedParts() is not { } parts) return false;
+        _scans.Add(new SequentialScan(components, dc, ac, parts, _partMcus, McusAcross));
+        return true;
+    }
+
+    private HuffmanTable[]? TablesOf(ScanHeader header, ReadOnlySpan<byte> body)
+    {
+        // Bits that refine the first coefficients stand there as they are.
+        if (header is { IsDc: true, IsRefinement: true }) return [];
+        var tables = new HuffmanTable[header.Components.Length];
+        for (var i = 0; i < tables.Length; i++)
+        {
+            var choice = body[2 + (2 * i)];
+            var table = header.IsDc ? _tables.Dc(choice >> 4) : _tables.Ac(choice & 0xF);
+            if (table is null || (header.IsDc && !table.FitsDc)) return null;
+            tables[i] = table;
+        }
+        return tables;
+    }
+
+    /// <summary>What stands before the next marker belongs to the scan, in parts where it restarts.</summary>
+    private List<ReadOnlyMemory<byte>>? CodedParts()
+    {
+        var parts = new List<ReadOnlyMemory<byte>>();
+        var start = _position;
+        while (true)
+        {
+            var found = _bytes.AsSpan(_position).IndexOf((byte)0xFF);
+            if (found < 0 || _position + found + 1 >= _bytes.Length) return null;
+            _position += found;
+            var marker = _bytes[_position + 1];
+            var isRestart = _partMcus > 0 && marker == FirstRestart + (parts.Count % Restarts);
+            if (marker != 0) parts.Add(_bytes.AsMemory(start, _position - start));
+            if (marker != 0 && !isRestart) return parts;
+            _position += 2;
+            if (isRestart) start = _position;
+        }
+    }
+}

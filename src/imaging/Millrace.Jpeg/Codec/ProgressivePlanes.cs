@@ -1,0 +1,55 @@
+using System.Numerics;
+
+namespace Millrace.Jpeg.Codec;
+
+/// <summary>Decodes a progressive JPEG, a row of MCUs of all scans at a time.</summary>
+internal static class ProgressivePlanes
+{
+    /// <inheritdoc cref="IPlanarFrame.Decode"/>
+    public static bool Decode(ProgressiveFrame frame, ScaledComponent[] targets)
+    {
+        for (var i = 0; i < targets.Length; i++) frame.Components[i].Wanted = targets[i].Used;
+        for (var row = 0; row < frame.McusDown; row++)
+        {
+            foreach (var scan in frame.Scans)
+            {
+                if (!scan.Decode(row)) return false;
+            }
+            for (var i = 0; i < targets.Length; i++) MoveRow(frame.Components[i], frame.McusAcross, targets[i]);
+        }
+        return frame.Scans.All(scan => scan.HasEndedWell());
+    }
+
+    private static void MoveRow(Component component, int mcus, ScaledComponent target)
+    {
+        BlockGroup group = default;
+        for (var block = 0; block < component.Across * component.Down; block++)
+        {
+            var (y, x) = Math.DivRem(block, component.Across);
+            for (var first = 0; first < mcus; first += BlockGroup.Mcus)
+            {
+                var start = (y * component.Stride) + (first * component.Across) + x;
+                Gather(component, start, Math.Min(BlockGroup.Mcus, mcus - first), target.Used, ref group);
+                target.Take(ref group, first, x, y);
+            }
+        }
+        // The other coefficients may stay: nobody reads one whose bit is not set.
+        Array.Clear(component.Dc);
+        Array.Clear(component.NonZero);
+        target.Scaler.Advance();
+    }
+
+    private static void Gather(Component component, int block, int mcus, ulong used, ref BlockGroup group)
+    {
+        var (dc, ac, nonZero, step) = (component.Dc, component.Ac, component.NonZero, component.Across);
+        for (var mcu = 0; mcu < mcus; mcu++, block += step)
+        {
+            group[mcu] = dc[block];
+            for (var left = nonZero[block] & used; left != 0; left &= left - 1)
+            {
+                var number = BitOperations.TrailingZeroCount(left);
+                group[(number * BlockGroup.Mcus) + mcu] = ac[(block * Component.BlockSize) + number];
+            }
+        }
+    }
+}

@@ -1,0 +1,221 @@
+using System.Numerics;
+using System.Runtime.CompilerServices;
+
+namespace Millrace.Jpeg.Codec;
+
+/// <summary>
+/// Decodes one scan, a row of MCUs at a time, into the arrays of its components. Not all scans of a file one after the
+/// other but all of them side by side: so no more than a row is ever held.
+/// </summary>
+/// <param name="header">What it tells.</param>
+/// <param name="tables">For each component; none where it needs none.</param>
+/// <param name="data">Its bytes, each 0xFF with its stuffed zero.</param>
+/// <param name="mcusAcross">MCUs of the frame in a row.</param>
+internal sealed class ProgressiveScan(
+    ScanHeader header, HuffmanTable[] tables, ReadOnlyMemory<byte> data, int mcusAcross) : IScan
+{
+    private const int LongRun = 15;
+
+    // Some encoders leave a few bytes between scans, and viewers pass over them; libjpeg warns of some, as of a hole.
+    private const int StrayMax = 8;
+
+    private readonly int[] _predicted = new int[header.Components.Length];
+    private readonly Place[] _mcu = [.. header.Components.SelectMany(Places)];
+    private ScanBits _bits;
+
+    // Blocks to come that have nothing (more) in this scan's band, this one included.
+    private int _emptyBlocks;
+
+    public bool Decode(int row)
+    {
+        if (header.Components.Length > 1) return DecodeDc(_mcu, mcusAcross);
+        var component = header.Components[0];
+        var rows = Math.Min(component.Down, component.Height - (row * component.Down));
+        for (var i = 0; i < rows; i++)
+        {
+            var (first, count) = (i * component.Stride, component.Width);
+            var isSound = (header.IsDc, header.IsRefinement) switch
+            {
+                (true, _) => DecodeDc([new Place(component.Dc, 0, first, 1)], count),
+                (_, true) => RefineAc(component, first, count),
+                _ => FirstAc(component, first, count),
+            };
+            if (!isSound) return false;
+        }
+        return true;
+    }
+
+    public bool HasEndedWell() =>
+        _emptyBlocks == 0 && _bits.IsUsedUp(data.Length, StrayMax)
+        && Array.TrueForAll(tables, table => !table.HasFailed);
+
+    private static IEnumerable<Place> Places(Component component, int index) =>
+        from down in Enumerable.Range(0, component.Down)
+        from across in Enumerable.Range(0, component.Across)
+        select new Place(component.Dc, index, (down * component.Stride) + across, component.Across);
+
+    private bool DecodeDc(ReadOnlySpan<Place> places, int count) =>
+        header.IsRefinement ? RefineDc(places, count) : FirstDc(places, count);
+
+    private bool FirstDc(ReadOnlySpan<Place> places, int count)
+    {
+        var coded = data.Span;
+        var bits = _bits;
+        for (var i = 0; i < count; i++)
+        {
+            foreach (ref readonly var place in places)
+            {
+                bits.Fill(coded);
+                var size = tables[place.Index].Read(ref bits);
+                ref var predicted = ref _predicted[place.Index];
+                predicted += bits.TakeSigned(size);
+                if (predicted is < short.MinValue or > short.MaxValue) return false;
+                place.Dc[place.First + (i * place.Step)] = (short)(predicted << header.Lowest);
+            }
+        }
+        _bits = bits;
+        return bits.Count >= 0;
+    }
+
+    private bool RefineDc(ReadOnlySpan<Place> places, int count)
+    {
+        var coded = data.Span;
+        var bits = _bits;
+        for (var i = 0; i < count; i++)
+        {
+            foreach (ref readonly var place in places)
+            {
+                bits.Fill(coded);
+                place.Dc[place.First + (i * place.Step)] |= (short)(bits.Take(1) << header.Lowest);
+            }
+        }
+        _bits = bits;
+        return bits.Count >= 0;
+    }
+
+    private bool FirstAc(Component component, int first, int count)
+    {
+        var coded = data.Span;
+        var (bits, table) = (_bits, tables[0]);
+        var (last, lowest) = (header.Last, header.Lowest);
+        var (end, empty) = (first + count, _emptyBlocks);
+        for (var block = first; block < end; block++)
+        {
+            if (empty > 0)
+            {
+                var skipped = Math.Min(empty, end - block);
+                empty -= skipped;
+                block += skipped - 1;
+                continue;
+            }
+            var coefficients = component.AcOf(block);
+            var nonZero = 0UL;
+            for (var k = header.First; k <= last; k++)
+            {
+                bits.Fill(coded);
+                var symbol = table.Read(ref bits);
+                var (run, size) = (symbol >> 4, symbol & 0xF);
+                if (size == 0 && run < LongRun)
+                {
+                    empty = (1 << run) + bits.Take(run) - 1;
+                    break;
+                }
+                k += run;
+                if (size == 0) continue;
+                if (k > last) return false;
+                coefficients[k] = (short)(bits.TakeSigned(size) << lowest);
+                nonZero |= 1UL << k;
+            }
+            component.NonZero[block] |= nonZero;
+        }
+        (_bits, _emptyBlocks) = (bits, empty);
+        return bits.Count >= 0;
+    }
+
+    private bool RefineAc(Component component, int first, int count)
+    {
+        var coded = data.Span;
+        var band = Upto(header.Last) & (ulong.MaxValue << header.First);
+        var masks = component.NonZero.AsSpan(0, first + count);
+        var empty = _emptyBlocks;
+        for (var block = first; block < masks.Length; block++)
+        {
+            if (empty == 0)
+            {
+                empty = RefineBlock(coded, component, block, band);
+                if (empty < 0) return false;
+                continue;
+            }
+            empty--;
+            if ((masks[block] & band) != 0) Correct(ref _bits, coded, component, block, masks[block] & band);
+        }
+        _emptyBlocks = empty;
+        return _bits.Count >= 0;
+    }
+
+    /// <summary>Reads a block that has symbols of its own.</summary>
+    /// <returns>How many blocks without any follow it; -1 where the symbols are wrong.</returns>
+    private int RefineBlock(ReadOnlySpan<byte> coded, Component component, int block, ulong band)
+    {
+        var (bits, table, nonZero, empty) = (_bits, tables[0], component.NonZero[block], 0);
+        while (band != 0)
+        {
+            bits.Fill(coded);
+            var symbol = table.Read(ref bits);
+            var (run, size) = (symbol >> 4, symbol & 0xF);
+            var passed = band;
+            if (size == 0 && run < LongRun)
+            {
+                empty = (1 << run) + bits.Take(run) - 1;
+            }
+            else
+            {
+                var next = NthBit(band & ~nonZero, run);
+                passed &= next ^ (next - 1);
+                if (size > (next == 0 ? 0 : 1)) return -1;
+                if (size == 1) Begin(component, block, next, bits.Take(1));
+            }
+            Correct(ref bits, coded, component, block, nonZero & passed);
+            band ^= passed;
+        }
+        _bits = bits;
+        return empty;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private void Begin(Component component, int block, ulong bit, int sign)
+    {
+        var place = (block * Component.BlockSize) + BitOperations.TrailingZeroCount(bit);
+        component.Ac[place] = (short)(((2 * sign) - 1) << header.Lowest);
+        component.NonZero[block] |= bit;
+    }
+
+    /// <summary>The set bit that has so many below it; 0 where there is none.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static ulong NthBit(ulong mask, int below)
+    {
+        for (; below > 0; below--) mask &= mask - 1;
+        return mask & (0 - mask);
+    }
+
+    private static ulong Upto(int last) => ulong.MaxValue >> (Component.BlockSize - 1 - last);
+
+    /// <summary>Gives each of these coefficients its next bit.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private void Correct(ref ScanBits bits, ReadOnlySpan<byte> coded, Component component, int block, ulong which)
+    {
+        for (; (which & component.Wanted) != 0; which &= which - 1)
+        {
+            if (bits.Count <= 0) bits.Fill(coded);
+
+            // Without a branch on the bit, which cannot be predicted.
+            var place = (block * Component.BlockSize) + BitOperations.TrailingZeroCount(which);
+            ref var coefficient = ref component.Ac[place];
+            coefficient += (short)(((coefficient >> 15) | 1) * (bits.Take(1) << header.Lowest));
+        }
+        bits.Discard(BitOperations.PopCount(which), coded);
+    }
+
+    /// <summary>Where a block of an MCU has its first coefficient, and how much further on the next MCU's is.</summary>
+    private readonly record struct Place(short[] Dc, int Index, int First, int Step);
+}

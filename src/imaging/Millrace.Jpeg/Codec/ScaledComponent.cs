@@ -1,0 +1,57 @@
+using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics;
+using Millrace.Jpeg.Planes;
+
+namespace Millrace.Jpeg.Codec;
+
+/// <summary>
+/// Dequantizes the blocks of one component and hands them to its scaler. Only the lowest frequencies are used: they
+/// make the same picture at a smaller size.
+/// </summary>
+internal sealed class ScaledComponent : IDisposable
+{
+    private readonly int _side;
+    private readonly int _mcuWidth;
+    private readonly (int Number, int Offset, float Step)[] _used;
+
+    /// <param name="steps">The quantization table, in zigzag order.</param>
+    /// <param name="scaling">What becomes of the coefficients.</param>
+    public ScaledComponent(ushort[] steps, Scaling scaling)
+    {
+        var side = scaling.Side;
+        (_side, _mcuWidth, Scaler) = (side, scaling.Layout.Width, new PlaneScaler(scaling));
+        _used = new (int, int, float)[side * side];
+        for (var number = 0; number < Component.BlockSize; number++)
+        {
+            var (row, column) = Math.DivRem((int)Zigzag.Places[number], Component.BlockSide);
+            if (row >= side || column >= side) continue;
+            // A block's first coefficient is eight times its mean.
+            _used[(row * side) + column] = (number, (row * Scaler.Stride) + column, steps[number] / 8f);
+            Used |= 1UL << number;
+        }
+    }
+
+    public PlaneScaler Scaler { get; }
+
+    /// <summary>A bit for each coefficient that is used, in zigzag order.</summary>
+    public ulong Used { get; }
+
+    /// <summary>Takes the coefficients that are used, and leaves zeros in their place.</summary>
+    /// <param name="blocks">Of the current row of MCUs.</param>
+    /// <param name="firstMcu">Of the group, a multiple of 8.</param>
+    /// <param name="x">The block's column within its MCU.</param>
+    /// <param name="y">The block's row within its MCU.</param>
+    public void Take(ref BlockGroup blocks, int firstMcu, int x, int y)
+    {
+        var source = MemoryMarshal.Cast<short, Vector128<short>>((Span<short>)blocks);
+        var target = Scaler.Input[((firstMcu / BlockGroup.Mcus * _mcuWidth) + (((y * Scaler.Stride) + x) * _side))..];
+        foreach (var (number, offset, step) in _used)
+        {
+            ref var frequency = ref source[number];
+            target[offset] = Packing.ToFloats(frequency) * step;
+            frequency = default;
+        }
+    }
+
+    public void Dispose() => Scaler.Dispose();
+}

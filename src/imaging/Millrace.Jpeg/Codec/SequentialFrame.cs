@@ -1,0 +1,137 @@
+using System.Buffers.Binary;
+
+namespace Millrace.Jpeg.Codec;
+
+/// <summary>
+/// Where things stand in a sequential JPEG of the ordinary kind: Huffman codes, 8 bits, YCbCr or grey, all tables
+/// before its one scan and nothing behind that. Whatever else there is, or is wrong, is for libjpeg.
+/// </summary>
+internal sealed class SequentialFrame : IPlanarFrame
+{
+    private const byte Baseline = 0xC0;
+    private const byte Extended = 0xC1;
+    private const byte HuffmanSegment = 0xC4;
+    private const byte StartOfImage = 0xD8;
+    private const byte StartOfScan = 0xDA;
+    private const byte QuantizationSegment = 0xDB;
+    private const byte RestartSegment = 0xDD;
+    private const byte FirstApplication = 0xE0;
+    private const byte LastApplication = 0xEF;
+    private const byte Comment = 0xFE;
+
+    private readonly byte[] _bytes;
+    private readonly HuffmanTables _tables = new();
+    private readonly QuantizationSegments _steps = new();
+
+    private SequentialFrame(byte[] bytes) => _bytes = bytes;
+
+    public int Width { get; private set; }
+
+    public int Height { get; private set; }
+
+    /// <summary>Grey alone, or Y, Cb and Cr; the first has the most samples.</summary>
+    public SequentialComponent[] Components { get; private set; } = [];
+
+    /// <summary>MCUs from one restart to the next; 0 where there is none.</summary>
+    public int RestartInterval { get; private set; }
+
+    /// <summary>What stands behind the scan's header.</summary>
+    public ReadOnlyMemory<byte> Coded { get; private set; }
+
+    public ApplicationSegments Applications { get; } = new();
+
+    public IReadOnlyList<(int Across, int Down)> Sampling { get; private set; } = [];
+
+    /// <returns>Null where it is of another kind.</returns>
+    public static SequentialFrame? Parse(byte[] bytes)
+    {
+        var frame = new SequentialFrame(bytes);
+        return frame.Read() ? frame : null;
+    }
+
+    public ushort[] StepsOf(int component) => Components[component].Steps;
+
+    public bool Decode(ScaledComponent[] targets) => SequentialPlanes.Decode(this, targets);
+
+    private bool Read()
+    {
+        if (!_bytes.AsSpan().StartsWith<byte>([0xFF, StartOfImage])) return false;
+        var position = 2;
+        while (position + 4 <= _bytes.Length && _bytes[position] == 0xFF)
+        {
+            var code = _bytes[position + 1];
+            var length = BinaryPrimitives.ReadUInt16BigEndian(_bytes.AsSpan(position + 2));
+            if (length < 2 || position + 2 + length > _bytes.Length) return false;
+            var body = _bytes.AsMemory(position + 4, length - 2);
+            position += 2 + length;
+            if (code == StartOfScan)
+            {
+                Coded = _bytes.AsMemory(position);
+                return TakeScan(body.Span);
+            }
+            if (!Take(code, body)) return false;
+        }
+        return false;
+    }
+
+    private bool Take(byte code, ReadOnlyMemory<byte> body) => code switch
+    {
+        HuffmanSegment => _tables.Take(body.Span),
+        QuantizationSegment => _steps.Take(body.Span) && !_steps.AreWide,
+        RestartSegment => TakeRestart(body.Span),
+        Baseline or Extended => Components.Length == 0 && TakeFrame(body.Span),
+        >= FirstApplication and <= LastApplication => Applications.Take(code, body),
+        _ => code == Comment,
+    };
+
+    private bool TakeRestart(ReadOnlySpan<byte> body)
+    {
+        if (body.Length != 2) return false;
+        RestartInterval = BinaryPrimitives.ReadUInt16BigEndian(body);
+        return true;
+    }
+
+    private bool TakeFrame(ReadOnlySpan<byte> body)
+    {
+        const int fixedLength = 6, eachLength = 3, precision = 8;
+        if (body.Length < fixedLength || body[0] != precision) return false;
+        Height = BinaryPrimitives.ReadUInt16BigEndian(body[1..]);
+        Width = BinaryPrimitives.ReadUInt16BigEndian(body[3..]);
+        var count = body[5];
+        if (Width == 0 || Height == 0 || count is not (1 or 3)) return false;
+        return body.Length == fixedLength + (count * eachLength) && TakeComponents(body[fixedLength..], count);
+    }
+
+    private bool TakeComponents(ReadOnlySpan<byte> all, int count)
+    {
+        Components = new SequentialComponent[count];
+        for (var i = 0; i < count; i++, all = all[3..])
+            Components[i] = new SequentialComponent(all[0], all[1] >> 4, all[1] & 0xF, all[2]);
+        Sampling = [.. Components.Select(one => (one.Across, one.Down))];
+        if (!PlanarFrames.IsOrdinary(Sampling) || Components.DistinctBy(one => one.Id).Count() < count) return false;
+
+        // One alone is not interleaved: its blocks stand in their order, whatever it says.
+        if (count == 1) (Components[0], Sampling) = (Components[0].Alone(), [(1, 1)]);
+        return true;
+    }
+
+    private bool TakeScan(ReadOnlySpan<byte> body)
+    {
+        ReadOnlySpan<byte> wholeBlocks = [0, Component.BlockSize - 1, 0];
+        if (Components.Length == 0 || body.Length != 4 + (2 * Components.Length)) return false;
+        if (body[0] != Components.Length || !body.EndsWith(wholeBlocks)) return false;
+        for (var i = 0; i < Components.Length; i++)
+        {
+            if (body[1 + (2 * i)] != Components[i].Id || !TakeTables(Components[i], body[2 + (2 * i)])) return false;
+        }
+        return Components.Length == 1 || PlanarFrames.IsYcc(Applications, Components.Select(one => one.Id));
+    }
+
+    private bool TakeTables(SequentialComponent component, byte choice)
+    {
+        if (_tables.Dc(choice >> 4) is not { } dc || _tables.Ac(choice & 0xF) is not { } ac) return false;
+        if (_steps[component.StepsNumber] is not { } steps) return false;
+        component.Use(steps, dc, ac);
+        return true;
+    }
+}

@@ -1,0 +1,61 @@
+namespace Millrace.Jpeg.Codec;
+
+/// <summary>Writes rows of MCUs in the order of a sequential scan of all components, and empties them.</summary>
+internal sealed class SequentialRows(ProgressiveFrame frame, SequentialWriter writer)
+{
+    private readonly int[] _predicted = new int[frame.Components.Length];
+
+    /// <summary>The first component is mostly luminance, the others never are.</summary>
+    public static BlockCodes CodesOf(int component) => component == 0 ? BlockCodes.Luminance : BlockCodes.Chrominance;
+
+    /// <summary>Appends the row that all scans have decoded; false where it cannot be written.</summary>
+    public bool Append(int row) => frame.Components.Length == 1 ? AppendAlone(row) : AppendInterleaved();
+
+    private bool AppendAlone(int row)
+    {
+        var component = frame.Components[0];
+        var rows = Math.Min(component.Down, component.Height - (row * component.Down));
+        for (var i = 0; i < rows; i++)
+        {
+            if (!AppendBlocks(0, i * component.Stride, component.Width)) return false;
+        }
+        return true;
+    }
+
+    private bool AppendInterleaved()
+    {
+        for (var mcu = 0; mcu < frame.McusAcross; mcu++)
+        {
+            for (var i = 0; i < frame.Components.Length; i++)
+            {
+                var component = frame.Components[i];
+                for (var down = 0; down < component.Down; down++)
+                {
+                    var first = (down * component.Stride) + (mcu * component.Across);
+                    if (!AppendBlocks(i, first, component.Across)) return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    private bool AppendBlocks(int index, int first, int count)
+    {
+        var component = frame.Components[index];
+        var codes = CodesOf(index);
+        ref var predicted = ref _predicted[index];
+        for (var block = first; block < first + count; block++)
+        {
+            var difference = component.Dc[block] - predicted;
+            predicted += difference;
+            component.Dc[block] = 0;
+            ref var nonZero = ref component.NonZero[block];
+            var isWritten = nonZero == 0
+                ? writer.AppendFlat(difference, codes)
+                : writer.AppendBlock(difference, component.AcOf(block), nonZero, codes);
+            if (!isWritten) return false;
+            nonZero = 0;
+        }
+        return true;
+    }
+}

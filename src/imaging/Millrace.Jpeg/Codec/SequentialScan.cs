@@ -1,0 +1,96 @@
+namespace Millrace.Jpeg.Codec;
+
+/// <summary>Decodes a scan that tells all coefficients at once, of samples of up to 12 bits (T.81 F.2).</summary>
+/// <param name="components">1 to 4, in the order of their blocks in an MCU.</param>
+/// <param name="dc">For each component.</param>
+/// <param name="ac">For each component.</param>
+/// <param name="parts">Its bytes from one restart to the next, each 0xFF with its stuffed zero.</param>
+/// <param name="partMcus">MCUs of each part but the last; 0: there is one part.</param>
+/// <param name="mcusAcross">MCUs of the frame in a row.</param>
+internal sealed class SequentialScan(
+    Component[] components, HuffmanTable[] dc, HuffmanTable[] ac, IReadOnlyList<ReadOnlyMemory<byte>> parts,
+    int partMcus, int mcusAcross) : IScan
+{
+    private const int LongRun = 0xF0;
+
+    private readonly int[] _predicted = new int[components.Length];
+    private ScanBits _bits;
+    private int _part;
+    private int _mcus;
+
+    public bool Decode(int row)
+    {
+        if (components.Length > 1)
+        {
+            for (var mcu = 0; mcu < mcusAcross; mcu++)
+            {
+                if (!DecodeMcu(mcu)) return false;
+            }
+            return true;
+        }
+        var component = components[0];
+        var rows = Math.Min(component.Down, component.Height - (row * component.Down));
+        for (var i = 0; i < rows * component.Width; i++)
+        {
+            var block = (i / component.Width * component.Stride) + (i % component.Width);
+            if (!Begin() || !DecodeBlock(0, block)) return false;
+        }
+        return true;
+    }
+
+    public bool HasEndedWell() => _part == parts.Count - 1 && _bits.IsUsedUp(parts[_part].Length)
+        && Array.TrueForAll(dc, table => !table.HasFailed) && Array.TrueForAll(ac, table => !table.HasFailed);
+
+    private bool DecodeMcu(int mcu)
+    {
+        if (!Begin()) return false;
+        for (var i = 0; i < components.Length; i++)
+        {
+            var component = components[i];
+            for (var y = 0; y < component.Down; y++)
+            {
+                var first = (y * component.Stride) + (mcu * component.Across);
+                for (var x = 0; x < component.Across; x++)
+                {
+                    if (!DecodeBlock(i, first + x)) return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    // Before each MCU: goes on to the next part where one ends.
+    private bool Begin()
+    {
+        if (partMcus == 0 || _mcus++ < partMcus) return true;
+        if (!_bits.IsUsedUp(parts[_part].Length) || ++_part == parts.Count) return false;
+        (_bits, _mcus) = (default, 1);
+        Array.Clear(_predicted);
+        return true;
+    }
+
+    private bool DecodeBlock(int index, int block)
+    {
+        var (component, bits) = (components[index], _bits);
+        var data = parts[_part].Span;
+        bits.Fill(data);
+        ref var predicted = ref _predicted[index];
+        if (dc[index].Read(ref bits) is > 0 and var size) predicted += bits.TakeSigned(size);
+        if (predicted is < short.MinValue or > short.MaxValue) return false;
+        component.Dc[block] = (short)predicted;
+        var coefficients = component.AcOf(block);
+        for (var k = 1; k < Component.BlockSize; k++)
+        {
+            bits.Fill(data);
+            var symbol = ac[index].Read(ref bits);
+            if ((symbol & 0xF) == 0 && symbol != LongRun) break;
+            k += symbol >> 4;
+            if (symbol == LongRun) continue;
+            if (k >= Component.BlockSize) return false;
+            coefficients[k] = (short)bits.TakeSigned(symbol & 0xF);
+            component.NonZero[block] |= 1UL << k;
+        }
+        _bits = bits;
+        return bits.Count >= 0;
+    }
+}

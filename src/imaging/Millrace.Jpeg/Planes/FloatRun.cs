@@ -1,0 +1,54 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.Intrinsics;
+
+namespace Millrace.Jpeg.Planes;
+
+/// <summary>
+/// 32 numbers of a row or a column. Each lane adds in one order and nothing is fused, so every processor computes the
+/// same bytes, with vectors of any width or none.
+/// </summary>
+[InlineArray(Vectors)]
+internal struct FloatRun
+{
+    public const int Vectors = 4;
+    public const int Length = Vectors * FloatSquare.Side;
+
+    /// <summary>The level shift of a JPEG, and a half for rounding.</summary>
+    private const float Middle = 128.5f;
+
+    private Vector256<float> _first;
+
+    /// <summary>Computes the weighted sum of runs that are evenly spaced in a ring buffer.</summary>
+    public static void Sum(
+        ReadOnlySpan<FloatRun> ring, int first, int stride, ReadOnlySpan<float> weights, ref FloatRun sum)
+    {
+        Vector256<float> a = default, b = default, c = default, d = default;
+        var at = first;
+        foreach (var each in weights)
+        {
+            if ((uint)at >= (uint)ring.Length) at -= ring.Length;
+            ref readonly var run = ref ring[at];
+            var weight = Vector256.Create(each);
+            a += run[0] * weight;
+            b += run[1] * weight;
+            c += run[2] * weight;
+            d += run[3] * weight;
+            at += stride;
+        }
+        sum[0] = a;
+        sum[1] = b;
+        sum[2] = c;
+        sum[3] = d;
+    }
+
+    /// <summary>Writes 32 samples: level-shifted, rounded and clamped.</summary>
+    public readonly void WriteSamples(Span<byte> target)
+    {
+        Packing.ToBytes(Words(this[0]), Words(this[1])).CopyTo(target);
+        Packing.ToBytes(Words(this[2]), Words(this[3])).CopyTo(target[(Length / 2)..]);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector128<short> Words(Vector256<float> values) => Packing.ToWords(
+        Vector256.ConvertToInt32Native(Vector256.MinNative(values + Vector256.Create(Middle), Vector256.Create(255f))));
+}

@@ -1,0 +1,33 @@
+using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
+using System.Runtime.Intrinsics;
+using System.Runtime.Intrinsics.X86;
+
+namespace Millrace.Jpeg.Planes;
+
+/// <summary>Changes the width of lanes. On x86 each is one instruction, which the portable form misses.</summary>
+internal static class Packing
+{
+    /// <summary>Narrows with saturation.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static Vector128<short> ToWords(Vector256<int> values) => Sse2.IsSupported
+        ? Sse2.PackSignedSaturate(values.GetLower(), values.GetUpper())
+        : Vector128.NarrowWithSaturation(values.GetLower(), values.GetUpper());
+
+    /// <summary>Clamps to 0 and 255.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static Vector128<byte> ToBytes(Vector128<short> lower, Vector128<short> upper) => Sse2.IsSupported
+        ? Sse2.PackUnsignedSaturate(lower, upper)
+        : Vector128.NarrowWithSaturation(
+            Vector128.Max(lower, default).AsUInt16(), Vector128.Max(upper, default).AsUInt16());
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static Vector256<float> ToFloats(Vector128<short> values) => Vector256.ConvertToSingle(Avx2.IsSupported
+        ? Avx2.ConvertToVector256Int32(values)
+        : Vector256.Create(Vector128.WidenLower(values), Vector128.WidenUpper(values)));
+
+    /// <summary>Of the first eight bytes.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static Vector256<float> ToFloats(ReadOnlySpan<byte> bytes) => ToFloats(Vector128.WidenLower(
+        Vector128.CreateScalar(BinaryPrimitives.ReadUInt64LittleEndian(bytes)).AsByte()).AsInt16());
+}

@@ -1,0 +1,125 @@
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
+using Millrace.Jpeg.Codec;
+using Millrace.Kernel.Encode;
+using Millrace.Kernel.Pixels;
+using NetVips;
+
+namespace Millrace.Kernel.Conversion;
+
+/// <summary>
+/// The short way for what is most of all traffic: an ordinary JPEG, made smaller. Its planes are scaled without ever
+/// being RGB. What is out of the ordinary, damaged or too large goes the long way, through libvips, which judges it.
+/// </summary>
+internal sealed class PlanePath(ImageLimits limits)
+{
+    /// <summary>Keeps the planes of a result, and of what it is made of, below 80 MB together.</summary>
+    private const long ResultPixelsMax = 4_000_000;
+
+    /// <summary>What a pixel of a result takes at most with its encoder; see <see cref="ConverterMemory"/>.</summary>
+    private const int PixelBytesMax = 28;
+
+    /// <summary>
+    /// Whether a transform can go this way: nothing is asked for but another size, a box that it covers, and how it is
+    /// encoded. What somebody adds to transforms later goes the long way by itself.
+    /// </summary>
+    public static bool Takes(Transform transform, ImageFormat source) =>
+        source == ImageFormat.Jpeg && transform.Gravity.Kind != GravityKind.Smart && Transform.None == transform with
+        {
+            Width = null,
+            Height = null,
+            Fit = Fit.Inside,
+            Gravity = Gravity.Center,
+            Density = 1,
+            Background = null,
+            Format = OutputFormat.Source,
+            Quality = null,
+            BytesMax = null,
+            AutoQuality = null,
+            Progressive = false,
+            Lossless = false,
+            Effort = null,
+            FramesMax = null,
+            KeepsDamaged = false,
+            Palette = PaletteUse.Auto,
+        };
+
+    /// <summary>Converts an image that can go this way; null where it has to go the long one.</summary>
+    /// <param name="bytes">The encoded image.</param>
+    /// <param name="header">What the probe found in it.</param>
+    /// <param name="transform">What to do.</param>
+    /// <param name="shared">For all results of these bytes; null when there is one.</param>
+    public ConvertedImage? Convert(byte[] bytes, ImageHeader header, Transform transform, SharedPixels? shared)
+    {
+        if (!Takes(transform, header.Format)) return null;
+        bytes = JpegRepair.Apply(bytes);
+        if (header.Progressive && shared is not null) bytes = shared.Sequential(bytes) ?? [];
+        if (JpegPicture.Open(bytes) is not { } picture || !IsSrgb(picture)) return null;
+        var plan = Geometry.Scale(transform, picture.Width, picture.Height);
+        var format = transform.ResultFormat(header.Format);
+        if (!IsSmaller(plan, picture, format)) return null;
+        var place = Geometry.Place(
+            transform.Gravity, plan.ScaledWidth, plan.ScaledHeight, plan.CropWidth, plan.CropHeight, plan.Density);
+        return Make(picture, plan, place, transform, format) is { } made
+            ? new ConvertedImage(made, format, plan.CropWidth, plan.CropHeight, frames: 1, header, release: null)
+            : null;
+    }
+
+    private static byte[]? Make(
+        JpegPicture picture, ScalePlan plan, (int X, int Y) place, Transform transform, ImageFormat format) =>
+        ToJpeg(transform, format) is { } coding
+            ? picture.ToJpeg(plan, place, QualityOf(transform), coding == JpegCoding.Optimised)
+            : Encode(picture, plan, place, transform, format);
+
+    // A profile of other channels is ignored, as libvips' pictures have it.
+    private static bool IsSrgb(JpegPicture picture)
+    {
+        const int spaceAt = 16;
+        var profile = picture.Profile.Span;
+        return profile.Length <= spaceAt + 4 || !profile[spaceAt..].StartsWith(picture.IsGray ? "GRAY"u8 : "RGB "u8)
+            || SrgbProfiles.Contain(profile.ToArray(), picture.IsGray);
+    }
+
+    private bool IsSmaller(ScalePlan plan, JpegPicture picture, ImageFormat format)
+    {
+        var pixels = (long)plan.ScaledWidth * plan.ScaledHeight;
+        var bytes = ((long)picture.Width * picture.Height) + (pixels * PixelBytesMax);
+        return plan.ScaledWidth < picture.Width && plan.ScaledHeight < picture.Height
+            && (plan.CanvasWidth, plan.CanvasHeight) == (plan.CropWidth, plan.CropHeight)
+            && pixels <= Math.Min(ResultPixelsMax, limits.OutputPixelsMax)
+            && Math.Max(plan.CropWidth, plan.CropHeight) <= Math.Min(limits.OutputSideMax, format.SideMax())
+            && bytes <= limits.MemoryBytesMax;
+    }
+
+    // Null where libvips' encoder is needed.
+    private static JpegCoding? ToJpeg(Transform transform, ImageFormat format)
+    {
+        if (format != ImageFormat.Jpeg || transform is not { Progressive: false, BytesMax: null, AutoQuality: null })
+            return null;
+        var effort = transform.Effort ?? EncodingDefaults.Abilities(format).Effort ?? EncodingDefaults.EffortMin;
+        return EncodingDefaults.JpegCoding(effort) is var coding and not JpegCoding.Trellis ? coding : null;
+    }
+
+    private static int QualityOf(Transform transform) =>
+        transform.Quality ?? EncodingDefaults.Abilities(ImageFormat.Jpeg).Quality!.Value;
+
+    // As libvips' encoders decide it. A quality that is looked for may come to be a high one.
+    private static bool HalvesColors(Transform transform, ImageFormat format)
+    {
+        if (transform.Lossless || transform.AutoQuality is not null) return false;
+        var quality = transform.Quality ?? EncodingDefaults.Abilities(format).Quality;
+        return format == ImageFormat.Webp || (format is ImageFormat.Jpeg or ImageFormat.Avif && quality < 90);
+    }
+
+    private static byte[]? Encode(
+        JpegPicture picture, ScalePlan plan, (int X, int Y) place, Transform transform, ImageFormat format)
+    {
+        if (picture.ToPixels(plan, place, HalvesColors(transform, format)) is not { } pixels) return null;
+        using var image = Image.NewFromMemory(
+            pixels, plan.CropWidth, plan.CropHeight, picture.IsGray ? 1 : 3, Enums.BandFormat.Uchar);
+        var space = picture.IsGray ? Enums.Interpretation.Bw : Enums.Interpretation.Srgb;
+        using var made = new Picture(image.Copy(interpretation: space), frames: 1);
+        return Encoder.Encode(made, transform, format).Bytes;
+    }
+}

@@ -1,0 +1,116 @@
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Transforms;
+using NetVips;
+using static Millrace.Kernel.Decode.PdfLibrary;
+
+namespace Millrace.Kernel.Decode;
+
+/// <summary>
+/// Draws SVG and PDF. Neither has pixels of its own, so it is drawn at once in the size that the transform scales it
+/// to, larger than it says it is too.
+/// </summary>
+internal static unsafe class Drawings
+{
+    private const uint White = 0xFFFF_FFFF;
+    private const int Rgb = 3;
+
+    /// <summary>
+    /// Draws an SVG as a PNG. librsvg runs no scripts, and without an address of its own a drawing may refer to nothing
+    /// outside itself.
+    /// </summary>
+    /// <param name="bytes">The drawing.</param>
+    /// <param name="transform">What is made of it.</param>
+    /// <param name="pixelsMax">It is not drawn larger.</param>
+    public static byte[] DrawSvg(byte[] bytes, Transform transform, long pixelsMax)
+    {
+        double scale;
+        using (var drawing = Image.SvgloadBuffer(bytes))
+        {
+            scale = Scale(transform, drawing.Width, drawing.Height, pixelsMax);
+        }
+        using var scaled = Image.SvgloadBuffer(bytes, scale: scale);
+        return scaled.PngsaveBuffer(compression: 0, keep: Enums.ForeignKeep.None);
+    }
+
+    /// <summary>Draws a page of a PDF on white, as a PNG that is not compressed.</summary>
+    /// <param name="bytes">The document.</param>
+    /// <param name="number">Which page, from 0.</param>
+    /// <param name="transform">What is made of it.</param>
+    /// <param name="pixelsMax">It is not drawn larger.</param>
+    public static byte[] DrawPdf(byte[] bytes, int number, Transform transform, long pixelsMax)
+    {
+        fixed (byte* start = bytes)
+        {
+            var document = FPDF_LoadMemDocument64(start, (nuint)bytes.Length, 0);
+            if (document == 0)
+            {
+                throw FPDF_GetLastError() == ErrorPassword
+                    ? UnreadableException.Unsupported("The PDF has a password; save it without one.")
+                    : UnreadableException.Damaged("PDF");
+            }
+            try
+            {
+                return Draw(document, number, transform, pixelsMax);
+            }
+            finally
+            {
+                FPDF_CloseDocument(document);
+            }
+        }
+    }
+
+    private static byte[] Draw(nint document, int number, Transform transform, long pixelsMax)
+    {
+        var count = FPDF_GetPageCount(document);
+        if (number >= count)
+        {
+            throw new UnreadableException(
+                ConversionFailure.TransformImpossible,
+                $"There is no page {number}: the PDF has {count}, counted from 0.");
+        }
+        if (FPDF_GetPageSizeByIndexF(document, number, out var size) == 0 || !(size.Width * size.Height > 0))
+            throw UnreadableException.Damaged("PDF");
+        var page = FPDF_LoadPage(document, number);
+        if (page == 0) throw UnreadableException.Damaged("PDF");
+        try
+        {
+            var (wide, high) = (Math.Max(1, Math.Round(size.Width)), Math.Max(1, Math.Round(size.Height)));
+            var scale = Scale(transform, (int)wide, (int)high, pixelsMax);
+            return Draw(page, Math.Max(1, (int)Math.Round(wide * scale)), Math.Max(1, (int)Math.Round(high * scale)));
+        }
+        finally
+        {
+            FPDF_ClosePage(page);
+        }
+    }
+
+    private static byte[] Draw(nint page, int width, int height)
+    {
+        var stride = ((width * Rgb) + 3) / 4 * 4;
+        var pixels = new byte[(long)stride * height];
+        fixed (byte* start = pixels)
+        {
+            var bitmap = FPDFBitmap_CreateEx(width, height, FormatBgr, start, stride);
+            if (bitmap == 0) throw UnreadableException.Damaged("PDF");
+            _ = FPDFBitmap_FillRect(bitmap, 0, 0, width, height, White);
+            FPDF_RenderPageBitmap(bitmap, page, 0, 0, width, height, 0, AnnotatedRgb);
+            FPDFBitmap_Destroy(bitmap);
+        }
+        using var png = new PlainPng(width, height, Rgb, 8, PictureNotes.None);
+        for (var y = 0; y < height; y++) png.Add(pixels.AsSpan(y * stride, png.RowBytes));
+        return png.Finish();
+    }
+
+    /// <summary>
+    /// By what both sides are multiplied. What a transform says in pixels or shares of the source, as a crop or a zoom,
+    /// means the size that the drawing says it has.
+    /// </summary>
+    private static double Scale(Transform transform, int width, int height, long pixelsMax)
+    {
+        var most = Math.Sqrt((double)pixelsMax / ((long)width * height));
+        if (transform is not { Trim: null, Crop: null, Zoom: null } || (transform.Width ?? transform.Height) is null)
+            return Math.Min(1, most);
+        var (_, sides) = DecodeSize.PlanUpright(transform with { Enlarge = true }, width, height);
+        return Math.Min(most, Math.Max((double)sides.Width / width, (double)sides.Height / height));
+    }
+}

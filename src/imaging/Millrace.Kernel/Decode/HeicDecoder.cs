@@ -1,0 +1,168 @@
+using System.Buffers.Binary;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.KernelProtocol;
+using static Millrace.Kernel.Decode.HeifLibrary;
+
+namespace Millrace.Kernel.Decode;
+
+/// <summary>
+/// Decodes the primary image of a HEIC through libheif: its tiles joined, with the alpha that stands beside it,
+/// cropped, turned and mirrored as the file says. Thumbnails, depth and gain maps are not touched.
+/// </summary>
+internal static unsafe class HeicDecoder
+{
+    // struct heif_decoding_options: its version, and what came with version 3.
+    private const int StrictSince = 3;
+    private const int StrictAt = 41;
+    private const int MetadataBytesMax = 4 * 1024 * 1024;
+    private const int Unspecified = 2;
+
+    /// <summary>Decodes it as a PNG that is not compressed.</summary>
+    /// <param name="bytes">The encoded image.</param>
+    /// <param name="pixelsMax">More are not decoded, whatever the header claimed.</param>
+    public static byte[] Decode(byte[] bytes, long pixelsMax)
+    {
+        if (!CanDecode)
+        {
+            throw UnreadableException.Unsupported(
+                "HEIC is not read on this machine until its operator has installed libheif 1.15 or later with a "
+                + "decoder: "
+                + KernelBuild.Install(ImageFormat.Heic) + ".");
+        }
+        var context = heif_context_alloc();
+        nint handle = 0;
+        fixed (byte* start = bytes)
+        {
+            try
+            {
+                heif_context_set_max_decoding_threads(context, 0);
+                Check(heif_context_read_from_memory_without_copy(context, start, (nuint)bytes.Length, 0));
+                Check(heif_context_get_primary_image_handle(context, out handle));
+                var pixels = (long)heif_image_handle_get_width(handle) * heif_image_handle_get_height(handle);
+                return pixels is > 0 && pixels <= pixelsMax
+                    ? Decode(handle)
+                    : throw UnreadableException.Damaged("HEIC");
+            }
+            finally
+            {
+                if (handle != 0) heif_image_handle_release(handle);
+                heif_context_free(context);
+            }
+        }
+    }
+
+    private static byte[] Decode(nint handle)
+    {
+        var (hasAlpha, isDeep) = (
+            heif_image_handle_has_alpha_channel(handle) != 0, heif_image_handle_get_luma_bits_per_pixel(handle) > 8);
+        var chroma = (isDeep ? DeepRgb : Rgb) + (hasAlpha ? 1 : 0);
+        var options = heif_decoding_options_alloc();
+        if (options[0] >= StrictSince) options[StrictAt] = 1;
+        var outcome = heif_decode_image(handle, out var image, ColorspaceRgb, chroma, options);
+        heif_decoding_options_free(options);
+        Check(outcome);
+        try
+        {
+            return IsAsStated(image, handle)
+                ? Write(image, hasAlpha ? 4 : 3, isDeep, Notes(handle, image))
+                : throw UnreadableException.Damaged("HEIC");
+        }
+        finally
+        {
+            heif_image_release(image);
+        }
+    }
+
+    // An old libheif gives whatever is coded.
+    private static bool IsAsStated(nint image, nint handle) =>
+        heif_image_get_width(image, ChannelInterleaved) == heif_image_handle_get_width(handle)
+        && heif_image_get_height(image, ChannelInterleaved) == heif_image_handle_get_height(handle);
+
+    private static byte[] Write(nint image, int channels, bool isDeep, PictureNotes notes)
+    {
+        var width = heif_image_get_width(image, ChannelInterleaved);
+        var height = heif_image_get_height(image, ChannelInterleaved);
+        var plane = heif_image_get_plane_readonly(image, ChannelInterleaved, out var stride);
+        using var png = new PlainPng(width, height, channels, isDeep ? 16 : 8, notes);
+        var bits = heif_image_get_bits_per_pixel_range(image, ChannelInterleaved);
+        for (var y = 0; y < height; y++)
+        {
+            var row = new Span<byte>(plane + ((long)y * stride), png.RowBytes);
+            if (isDeep) Widen(row, bits);
+            png.Add(row);
+        }
+        return png.Finish();
+    }
+
+    // Numbers of 10 or 12 bits stand in the lower ones of two bytes.
+    private static void Widen(Span<byte> row, int bits)
+    {
+        if (bits is < 9 or > 15) return;
+        for (var i = 0; i + 1 < row.Length; i += 2)
+        {
+            var value = BinaryPrimitives.ReadUInt16BigEndian(row[i..]);
+            BinaryPrimitives.WriteUInt16BigEndian(
+                row[i..], (ushort)((value << (16 - bits)) | (value >> ((2 * bits) - 16))));
+        }
+    }
+
+    private static PictureNotes Notes(nint handle, nint image)
+    {
+        var profile = Profile(handle);
+        return new PictureNotes
+        {
+            Profile = profile,
+            Coding = profile is null ? Coding(handle, image) : null,
+            Exif = BoxedExif.Read(Metadata(handle, "Exif")),
+            Xmp = Metadata(handle, "mime"),
+        };
+    }
+
+    private static byte[]? Profile(nint handle)
+    {
+        var size = heif_image_handle_get_raw_color_profile_size(handle);
+        if (size is 0 or > MetadataBytesMax) return null;
+        var profile = new byte[size];
+        fixed (byte* start = profile)
+        {
+            return heif_image_handle_get_raw_color_profile(handle, start).Code == 0 ? profile : null;
+        }
+    }
+
+    // Where no box says it, the coded picture may.
+    private static (byte Primaries, byte Transfer)? Coding(nint handle, nint image)
+    {
+        NclxProfile* found = null;
+        if (heif_image_handle_get_nclx_color_profile(handle, &found).Code != 0)
+            _ = heif_image_get_nclx_color_profile(image, &found);
+        if (found is null) return null;
+        var (primaries, transfer) = (found->Primaries, found->Transfer);
+        heif_nclx_color_profile_free(found);
+        return primaries is > 0 and <= byte.MaxValue and not Unspecified && transfer is > 0 and <= byte.MaxValue
+            ? ((byte)primaries, (byte)transfer)
+            : null;
+    }
+
+    private static byte[]? Metadata(nint handle, string kind)
+    {
+        if (heif_image_handle_get_list_of_metadata_block_IDs(handle, kind, out var id, 1) < 1) return null;
+        var size = heif_image_handle_get_metadata_size(handle, id);
+        if (size is 0 or > MetadataBytesMax) return null;
+        var data = new byte[size];
+        fixed (byte* start = data)
+        {
+            return heif_image_handle_get_metadata(handle, id, start).Code == 0 ? data : null;
+        }
+    }
+
+    private static void Check(Outcome outcome)
+    {
+        if (outcome.Code == 0) return;
+        throw outcome.Code is UnsupportedFiletype or UnsupportedFeature or PluginLoading
+            ? new UnreadableException(
+                ConversionFailure.UnsupportedFormat,
+                "This kind of HEIC is not read; save it as JPEG, or as HEIC of HEVC.")
+            : UnreadableException.Damaged("HEIC");
+    }
+}

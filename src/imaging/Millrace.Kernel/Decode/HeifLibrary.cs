@@ -1,0 +1,159 @@
+using System.Runtime.InteropServices;
+
+namespace Millrace.Kernel.Decode;
+
+/// <summary>What is used of libheif 1.15 and later, as the distribution has it (heif.h).</summary>
+internal static unsafe partial class HeifLibrary
+{
+    public const int ColorspaceRgb = 1;
+    public const int ChannelInterleaved = 10;
+    public const int Rgb = 10;
+    public const int Rgba = 11;
+    public const int DeepRgb = 12;
+    public const int DeepRgba = 13;
+
+    /// <summary>
+    /// Code of an error: the file needs a decoder that is not installed, or is of no kind that is read.
+    /// </summary>
+    public const int UnsupportedFiletype = 3;
+
+    /// <summary>The same.</summary>
+    public const int UnsupportedFeature = 4;
+
+    /// <summary>The same, since 1.17: the plugin cannot be loaded.</summary>
+    public const int PluginLoading = 11;
+
+    public const string Library = "libheif.so.1";
+
+    /// <summary>heif_compression_HEVC.</summary>
+    public const int Hevc = 1;
+
+    /// <summary>Whether HEVC can be decoded; found out by <see cref="Load"/>.</summary>
+    public static bool CanDecode { get; private set; }
+
+    /// <summary>Whether HEVC can be encoded; found out by <see cref="Load"/>.</summary>
+    public static bool CanEncode { get; private set; }
+
+    /// <summary>As in 1.15.1.</summary>
+    public static string? Version => Marshal.PtrToStringUTF8(heif_get_version());
+
+    /// <summary>Loads the library, its decoders and what they depend on. Before the sandbox shuts.</summary>
+    public static void Load()
+    {
+        if (!NativeLibrary.TryLoad(Library, out _)) return;
+        heif_init(0);
+        CanDecode = heif_have_decoder_for_format(Hevc) != 0;
+        CanEncode = heif_have_encoder_for_format(Hevc) != 0;
+    }
+
+    /// <summary>What every call answers.</summary>
+    [StructLayout(LayoutKind.Sequential)]
+    public readonly struct Outcome(nint message)
+    {
+        public readonly int Code;
+        public readonly int Detail;
+        public readonly nint Message = message;
+    }
+
+    [LibraryImport(Library)]
+    private static partial nint heif_get_version();
+
+    [LibraryImport(Library)]
+    private static partial Outcome heif_init(nint parameters);
+
+    [LibraryImport(Library)]
+    private static partial int heif_have_decoder_for_format(int format);
+
+    [LibraryImport(Library)]
+    private static partial int heif_have_encoder_for_format(int format);
+
+    [LibraryImport(Library)]
+    public static partial nint heif_context_alloc();
+
+    [LibraryImport(Library)]
+    public static partial void heif_context_free(nint context);
+
+    [LibraryImport(Library)]
+    public static partial void heif_context_set_max_decoding_threads(nint context, int threads);
+
+    [LibraryImport(Library)]
+    public static partial Outcome heif_context_read_from_memory_without_copy(
+        nint context, byte* bytes, nuint size, nint options);
+
+    [LibraryImport(Library)]
+    public static partial Outcome heif_context_get_primary_image_handle(nint context, out nint handle);
+
+    [LibraryImport(Library)]
+    public static partial void heif_image_handle_release(nint handle);
+
+    [LibraryImport(Library)]
+    public static partial int heif_image_handle_get_width(nint handle);
+
+    [LibraryImport(Library)]
+    public static partial int heif_image_handle_get_height(nint handle);
+
+    [LibraryImport(Library)]
+    public static partial int heif_image_handle_has_alpha_channel(nint handle);
+
+    [LibraryImport(Library)]
+    public static partial int heif_image_handle_get_luma_bits_per_pixel(nint handle);
+
+    [LibraryImport(Library)]
+    public static partial nuint heif_image_handle_get_raw_color_profile_size(nint handle);
+
+    [LibraryImport(Library)]
+    public static partial Outcome heif_image_handle_get_raw_color_profile(nint handle, byte* profile);
+
+    [LibraryImport(Library)]
+    public static partial Outcome heif_image_handle_get_nclx_color_profile(nint handle, NclxProfile** profile);
+
+    [LibraryImport(Library)]
+    public static partial Outcome heif_image_get_nclx_color_profile(nint image, NclxProfile** profile);
+
+    [LibraryImport(Library)]
+    public static partial void heif_nclx_color_profile_free(NclxProfile* profile);
+
+    [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]
+    public static partial int heif_image_handle_get_list_of_metadata_block_IDs(
+        nint handle, string? kind, out uint id, int count);
+
+    [LibraryImport(Library)]
+    public static partial nuint heif_image_handle_get_metadata_size(nint handle, uint id);
+
+    [LibraryImport(Library)]
+    public static partial Outcome heif_image_handle_get_metadata(nint handle, uint id, byte* data);
+
+    [LibraryImport(Library)]
+    public static partial Outcome heif_decode_image(
+        nint handle, out nint image, int colorspace, int chroma, byte* options);
+
+    [LibraryImport(Library)]
+    public static partial byte* heif_decoding_options_alloc();
+
+    [LibraryImport(Library)]
+    public static partial void heif_decoding_options_free(byte* options);
+
+    [LibraryImport(Library)]
+    public static partial void heif_image_release(nint image);
+
+    [LibraryImport(Library)]
+    public static partial int heif_image_get_width(nint image, int channel);
+
+    [LibraryImport(Library)]
+    public static partial int heif_image_get_height(nint image, int channel);
+
+    [LibraryImport(Library)]
+    public static partial int heif_image_get_bits_per_pixel_range(nint image, int channel);
+
+    [LibraryImport(Library)]
+    public static partial byte* heif_image_get_plane_readonly(nint image, int channel, out int stride);
+
+    /// <summary>The beginning of struct heif_color_profile_nclx.</summary>
+    [StructLayout(LayoutKind.Sequential)]
+    public readonly struct NclxProfile
+    {
+        public readonly byte Version;
+        public readonly int Primaries;
+        public readonly int Transfer;
+    }
+}

@@ -1,0 +1,45 @@
+using Sdcb.SimdCodecs.Bmp;
+using Sdcb.SimdCodecs.Ico;
+
+namespace Millrace.Kernel.Decode;
+
+/// <summary>Reads BMP, and the largest image of an icon or cursor.</summary>
+internal static class IconDecoder
+{
+    private const int Rgba = 4;
+
+    /// <summary>Decodes a BMP as a PNG that is not compressed.</summary>
+    public static byte[] DecodeBmp(byte[] bytes)
+    {
+        try
+        {
+            var image = BmpDecoder.Decode(bytes);
+            return Write(image.Width, image.Height, image.Channels, image.Pixels, image.IccProfile);
+        }
+        catch (InvalidDataException)
+        {
+            throw UnreadableException.Damaged("BMP");
+        }
+    }
+
+    /// <summary>Decodes an icon as a PNG that is not compressed.</summary>
+    public static byte[] DecodeIco(byte[] bytes)
+    {
+        try
+        {
+            var image = IcoDecoder.Decode(bytes);
+            return Write(image.Width, image.Height, Rgba, image.Rgba, null);
+        }
+        catch (InvalidDataException)
+        {
+            throw UnreadableException.Damaged("ICO");
+        }
+    }
+
+    private static byte[] Write(int width, int height, int channels, byte[] pixels, byte[]? profile)
+    {
+        using var png = new PlainPng(width, height, channels, 8, new PictureNotes { Profile = profile });
+        for (var y = 0; y < height; y++) png.Add(pixels.AsSpan(y * png.RowBytes, png.RowBytes));
+        return png.Finish();
+    }
+}

@@ -1,0 +1,101 @@
+using System.Runtime.InteropServices;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.KernelProtocol;
+using static Millrace.Kernel.Decode.JxlLibrary;
+
+namespace Millrace.Kernel.Decode;
+
+/// <summary>Decodes a JPEG XL through libjxl, upright; of an animation the first frame.</summary>
+internal static unsafe class JxlDecoder
+{
+    private const int ProfileBytesMax = 4 * 1024 * 1024;
+
+    /// <summary>Decodes it as a PNG that is not compressed.</summary>
+    /// <param name="bytes">The encoded image.</param>
+    /// <param name="pixelsMax">More are not decoded, whatever the header claimed.</param>
+    public static byte[] Decode(byte[] bytes, long pixelsMax)
+    {
+        if (!IsInstalled)
+        {
+            throw UnreadableException.Unsupported(
+                "JPEG XL is not read on this machine until its operator has installed libjxl 0.7 or later: "
+                + KernelBuild.Install(ImageFormat.Jxl) + ".");
+        }
+        var decoder = JxlDecoderCreate(0);
+        fixed (byte* start = bytes)
+        {
+            try
+            {
+                _ = JxlDecoderSubscribeEvents(decoder, BasicInfo | ColorEncoding | FullImage);
+                _ = JxlDecoderSetInput(decoder, start, (nuint)bytes.Length);
+                JxlDecoderCloseInput(decoder);
+                return Decode(decoder, bytes, pixelsMax);
+            }
+            finally
+            {
+                JxlDecoderDestroy(decoder);
+            }
+        }
+    }
+
+    private static byte[] Decode(nint decoder, byte[] bytes, long pixelsMax)
+    {
+        var information = stackalloc int[InfoFields];
+        void* pixels = null;
+        var notes = PictureNotes.None;
+        PixelFormat format = default;
+        try
+        {
+            while (true)
+            {
+                switch (JxlDecoderProcessInput(decoder))
+                {
+                    case BasicInfo when JxlDecoderGetBasicInfo(decoder, information) == Success
+                        && (long)(uint)information[Width] * (uint)information[Height] <= pixelsMax:
+                        format = new(
+                            information[ColorChannels] + (information[AlphaBits] > 0 ? 1 : 0), information[Bits] > 8);
+                        break;
+                    case ColorEncoding:
+                        notes = Notes(decoder, bytes);
+                        break;
+                    case NeedImageBuffer when JxlDecoderImageOutBufferSize(decoder, format, out var size) == Success:
+                        pixels = NativeMemory.Alloc(size);
+                        _ = JxlDecoderSetImageOutBuffer(decoder, format, pixels, size);
+                        break;
+                    case FullImage:
+                        return Write((byte*)pixels, information, format, notes);
+                    default:
+                        throw UnreadableException.Damaged("JPEG XL");
+                }
+            }
+        }
+        finally
+        {
+            NativeMemory.Free(pixels);
+        }
+    }
+
+    private static PictureNotes Notes(nint decoder, byte[] bytes)
+    {
+        var coding = Coding(decoder);
+        return new PictureNotes
+        {
+            Profile = coding is null ? Profile(decoder, ProfileBytesMax) : null,
+            Coding = coding,
+            Exif = BoxedExif.Read(JxlNotes.Find(bytes, "Exif"u8)),
+            Xmp = JxlNotes.Find(bytes, "xml "u8),
+        };
+    }
+
+    private static byte[] Write(byte* pixels, int* information, PixelFormat format, PictureNotes notes)
+    {
+        using var png = new PlainPng(
+            information[Width], information[Height], format.Channels, information[Bits] > 8 ? 16 : 8,
+            notes);
+        for (var y = 0; y < information[Height]; y++)
+        {
+            png.Add(new ReadOnlySpan<byte>(pixels + ((long)y * png.RowBytes), png.RowBytes));
+        }
+        return png.Finish();
+    }
+}

@@ -1,0 +1,176 @@
+using System.Reflection;
+using System.Runtime.InteropServices;
+
+namespace Millrace.Kernel.Decode;
+
+/// <summary>What is used of libjxl 0.7 and later, as the distribution has it (jxl/decode.h).</summary>
+internal static unsafe partial class JxlLibrary
+{
+    public const int Success = 0;
+    public const int NeedImageBuffer = 5;
+    public const int BasicInfo = 0x40;
+    public const int ColorEncoding = 0x100;
+    public const int FullImage = 0x1000;
+    public const int ProfileOfPixels = 1;
+
+    // Fields of struct JxlBasicInfo, four bytes each, and more than any version has.
+    public const int InfoFields = 128;
+    public const int Width = 1;
+    public const int Height = 2;
+    public const int Bits = 3;
+    public const int KeepsProfile = 9;
+    public const int ColorChannels = 13;
+    public const int ExtraChannels = 14;
+    public const int AlphaBits = 15;
+
+    public const string Library = "libjxl";
+
+    // Came with 0.7.
+    private const string EncoderCall = "JxlEncoderSetFrameDistance";
+    private const int Older = 7;
+    private const int Newer = 20;
+    private const int ProfileWithoutFormat = 9_000;
+    private const int Pq = 16;
+    private const int Hlg = 18;
+    private const int P3 = 11;
+    private const int ScreenWhite = 1;
+
+    private static nint Loaded;
+
+    /// <summary>Whether it is installed; found out by <see cref="Load"/>.</summary>
+    public static bool IsInstalled => Loaded != 0;
+
+    /// <summary>Whether it can encode.</summary>
+    public static bool CanEncode => IsInstalled && NativeLibrary.TryGetExport(Loaded, EncoderCall, out _);
+
+    /// <summary>As in 0.7.0.</summary>
+    public static string Version
+    {
+        get
+        {
+            var version = JxlDecoderVersion();
+            return $"{version / 1_000_000}.{version / 1_000 % 1_000}.{version % 1_000}";
+        }
+    }
+
+    /// <summary>Loads the newest one that there is. Before the sandbox shuts.</summary>
+    public static void Load()
+    {
+        if (IsInstalled) return;
+        for (var version = Newer; version >= Older && !IsInstalled; version--)
+        {
+            NativeLibrary.TryLoad($"libjxl.so.0.{version}", out Loaded);
+        }
+        NativeLibrary.SetDllImportResolver(
+            Assembly.GetExecutingAssembly(), (name, _, _) => name == Library ? Loaded : 0);
+    }
+
+    /// <summary>The ICC profile of the pixels; 0.9 dropped a parameter that nobody used.</summary>
+    public static byte[]? Profile(nint decoder, int bytesMax)
+    {
+        var isNewer = JxlDecoderVersion() >= ProfileWithoutFormat;
+        nuint size;
+        var status = isNewer
+            ? JxlDecoderGetICCProfileSize(decoder, ProfileOfPixels, &size)
+            : JxlDecoderGetICCProfileSizeBefore9(decoder, 0, ProfileOfPixels, &size);
+        if (status != Success || size == 0 || size > (nuint)bytesMax) return null;
+        var profile = new byte[size];
+        fixed (byte* start = profile)
+        {
+            status = isNewer
+                ? JxlDecoderGetColorAsICCProfile(decoder, ProfileOfPixels, start, size)
+                : JxlDecoderGetColorAsICCProfileBefore9(decoder, 0, ProfileOfPixels, start, size);
+        }
+        return status == Success ? profile : null;
+    }
+
+    /// <summary>
+    /// What the pixels of HDR are, as code points of ITU-T H.273: a profile says it in a way that each reader takes for
+    /// something else. Null for all others.
+    /// </summary>
+    public static (byte Primaries, byte Transfer)? Coding(nint decoder)
+    {
+        var colors = default(Colors);
+        var status = JxlDecoderVersion() >= ProfileWithoutFormat
+            ? JxlDecoderGetColorAsEncodedProfile(decoder, ProfileOfPixels, &colors)
+            : JxlDecoderGetColorAsEncodedProfileBefore9(decoder, 0, ProfileOfPixels, &colors);
+        if (status != Success || colors.Transfer is not (Pq or Hlg)) return null;
+        // The code of P3 has the white of cinemas; with that of screens it is the next.
+        var isScreenP3 = colors is { Primaries: P3, White: ScreenWhite };
+        return ((byte)(isScreenP3 ? P3 + 1 : colors.Primaries), (byte)colors.Transfer);
+    }
+
+    [LibraryImport(Library)]
+    private static partial uint JxlDecoderVersion();
+
+    [LibraryImport(Library)]
+    public static partial nint JxlDecoderCreate(nint memory);
+
+    [LibraryImport(Library)]
+    public static partial void JxlDecoderDestroy(nint decoder);
+
+    [LibraryImport(Library)]
+    public static partial int JxlDecoderSubscribeEvents(nint decoder, int events);
+
+    [LibraryImport(Library)]
+    public static partial int JxlDecoderSetInput(nint decoder, byte* bytes, nuint size);
+
+    [LibraryImport(Library)]
+    public static partial void JxlDecoderCloseInput(nint decoder);
+
+    [LibraryImport(Library)]
+    public static partial int JxlDecoderProcessInput(nint decoder);
+
+    [LibraryImport(Library)]
+    public static partial int JxlDecoderGetBasicInfo(nint decoder, int* information);
+
+    [LibraryImport(Library)]
+    public static partial int JxlDecoderImageOutBufferSize(nint decoder, in PixelFormat format, out nuint size);
+
+    [LibraryImport(Library)]
+    public static partial int JxlDecoderSetImageOutBuffer(
+        nint decoder, in PixelFormat format, void* buffer, nuint size);
+
+    [LibraryImport(Library)]
+    private static partial int JxlDecoderGetICCProfileSize(nint decoder, int target, nuint* size);
+
+    [LibraryImport(Library, EntryPoint = "JxlDecoderGetICCProfileSize")]
+    private static partial int JxlDecoderGetICCProfileSizeBefore9(nint decoder, nint format, int target, nuint* size);
+
+    [LibraryImport(Library)]
+    private static partial int JxlDecoderGetColorAsICCProfile(nint decoder, int target, byte* profile, nuint size);
+
+    [LibraryImport(Library, EntryPoint = "JxlDecoderGetColorAsICCProfile")]
+    private static partial int JxlDecoderGetColorAsICCProfileBefore9(
+        nint decoder, nint format, int target, byte* profile, nuint size);
+
+    [LibraryImport(Library)]
+    private static partial int JxlDecoderGetColorAsEncodedProfile(nint decoder, int target, Colors* colors);
+
+    [LibraryImport(Library, EntryPoint = "JxlDecoderGetColorAsEncodedProfile")]
+    private static partial int JxlDecoderGetColorAsEncodedProfileBefore9(
+        nint decoder, nint format, int target, Colors* colors);
+
+    /// <summary>What is used of JxlColorEncoding, which has further numbers between.</summary>
+    [StructLayout(LayoutKind.Explicit, Size = 256)]
+    private struct Colors
+    {
+        [FieldOffset(4)] public int White;
+        [FieldOffset(24)] public int Primaries;
+        [FieldOffset(80)] public int Transfer;
+    }
+
+    /// <summary>JxlPixelFormat.</summary>
+    [StructLayout(LayoutKind.Sequential)]
+    public readonly struct PixelFormat(int channels, bool isDeep)
+    {
+        private const int Byte = 2;
+        private const int Short = 3;
+        private const int BigEndian = 2;
+
+        public readonly int Channels = channels;
+        public readonly int Type = isDeep ? Short : Byte;
+        public readonly int Order = BigEndian;
+        public readonly nuint Align;
+    }
+}

@@ -1,0 +1,121 @@
+using NetVips;
+
+namespace Millrace.Kernel.Decode;
+
+/// <summary>
+/// Reads the flat picture that Photoshop stores beside the layers: grey, indexed, RGB and CMYK, of 1, 8 or 16 bits.
+/// </summary>
+internal static class PsdDecoder
+{
+    private const int Inks = 4;
+    private const int PaletteColors = 256;
+    private const string ProfileField = "icc-profile-data";
+
+    /// <summary>Decodes it as a PNG that is not compressed, or as a TIFF where it has inks.</summary>
+    public static byte[] Decode(byte[] bytes)
+    {
+        var file = new PsdFile(bytes);
+        var colors = file.Colors switch
+        {
+            PsdColors.Bitmap when file.Bits == 1 => 1,
+            PsdColors.Gray or PsdColors.Duotone when file.Bits is 8 or 16 => 1,
+            PsdColors.Indexed when file.Bits == 8 => 1,
+            PsdColors.Rgb when file.Bits is 8 or 16 => 3,
+            PsdColors.Cmyk when file.Bits == 8 => Inks,
+            _ => throw UnreadableException.Unsupported(
+                "PSD of these colours or depth is not read; save it as RGB with 8 or 16 bits a channel."),
+        };
+        if (file.Channels < colors) throw UnreadableException.Damaged("PSD");
+        return colors == Inks ? Printed(file) : Shown(file, colors);
+    }
+
+    private static byte[] Shown(PsdFile file, int colors)
+    {
+        var hasAlpha = file.HasAlpha && file.Channels > colors && file.Colors is (PsdColors.Gray or PsdColors.Rgb);
+        var channels = colors + (hasAlpha ? 1 : 0);
+        using var png = new PlainPng(
+            file.Width, file.Height, file.Colors == PsdColors.Indexed ? 3 : channels, file.Bits == 16 ? 16 : 8,
+            new PictureNotes { Profile = file.Profile });
+        var row = new byte[png.RowBytes];
+        var channel = new byte[file.RowBytes];
+        for (var y = 0; y < file.Height; y++)
+        {
+            for (var i = 0; i < channels; i++)
+            {
+                file.Read(i, y, channel);
+                Place(file, channel, row, i, channels);
+            }
+            if (hasAlpha && file.Bits == 8) Unmatte(row, channels);
+            png.Add(row);
+        }
+        return png.Finish();
+    }
+
+    private static void Place(PsdFile file, ReadOnlySpan<byte> channel, Span<byte> row, int at, int channels)
+    {
+        if (file.Colors == PsdColors.Bitmap) Spread(channel, row);
+        else if (file.Colors == PsdColors.Indexed) Look(file, channel, row);
+        else Weave(channel, row, at, channels, file.Bits / 8);
+    }
+
+    private static byte[] Printed(PsdFile file)
+    {
+        var pixels = new byte[(long)file.Width * file.Height * Inks];
+        var channel = new byte[file.RowBytes];
+        for (var y = 0; y < file.Height; y++)
+        {
+            var row = pixels.AsSpan(y * file.Width * Inks, file.Width * Inks);
+            for (var i = 0; i < Inks; i++)
+            {
+                file.Read(i, y, channel);
+                Weave(channel, row, i, Inks, 1);
+            }
+            // Photoshop counts paper, everybody else ink.
+            for (var i = 0; i < row.Length; i++) row[i] = (byte)~row[i];
+        }
+        using var image = Image.NewFromMemory(pixels, file.Width, file.Height, Inks, Enums.BandFormat.Uchar);
+        using var typed = image.Copy(interpretation: Enums.Interpretation.Cmyk);
+        using var profiled = file.Profile is { } profile
+            ? typed.Mutate(mutable => mutable.Set(GValue.BlobType, ProfileField, profile))
+            : typed.Copy();
+        return profiled.TiffsaveBuffer(compression: Enums.ForeignTiffCompression.None, keep: Enums.ForeignKeep.Icc);
+    }
+
+    private static void Weave(ReadOnlySpan<byte> channel, Span<byte> row, int at, int channels, int bytes)
+    {
+        for (var (from, to) = (0, at * bytes); from < channel.Length; from += bytes, to += channels * bytes)
+        {
+            row[to] = channel[from];
+            if (bytes == 2) row[to + 1] = channel[from + 1];
+        }
+    }
+
+    // A bit that is set is black.
+    private static void Spread(ReadOnlySpan<byte> bits, Span<byte> row)
+    {
+        for (var x = 0; x < row.Length; x++) row[x] = (byte)((bits[x / 8] >> (7 - (x % 8)) & 1) == 1 ? 0 : 255);
+    }
+
+    private static void Look(PsdFile file, ReadOnlySpan<byte> numbers, Span<byte> row)
+    {
+        for (var x = 0; x < numbers.Length; x++)
+        {
+            for (var i = 0; i < 3; i++) row[(x * 3) + i] = file.Palette[(i * PaletteColors) + numbers[x]];
+        }
+    }
+
+    // What is transparent stands on white.
+    private static void Unmatte(Span<byte> row, int channels)
+    {
+        for (var at = 0; at < row.Length; at += channels)
+        {
+            var alpha = row[at + channels - 1];
+            if (alpha is 0 or 255) continue;
+            for (var i = 0; i < channels - 1; i++)
+            {
+                var color = ((row[at + i] - 255 + alpha) * 255 + (alpha / 2)) / alpha;
+                row[at + i] = (byte)Math.Clamp(color, 0, 255);
+            }
+        }
+    }
+}

@@ -1,0 +1,164 @@
+using System.Buffers.Binary;
+
+namespace Millrace.Kernel.Decode;
+
+/// <summary>How the colours of a Photoshop document are stored.</summary>
+internal enum PsdColors
+{
+    Bitmap = 0,
+    Gray = 1,
+    Indexed = 2,
+    Rgb = 3,
+    Cmyk = 4,
+    Duotone = 8,
+}
+
+/// <summary>
+/// The sections of a Photoshop document (Adobe Photoshop File Formats Specification), as far as its flat picture needs
+/// them, and that picture's rows.
+/// </summary>
+internal sealed class PsdFile
+{
+    private const int HeaderBytes = 26;
+    private const int ProfileResource = 1039;
+    private const int PaletteBytes = 768;
+
+    private readonly byte[] _bytes;
+    private readonly bool _isLarge;
+    private readonly int _pixelsAt;
+    private readonly int[]? _packedAt;
+
+    /// <exception cref="UnreadableException">It ends early.</exception>
+    public PsdFile(byte[] bytes)
+    {
+        _bytes = bytes;
+        _isLarge = bytes[5] == 2;
+        Channels = UInt16(12);
+        Height = Int32(14);
+        Width = Int32(18);
+        Bits = UInt16(22);
+        Colors = (PsdColors)UInt16(24);
+        var resources = After(HeaderBytes, isWide: false);
+        if (Colors == PsdColors.Indexed)
+        {
+            Palette = resources - HeaderBytes - 4 >= PaletteBytes
+                ? bytes[(HeaderBytes + 4)..resources]
+                : throw UnreadableException.Damaged("PSD");
+        }
+        var layers = After(resources, isWide: false);
+        Profile = Resource(resources + 4, layers);
+        // A number of layers below zero says that the first further channel is the picture's transparency.
+        var sizeBytes = _isLarge ? 8 : 4;
+        HasAlpha = Size(layers, _isLarge) > sizeBytes + 2 && (short)UInt16(layers + (2 * sizeBytes)) < 0;
+        _pixelsAt = After(layers, _isLarge) + 2;
+        RowBytes = (int)(((long)Width * Bits + 7) / 8);
+        var packing = UInt16(_pixelsAt - 2);
+        if (packing > 1) throw UnreadableException.Unsupported("PSD with a compressed flat picture is not read.");
+        if (packing == 1) _packedAt = PackedRows();
+    }
+
+    public int Width { get; }
+
+    public int Height { get; }
+
+    public int Channels { get; }
+
+    /// <summary>Bits of a channel: 1, 8, 16 or 32.</summary>
+    public int Bits { get; }
+
+    public PsdColors Colors { get; }
+
+    public bool HasAlpha { get; }
+
+    public byte[]? Profile { get; }
+
+    /// <summary>256 reds, then greens, then blues of an indexed picture; else empty.</summary>
+    public byte[] Palette { get; } = [];
+
+    /// <summary>Bytes of one channel's row.</summary>
+    public int RowBytes { get; }
+
+    /// <summary>Reads one row of one channel.</summary>
+    /// <param name="channel">From 0.</param>
+    /// <param name="y">From the top.</param>
+    /// <param name="row">As long as <see cref="RowBytes"/>.</param>
+    public void Read(int channel, int y, Span<byte> row)
+    {
+        var number = (channel * Height) + y;
+        if (_packedAt is not null) Unpack(_packedAt[number], _packedAt[number + 1], row);
+        else if (_pixelsAt + ((number + 1L) * RowBytes) is var end && end <= _bytes.Length)
+            _bytes.AsSpan((int)(end - RowBytes), RowBytes).CopyTo(row);
+        else throw UnreadableException.Damaged("PSD");
+    }
+
+    // PackBits: a count of bytes that follow, or of times that one is repeated.
+    private void Unpack(int at, int end, Span<byte> row)
+    {
+        var filled = 0;
+        while (filled < row.Length && at + 1 < end)
+        {
+            var count = (int)(sbyte)_bytes[at++];
+            if (count == sbyte.MinValue) continue;
+            var length = Math.Min(Math.Abs(count) + 1, row.Length - filled);
+            if (count < 0) row.Slice(filled, length).Fill(_bytes[at++]);
+            else if (at + length > end) break;
+            else _bytes.AsSpan(at, length).CopyTo(row[filled..]);
+            if (count >= 0) at += length;
+            filled += length;
+        }
+        if (filled < row.Length) throw UnreadableException.Damaged("PSD");
+    }
+
+    // Where each row of each channel begins, and the last one ends: their lengths stand before them.
+    private int[] PackedRows()
+    {
+        var (rows, width) = ((long)Channels * Height, _isLarge ? 4 : 2);
+        var at = _pixelsAt + (rows * width);
+        if (at > _bytes.Length) throw UnreadableException.Damaged("PSD");
+        var starts = new int[rows + 1];
+        for (var i = 0; i < rows; i++)
+        {
+            starts[i] = (int)at;
+            at += _isLarge ? Int32(_pixelsAt + (i * 4)) : UInt16(_pixelsAt + (i * 2));
+            if (at > _bytes.Length || at < starts[i]) throw UnreadableException.Damaged("PSD");
+        }
+        starts[rows] = (int)at;
+        return starts;
+    }
+
+    private byte[]? Resource(int at, int end)
+    {
+        while (at + 12 <= end)
+        {
+            var name = (_bytes[at + 6] / 2 * 2) + 2;
+            if (at + 10 + name > end) return null;
+            var (id, size, body) = (UInt16(at + 4), Int32(at + 6 + name), at + 10 + name);
+            if (size < 0 || size > end - body) return null;
+            if (id == ProfileResource) return _bytes[body..(body + size)];
+            at = body + size + (size % 2);
+        }
+        return null;
+    }
+
+    // The position after a section that begins with its length.
+    private int After(int at, bool isWide)
+    {
+        var size = Size(at, isWide);
+        var end = at + (isWide ? 8 : 4) + size;
+        return size >= 0 && end + 2 <= _bytes.Length ? (int)end : throw UnreadableException.Damaged("PSD");
+    }
+
+    private long Size(int at, bool isWide) => isWide
+        ? at + 8 <= _bytes.Length
+            ? Math.Min(BinaryPrimitives.ReadInt64BigEndian(_bytes.AsSpan(at)), int.MaxValue)
+            : throw UnreadableException.Damaged("PSD")
+        : (uint)Int32(at);
+
+    private int Int32(int at) => at + 4 <= _bytes.Length
+        ? BinaryPrimitives.ReadInt32BigEndian(_bytes.AsSpan(at))
+        : throw UnreadableException.Damaged("PSD");
+
+    private int UInt16(int at) => at + 2 <= _bytes.Length
+        ? BinaryPrimitives.ReadUInt16BigEndian(_bytes.AsSpan(at))
+        : throw UnreadableException.Damaged("PSD");
+}

@@ -1,0 +1,65 @@
+using Millrace.Imaging.Formats;
+
+namespace Millrace.Kernel.Decode;
+
+/// <summary>
+/// How much light the numbers of an image stand for, 0 to 1 each. That of HDR is brought into what an ordinary screen
+/// has: shadows and middle tones stay, highlights are pressed together (EETF of ITU-R BT.2390).
+/// </summary>
+internal static class ToneCurves
+{
+    // In cd/m²: the brightest that a picture is made for, and the white of a page in it (ITU-R BT.2408).
+    private const double Peak = 1_000;
+    private const double White = 203;
+    private const double PqFull = 10_000;
+    private const double HlgSystemGamma = 1.2;
+
+    private const double M1 = 2610 / 16384.0;
+    private const double M2 = 2523 / 32.0;
+    private const double C1 = 3424 / 4096.0;
+    private const double C2 = 2413 / 128.0;
+    private const double C3 = 2392 / 128.0;
+
+    public static double Light(ColorCoding coding, double number) => coding.Curve switch
+    {
+        TransferCurve.Power => Math.Pow(number, coding.Exponent),
+        TransferCurve.Pq => Pressed(FromPq(number)),
+        TransferCurve.Hlg => Pressed(FromHlg(number)),
+        _ => number <= 0.04045 ? number / 12.92 : Math.Pow((number + 0.055) / 1.055, 2.4),
+    };
+
+    private static double FromPq(double number)
+    {
+        var power = Math.Pow(number, 1 / M2);
+        return PqFull * Math.Pow(Math.Max(power - C1, 0) / (C2 - (C3 * power)), 1 / M1);
+    }
+
+    private static double ToPq(double light)
+    {
+        var power = Math.Pow(light / PqFull, M1);
+        return Math.Pow((C1 + (C2 * power)) / (1 + (C3 * power)), M2);
+    }
+
+    private static double FromHlg(double number)
+    {
+        const double a = 0.17883277, b = 0.28466892, c = 0.55991073;
+        var scene = number <= 0.5 ? number * number / 3 : (Math.Exp((number - c) / a) + b) / 12;
+        return Peak * Math.Pow(scene, HlgSystemGamma);
+    }
+
+    private static double Pressed(double light)
+    {
+        var peak = ToPq(Peak);
+        var number = Math.Min(ToPq(light) / peak, 1);
+        var full = ToPq(White) / peak;
+        var knee = (1.5 * full) - 0.5;
+        if (number > knee)
+        {
+            var t = (number - knee) / (1 - knee);
+            var (t2, t3) = (t * t, t * t * t);
+            number = (((2 * t3) - (3 * t2) + 1) * knee) + ((t3 - (2 * t2) + t) * (1 - knee))
+                + (((3 * t2) - (2 * t3)) * full);
+        }
+        return Math.Clamp(FromPq(number * peak) / White, 0, 1);
+    }
+}

@@ -1,0 +1,112 @@
+using System.Buffers.Binary;
+using System.Text;
+using System.Xml;
+using System.Xml.Linq;
+
+namespace Millrace.Kernel.Encode;
+
+/// <summary>What IPTC and XMP say of who made a picture and who may use it; all else is left out.</summary>
+internal static class CopyrightNotices
+{
+    private const int BytesMax = 1 << 20;
+    private const string PacketStart = "<?xpacket begin=\"\uFEFF\" id=\"W5M0MpCehiHzreSzNTczkc9d\"?>";
+    private const string PacketEnd = "<?xpacket end=\"w\"?>";
+    private const byte RecordMark = 0x1C;
+    private const byte Application = 2;
+    private const int RecordHeader = 5;
+    private const int Resource = 0x0404;
+
+    // By-line, credit, source, copyright notice (IPTC-IIM 4.2); and in which letters they are written.
+    private static readonly byte[] Kept = [80, 110, 115, 116];
+    private static readonly byte[] Letters = [1, 90];
+
+    private static readonly XNamespace Rdf = "http://www.w3.org/1999/02/22-rdf-syntax-ns#";
+    private static readonly XNamespace Meta = "adobe:ns:meta/";
+    private static readonly XNamespace Core = "http://purl.org/dc/elements/1.1/";
+    private static readonly XNamespace Photoshop = "http://ns.adobe.com/photoshop/1.0/";
+    private static readonly XNamespace Rights = "http://ns.adobe.com/xap/1.0/rights/";
+
+    private static ReadOnlySpan<byte> Photoshop3 => "Photoshop 3.0\0"u8;
+
+    private static ReadOnlySpan<byte> Block => "8BIM"u8;
+
+    /// <summary>Notices of an IPTC block, in the same wrapping; null where there are none.</summary>
+    public static byte[]? OfIptc(ReadOnlySpan<byte> block)
+    {
+        var isWrapped = block.StartsWith(Photoshop3);
+        var kept = Records(isWrapped ? Unwrapped(block) : block);
+        if (kept is null || !isWrapped) return kept;
+        byte[] head = [.. Photoshop3, .. Block, Resource >> 8, Resource & 0xFF, 0, 0, 0, 0, 0, 0];
+        BinaryPrimitives.WriteInt32BigEndian(head.AsSpan(head.Length - 4), kept.Length);
+        return [.. head, .. kept, .. new byte[kept.Length & 1]];
+    }
+
+    /// <summary>Notices of an XMP packet; null where there are none, or it is none.</summary>
+    public static byte[]? OfXmp(ReadOnlySpan<byte> packet)
+    {
+        if (packet.Length > BytesMax) return null;
+        try
+        {
+            var settings = new XmlReaderSettings { DtdProcessing = DtdProcessing.Prohibit, XmlResolver = null };
+            using var text = new MemoryStream(packet.TrimEnd((byte)0).ToArray());
+            using var reader = XmlReader.Create(text, settings);
+            var kept = Statements(XDocument.Load(reader));
+            if (kept.Length == 0) return null;
+            var about = new XElement(Rdf + "Description", new XAttribute(Rdf + "about", ""), kept);
+            var document = new XElement(Meta + "xmpmeta", new XElement(Rdf + "RDF", about));
+            return Encoding.UTF8.GetBytes(PacketStart + document.ToString(SaveOptions.DisableFormatting) + PacketEnd);
+        }
+        catch (XmlException)
+        {
+            return null;
+        }
+    }
+
+    private static object[] Statements(XDocument document)
+    {
+        var descriptions = document.Descendants(Rdf + "Description").ToList();
+        return
+        [
+            .. descriptions.Attributes().Where(attribute => IsNotice(attribute.Name)).DistinctBy(one => one.Name),
+            .. descriptions.Elements().Where(element => IsNotice(element.Name)),
+        ];
+    }
+
+    private static bool IsNotice(XName name) => name.Namespace == Rights
+        || name == Core + "rights" || name == Core + "creator"
+        || name == Photoshop + "Credit" || name == Photoshop + "Source";
+
+    // The resource of IPTC's records among those of Photoshop.
+    private static ReadOnlySpan<byte> Unwrapped(ReadOnlySpan<byte> block)
+    {
+        var left = block[Photoshop3.Length..];
+        while (left.StartsWith(Block) && left.Length > 7)
+        {
+            var name = (left[6] + 2) / 2 * 2;
+            var head = 6 + name;
+            if (left.Length < head + 4) return [];
+            var size = BinaryPrimitives.ReadInt32BigEndian(left[head..]);
+            var body = left[(head + 4)..];
+            if (size < 0 || size > body.Length) return [];
+            if (BinaryPrimitives.ReadUInt16BigEndian(left[4..]) == Resource) return body[..size];
+            left = body[Math.Min(body.Length, size + (size & 1))..];
+        }
+        return [];
+    }
+
+    private static byte[]? Records(ReadOnlySpan<byte> records)
+    {
+        var kept = new List<byte>();
+        var hasNotice = false;
+        while (records.Length >= RecordHeader && records[0] == RecordMark)
+        {
+            var length = RecordHeader + BinaryPrimitives.ReadUInt16BigEndian(records[3..]);
+            if (length > records.Length) break;
+            var isNotice = records[1] == Application && Kept.Contains(records[2]);
+            if (isNotice || records[1..3].SequenceEqual(Letters)) kept.AddRange(records[..length]);
+            hasNotice |= isNotice;
+            records = records[length..];
+        }
+        return hasNotice ? [.. kept] : null;
+    }
+}

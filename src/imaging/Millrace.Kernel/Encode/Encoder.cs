@@ -1,0 +1,147 @@
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
+using Millrace.Kernel.Decode;
+using Millrace.Kernel.Pixels;
+using NetVips;
+
+namespace Millrace.Kernel.Encode;
+
+/// <summary>The encoders and what each is told.</summary>
+internal static class Encoder
+{
+    private const int BitsPerChannel = 8;
+    private const double MillimetresPerInch = 25.4;
+
+    /// <summary>Encodes in this format, or in the one of several whose result is the smallest.</summary>
+    public static (byte[] Bytes, ImageFormat Format) Encode(Picture picture, Transform transform, ImageFormat format)
+    {
+        picture.Apply(source => SourceMetadata.Reduce(source, transform.Metadata));
+        if (transform.Dpi is { } dpi)
+            picture.Apply(image => image.Copy(xres: dpi / MillimetresPerInch, yres: dpi / MillimetresPerInch));
+        // A PNG's pixels are looked at before they are written.
+        var mayBePng = format == ImageFormat.Png || transform.OrFormats != FormatSet.None;
+        if (mayBePng && transform.Palette == PaletteUse.Auto) picture.Materialize();
+        if (transform.OrFormats == FormatSet.None) return (EncodeOne(picture, transform, format), format);
+        return transform.OrFormats.Formats().Prepend(format)
+            .Distinct()
+            .Where(each => each.HoldsAlpha() || !picture.Image.HasAlpha())
+            .Where(each => picture.Frames == 1 || each == format || each.HoldsAnimation())
+            .Where(each => Math.Max(picture.Width, picture.Height) <= each.SideMax())
+            .Select(each => (Bytes: EncodeOne(picture, transform, each), Format: each))
+            .MinBy(each => each.Bytes.Length);
+    }
+
+    /// <summary>
+    /// The format that decides on what lies behind the picture: one that can be transparent, where the picture is and
+    /// there is a choice.
+    /// </summary>
+    public static ImageFormat Leading(Picture picture, Transform transform, ImageFormat format)
+    {
+        if (transform.OrFormats == FormatSet.None || !picture.Image.HasAlpha()) return format;
+        picture.Materialize();
+        using var alpha = picture.Image.ExtractBand(picture.Image.Bands - 1);
+        if (alpha.Min() < byte.MaxValue)
+            return transform.OrFormats.Formats().Prepend(format).First(each => each.HoldsAlpha());
+        picture.Apply(image => image.ExtractBand(0, n: image.Bands - 1));
+        return format;
+    }
+
+    private static byte[] EncodeOne(Picture picture, Transform transform, ImageFormat format)
+    {
+        var (defaultQuality, defaultEffort) =
+            (EncodingDefaults.Abilities(format).Quality, EncodingDefaults.Abilities(format).Effort);
+        if (format == ImageFormat.Png && picture.Frames > 1)
+            return AnimatedPng.Encode(picture.Image, picture.Frames, transform.Effort ?? defaultEffort ?? 0);
+        // It has no grey of its own that all readers know.
+        if (format == ImageFormat.Heic) picture.Apply(Colors.ToRgb);
+        var quality = transform.Quality ?? defaultQuality;
+        if (quality is null || transform is { BytesMax: null, AutoQuality: null })
+            return Encode(picture.Image, transform, format, quality);
+        // Decoded once, encoded several times.
+        picture.Materialize();
+        return QualityChoice.Encode(
+            picture, transform, EncodingDefaults.QualityRange(format), quality.Value,
+            tried => Encode(picture.Image, transform, format, tried));
+    }
+
+    private static byte[] Encode(Image image, Transform transform, ImageFormat format, int? quality)
+    {
+        var keep = Keep(transform, image);
+        var effort = transform.Effort ?? EncodingDefaults.Abilities(format).Effort ?? 0;
+        return format switch
+        {
+            ImageFormat.Jpeg => Jpeg(image, transform, quality, effort, keep),
+            ImageFormat.Png => Png(image, transform, effort, keep),
+            ImageFormat.Webp => image.WebpsaveBuffer(
+                q: quality, lossless: transform.Lossless, nearLossless: transform.NearLossless && !transform.Lossless,
+                effort: EncodingDefaults.WebpEffort(effort), keep: keep),
+            ImageFormat.Avif => image.HeifsaveBuffer(
+                q: quality,
+                bitdepth: image.Format == Enums.BandFormat.Ushort ? DeepPixels.AvifBits : BitsPerChannel,
+                lossless: transform.Lossless,
+                compression: Enums.ForeignHeifCompression.Av1, effort: EncodingDefaults.AvifEffort(effort),
+                subsampleMode: Mode(transform.Subsampling), keep: keep),
+            ImageFormat.Gif => image.GifsaveBuffer(
+                effort: EncodingDefaults.GifEffort(effort), interlace: transform.Progressive, keep: keep),
+            ImageFormat.Tiff => image.TiffsaveBuffer(
+                compression: Enums.ForeignTiffCompression.Deflate,
+                predictor: Enums.ForeignTiffPredictor.Horizontal, keep: keep),
+            ImageFormat.Heic => HeicEncoder.Encode(
+                RawPicture.Of(image, keep), transform.Lossless ? null : quality,
+                HasAllColors(transform.Subsampling, quality), effort),
+            ImageFormat.Jxl => JxlEncoder.Encode(
+                RawPicture.Of(image, keep), transform.Lossless ? 0 : EncodingDefaults.JxlDistance(quality ?? 0),
+                EncodingDefaults.JxlEffort(effort)),
+            _ => throw new ArgumentOutOfRangeException(nameof(format), format, null),
+        };
+    }
+
+    // As libvips decides it for AVIF.
+    private static bool HasAllColors(Subsampling subsampling, int? quality) =>
+        subsampling == Subsampling.Off || (subsampling == Subsampling.Auto && quality >= 90);
+
+    private static byte[] Jpeg(Image image, Transform transform, int? quality, int effort, Enums.ForeignKeep keep)
+    {
+        var coding = EncodingDefaults.JpegCoding(effort);
+        var trellis = coding == JpegCoding.Trellis;
+        var details = transform.Jpeg ?? JpegDetails.None;
+        var jpeg = image.JpegsaveBuffer(
+            q: quality, optimizeCoding: coding != JpegCoding.Plain, interlace: transform.Progressive || trellis,
+            trellisQuant: trellis || details.Trellis, overshootDeringing: trellis || details.Deringing,
+            optimizeScans: trellis || (details.OptimizeScans && transform.Progressive), quantTable: details.QuantTable,
+            subsampleMode: Mode(transform.Subsampling), keep: keep);
+        return transform.Dpi is { } dpi ? JpegDensity.Set(jpeg, dpi) : jpeg;
+    }
+
+    private static byte[] Png(Image image, Transform transform, int effort, Enums.ForeignKeep keep)
+    {
+        var compression = EncodingDefaults.PngCompression(effort);
+        if (transform.Colors is { } colors)
+        {
+            return image.PngsaveBuffer(
+                compression: compression, interlace: transform.Progressive, palette: true, bitdepth: int.Log2(colors),
+                keep: keep);
+        }
+        var hasPalette = image.Format == Enums.BandFormat.Uchar && PngPalette.Suits(image, transform.Palette);
+        return image.PngsaveBuffer(
+            compression: compression, interlace: transform.Progressive, palette: hasPalette, keep: keep);
+    }
+
+    private static Enums.ForeignSubsample Mode(Subsampling subsampling) => subsampling switch
+    {
+        Subsampling.On => Enums.ForeignSubsample.On,
+        Subsampling.Off => Enums.ForeignSubsample.Off,
+        _ => Enums.ForeignSubsample.Auto,
+    };
+
+    private static Enums.ForeignKeep Keep(Transform transform, Image image)
+    {
+        var metadata = transform.Metadata switch
+        {
+            MetadataPolicy.Strip => Enums.ForeignKeep.None,
+            _ => Enums.ForeignKeep.Exif | Enums.ForeignKeep.Xmp | Enums.ForeignKeep.Iptc,
+        };
+        var keepsProfile = transform.Color == ColorPolicy.Keep && Colors.FitProfile(image);
+        return keepsProfile ? metadata | Enums.ForeignKeep.Icc : metadata;
+    }
+}

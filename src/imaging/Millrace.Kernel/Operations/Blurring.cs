@@ -1,0 +1,66 @@
+using System.Numerics;
+using Millrace.Imaging.Transforms;
+using Millrace.Kernel.Pixels;
+using NetVips;
+
+namespace Millrace.Kernel.Operations;
+
+/// <summary>Blurs parts of a picture whose pixels can be read in any order.</summary>
+internal static class Blurring
+{
+    // Between two blurs the picture is mixed of both: more steps show no difference.
+    private const int Steps = 5;
+
+    /// <summary>Blurs parts of the source, wherever trim, crop, turn and scale have brought them.</summary>
+    public static void Apply(Picture picture, BlurAreas blur)
+    {
+        var regions = blur.Areas.Select(area => RegionOf(picture, area)).OfType<PixelRectangle>().ToList();
+        picture.ApplyToFrames(image => Blur(image, regions, (double)blur.Sigma));
+    }
+
+    /// <summary>Blurs more and more along a way.</summary>
+    public static Image Apply(Image image, ProgressiveBlur blur) => Effects.OnPremultiplied(image, sharp =>
+    {
+        using var way = Fading.Along(sharp.Width, sharp.Height, blur.Fade);
+        var mixed = sharp.Copy();
+        for (var step = 1; step <= Steps; step++)
+        {
+            using var before = mixed;
+            using var blurred = sharp.Gaussblur((double)blur.Sigma * step / Steps);
+            using var part = way.Linear([Steps * (double)byte.MaxValue], [-(step - 1) * (double)byte.MaxValue]);
+            using var mask = Colors.ToBytes(part);
+            mixed = mask.Ifthenelse(blurred, before, blend: true);
+        }
+        return mixed;
+    });
+
+    private static Image Blur(Image image, List<PixelRectangle> regions, double sigma)
+    {
+        using var blurred = Effects.OnPremultiplied(image, x => x.Gaussblur(sigma));
+        var painted = image.Copy();
+        foreach (var region in regions)
+        {
+            using var before = painted;
+            using var part = blurred.ExtractArea(region.X, region.Y, region.Width, region.Height);
+            painted = before.Insert(part, region.X, region.Y);
+        }
+        return painted;
+    }
+
+    // Null: none of it is left. Whatever is touched is blurred.
+    private static PixelRectangle? RegionOf(Picture picture, SourceArea area)
+    {
+        var (width, height) = picture.SourceSides;
+        var from = new Vector2((float)area.Left * width, (float)area.Top * height);
+        var to = from + new Vector2((float)area.Width * width, (float)area.Height * height);
+        (from, to) = (Vector2.Transform(from, picture.FromSource), Vector2.Transform(to, picture.FromSource));
+        var (first, last) = (Vector2.Min(from, to), Vector2.Max(from, to));
+        var (left, right) = Within(first.X, last.X, picture.Width);
+        var (top, bottom) = Within(first.Y, last.Y, picture.Height);
+        return right > left && bottom > top ? new PixelRectangle(left, top, right - left, bottom - top) : null;
+    }
+
+    // A thousandth of a pixel is what is lost in counting.
+    private static (int First, int End) Within(float first, float end, int side) =>
+        ((int)Math.Clamp(Math.Floor(first + 0.001f), 0, side), (int)Math.Clamp(Math.Ceiling(end - 0.001f), 0, side));
+}

@@ -1,0 +1,35 @@
+using Millrace.Imaging.Transforms;
+using NetVips;
+
+namespace Millrace.Kernel.Operations;
+
+/// <summary>Scales pixels, in whatever numbers they are.</summary>
+internal static class Resampling
+{
+    /// <summary>The image with these sides; itself where it has them.</summary>
+    public static Image Resize(
+        Image image, int width, int height, Interpolation interpolation = Interpolation.Lanczos3)
+    {
+        var kernel = KernelOf(interpolation);
+        if ((width, height) == (image.Width, image.Height)) return image;
+        var (across, down) = ((double)width / image.Width, (double)height / image.Height);
+        if (!image.HasAlpha()) return image.Resize(across, kernel: kernel, vscale: down);
+
+        // Transparent pixels have a colour too, which must not bleed into their neighbours.
+        using var premultiplied = image.Premultiply();
+        using var resized = premultiplied.Resize(across, kernel: kernel, vscale: down);
+        using var straight = resized.Unpremultiply();
+        if (image.Format is Enums.BandFormat.Float or Enums.BandFormat.Double) return straight.Copy();
+        using var rounded = straight.Rint();
+        return rounded.Cast(image.Format);
+    }
+
+    private static Enums.Kernel KernelOf(Interpolation interpolation) => interpolation switch
+    {
+        Interpolation.Nearest => Enums.Kernel.Nearest,
+        Interpolation.Linear => Enums.Kernel.Linear,
+        Interpolation.Cubic => Enums.Kernel.Cubic,
+        Interpolation.Lanczos2 => Enums.Kernel.Lanczos2,
+        _ => Enums.Kernel.Lanczos3,
+    };
+}

@@ -1,0 +1,134 @@
+using Millrace.Imaging.Transforms;
+using Millrace.Kernel.Pixels;
+using NetVips;
+
+namespace Millrace.Kernel.Operations;
+
+/// <summary>What <see cref="Tones"/> ask for, on pixels that can be read in any order.</summary>
+internal static class Toning
+{
+    private const double Middle = 128;
+    private const double Full = byte.MaxValue;
+
+    // What red, green and blue have in the brightness of a colour (ITU-R BT.709).
+    private static readonly double[] Weights = [0.2126, 0.7152, 0.0722];
+
+    public static void Apply(Picture picture, Tones tones)
+    {
+        if (tones is not { Brightness: 0, Contrast: 1 })
+            picture.ApplyToFrames(image => OnColors(image, colors => Adjust(colors, tones)));
+        if (tones.Saturation != 1 && picture.Image.Bands >= 3)
+            picture.ApplyToFrames(image => OnColors(image, colors => Saturate(colors, (double)tones.Saturation)));
+        if (tones is { Monochrome: null, Duotone: null, Colorize: null, Gradient: null }) return;
+        picture.Apply(Colors.ToRgb);
+        if (tones.Monochrome is { } monochrome)
+            picture.ApplyToFrames(image => OnColors(image, colors => Shade(colors, monochrome)));
+        if (tones.Duotone is { } duotone)
+            picture.ApplyToFrames(image => OnColors(image, colors => Shade(colors, duotone)));
+        if (tones.Colorize is { } colorize) picture.ApplyToFrames(image => Cover(image, colorize));
+        if (tones.Gradient is { } gradient) picture.ApplyToFrames(image => Cover(image, gradient));
+    }
+
+    private static Image OnColors(Image image, Func<Image, Image> step)
+    {
+        if (!image.HasAlpha()) return step(image);
+        using var alpha = image.ExtractBand(image.Bands - 1);
+        using var colors = image.ExtractBand(0, n: image.Bands - 1);
+        using var stepped = step(colors);
+        using var joined = stepped.Bandjoin(alpha);
+        return joined.Copy(interpretation: image.Interpretation);
+    }
+
+    private static Image Adjust(Image colors, Tones tones)
+    {
+        var contrast = (double)tones.Contrast;
+        using var adjusted = colors.Linear([contrast], [Middle - (Middle * contrast) + tones.Brightness]);
+        return Colors.ToBytes(adjusted);
+    }
+
+    private static Image Saturate(Image colors, double saturation)
+    {
+        var rows = new double[3, 3];
+        for (var at = 0; at < 9; at++)
+        {
+            var (row, column) = (at / 3, at % 3);
+            rows[row, column] = ((1 - saturation) * Weights[column]) + (row == column ? saturation : 0);
+        }
+        using var matrix = Image.NewFromArray(rows);
+        using var saturated = colors.Recomb(matrix);
+        return Colors.ToBytes(saturated);
+    }
+
+    private static Image Shade(Image colors, Duotone tone)
+    {
+        var (dark, light) = (Colors.Bands(tone.Dark, 3), Colors.Bands(tone.Light, 3));
+        using var gray = Gray(colors);
+        using var shaded = gray.Linear([.. dark.Zip(light, (from, to) => (to - from) / Full)], dark);
+        return Mix(colors, shaded, (double)tone.Intensity);
+    }
+
+    // As bright as the colour is, a pixel has the colour; darker ones are on the way to black, others to white.
+    private static Image Shade(Image colors, Monochrome tone)
+    {
+        var color = Colors.Bands(tone.Color, 3);
+        var brightness = Math.Clamp(color.Zip(Weights, (channel, weight) => channel * weight).Sum(), 1, Full - 1);
+        double[] slopes = [.. color.Select(channel => (Full - channel) / (Full - brightness))];
+        using var gray = Gray(colors);
+        using var darker = gray.Linear([.. color.Select(channel => channel / brightness)], [0, 0, 0]);
+        using var lighter = gray.Linear(slopes, [.. slopes.Select(slope => Full - (Full * slope))]);
+        using var isDark = gray < brightness;
+        using var shaded = isDark.Ifthenelse(darker, lighter);
+        return Mix(colors, shaded, (double)tone.Intensity);
+    }
+
+    private static Image Gray(Image colors)
+    {
+        using var weights = Image.NewFromArray(new[,] { { Weights[0], Weights[1], Weights[2] } });
+        return colors.Recomb(weights);
+    }
+
+    private static Image Mix(Image colors, Image shaded, double intensity)
+    {
+        using var kept = colors.Linear([1 - intensity], [0]);
+        using var added = shaded.Linear([intensity], [0]);
+        using var mixed = kept + added;
+        using var bytes = Colors.ToBytes(mixed);
+        return bytes.Copy(interpretation: colors.Interpretation);
+    }
+
+    private static Image Cover(Image image, Colorize tone)
+    {
+        var opacity = (double)tone.Opacity;
+        if (tone.KeepsAlpha || !image.HasAlpha())
+        {
+            return OnColors(image, colors =>
+            {
+                using var color = colors.NewFromImage(Colors.Bands(tone.Color, 3));
+                return Mix(colors, color, opacity);
+            });
+        }
+        using var alpha = image.NewFromImage(Math.Round(opacity * Full));
+        return Lay(image, tone.Color, alpha);
+    }
+
+    private static Image Cover(Image image, Gradient gradient)
+    {
+        using var way = Fading.Along(image.Width, image.Height, gradient.Fade);
+        using var steep = way.Linear([Full], [0]);
+        // Bytes have the bounds that the gradient has.
+        using var bounded = Colors.ToBytes(steep);
+        using var faded = bounded.Linear([(double)gradient.Opacity], [0]);
+        using var alpha = Colors.ToBytes(faded);
+        return Lay(image, gradient.Color, alpha);
+    }
+
+    private static Image Lay(Image image, Color color, Image alpha)
+    {
+        using var plain = image.NewFromImage(Colors.Bands(color, 3));
+        using var joined = plain.Bandjoin(alpha);
+        using var overlay = joined.Copy(interpretation: image.Interpretation);
+        using var composed = image.Composite2(overlay, Enums.BlendMode.Over);
+        using var bytes = Colors.ToBytes(composed);
+        return image.HasAlpha() ? bytes.Copy() : bytes.ExtractBand(0, n: 3);
+    }
+}

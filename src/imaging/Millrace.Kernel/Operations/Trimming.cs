@@ -1,0 +1,72 @@
+using Millrace.Imaging.Transforms;
+using Millrace.Kernel.Pixels;
+using NetVips;
+
+namespace Millrace.Kernel.Operations;
+
+/// <summary>
+/// Finds the border that trim cuts: rows and columns in which every pixel of every frame is like the first frame's top
+/// left one. Transparent pixels are all alike, whatever colour they hide. No median filter is laid over it: that would
+/// overlook lines of one pixel, and takes ten times as long.
+/// </summary>
+internal static class Trimming
+{
+    /// <returns>What is left; null when nothing is to be cut, or nothing would be left.</returns>
+    public static PixelRectangle? Find(Picture picture, Transform transform)
+    {
+        if (picture.Frames > 1 && !transform.TrimAnimations) return null;
+        if (transform.TrimColor is { } color) picture.Apply(image => Colors.Holding(image, color));
+        using var seen = Seen(picture.Image);
+        // Only what has alpha can be transparent.
+        if (transform.TrimColor is { Alpha: 0 } && !seen.HasAlpha()) return null;
+        var corner = transform.TrimColor is { } named ? Colors.Bands(named, seen.Bands) : seen.Getpoint(0, 0);
+        var found = Find(picture, seen, transform.Trim!.Value, corner);
+        return found is { } region ? Balanced(region, transform.TrimEqual, picture.Width, picture.Height) : null;
+    }
+
+    private static PixelRectangle? Find(Picture picture, Image seen, int threshold, double[] corner)
+    {
+        PixelRectangle? found = null;
+        for (var frame = 0; frame < picture.Frames; frame++)
+        {
+            using var part = seen.ExtractArea(0, frame * picture.Height, picture.Width, picture.Height);
+            found = Both(found, Find(part, threshold, corner));
+        }
+        return found;
+    }
+
+    // Each side loses as much as the one that can lose less.
+    private static PixelRectangle Balanced(PixelRectangle region, TrimAxes axes, int width, int height)
+    {
+        var left = Math.Min(region.X, width - region.X - region.Width);
+        var top = Math.Min(region.Y, height - region.Y - region.Height);
+        if (axes.HasFlag(TrimAxes.Horizontal)) region = region with { X = left, Width = width - (2 * left) };
+        return axes.HasFlag(TrimAxes.Vertical) ? region with { Y = top, Height = height - (2 * top) } : region;
+    }
+
+    private static Image Seen(Image image) => image.HasAlpha() ? image.Premultiply() : image.Copy();
+
+    private static PixelRectangle? Find(Image image, int threshold, double[] corner)
+    {
+        if (!image.HasAlpha()) return Differing(image, threshold, corner);
+        var last = image.Bands - 1;
+        using var colors = image.ExtractBand(0, n: last);
+        using var alpha = image.ExtractBand(last);
+        return Both(Differing(colors, threshold, corner[..last]), Differing(alpha, threshold, corner[last..]));
+    }
+
+    private static PixelRectangle? Differing(Image image, int threshold, double[] corner)
+    {
+        var box = image.FindTrim(threshold, corner, lineArt: true);
+        var region = new PixelRectangle((int)box[0], (int)box[1], (int)box[2], (int)box[3]);
+        return region is { Width: > 0, Height: > 0 } ? region : null;
+    }
+
+    private static PixelRectangle? Both(PixelRectangle? one, PixelRectangle? other)
+    {
+        if (one is not { } a || other is not { } b) return one ?? other;
+        var (left, top) = (Math.Min(a.X, b.X), Math.Min(a.Y, b.Y));
+        var (right, bottom) = (Math.Max(a.X + a.Width, b.X + b.Width), Math.Max(a.Y + a.Height, b.Y + b.Height));
+        return new PixelRectangle(left, top, right - left, bottom - top);
+    }
+}

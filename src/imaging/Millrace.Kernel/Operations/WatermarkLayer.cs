@@ -1,0 +1,157 @@
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
+using Millrace.Kernel.Pixels;
+using NetVips;
+using Source = Millrace.Kernel.Decode.Source;
+
+namespace Millrace.Kernel.Operations;
+
+/// <summary>Lays a watermark over every frame.</summary>
+internal static class WatermarkLayer
+{
+    // Beyond so many sigmas a blur is less than a shade.
+    private const double ShadowReach = 3;
+
+    /// <summary>Decodes the watermark upright, in sRGB, as it is seen on the picture.</summary>
+    /// <param name="picture">What it is laid on.</param>
+    /// <param name="watermark">What was asked for.</param>
+    /// <param name="bytes">The encoded image; none for a text.</param>
+    /// <param name="header">What the probe found in it; null for a text.</param>
+    /// <exception cref="VipsException">It does not decode, or the text cannot be drawn.</exception>
+    public static WatermarkOverlay Load(Picture picture, Watermark watermark, byte[] bytes, ImageHeader? header)
+    {
+        using var source = header is null ? null : Source.Open(bytes, header, Transform.None, framesUsed: 1);
+        var overlay = source is null ? Written(picture, watermark) : Decoded(picture, watermark, source);
+        overlay.Apply(Colors.ToRgb);
+        overlay.Apply(Colors.WithAlpha);
+        if (watermark.Rotate != 0) overlay.Apply(image => Turn(image, watermark.Rotate));
+        var (x, y) = Place(picture, watermark, overlay);
+        var border = (int)Math.Ceiling((double)watermark.Shadow * ShadowReach);
+        if (border > 0) overlay.Apply(image => Shade(image, (double)watermark.Shadow, border));
+        if (watermark.OpacityPercent < 100)
+            overlay.Apply(image => Fade(image, (double)watermark.OpacityPercent / 100));
+        if (watermark.Tiles is { } gaps)
+        {
+            overlay.Materialize();
+            overlay.Apply(image => Tile(image, gaps, picture));
+            (x, y, border) = (0, 0, 0);
+        }
+        return Seen(picture, overlay, x - border, y - border);
+    }
+
+    public static void Lay(Picture picture, WatermarkOverlay overlay)
+    {
+        picture.Apply(Colors.ToRgb);
+        picture.ApplyToFrames(image => Compose(image, overlay.Picture.Image, overlay.X, overlay.Y));
+    }
+
+    private static Picture Decoded(Picture picture, Watermark watermark, Source source)
+    {
+        var (width, height) = Sides(picture, watermark, source.Width, source.Height);
+        var fitted = new Transform { Width = width, Height = height, Fit = Fit.Fill, Enlarge = true };
+        return Scaler.Scale(source, fitted, _ => null, out _)!;
+    }
+
+    private static Picture Written(Picture picture, Watermark watermark)
+    {
+        var overlay = new Picture(Fonts.Write(watermark.Source[Watermark.Text.Length..]), frames: 1);
+        var (width, height) = Sides(picture, watermark, overlay.Width, overlay.Height);
+        if ((width, height) != (overlay.Width, overlay.Height))
+            overlay.Apply(image => Resampling.Resize(image, width, height));
+        return overlay;
+    }
+
+    private static (int Width, int Height) Sides(Picture picture, Watermark watermark, int width, int height)
+    {
+        if (watermark.Size is { } size)
+            return WatermarkPlace.Sides(size, picture.Width, picture.Height, width, height);
+        var region = Geometry.WatermarkRegion(watermark, picture.Width, picture.Height, width, height);
+        return (region.Width, region.Height);
+    }
+
+    private static (int X, int Y) Place(Picture picture, Watermark watermark, Picture overlay)
+    {
+        if (watermark.Size is not null)
+        {
+            return WatermarkPlace.Of(
+                watermark.Gravity, (picture.Width, picture.Height), (overlay.Width, overlay.Height),
+                picture.Plan?.Density ?? 1);
+        }
+        var region = Geometry.WatermarkRegion(
+            watermark with { ScalePercent = 0 }, picture.Width, picture.Height, overlay.Width, overlay.Height);
+        return (region.X, region.Y);
+    }
+
+    // What reaches past the picture is never made.
+    private static WatermarkOverlay Seen(Picture picture, Picture overlay, int x, int y)
+    {
+        var (left, top) = (Math.Max(0, x), Math.Max(0, y));
+        var width = Math.Min(x + overlay.Width, picture.Width) - left;
+        var height = Math.Min(y + overlay.Height, picture.Height) - top;
+        if ((width, height) != (overlay.Width, overlay.Height))
+            overlay.Apply(image => image.ExtractArea(left - x, top - y, width, height));
+        overlay.Materialize();
+        return new WatermarkOverlay(overlay, left, top);
+    }
+
+    private static Image Turn(Image image, int degrees) => Effects.OnPremultiplied(image, x =>
+        degrees % 90 == 0 ? x.Rot((Enums.Angle)(degrees / 90)) : x.Rotate(degrees, background: [0, 0, 0, 0]));
+
+    private static Image Shade(Image image, double sigma, int border)
+    {
+        using var wide = image.Embed(
+            border, border, image.Width + (2 * border), image.Height + (2 * border), extend: Enums.Extend.Black);
+        using var alpha = wide.ExtractBand(3);
+        using var blurred = alpha.Gaussblur(sigma);
+        using var black = wide.NewFromImage(0, 0, 0);
+        using var joined = black.Bandjoin(blurred);
+        using var shadow = joined.Copy(interpretation: image.Interpretation);
+        using var composed = shadow.Composite2(wide, Enums.BlendMode.Over);
+        return Colors.ToBytes(composed);
+    }
+
+    private static Image Fade(Image image, double opacity)
+    {
+        using var faded = image.Linear([1, 1, 1, opacity], [0, 0, 0, 0]);
+        return Colors.ToBytes(faded);
+    }
+
+    // One stands in the middle, with half of each gap around it.
+    private static Image Tile(Image image, MarkGaps gaps, Picture picture)
+    {
+        var density = picture.Plan?.Density ?? 1;
+        var gapX = WatermarkPlace.Length(gaps.X, picture.Width, density);
+        var gapY = WatermarkPlace.Length(gaps.Y, picture.Height, density);
+        var (width, height) = (image.Width + gapX, image.Height + gapY);
+        var (across, down) = (Odd(picture.Width, width), Odd(picture.Height, height));
+        using var tile = image.Embed(gapX / 2, gapY / 2, width, height, extend: Enums.Extend.Black);
+        using var tiles = tile.Replicate(across, down);
+        return tiles.ExtractArea(
+            ((across * width) - picture.Width) / 2, ((down * height) - picture.Height) / 2,
+            picture.Width, picture.Height);
+    }
+
+    private static int Odd(int side, int tile) => ((side + tile - 1) / tile) | 1;
+
+    private static Image Compose(Image image, Image overlay, int x, int y)
+    {
+        using var composed = image.Composite2(overlay, Enums.BlendMode.Over, x: x, y: y);
+        using var bytes = Colors.ToBytes(composed);
+        return image.HasAlpha() ? bytes.Copy() : bytes.ExtractBand(0, n: 3);
+    }
+}
+
+/// <summary>A watermark ready to be laid.</summary>
+/// <param name="picture">With alpha, and within the picture that it is for.</param>
+/// <param name="x">From the left of that.</param>
+/// <param name="y">From its top.</param>
+internal sealed class WatermarkOverlay(Picture picture, int x, int y) : IDisposable
+{
+    public Picture Picture => picture;
+
+    public int X => x;
+
+    public int Y => y;
+
+    public void Dispose() => picture.Dispose();
+}

@@ -1,0 +1,131 @@
+using Millrace.Imaging.Transforms;
+
+namespace Millrace.Urls.Imgproxy;
+
+/// <summary>Takes the options of a path into a draft, and those of the presets that hold for it.</summary>
+internal struct OptionReader(PictureUrlRules rules, OptionCatalogue catalogue)
+{
+    /// <summary>Most options of one URL, those of its presets counted each time.</summary>
+    public const int OptionsMax = 1_000;
+
+    /// <summary>Most presets of which each names the next.</summary>
+    public const int DepthMax = 32;
+
+    private const string DefaultPreset = "default";
+
+    private static readonly string TooMany = $"at most {OptionsMax} options, those of presets included";
+
+    private int _count;
+
+    // Those being applied, of which each named the next.
+    private List<string>? _presets;
+
+    /// <summary>Reads up to the source, which is left.</summary>
+    public PictureUrlRefusal? Read(ref ReadOnlySpan<char> path, ref PictureDraft draft)
+    {
+        if (ReadAll(rules.Defaults, ref draft) is { } wrongDefault) return wrongDefault;
+        if (rules.Presets.ContainsKey(DefaultPreset) && ReadPreset(DefaultPreset, ref draft) is { } wrongPreset)
+            return wrongPreset;
+        if (rules.OnlyPresets) return ReadPresets(Cut(ref path), ref draft);
+        while (NextOption(ref path, out var option))
+        {
+            if (ReadOne(option, isPreset: false, ref draft) is { } refusal) return refusal;
+        }
+        return null;
+    }
+
+    // The first segment without a colon begins the source.
+    private static bool NextOption(scoped ref ReadOnlySpan<char> path, out ReadOnlySpan<char> option)
+    {
+        var rest = path;
+        option = Cut(ref rest);
+        if (!option.Contains(':')) return false;
+        path = rest;
+        return true;
+    }
+
+    private static ReadOnlySpan<char> Cut(scoped ref ReadOnlySpan<char> path)
+    {
+        var slash = path.IndexOf('/');
+        var cut = slash < 0 ? path : path[..slash];
+        path = slash < 0 ? [] : path[(slash + 1)..];
+        return cut;
+    }
+
+    private PictureUrlRefusal? ReadAll(ReadOnlySpan<char> options, ref PictureDraft draft)
+    {
+        while (!options.IsEmpty)
+        {
+            if (ReadOne(Cut(ref options), isPreset: true, ref draft) is { } refusal) return refusal;
+        }
+        return null;
+    }
+
+    private PictureUrlRefusal? ReadOne(ReadOnlySpan<char> text, bool isPreset, ref PictureDraft draft)
+    {
+        var colon = text.IndexOf(':');
+        var name = colon < 0 ? text : text[..colon];
+        var values = colon < 0 ? [] : text[(colon + 1)..];
+        var option = catalogue.Find(name);
+        if (++_count > OptionsMax) return PictureUrlRefusal.Of(name, values, TooMany);
+        if (InsteadOf(option, isPreset) is { } allowed) return PictureUrlRefusal.Of(name, values, allowed);
+        if (ReferenceEquals(option, PictureOptions.Preset)) return ReadPresets(values, ref draft);
+        return Takes(option!, values, ref draft) ? null : PictureUrlRefusal.Of(name, values, option!.Arguments);
+    }
+
+    private static bool Takes(PictureOption option, ReadOnlySpan<char> values, ref PictureDraft draft)
+    {
+        var arguments = new OptionArguments(values);
+        return (option.MayBeEmpty || !values.IsEmpty) && option.Read!(ref draft, ref arguments) && arguments.IsAtEnd;
+    }
+
+    // What to use where an option may not stand; null: it may.
+    private readonly string? InsteadOf(PictureOption? option, bool isPreset)
+    {
+        if (option is null) return "an option that docs/imgproxy.md lists";
+        if (!isPreset && !IsAllowed(option)) return "the options that this server allows in URLs, or a preset";
+        if (option.IsLimit && !isPreset && !rules.AllowsLimits)
+            return "a URL without it, as this server lets no URL name limits (Pictures:Url:AllowLimits)";
+        return option.IsServed ? null : "a URL without it, as Millrace does not serve this option";
+    }
+
+    private readonly bool IsAllowed(PictureOption option) => rules.AllowedOptions.Count == 0
+        || rules.AllowedOptions.Contains(option.Name) || option.ShortNames.Any(rules.AllowedOptions.Contains);
+
+    private PictureUrlRefusal? ReadPresets(ReadOnlySpan<char> names, ref PictureDraft draft)
+    {
+        foreach (var name in names.Split(':'))
+        {
+            if (ReadPreset(names[name].ToString(), ref draft) is { } refusal) return refusal;
+        }
+        return null;
+    }
+
+    private PictureUrlRefusal? ReadPreset(string name, ref PictureDraft draft)
+    {
+        if (!rules.Presets.TryGetValue(name, out var options))
+            return PictureUrlRefusal.Of(PictureOptions.Preset.Name, name, "the name of a preset that is there");
+        _presets ??= [];
+        // One that names itself, also through others, is applied once.
+        if (_presets.Contains(name)) return null;
+        if (_presets.Count == DepthMax)
+            return PictureUrlRefusal.Of(PictureOptions.Preset.Name, name, $"presets within presets {DepthMax} deep");
+        _presets.Add(name);
+        var refusal = IsQuery(options) ? ReadQuery(options, ref draft) : ReadAll(options, ref draft);
+        _presets.RemoveAt(_presets.Count - 1);
+        return refusal;
+    }
+
+    private static bool IsQuery(string options) =>
+        options.AsSpan().IndexOfAny(':', '=') is var mark and >= 0 && options[mark] == '=';
+
+    private static PictureUrlRefusal? ReadQuery(string query, ref PictureDraft draft)
+    {
+        var parsing = TransformParser.Parse(query);
+        if (parsing.Refusal is { } refusal) return new(refusal.Parameter, refusal.Value, refusal.Allowed);
+        // Its image would have to come with the request.
+        if (parsing.Transform!.Watermark is { } mark) return new("watermark", mark.Source, "a preset without it");
+        TransformPreset.Apply(parsing.Transform, ref draft);
+        return null;
+    }
+}

@@ -1,0 +1,76 @@
+using Millrace.Imaging.Transforms;
+using static Millrace.Urls.Imgproxy.PictureOption;
+
+namespace Millrace.Urls.Imgproxy;
+
+public static partial class PictureOptions
+{
+    private const string Way = "down, left, up, right or degrees clockwise from down, and two shares of the way";
+
+    private static PictureOption[] Filters() =>
+    [
+        Of("unsharp_masking", ["ush"], "MODE:WEIGHT:DIVIDER, auto, none or always, and two numbers above 0 up to 1000",
+            "Sharpens what was scaled down and has no sharpen, or all; the more the larger the weight and the smaller "
+            + "the divider.", Unsharp, "Only where a URL asks for it."),
+        Of("blur_areas", ["ba"], $"SIGMA and up to {BlurAreas.AreasMax} times :LEFT:TOP:WIDTH:HEIGHT, 0 or a number "
+            + "from 0.3 to 100, and shares of the upright source's sides", "Blurs parts of the source.", Areas,
+            $"Not more than {BlurAreas.AreasMax} areas."),
+        Of("progressive_blur", ["pbl"], $"SIGMA:DIRECTION:START:STOP, 0 or a number from 0.3 to 100, {Way}",
+            "Blurs more and more along a way.", ProgressiveBlur),
+    ];
+
+    private static bool Unsharp(ref PictureDraft draft, ref OptionArguments arguments)
+    {
+        var mode = arguments.Take();
+        if (mode is not ("auto" or "none" or "always" or "")) return false;
+        var (weight, divider) = (1m, 24m);
+        if (!Decimals(ref weight, ref arguments, 1_000) || !Decimals(ref divider, ref arguments, 1_000)) return false;
+        draft.Unsharp = mode is "none" ? null : new Unsharp(weight, divider, mode is "always");
+        return weight > 0 && divider > 0;
+    }
+
+    private static bool Areas(ref PictureDraft draft, ref OptionArguments arguments)
+    {
+        var sigma = 0m;
+        if (!arguments.Sigma(ref sigma, 0.3, 100)) return false;
+        var areas = new List<SourceArea>();
+        while (!arguments.IsAtEnd)
+        {
+            if (areas.Count == BlurAreas.AreasMax || !Area(ref arguments, out var area)) return false;
+            // One without an inside blurs nothing.
+            if (area.Width > 0 && area.Height > 0) areas.Add(area);
+        }
+        draft.BlurAreas = sigma == 0 || areas.Count == 0 ? null : new BlurAreas(sigma, areas);
+        return true;
+    }
+
+    private static bool Area(ref OptionArguments arguments, out SourceArea area)
+    {
+        var (left, top, width, height) = (0m, 0m, 0m, 0m);
+        var read = Decimals(ref left, ref arguments, 1) && Decimals(ref top, ref arguments, 1)
+            && Decimals(ref width, ref arguments, 1) && Decimals(ref height, ref arguments, 1);
+        area = new SourceArea(left, top, width, height);
+        return read;
+    }
+
+    private static bool ProgressiveBlur(ref PictureDraft draft, ref OptionArguments arguments)
+    {
+        var sigma = 0m;
+        if (!arguments.Sigma(ref sigma, 0.3, 100) || !Fade(ref arguments, out var fade)) return false;
+        draft.ProgressiveBlur = sigma == 0 ? null : new ProgressiveBlur(sigma, fade);
+        return true;
+    }
+
+    // Down from edge to edge where nothing is said.
+    private static bool Fade(ref OptionArguments arguments, out Fade fade)
+    {
+        fade = default;
+        var direction = arguments.Take();
+        var angle = direction.IsEmpty ? 0 : FilterValues.Angle(direction.ToString());
+        if (angle is null && int.TryParse(direction, out var degrees)) angle = ((degrees % 360) + 360) % 360;
+        var (start, stop) = (0m, 1m);
+        if (!Decimals(ref start, ref arguments, 1) || !Decimals(ref stop, ref arguments, 1)) return false;
+        fade = new Fade(angle ?? 0, start, stop);
+        return angle is not null && start < stop;
+    }
+}

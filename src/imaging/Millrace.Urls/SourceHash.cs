@@ -1,0 +1,33 @@
+using System.Buffers;
+using System.Security.Cryptography;
+
+namespace Millrace.Urls;
+
+/// <summary>The hash that the bytes of a source must have.</summary>
+/// <param name="Name">md5, sha1, sha256 or sha512.</param>
+/// <param name="Digits">In hex, lower case.</param>
+public readonly record struct SourceHash(string Name, string Digits)
+{
+    private static readonly SearchValues<char> HexDigits = SearchValues.Create("0123456789abcdefABCDEF");
+
+    private static readonly (string Name, int Digits)[] Kinds =
+        [("md5", 32), ("sha1", 40), ("sha256", 64), ("sha512", 128)];
+
+    /// <summary>Reads both; null: there is no such hash, or it has another number of digits.</summary>
+    public static SourceHash? Parse(ReadOnlySpan<char> name, ReadOnlySpan<char> digits)
+    {
+        foreach (var kind in Kinds)
+        {
+            if (name.SequenceEqual(kind.Name) && digits.Length == kind.Digits && !digits.ContainsAnyExcept(HexDigits))
+                return new SourceHash(kind.Name, digits.ToString().ToLowerInvariant());
+        }
+        return null;
+    }
+
+    /// <summary>Whether bytes have it.</summary>
+    public bool IsOf(ReadOnlySpan<byte> bytes)
+    {
+        var name = new HashAlgorithmName(Name.ToUpperInvariant());
+        return Convert.ToHexStringLower(CryptographicOperations.HashData(name, bytes)) == Digits;
+    }
+}

@@ -1,0 +1,55 @@
+using Microsoft.AspNetCore.OpenApi;
+using Microsoft.OpenApi;
+using Millrace.Edge.Conversion;
+using Millrace.Urls.Imgproxy;
+
+namespace Millrace.Edge.Api.OpenApi;
+
+/// <summary>Adds the telling of images to the OpenAPI document, after <see cref="ApiDescription"/>.</summary>
+internal sealed class InfoDescription : IOpenApiDocumentTransformer
+{
+    public Task TransformAsync(
+        OpenApiDocument document, OpenApiDocumentTransformerContext context, CancellationToken cancellationToken)
+    {
+        var convert = document.Paths[ConvertEndpoint.Path].Operations![HttpMethod.Post];
+        var responses = new OpenApiResponses { ["200"] = Told() };
+        foreach (var (status, response) in convert.Responses!)
+        {
+            if (status != "200") responses[status] = response;
+        }
+        var item = new OpenApiPathItem();
+        item.AddOperation(HttpMethod.Post, new OpenApiOperation
+        {
+            OperationId = "tellImage",
+            Summary = "Tell what an image is",
+            Description = "Send an image, get its size, format, metadata, colours and hashes as JSON; the same as "
+                + "/info/ in URLs of pictures.",
+            Tags = new HashSet<OpenApiTagReference>(),
+            Parameters = [.. InfoOptions.All.Where(option => option.IsServed).Select(Describe)],
+            RequestBody = convert.RequestBody,
+            Responses = responses,
+        });
+        document.Paths[ConvertEndpoint.InfoPath] = item;
+        return Task.CompletedTask;
+    }
+
+    private static OpenApiParameter Describe(PictureOption option) => new()
+    {
+        Name = option.Name,
+        In = ParameterLocation.Query,
+        Description = $"{option.Description} Use {option.Arguments}.",
+        Schema = new OpenApiSchema { Type = JsonSchemaType.String },
+    };
+
+    private static OpenApiResponse Told() => new()
+    {
+        Description = "What was asked for.",
+        Content = new Dictionary<string, OpenApiMediaType>
+        {
+            [InfoAnswer.MediaType] = new OpenApiMediaType
+            {
+                Schema = new OpenApiSchema { Type = JsonSchemaType.Object },
+            },
+        },
+    };
+}

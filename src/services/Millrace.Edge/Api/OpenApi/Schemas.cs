@@ -1,0 +1,83 @@
+using System.Text.Json.Nodes;
+using Microsoft.OpenApi;
+
+namespace Millrace.Edge.Api.OpenApi;
+
+/// <summary>Short ways to write the parts of an OpenAPI document.</summary>
+internal static class Schemas
+{
+    private const JsonSchemaType Nothing = JsonSchemaType.Null;
+
+    public static OpenApiSchema Text(string? description = null, params IEnumerable<string> choices)
+    {
+        var allowed = choices.Select(choice => (JsonNode)choice).ToList();
+        return new()
+        {
+            Type = JsonSchemaType.String,
+            Description = description,
+            Enum = allowed.Count == 0 ? null : allowed,
+        };
+    }
+
+    /// <summary>A time as RFC 3339 has it.</summary>
+    public static OpenApiSchema Time(string? description = null) =>
+        new() { Type = JsonSchemaType.String, Format = "date-time", Description = description };
+
+    public static OpenApiSchema Whole(string? description = null) =>
+        new() { Type = JsonSchemaType.Integer, Format = "int64", Description = description };
+
+    public static OpenApiSchema Flag(string? description = null) =>
+        new() { Type = JsonSchemaType.Boolean, Description = description };
+
+    public static OpenApiSchema Binary(string? description = null) =>
+        new() { Type = JsonSchemaType.String, Format = "binary", Description = description };
+
+    /// <summary>The cursor of the next page.</summary>
+    public static OpenApiSchema Next() =>
+        new() { Type = JsonSchemaType.String | Nothing, Description = "The cursor of the next page, or null." };
+
+    public static OpenApiSchema List(IOpenApiSchema items, string? description = null) =>
+        new() { Type = JsonSchemaType.Array, Items = items, Description = description };
+
+    public static OpenApiSchema Object(params (string Name, IOpenApiSchema Schema)[] members) => new()
+    {
+        Type = JsonSchemaType.Object,
+        Properties = members.ToDictionary(member => member.Name, member => member.Schema),
+    };
+
+    /// <summary>An object that always has some of its members.</summary>
+    public static OpenApiSchema Having(this OpenApiSchema schema, params string[] members)
+    {
+        schema.Required = new HashSet<string>(members);
+        return schema;
+    }
+
+    public static OpenApiParameter Query(string name, string description, IOpenApiSchema? schema = null) =>
+        Parameter(ParameterLocation.Query, name, description, schema);
+
+    public static OpenApiParameter Header(string name, string description) =>
+        Parameter(ParameterLocation.Header, name, description, null);
+
+    public static OpenApiParameter InPath(string name, string description) =>
+        Parameter(ParameterLocation.Path, name, description, null);
+
+    /// <summary>An answer with JSON.</summary>
+    public static OpenApiResponse Json(string description, IOpenApiSchema schema) => new()
+    {
+        Description = description,
+        Content = new Dictionary<string, OpenApiMediaType>
+        {
+            ["application/json"] = new OpenApiMediaType { Schema = schema },
+        },
+    };
+
+    private static OpenApiParameter Parameter(
+        ParameterLocation place, string name, string description, IOpenApiSchema? schema) => new()
+        {
+            Name = name,
+            In = place,
+            Required = place == ParameterLocation.Path,
+            Description = description,
+            Schema = schema ?? Text(),
+        };
+}

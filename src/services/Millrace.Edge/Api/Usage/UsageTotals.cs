@@ -1,0 +1,39 @@
+using System.Runtime.CompilerServices;
+using Millrace.Core.Tickets;
+using Millrace.Core.Usage;
+
+namespace Millrace.Edge.Api.Usage;
+
+/// <summary>Everybody's usage together, by hour or longer: all rows are read, and a sum a period is held.</summary>
+internal sealed class UsageTotals(IUsageRows rows)
+{
+    /// <summary>How long a time may be asked for at once.</summary>
+    public static TimeSpan Longest(UsageGranularity granularity) =>
+        granularity == UsageGranularity.Minute ? TimeSpan.FromHours(1) : TimeSpan.FromDays(1);
+
+    /// <summary>The sums, each of no tenant.</summary>
+    public async IAsyncEnumerable<IReadOnlyList<UsageSum>> ReadAsync(
+        UsageQuery query, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        foreach (var (from, until) in query.Parts())
+        {
+            var sums = await SumAsync(query.Granularity, from, until, cancellationToken);
+            foreach (var period in sums.GroupBy(sum => sum.Key.At)) yield return [.. period.Select(sum => sum.Value)];
+        }
+    }
+
+    private async Task<SortedDictionary<(DateTimeOffset At, Lane, UsageClass), UsageSum>> SumAsync(
+        UsageGranularity granularity, DateTimeOffset from, DateTimeOffset until, CancellationToken cancellationToken)
+    {
+        var sums = new SortedDictionary<(DateTimeOffset At, Lane, UsageClass), UsageSum>();
+        await foreach (var row in rows.RowsAsync(null, from, until, cancellationToken))
+        {
+            var at = UsagePeriods.Floor(row.Sum.Minute, granularity.Length());
+            var key = (at, row.Sum.Lane, row.Sum.Class);
+            sums[key] = sums.TryGetValue(key, out var known)
+                ? UsagePeriods.Add(known, row.Sum)
+                : row.Sum with { Tenant = "", Minute = at };
+        }
+        return sums;
+    }
+}

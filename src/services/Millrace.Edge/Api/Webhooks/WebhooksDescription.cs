@@ -1,0 +1,67 @@
+using Microsoft.AspNetCore.OpenApi;
+using Microsoft.OpenApi;
+using Millrace.Core.Webhooks;
+using Millrace.Edge.Api.OpenApi;
+using Millrace.Edge.Http.Problems;
+using static Millrace.Edge.Api.OpenApi.Schemas;
+
+namespace Millrace.Edge.Api.Webhooks;
+
+/// <summary>Adds the delivery log to the OpenAPI document.</summary>
+internal sealed class WebhooksDescription : IOpenApiDocumentTransformer
+{
+    private const string DeliverySchema = "Delivery";
+
+    public Task TransformAsync(
+        OpenApiDocument document, OpenApiDocumentTransformerContext context, CancellationToken cancellationToken)
+    {
+        document.Components ??= new();
+        document.Components.Schemas ??= new Dictionary<string, IOpenApiSchema>();
+        document.Components.Schemas[DeliverySchema] = DescribeDelivery();
+        var delivery = new OpenApiSchemaReference(DeliverySchema, document);
+        Add(document, "", HttpMethod.Get, "listDeliveries", "List webhook deliveries, newest jobs first", 200,
+            Object(("deliveries", List(delivery)), ("next", Next())).Having("deliveries", "next"),
+            [Query("limit", "1 to 100; default 20.", Whole()),
+                Query("cursor", "next of the answer before.")]);
+        Add(document, "/{id}", HttpMethod.Get, "getDelivery", "Look at a delivery and its tries", 200, delivery,
+            [InPath("id", "The job.")]);
+        Add(document, "/{id}:replay", HttpMethod.Post, "replayDelivery",
+            "Send a message once more, with the same webhook-id", 202, delivery,
+            [InPath("id", "The job.")]);
+        return Task.CompletedTask;
+    }
+
+    private static void Add(
+        OpenApiDocument document, string path, HttpMethod method, string id, string summary, int status,
+        IOpenApiSchema answer, List<IOpenApiParameter> parameters)
+    {
+        var operation = new OpenApiOperation
+        {
+            OperationId = id,
+            Summary = summary,
+            Tags = new HashSet<OpenApiTagReference>(),
+            Parameters = parameters,
+            Responses = new OpenApiResponses { [$"{status}"] = Json("As it stands now.", answer) },
+        };
+        foreach (var refusal in path.Length == 0 ? [400, 503] : new[] { 404, 503 })
+        {
+            var kinds = ProblemKinds.All.Where(kind => kind.Status == refusal).ToArray();
+            operation.Responses[$"{refusal}"] = ApiDescription.DescribeProblems(kinds, document);
+        }
+        var item = new OpenApiPathItem();
+        item.AddOperation(method, operation);
+        document.Paths[DeliveryEndpoint.Path + path] = item;
+    }
+
+    private static OpenApiSchema DescribeDelivery() => Object(
+        ("id", Text("The job's id.")),
+        ("messageId", Text("The webhook-id, the same for every try.")),
+        ("type", Text(null, WebhookEvents.All.Select(told => told.Type()))),
+        ("endpoint", Text("Its name.")),
+        ("state", Text(null, "pending", "delivered", "failed")),
+        ("reason", Text("Why it failed.")),
+        ("nextAt", Time("When it is tried next.")),
+        ("tries", List(
+            Object(("at", Time()), ("durationMs", Whole()), ("status", Whole()), ("reason", Text())), "The latest.")))
+                .Having("id", "messageId", "type", "endpoint", "state", "tries");
+}

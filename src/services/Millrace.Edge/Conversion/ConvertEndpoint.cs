@@ -1,0 +1,129 @@
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Options;
+using Millrace.Core.Tickets;
+using Millrace.Edge.Admission;
+using Millrace.Edge.Http.Callers;
+using Millrace.Edge.Http.Telemetry;
+using Millrace.Edge.Http.Uploads;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
+
+namespace Millrace.Edge.Conversion;
+
+/// <summary>
+/// <c>POST /v1/images:convert</c>, and <c>:info</c>, which tells of the image instead. In stages: open (head only),
+/// admit, read, resolve, convert, send. Each stage may end the request with a <see cref="Problem"/>; what was taken by
+/// the earlier ones is given back in any case.
+/// </summary>
+internal sealed class ConvertEndpoint(
+    ConvertErrorHandler errors, BodyReader body, ConversionStage conversion, AdmissionGate gate,
+    EdgeMetrics metrics, ImageLimits limits, RequestMetering usage, IOptions<ConvertOptions> options, TimeProvider time)
+{
+    /// <summary>Its address.</summary>
+    public const string Path = "/v1/images:convert";
+
+    /// <summary>Says that pixels of the source were missing or broken; without it, none were.</summary>
+    public const string DamagedHeader = "Millrace-Damaged";
+
+    /// <summary>The address that tells of images.</summary>
+    public const string InfoPath = "/v1/images:info";
+
+    private readonly ConvertOptions _options = options.Value;
+
+    /// <summary>Answers one request.</summary>
+    public Task HandleAsync(HttpContext context) => errors.AnswerAsync(
+        context, CallOf(context),
+        async (asked, call) => FormBody.Explain(
+            asked.Request, await AnswerAsync(asked, call, RequestHead.Read(asked.Request, call, call.Limits))));
+
+    /// <summary>Tells of one image.</summary>
+    public Task HandleInfoAsync(HttpContext context) => errors.AnswerAsync(
+        context, CallOf(context),
+        async (asked, call) => FormBody.Explain(
+            asked.Request, await AnswerAsync(asked, call, RequestHead.ReadInfo(asked.Request, call, call.Limits))));
+
+    private ConvertCall CallOf(HttpContext context)
+    {
+        var known = KnownCaller.Of(context);
+        return new ConvertCall(time)
+        {
+            Job = context.TraceIdentifier,
+            TraceParent = context.Request.Headers.TraceParent.ToString(),
+            Tenant = known.Caller.Tenant,
+            Authenticated = known.Took,
+            Limits = PlanRefusal.Smaller(limits, known.Caller.Limits),
+        };
+    }
+
+    private async Task<Problem?> AnswerAsync(HttpContext context, ConvertCall call, Problem? opening)
+    {
+        if (opening is not null) return opening;
+        using var admitted = Enter(context, call, out var refusal);
+        if (admitted is null) return refusal;
+        call.MarkAdmitted();
+        using var deadline = new RequestDeadline(_options.BodyTimeout, time, context.RequestAborted, admitted.Shed);
+        var reading = await body.ReadAsync(context, call.Media, admitted, deadline.Token);
+        if (reading.Upload is not { } upload) return reading.Problem;
+        using (upload)
+        {
+            call.MarkRead();
+            call.BytesIn = upload.Source.Length + upload.Watermark.Length;
+            deadline.Restart(_options.RequestTimeout);
+            return await AnswerAsync(context, call, upload, admitted, deadline.Token);
+        }
+    }
+
+    private async Task<Problem?> AnswerAsync(
+        HttpContext context, ConvertCall call, Upload upload, Admitted admitted, CancellationToken cancellationToken)
+    {
+        var accept = context.Request.Headers.Accept.ToString();
+        if (SourceResolution.Resolve(accept, call, upload, call.Limits) is { } problem) return problem;
+        if (admitted.Take(LaneChoice.Of(call.Header!, call.Transform)) is { } barred) return barred;
+        call.Tag = ResultTag.Of(upload.SourceHash, call.Transform, _options.Build);
+        if (ResultTag.Matches(context.Request.Headers.IfNoneMatch, call.Tag)) return TellUnchanged(context, call);
+        call.Hashes = InfoAnswer.Hash(upload.Source, call.Info);
+        var end = await conversion.RunAsync(call, upload, admitted, context.RequestAborted, cancellationToken);
+        if (end.Image is not { } image) return end.Problem;
+        using (image) return usage.Made(call, image) ?? await SendAsync(context, call, image);
+    }
+
+    private Admitted? Enter(HttpContext context, ConvertCall call, out Problem? refusal)
+    {
+        var bytes = context.Request.ContentLength ?? HashedBuffer.FirstBytes;
+        return gate.Enter(
+            KnownCaller.Of(context).Caller, call.LaneAsked, bytes, _options.RequestTimeout, out refusal);
+    }
+
+    private Problem? TellUnchanged(HttpContext context, ConvertCall call)
+    {
+        if (usage.NotMade(call, StatusCodes.Status304NotModified) is { } unrecorded) return unrecorded;
+        context.Response.StatusCode = StatusCodes.Status304NotModified;
+        SetHeaders(context.Response, call);
+        metrics.Unchanged();
+        return null;
+    }
+
+    private async Task<Problem?> SendAsync(HttpContext context, ConvertCall call, ConvertedImage image)
+    {
+        var response = context.Response;
+        var bytes = call.Info is { } info ? InfoAnswer.Write(call, info, image) : image.Bytes;
+        response.ContentType = call.Info is null ? image.Format.MediaType() : InfoAnswer.MediaType;
+        response.ContentLength = bytes.Length;
+        if (image.IsDamaged) response.Headers[DamagedHeader] = "true";
+        SetHeaders(response, call);
+        await response.Body.WriteAsync(bytes, context.RequestAborted);
+        metrics.Converted(
+            image.Source.Format, image.Format, call.Timing.Queued, call.Timing.Converted, image.Bytes.Length);
+        return null;
+    }
+
+    private static void SetHeaders(HttpResponse response, ConvertCall call)
+    {
+        var headers = response.Headers;
+        headers.ETag = call.Tag;
+        // A caller may keep the result, if it asks each time whether it holds; nobody may re-encode it on the way.
+        headers.CacheControl = "private, no-cache, no-transform";
+        if (call.Negotiated) headers.Vary = "Accept";
+        headers["Server-Timing"] = call.ServerTiming();
+    }
+}

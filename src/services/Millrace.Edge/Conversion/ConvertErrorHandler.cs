@@ -1,0 +1,79 @@
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
+using Millrace.Edge.Admission;
+using Millrace.Edge.Http.Callers;
+using Millrace.Edge.Http.Problems;
+using Millrace.Edge.Http.Telemetry;
+using Millrace.Imaging.Formats;
+
+namespace Millrace.Edge.Conversion;
+
+/// <summary>
+/// What is around every answer with an image, whatever address it was asked at: refusals, hang-ups and bugs are
+/// counted, logged and written into the usage.
+/// </summary>
+internal sealed partial class ConvertErrorHandler(
+    EdgeMetrics metrics, ImageLimits limits, RequestMetering usage, ILogger<ConvertErrorHandler> log)
+{
+    /// <summary>Answers one request.</summary>
+    /// <param name="context">The request; its caller is known.</param>
+    /// <param name="call">What is known of it.</param>
+    /// <param name="answer">Answers, or says why not.</param>
+    public async Task AnswerAsync(
+        HttpContext context, ConvertCall call, Func<HttpContext, ConvertCall, Task<Problem?>> answer)
+    {
+        try
+        {
+            var problem = usage.Refusal ?? await answer(context, call);
+            if (problem is not null) await RefuseAsync(context, call, problem);
+        }
+        catch (Exception e) when (context.RequestAborted.IsCancellationRequested
+            && e is OperationCanceledException or IOException)
+        {
+            metrics.HungUp();
+            LogHungUp(context.TraceIdentifier);
+        }
+        catch (Exception) when (CountFailure(call))
+        {
+            throw;
+        }
+        finally
+        {
+            RequestFacts.Of(context).Note(call.BytesIn, call.Timing);
+        }
+    }
+
+    /// <summary>
+    /// Counts a bug on its way to the exception handler, which logs and answers it; never catches it.
+    /// </summary>
+    private bool CountFailure(ConvertCall call)
+    {
+        usage.NotMade(call, ProblemKinds.InternalError.Status);
+        metrics.Refused(ProblemKinds.InternalError.Status, ProblemKinds.InternalError.Code);
+        return false;
+    }
+
+    private Task RefuseAsync(HttpContext context, ConvertCall call, Problem problem)
+    {
+        problem = PlanRefusal.Named(problem, limits, KnownCaller.Of(context).Caller.Limits);
+        if (problem.IsUnheard)
+        {
+            metrics.HungUp();
+            LogHungUp(context.TraceIdentifier);
+        }
+        else
+        {
+            if (problem.Kind != ProblemKinds.UsageUnrecorded)
+                problem = usage.NotMade(call, problem.Kind.Status) ?? problem;
+            metrics.Refused(problem.Kind.Status, problem.Kind.Code);
+            LogRefused(problem.Kind.Code, context.TraceIdentifier);
+        }
+        return ProblemWriter.WriteAsync(context, problem);
+    }
+
+    [LoggerMessage(3010, LogLevel.Debug, "Refused as {Code}, job {Job}.")]
+    private partial void LogRefused(string code, string job);
+
+    [LoggerMessage(3011, LogLevel.Debug, "The client hung up, job {Job}.")]
+    private partial void LogHungUp(string job);
+}

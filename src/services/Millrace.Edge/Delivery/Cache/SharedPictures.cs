@@ -1,0 +1,233 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Threading.Channels;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+using Millrace.Core.Jobs;
+using Millrace.Core.Objects;
+using Millrace.Core.Retries;
+
+namespace Millrace.Edge.Delivery.Cache;
+
+/// <summary>
+/// The second level of the pictures that are kept: in the object store, for all edges of a region, as long as the
+/// settings say. What the store does not do in time is not waited for: the picture is made. Every edge deletes what is
+/// old, at times of chance. Safe for any number of threads.
+/// </summary>
+internal sealed partial class SharedPictures : BackgroundService
+{
+    private const int OffersMax = 64;
+    private const int CallsMax = 4;
+
+    // Larger ones are made again; what is read and offered is held in memory.
+    private const int BytesMax = 8 << 20;
+    private const long HeldBytesMax = 128L << 20;
+
+    // About what a conversion takes.
+    private static readonly TimeSpan FindTimeout = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan PurgeTimeout = TimeSpan.FromMinutes(1);
+    private static readonly SweepLimits Swept = new(ObjectsMax: 10_000, CallsMax);
+
+    private readonly Channel<Offered> _offered = Channel.CreateBounded<Offered>(OffersMax);
+    private readonly ByteBound _held = new(HeldBytesMax);
+    private readonly TimeSpan _keep;
+    private readonly TimeProvider _time;
+    private readonly ILogger<SharedPictures> _log;
+    private readonly IObjectStore? _store;
+    private readonly DiskBackoff _rest;
+    private readonly Jitter _jitter;
+    private long _purgedAt;
+    private volatile bool _wasPurged;
+
+    public SharedPictures(
+        IOptions<PictureCacheOptions> options, TimeProvider time, ILogger<SharedPictures> log,
+        IObjectStore? store = null)
+    {
+        (_keep, _time, _log) = (options.Value.SharedKeep, time, log);
+        _store = _keep > TimeSpan.Zero ? store : null;
+        _rest = new DiskBackoff(failuresMax: 3, time);
+        _jitter = new Jitter(new Random(Guid.CreateVersion7(time.GetUtcNow()).GetHashCode()));
+    }
+
+    // Others are purged in a moment: until then theirs may be what was purged here.
+    private bool IsPurging => _wasPurged && _time.GetElapsedTime(Volatile.Read(ref _purgedAt)) < DiskBackoff.Length;
+
+    /// <summary>As <see cref="PictureCache.FindAsync"/>, of any edge.</summary>
+    public async Task<KeptPicture?> FindAsync(PictureKey key)
+    {
+        if (_store is null || _rest.IsOn || IsPurging) return null;
+        using var timeout = new CancellationTokenSource(FindTimeout, _time);
+        try
+        {
+            await using var found = await _store.GetAsync(SharedKeys.Of(key), null, timeout.Token);
+            _rest.Succeed();
+            return found is null || found.Head.Length > BytesMax || found.Head.ModifiedAt < _time.GetUtcNow() - _keep
+                ? null
+                : await ReadAsync(found, StoredPicture.KeyOf(key), timeout.Token);
+        }
+        catch (InvalidDataException exception)
+        {
+            // Damaged, or of another release: the next that is made replaces it.
+            LogDamaged(exception.Message);
+            return null;
+        }
+        catch (Exception exception) when (exception is IOException or OperationCanceledException)
+        {
+            if (_rest.Fail()) LogAway(DiskBackoff.Length, exception);
+            return null;
+        }
+    }
+
+    /// <summary>Offers a picture that was just made; returns at once.</summary>
+    /// <param name="key">What it answers.</param>
+    /// <param name="picture">Valid until this returns.</param>
+    /// <param name="isPurged">Whether something was purged since its source was looked at.</param>
+    public void Offer(PictureKey key, KeptPicture picture, Func<bool> isPurged)
+    {
+        var bytes = picture.Image.Bytes.Length;
+        if (_store is null || _rest.IsOn || bytes > BytesMax || !_held.TryTake(bytes)) return;
+        var offered = new Offered(key, picture.Share(), isPurged);
+        if (!_offered.Writer.TryWrite(offered)) End(offered);
+    }
+
+    /// <summary>As <see cref="PictureCache.PurgeAsync"/>.</summary>
+    public async Task<int?> PurgeAsync(string tenant, string? source, string? tag)
+    {
+        if (_store is not { } store) return 0;
+        Volatile.Write(ref _purgedAt, _time.GetTimestamp());
+        _wasPurged = true;
+        var count = 0;
+        using var timeout = new CancellationTokenSource(PurgeTimeout, _time);
+        var parallel = new ParallelOptions { MaxDegreeOfParallelism = CallsMax, CancellationToken = timeout.Token };
+        try
+        {
+            await Parallel.ForEachAsync(
+                store.ListAsync(SharedKeys.Folder(tenant, source, tag), null, timeout.Token), parallel,
+                async (head, cancelled) =>
+                {
+                    if (SharedKeys.PictureOf(head.Key) is { } picture) await store.DeleteAsync(picture, cancelled);
+                    await store.DeleteAsync(head.Key, cancelled);
+                    Interlocked.Increment(ref count);
+                });
+            return count;
+        }
+        catch (Exception exception) when (exception is IOException or OperationCanceledException)
+        {
+            LogUnpurged(exception);
+            return null;
+        }
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        if (_store is null) return;
+        try
+        {
+            await Task.WhenAll(StoreAsync(_store, stoppingToken), SweepAsync(_store, stoppingToken));
+        }
+        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
+        {
+            // What was offered and not stored is made again.
+        }
+    }
+
+    [SuppressMessage("Design", "CA1031", Justification = "The outermost loop: one must not end the others.")]
+    private Task StoreAsync(IObjectStore store, CancellationToken stopping)
+    {
+        var parallel = new ParallelOptions { MaxDegreeOfParallelism = CallsMax, CancellationToken = stopping };
+        return Parallel.ForEachAsync(_offered.Reader.ReadAllAsync(stopping), parallel, async (offered, cancelled) =>
+        {
+            try
+            {
+                if (!offered.IsPurged()) await StoreAsync(store, offered, cancelled);
+                _rest.Succeed();
+            }
+            catch (Exception exception) when (!stopping.IsCancellationRequested)
+            {
+                if (_rest.Fail()) LogAway(DiskBackoff.Length, exception);
+            }
+            finally
+            {
+                End(offered);
+            }
+        });
+    }
+
+    private static async Task StoreAsync(IObjectStore store, Offered offered, CancellationToken cancellationToken)
+    {
+        var (key, picture) = (offered.Key, offered.Picture);
+        // Before the picture: there is none that its tags do not find.
+        foreach (var tag in SharedKeys.OfTags(key, picture.Tags))
+            await store.PutAsync(tag, ReadOnlyMemory<byte>.Empty, PutMode.Replace, cancellationToken);
+        byte[] file = [.. PictureFile.Head(StoredPicture.KeyOf(key), picture), .. picture.Image.Bytes.Span];
+        await store.PutAsync(SharedKeys.Of(key), file, PutMode.Replace, cancellationToken);
+        if (offered.IsPurged()) await store.DeleteAsync(SharedKeys.Of(key), cancellationToken);
+    }
+
+    [SuppressMessage("Design", "CA1031", Justification = "The outermost loop: the next sweep tries again.")]
+    private async Task SweepAsync(IObjectStore store, CancellationToken stopping)
+    {
+        while (true)
+        {
+            // Their keys do not tell their age, so that all are listed each time.
+            await Task.Delay(_jitter.Around(_keep / 24), _time, stopping);
+            try
+            {
+                foreach (var folder in SharedKeys.Folders) await SweepAsync(store, folder, stopping);
+            }
+            catch (Exception exception) when (!stopping.IsCancellationRequested)
+            {
+                LogUnswept(exception);
+            }
+        }
+    }
+
+    private async Task SweepAsync(IObjectStore store, string folder, CancellationToken stopping)
+    {
+        ObjectKey? done = null;
+        do
+        {
+            done = await store.DeleteAsync(
+                folder, done, head => head.ModifiedAt < _time.GetUtcNow() - _keep, Swept, stopping);
+        }
+        while (done is not null);
+    }
+
+    private async Task<KeptPicture?> ReadAsync(StoredObject found, UInt128 key, CancellationToken cancellationToken)
+    {
+        var length = (int)found.Head.Length;
+        if (!_held.TryTake(length)) return null;
+        KeptPicture? picture = null;
+        try
+        {
+            var file = new byte[length];
+            await found.Content.ReadExactlyAsync(file, cancellationToken);
+            return picture = PictureFile.Read(file, key, () => _held.GiveBack(length));
+        }
+        finally
+        {
+            if (picture is null) _held.GiveBack(length);
+        }
+    }
+
+    private void End(Offered offered)
+    {
+        _held.GiveBack(offered.Picture.Image.Bytes.Length);
+        offered.Picture.Dispose();
+    }
+
+    private sealed record Offered(PictureKey Key, KeptPicture Picture, Func<bool> IsPurged);
+
+    [LoggerMessage(3108, LogLevel.Warning, "A shared picture is passed over: {Reason}")]
+    private partial void LogDamaged(string reason);
+
+    [LoggerMessage(3109, LogLevel.Warning,
+        "Shared pictures cannot be reached in time: pictures are made, and it is tried again every {Rest}")]
+    private partial void LogAway(TimeSpan rest, Exception exception);
+
+    [LoggerMessage(3110, LogLevel.Warning, "Shared pictures could not all be purged")]
+    private partial void LogUnpurged(Exception exception);
+
+    [LoggerMessage(3111, LogLevel.Warning, "A sweep of old shared pictures broke off; the next begins anew")]
+    private partial void LogUnswept(Exception exception);
+}

@@ -1,0 +1,37 @@
+using Microsoft.AspNetCore.Http;
+using Millrace.Edge.Http.Problems;
+
+namespace Millrace.Edge.Delivery.Sources;
+
+/// <summary>
+/// The answers to URLs whose source gives no picture. What may not be fetched counts as not there, so that nobody can
+/// find out by URLs what stands behind the server.
+/// </summary>
+internal static class SourceProblems
+{
+    private static readonly ProblemKind RefusedKind = ProblemKinds.SourceRefused with
+    {
+        Status = StatusCodes.Status404NotFound,
+        Advice = "Name a source that is allowed.",
+    };
+
+    private static readonly ProblemKind TimedOutKind = ProblemKinds.SourceTimedOut with
+    {
+        Advice = "Send the request again once that server is quicker.",
+    };
+
+    /// <summary>It may not be named here.</summary>
+    public static Problem Refused(string reason) => Problem.Of(RefusedKind, reason) with { Parameter = "source" };
+
+    /// <summary>It is none of those that may be.</summary>
+    public static Problem NotAllowed() => Refused("It is none that may be named here.");
+
+    /// <summary>It is not there.</summary>
+    public static Problem NotFound() => new(ProblemKinds.SourceNotFound, "Check the name of the source in the URL.");
+
+    /// <summary>Its server gives no picture.</summary>
+    public static Problem Failed(string reason) => Problem.Of(ProblemKinds.SourceFailed, reason);
+
+    /// <summary>It did not come in time.</summary>
+    public static Problem TimedOut(string reason) => Problem.Of(TimedOutKind, reason);
+}

@@ -1,0 +1,92 @@
+using System.Diagnostics;
+using System.Globalization;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+using Millrace.Core.Availability;
+using Millrace.Edge.Http.Callers;
+
+namespace Millrace.Edge.Http.Telemetry;
+
+/// <summary>
+/// One line in the log for each request, by the id that its answer has in <c>Millrace-Job</c>; its
+/// trace has that id and the tenant too. No query, key or detail is in it, as those are the caller's words.
+/// </summary>
+internal sealed partial class RequestLog(
+    IOptions<TelemetryOptions> options, TimeProvider time, ILogger<RequestLog> log)
+{
+    private const string None = "-";
+    private readonly LogRateLimit _budget = new(options.Value.LinesPerSecondMax, time);
+
+    /// <summary>Goes on with a request, and tells how it ended.</summary>
+    public async Task HandleAsync(HttpContext context, RequestDelegate next)
+    {
+        if (!IsTold(context.Request.Path))
+        {
+            await next(context);
+            return;
+        }
+        var (facts, span, began) = (new RequestFacts(), Activity.Current, time.GetTimestamp());
+        context.Features.Set(facts);
+        try
+        {
+            await next(context);
+        }
+        finally
+        {
+            Tell(context, facts, span, time.GetElapsedTime(began));
+        }
+    }
+
+    private void Tell(HttpContext context, RequestFacts facts, Activity? span, TimeSpan took)
+    {
+        var tenant = context.Features.Get<KnownCaller>()?.Caller.Tenant ?? None;
+        span?.SetTag("millrace.job", context.TraceIdentifier).SetTag("millrace.tenant", tenant);
+        var reason = ReasonOf(context);
+        if (reason is null && !IsSampled(context.TraceIdentifier)) return;
+        if (!_budget.Take(out var untold)) return;
+        if (untold > 0) LogUntold(untold);
+        LogRequest(
+            context.TraceIdentifier, tenant, context.Request.Method, RouteOf(context), context.Response.StatusCode,
+            reason ?? "ok", facts.BytesIn, context.Response.ContentLength ?? 0, Milliseconds(took),
+            Milliseconds(facts.Timing.Queued), Milliseconds(facts.Timing.Converted));
+    }
+
+    /// <returns>Null when it went well.</returns>
+    private static string? ReasonOf(HttpContext context)
+    {
+        var problem = context.Features.Get<Problem>();
+        if (context.RequestAborted.IsCancellationRequested || problem is { IsUnheard: true }) return "unheard";
+        if (problem is not null) return problem.Kind.Code;
+        return context.Response.StatusCode < StatusCodes.Status400BadRequest ? null : "refused";
+    }
+
+    // By the random end of the id, so that all who hold it choose alike.
+    private bool IsSampled(string id) =>
+        options.Value.SuccessShare >= 1
+        || uint.Parse(id.AsSpan(id.Length - 8), NumberStyles.HexNumber, CultureInfo.InvariantCulture)
+            < options.Value.SuccessShare * uint.MaxValue;
+
+    // The pattern and not the path: what a caller writes into a path may be a secret.
+    private static string RouteOf(HttpContext context) =>
+        (context.GetEndpoint() as RouteEndpoint)?.RoutePattern.RawText ?? None;
+
+    private static double Milliseconds(TimeSpan time) => Math.Round(time.TotalMilliseconds, 1);
+
+    // Who looks after the process asks these all the time.
+    private static bool IsTold(PathString path) =>
+        !path.StartsWithSegments("/health") && !path.StartsWithSegments(TelemetryComposition.MetricsPath)
+        && !path.StartsWithSegments(ServiceDefinition.Path);
+
+    [LoggerMessage(3090, LogLevel.Information,
+        "{Job} of {Tenant}: {Method} {Route} {Status} {Reason}; {BytesIn} bytes in, {BytesOut} out; {TotalMs} ms, "
+        + "{QueuedMs} waiting, {ConvertedMs} converting")]
+    private partial void LogRequest(
+        string job, string tenant, string method, string route, int status, string reason, long bytesIn, long bytesOut,
+        double totalMs, double queuedMs, double convertedMs);
+
+    [LoggerMessage(3091, LogLevel.Warning,
+        "{Count} requests have no line here: there were more in a second than Telemetry:LinesPerSecondMax")]
+    private partial void LogUntold(long count);
+}

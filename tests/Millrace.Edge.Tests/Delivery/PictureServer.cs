@@ -1,0 +1,57 @@
+using Microsoft.Extensions.DependencyInjection;
+using Millrace.Core.Objects;
+using Millrace.Edge.Tests.Api.Jobs;
+using Millrace.Imaging.Conversions;
+using Millrace.Urls;
+
+namespace Millrace.Edge.Tests.Delivery;
+
+/// <summary>An edge that serves everybody, with pictures of its own in memory.</summary>
+internal sealed class PictureServer : IAsyncDisposable
+{
+    private PictureServer(EdgeServer edge, MemoryOriginals originals) => (Edge, Originals) = (edge, originals);
+
+    public EdgeServer Edge { get; }
+
+    public MemoryOriginals Originals { get; }
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    public static Task<PictureServer> StartAsync(params (string Key, string Value)[] settings) =>
+        StartAsync(Converters.Echo, _ => { }, settings);
+
+    public static Task<PictureServer> StartAsync(
+        ConvertImage convert, params (string Key, string Value)[] settings) =>
+        StartAsync(convert, _ => { }, settings);
+
+    public static async Task<PictureServer> StartAsync(
+        ConvertImage convert, Action<IServiceCollection> services, params (string Key, string Value)[] settings)
+    {
+        var originals = new MemoryOriginals();
+        var edge = await EdgeServer.StartAsync(
+            added =>
+            {
+                added.AddSingleton<IOriginalStore>(originals);
+                services(added);
+            },
+            convert, null, null, [.. Origin.Loopback, .. settings]);
+        return new PictureServer(edge, originals);
+    }
+
+    /// <summary>Has the rules of URLs stand beside the edge's own services.</summary>
+    public static Action<IServiceCollection> With(PictureUrlRules rules) => services => services.AddSingleton(rules);
+
+    public Task<HttpResponseMessage> GetAsync(string path, params (string Name, string Value)[] headers) =>
+        SendAsync(HttpMethod.Get, path, Cancel, headers);
+
+    public Task<HttpResponseMessage> SendAsync(
+        HttpMethod method, string path, CancellationToken cancellationToken,
+        params (string Name, string Value)[] headers)
+    {
+        var request = new HttpRequestMessage(method, path);
+        foreach (var (name, value) in headers) request.Headers.TryAddWithoutValidation(name, value);
+        return Edge.Client.SendAsync(request, cancellationToken);
+    }
+
+    public ValueTask DisposeAsync() => Edge.DisposeAsync();
+}

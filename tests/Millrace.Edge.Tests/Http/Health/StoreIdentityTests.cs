@@ -1,0 +1,41 @@
+using Millrace.Core.Objects;
+using Millrace.Testing;
+
+namespace Millrace.Edge.Tests.Http.Health;
+
+public sealed class StoreIdentityTests
+{
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Read_WhenItsObjectWasDeleted_GivesTheStoreTheNameThatItHad()
+    {
+        var store = new MemoryObjectStore();
+        var (running, started) = (StoreIdentity.OfStore(), StoreIdentity.OfStore());
+        await running.ReadAsync(store, Id(1), Cancel);
+
+        await store.DeleteAsync(StoreIdentity.Key, Cancel);
+        await running.ReadAsync(store, Id(2), Cancel);
+        await started.ReadAsync(store, Id(3), Cancel);
+
+        Assert.Equal(running.Text, started.Text);
+    }
+
+    [Fact]
+    public async Task Read_WhenTheStoreGotAnotherName_KeepsTheOneThatEdgesWereTold()
+    {
+        var store = new MemoryObjectStore();
+        var (running, started) = (StoreIdentity.OfStore(), StoreIdentity.OfStore());
+        await running.ReadAsync(store, Id(4), Cancel);
+        var told = running.Text;
+
+        await store.DeleteAsync(StoreIdentity.Key, Cancel);
+        await started.ReadAsync(store, Id(5), Cancel);
+        await running.ReadAsync(store, Id(6), Cancel);
+
+        Assert.Equal(told, running.Text);
+        Assert.NotEqual(told, started.Text);
+    }
+
+    private static Guid Id(int number) => new(number, 0, 0, new byte[8]);
+}

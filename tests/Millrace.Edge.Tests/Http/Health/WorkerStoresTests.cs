@@ -1,0 +1,42 @@
+using Millrace.Core.Objects;
+using Millrace.Edge.Http.Health;
+using Millrace.Testing;
+
+namespace Millrace.Edge.Tests.Http.Health;
+
+public sealed class WorkerStoresTests
+{
+    private const string Mine = "0af7651916cd43dd8448eb211c80319c";
+
+    [Theory]
+    [InlineData("same", false)]
+    [InlineData("same", false, Mine, Mine)]
+    [InlineData("unverified", false, Mine, null)]
+    [InlineData("unverified", false, StoreIdentity.Unread)]
+    [InlineData("differs", false, Mine, "4567")]
+    [InlineData("differs", false, null, StoreIdentity.None)]
+    [InlineData("differs", true, "4567", StoreIdentity.None)]
+    public async Task Workers_BySayingWhichStoreTheyHave_AreTrustedWithJobs(
+        string state, bool isRefused, params string?[] told)
+    {
+        var stores = new WorkerStores(await MineAsync(), () => told);
+
+        Assert.Equal(state, stores.State);
+        Assert.Equal(isRefused, stores.Refusal is not null);
+    }
+
+    [Fact]
+    public void Workers_WhileTheEdgesOwnStoreIsNotRead_AreTakenForFit()
+    {
+        var stores = new WorkerStores(StoreIdentity.OfStore(), () => ["4567"]);
+
+        Assert.Null(stores.Refusal);
+    }
+
+    private static async Task<StoreIdentity> MineAsync()
+    {
+        var identity = StoreIdentity.OfStore();
+        await identity.ReadAsync(new MemoryObjectStore(), new Guid(Mine), TestContext.Current.CancellationToken);
+        return identity;
+    }
+}

@@ -1,0 +1,20 @@
+using Millrace.Imaging.Conversions;
+
+namespace Millrace.Imaging.Tests.Conversions;
+
+public sealed class FailureKindTests
+{
+    [Theory]
+    [InlineData(ConversionFailure.SourceGone, FailureKind.Image)]
+    [InlineData(ConversionFailure.KernelCrashed, FailureKind.Death)]
+    [InlineData(ConversionFailure.KernelProtocol, FailureKind.Death)]
+    [InlineData(ConversionFailure.Quarantined, FailureKind.Quarantine)]
+    [InlineData(ConversionFailure.QueueFull, FailureKind.Service)]
+    [InlineData(ConversionFailure.NotWorkedOn, FailureKind.Service)]
+    public void Kind_OfAFailure_IsWhoseMatterItIs(ConversionFailure failure, FailureKind kind) =>
+        Assert.Equal(kind, failure.Kind());
+
+    [Fact]
+    public void Kind_OfEveryFailure_IsDeclared() =>
+        Assert.All(Enum.GetValues<ConversionFailure>(), failure => Assert.True(Enum.IsDefined(failure.Kind())));
+}

@@ -1,0 +1,66 @@
+using Millrace.Imaging.Info;
+
+namespace Millrace.Imaging.Tests.Info;
+
+public sealed class ColorTests
+{
+    private static readonly InfoColor Red = new(230, 20, 20, 255);
+    private static readonly InfoColor Grey = new(120, 122, 124, 255);
+    private static readonly InfoColor Clear = new(9, 9, 9, 0);
+
+    [Fact]
+    public void Palette_OfFewColors_IsThese()
+    {
+        var pixels = Of((Red, 6), (Grey, 3), (Clear, 1));
+
+        Assert.Equal([Red, Grey, default], Palette.Of(pixels, 8).Select(swatch => swatch.Color));
+        Assert.Equal([6, 3, 1], Palette.Of(pixels, 8).Select(swatch => swatch.Pixels));
+        Assert.Equal(2, Palette.Of(pixels, 2).Count);
+    }
+
+    [Fact]
+    public void Palette_OfManyColors_HasNoMoreThanAskedFor()
+    {
+        var bytes = new byte[4 * 5_000];
+        new Random(1).NextBytes(bytes);
+
+        foreach (var most in new[] { 2, 3, 17, 256 })
+        {
+            var palette = Palette.Of(new PixelView(bytes, 100, 50), most);
+            Assert.Equal(most, palette.Count);
+            Assert.Equal(5_000, palette.Sum(swatch => swatch.Pixels));
+        }
+    }
+
+    [Fact]
+    public void Average_WithTransparentPixels_CountsThemOnlyWhereTold()
+    {
+        var pixels = Of((Red, 5), (Clear, 5));
+
+        Assert.Equal(Red, pixels.Average(isOpaqueOnly: true));
+        Assert.Equal(Red with { A = 128 }, pixels.Average(isOpaqueOnly: false));
+        Assert.Null(Of((Clear, 2)).Average(isOpaqueOnly: true));
+    }
+
+    [Fact]
+    public void DominantColors_OfAPicture_AreThoseItHasAndTheOthersOnDemand()
+    {
+        var pixels = Of((Red, 5), (Grey, 5));
+
+        var found = DominantColors.Of(pixels, areAllMade: false);
+        var all = DominantColors.Of(pixels, areAllMade: true);
+
+        Assert.Equal(["muted", "vibrant"], found.Keys.Order(StringComparer.Ordinal));
+        Assert.Equal((Red, Grey), (found["vibrant"], found["muted"]));
+        Assert.Equal(6, all.Count);
+        Assert.True(all["dark_vibrant"].R > 2 * all["dark_vibrant"].G, "A dark red is red.");
+        Assert.Empty(DominantColors.Of(Of((Clear, 1)), areAllMade: true));
+    }
+
+    private static PixelView Of(params (InfoColor Color, int Count)[] colors)
+    {
+        var all = colors.SelectMany(each => Enumerable.Repeat(each.Color, each.Count)).ToList();
+        byte[] bytes = [.. all.SelectMany(color => new[] { color.R, color.G, color.B, color.A })];
+        return new PixelView(bytes, all.Count, 1);
+    }
+}

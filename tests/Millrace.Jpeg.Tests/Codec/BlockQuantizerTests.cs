@@ -1,0 +1,45 @@
+using CsCheck;
+using Millrace.Jpeg.Codec;
+
+namespace Millrace.Jpeg.Tests.Codec;
+
+public sealed class BlockQuantizerTests
+{
+    [Fact]
+    public void Quantize_RoundsTheCoefficientsOfTheStandard() => Gen.Select(Gen.Byte.Array[64], Gen.Int[1, 100]).Sample(
+        (pixels, quality) =>
+        {
+            var (steps, found) = (QuantizationTables.Of(isColor: false, quality), new short[64]);
+
+            var nonZero = new BlockQuantizer(steps).Quantize(pixels, 8, found);
+
+            for (var number = 0; number < 64; number++)
+            {
+                var (place, value) = (Zigzag.Places[number], found[BlockQuantizer.Places[number]]);
+                var exact = pixels.Select((pixel, i) => (pixel - 128) * Basis(place, i)).Sum() / steps[place];
+                Assert.Equal(exact, value, tolerance: 0.501);
+                Assert.Equal(number > 0 && value != 0, ((nonZero >> number) & 1) == 1);
+            }
+        },
+        iter: 300);
+
+    [Fact]
+    public void Quantize_OfTheStrongestPatterns_FitsTenBits()
+    {
+        var (quantizer, found) = (new BlockQuantizer(QuantizationTables.Of(isColor: false, 100)), new short[64]);
+        for (var place = 1; place < 64; place++)
+        {
+            byte[] pixels = [.. Enumerable.Range(0, 64).Select(i => (byte)(Basis(place, i) > 0 ? 255 : 0))];
+
+            quantizer.Quantize(pixels, 8, found);
+
+            Assert.InRange(found.Skip(1).Max(value => Math.Abs((int)value)), 800, 1023);
+        }
+    }
+
+    // T.81 A.3.3.
+    private static double Basis(int place, int pixel) => Wave(place / 8, pixel / 8) * Wave(place % 8, pixel % 8);
+
+    private static double Wave(int frequency, int at) =>
+        Math.Cos((at + 0.5) * frequency * Math.PI / 8) / (frequency == 0 ? Math.Sqrt(8) : 2);
+}

@@ -1,0 +1,121 @@
+using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics;
+using CsCheck;
+using Millrace.Jpeg.Planes;
+
+namespace Millrace.Jpeg.Tests.Planes;
+
+public sealed class PlaneScalerTests
+{
+    private static readonly Gen<Axis> Axes = Gen.Select(
+        Gen.Int[1, 150], Gen.Int[1, 70], Gen.Int[1, 2], Gen.Bool,
+        (source, length, blocks, isReversed) => new Axis(source, length, blocks, isReversed));
+
+    [Fact]
+    public void TakeResult_HasTheBytesOfPlainArithmetic() => Gen.Select(Axes, Axes, Gen.Int[1, 8], Gen.Bool).Sample(
+        (across, down, side, isTransposed) =>
+        {
+            var random = new Random(across.Source);
+            var source = Enumerable.Range(0, down.Padded(side)).Select(_ => Noise(across, side, random)).ToArray();
+            var (horizontal, vertical) = (across.Taps(side), down.Taps(side));
+
+            using var scaled = Scale(source, across, down, side, isTransposed);
+
+            for (var y = 0; y < down.Length; y++)
+            {
+                var line = source[0].Select((_, x) => Sum(vertical, y, i => source[i][x])).ToArray();
+                for (var x = 0; x < across.Length; x++)
+                {
+                    var expected = (byte)Math.Clamp(Sum(horizontal, x, i => line[i]) + 128.5f, 0, 255);
+                    Assert.Equal(expected, isTransposed ? scaled.Row(x)[y] : scaled.Row(y)[x]);
+                }
+            }
+        },
+        iter: 300);
+
+    [Fact]
+    public void Taps_AreTheInverseDctAndThenLanczos() => Gen.Select(Axes, Gen.Int[1, 8]).Sample(
+        (axis, side) =>
+        {
+            var coefficients = Noise(axis, side, new Random(axis.Source));
+            var samples = Enumerable.Range(0, axis.Source).Select(i => Enumerable.Range(0, side).Sum(wave =>
+                coefficients[i - (i % side) + wave]
+                * (wave == 0 ? 1 : Math.Sqrt(2) * Math.Cos(((i % side) + 0.5) * wave * Math.PI / side)))).ToArray();
+            if (axis.IsReversed) Array.Reverse(samples);
+
+            var taps = axis.Taps(side);
+
+            for (var x = 0; x < axis.Length; x++)
+                Assert.Equal(Resample(samples, axis.Length, x), Sum(taps, x, i => coefficients[i]), tolerance: 0.01);
+        },
+        iter: 300);
+
+    [Fact]
+    public void BufferBytes_DoNotGrowWithThePicturesHeight()
+    {
+        var across = new Axis(800, 400, 2, false);
+
+        var low = PlaneScaler.BufferBytes(ScalingOf(across, across, 4));
+        var high = PlaneScaler.BufferBytes(ScalingOf(across, new Axis(16_000, 8_000, 2, false), 4));
+
+        Assert.Equal(low, high);
+    }
+
+    private static Scaling ScalingOf(Axis across, Axis down, int side) => new(
+        side, new McuLayout(across.Padded(side) / (across.Blocks * side), across.Blocks * side, down.Blocks * side),
+        across.Taps(side), down.Taps(side));
+
+    private static Plane Scale(float[][] source, Axis across, Axis down, int side, bool isTransposed)
+    {
+        var scaling = ScalingOf(across, down, side);
+        var (_, width, height) = scaling.Layout;
+        using var scaler = new PlaneScaler(scaling);
+        for (var y = 0; y < source.Length; y++)
+        {
+            var row = MemoryMarshal.Cast<Vector256<float>, float>(scaler.Input[(y % height * scaler.Stride)..]);
+            for (var x = 0; x < source[y].Length; x++)
+            {
+                var (mcu, column) = Math.DivRem(x, width);
+                row[(((mcu / 8 * width) + column) * 8) + (mcu % 8)] = source[y][x];
+            }
+            if ((y + 1) % height == 0) scaler.Advance();
+        }
+        return scaler.TakeResult(isTransposed);
+    }
+
+    // Some of it is beyond black and white.
+    private static float[] Noise(Axis axis, int side, Random random) =>
+        [.. Enumerable.Range(0, axis.Padded(side)).Select(_ => random.Next(-1300, 1300) / 8f / side)];
+
+    // The same sums in the same order, one at a time.
+    private static float Sum(Taps taps, int sample, Func<int, float> source)
+    {
+        var (index, sum) = (taps.IsReversed ? taps.Length - 1 - sample : sample, 0f);
+        for (var i = 0; i < taps.Weights(index).Length; i++)
+            sum += source(taps.First(index) + i) * taps.Weights(index)[i];
+        return sum;
+    }
+
+    private static double Resample(double[] samples, int length, int x)
+    {
+        var step = (double)samples.Length / length;
+        var (sum, weights) = (0.0, 0.0);
+        for (var i = -4 * samples.Length; i < 5 * samples.Length; i++)
+        {
+            var distance = (i + 0.5 - ((x + 0.5) * step)) / Math.Max(1, step);
+            var weight = Math.Abs(distance) < 3 ? Sinc(distance) * Sinc(distance / 3) : 0;
+            (sum, weights) = (sum + (weight * samples[Math.Clamp(i, 0, samples.Length - 1)]), weights + weight);
+        }
+        return sum / weights;
+    }
+
+    private static double Sinc(double x) => x == 0 ? 1 : Math.Sin(Math.PI * x) / (Math.PI * x);
+
+    private sealed record Axis(int Source, int Length, int Blocks, bool IsReversed)
+    {
+        public int Padded(int side) => (Source + (Blocks * side) - 1) / (Blocks * side) * Blocks * side;
+
+        public Taps Taps(int side) =>
+            new(Source, side, IsReversed ? Source : 0, (IsReversed ? -1.0 : 1.0) * Source / Length, Length);
+    }
+}

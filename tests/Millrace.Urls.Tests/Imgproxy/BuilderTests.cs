@@ -1,0 +1,61 @@
+using System.Text;
+using Millrace.Imaging.Signing;
+using Millrace.Urls.Imgproxy;
+using Millrace.Urls.Signing;
+
+namespace Millrace.Urls.Tests.Imgproxy;
+
+/// <summary>URLs as npm packages write them (builders/make.mjs), signed by them.</summary>
+public sealed class BuilderTests
+{
+    private const string Folder = "tests/Millrace.Urls.Tests/Imgproxy/builders/";
+    private const string Origin = "https://pictures.example.com";
+    private const int ShortSignature = 11;
+
+    private static readonly UrlSigningPair Pair = new(
+        "pair", "943b421c9eb07c830af81030552c86009268de4e532ba2ee2eab8247c6da0881",
+        "520f986b998545b4785e0defbc4f3c1203f22de2374a3d53cb7a7fe9fea309c5");
+
+    private static readonly PictureUrlRules Rules = new()
+    {
+        Presets = new Dictionary<string, string> { ["thumb"] = "rs:fill:30:20", ["sharp"] = "sh:1" },
+    };
+
+    private static readonly string[] Urls =
+        [.. Golden.Read(Folder + "urls.txt").Split('\n').Where(line => line.Length > 0 && line[0] != '#')];
+
+    [Fact]
+    public void IsValid_WhenABuilderSigned_IsTrue() => Assert.All(Urls, url =>
+    {
+        var path = Path(url);
+
+        Assert.True(UrlSignature.IsValid(path, [Pair], path.Signature.Length == ShortSignature ? 8 : 32), url);
+    });
+
+    /// <summary>What is refused here and served one day changes the file.</summary>
+    [Fact]
+    public void Read_WhenABuilderWroteIt_GivesWhatWasAskedFor()
+    {
+        var text = new StringBuilder();
+        foreach (var url in Urls)
+        {
+            var path = Path(url);
+            text.Append($"{path.Path}\n    {(IsInfo(url) ? Info(path) : Picture(path))}\n");
+        }
+
+        Golden.Check(Folder + "readings.txt", text.ToString());
+    }
+
+    private static bool IsInfo(string url) => url.StartsWith(PictureInfoReader.Prefix, StringComparison.Ordinal);
+
+    private static SignedPath Path(string url) => SignedPath.Read(
+        url.Replace(Origin, "", StringComparison.Ordinal), IsInfo(url) ? PictureInfoReader.Prefix : "")!.Value;
+
+    private static string Picture(SignedPath path) => PictureUrlReader.Read(path, Rules) is { Url: { } url }
+        ? $"{url.Source} {url.Transform}"
+        : $"{PictureUrlReader.Read(path, Rules).Refusal}";
+
+    private static string Info(SignedPath path) => PictureInfoReader.Read(path, Rules) is { Url: { } url }
+        ? $"{url.Source} {url.Parts}"
+        : $"{PictureInfoReader.Read(path, Rules).Refusal}";
+}

@@ -1,0 +1,61 @@
+using Millrace.Urls.Imgproxy;
+
+namespace Millrace.Urls.Tests.Imgproxy;
+
+public sealed class SourceKeyTests
+{
+    // Key and URL are those of the documentation of these URLs.
+    private const string Key = "1eb5b0e971ad7f45324c1bb15c947cb207c43152fa5c6c7f35c4f36e0c18e0f1";
+
+    private static readonly PictureUrlRules Rules = new() { SourceKey = SourceKey.Parse(Key) };
+
+    [Theory]
+    [InlineData(32)]
+    [InlineData(48)]
+    [InlineData(64)]
+    public void Read_WhenSourceIsEncryptedWithTheKey_FindsIt(int digits)
+    {
+        var key = SourceKey.Parse(Key[..digits])!;
+        var text = key.Encrypt("https://example.com/ä.jpg", new byte[16]);
+
+        var url = PictureUrlReader.Read(
+            $"/s/w:5/enc/{text[..20]}/{text[20..]}.png", new PictureUrlRules { SourceKey = key }).Url!;
+
+        Assert.Equal("https://example.com/ä.jpg", url.Source);
+    }
+
+    [Fact]
+    public void Read_WhenAnotherKeyEncryptedIt_IsRefused()
+    {
+        var text = SourceKey.Parse(new string('0', 64))!.Encrypt("https://example.com/a.jpg", new byte[16]);
+
+        Assert.Equal("enc", PictureUrlReader.Read($"/s/enc/{text}", Rules).Refusal!.Option);
+        Assert.Equal("enc", PictureUrlReader.Read($"/s/enc/{text}", PictureUrlRules.Default).Refusal!.Option);
+        Assert.Equal("enc", PictureUrlReader.Read("/s/enc/" + text[..30], Rules).Refusal!.Option);
+        Assert.Equal("enc", PictureUrlReader.Read("/s/enc/", Rules).Refusal!.Option);
+    }
+
+    [Fact]
+    public void Read_WhenTheKeyIsRightAndTheTextNoUrl_IsRefusedAsWithAWrongKey()
+    {
+        var text = SourceKey.Parse(Key)!.Encrypt("no URL", new byte[16]);
+
+        var (right, wrong) = (Refusal(text, Rules), Refusal(text, PictureUrlRules.Default));
+
+        Assert.Equal(wrong, right);
+        Assert.Equal("enc", right!.Option);
+    }
+
+    private static PictureUrlRefusal? Refusal(string text, PictureUrlRules rules) =>
+        PictureUrlReader.Read("/s/enc/" + text, rules).Refusal;
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("00")]
+    [InlineData("zz000000000000000000000000000000")]
+    public void Parse_WhenTextIsNoKey_IsNull(string text) => Assert.Null(SourceKey.Parse(text));
+
+    [Fact]
+    public void ToString_WhenAsked_DoesNotTellTheKey() =>
+        Assert.DoesNotContain(Key[..8], Rules.ToString(), StringComparison.OrdinalIgnoreCase);
+}
