@@ -1,76 +1,78 @@
 namespace Millrace.Imaging.Conversions;
 
 /// <summary>
-/// Every way in which a conversion ends without an image. The numbers travel between kernel and worker.
+/// The reasons a conversion can fail. The numeric values are part of the protocol between the kernel and the worker.
 /// </summary>
 public enum ConversionFailure
 {
-    /// <summary>The source has no bytes.</summary>
+    /// <summary>The source image is empty.</summary>
     Empty = 1,
 
-    /// <summary>The magic bytes are of no format that Millrace reads.</summary>
+    /// <summary>The magic bytes do not match a supported format.</summary>
     UnsupportedFormat = 2,
 
-    /// <summary>More encoded bytes than allowed.</summary>
+    /// <summary>The size of the encoded image exceeds the limit.</summary>
     TooManyBytes = 3,
 
-    /// <summary>More pixels than allowed, in one frame or in all.</summary>
+    /// <summary>The pixel count of one frame, or of all frames together, exceeds the limit.</summary>
     TooManyPixels = 4,
 
-    /// <summary>More frames than allowed.</summary>
+    /// <summary>The frame count exceeds the limit.</summary>
     TooManyFrames = 5,
 
-    /// <summary>A JPEG with more scans than allowed.</summary>
+    /// <summary>The number of scans in a JPEG exceeds the limit.</summary>
     TooManyScans = 6,
 
-    /// <summary>The result would have more pixels, or a longer side, than allowed.</summary>
+    /// <summary>The pixel count, width or height of the output would exceed the limit.</summary>
     OutputTooLarge = 7,
 
-    /// <summary>The header is damaged, or the pixels end early or do not decode.</summary>
+    /// <summary>The header is corrupt, or the pixel data is truncated or cannot be decoded.</summary>
     Damaged = 8,
 
-    /// <summary>The transform does not fit this image, for example a crop outside it.</summary>
+    /// <summary>
+    /// The transform cannot be applied to this image, for example because the crop is outside the image.
+    /// </summary>
     TransformImpossible = 9,
 
     /// <summary>The watermark image cannot be read.</summary>
     WatermarkUnreadable = 10,
 
-    /// <summary>The stored source of a durable job is gone, or is not what was stored.</summary>
+    /// <summary>The stored source image of a durable job is missing or has changed.</summary>
     SourceGone = 11,
 
-    /// <summary>The kernel died by a signal while it held this image.</summary>
+    /// <summary>The kernel was terminated by a signal while processing this image.</summary>
     KernelCrashed = 20,
 
-    /// <summary>The kernel held this image past the deadline for one conversion and was killed.</summary>
+    /// <summary>The kernel exceeded the conversion timeout and was killed.</summary>
     KernelDeadline = 21,
 
-    /// <summary>The kernel needed more memory than allowed for this image and was killed.</summary>
+    /// <summary>The kernel exceeded its memory limit and was killed.</summary>
     KernelOutOfMemory = 22,
 
-    /// <summary>The kernel broke the frame protocol and was killed.</summary>
+    /// <summary>The kernel violated the frame protocol and was killed.</summary>
     KernelProtocol = 23,
 
-    /// <summary>The image has killed kernels before, and nobody works on it any more.</summary>
+    /// <summary>The image is quarantined because it has crashed kernels before.</summary>
     Quarantined = 24,
 
-    /// <summary>As many conversions wait as may wait.</summary>
+    /// <summary>The conversion queue is full.</summary>
     QueueFull = 30,
 
-    /// <summary>No kernel became free within the time that a conversion may wait.</summary>
+    /// <summary>The conversion timed out while waiting for a free kernel.</summary>
     QueueDeadline = 31,
 
-    /// <summary>The service is stopping and takes no new work.</summary>
+    /// <summary>The service is shutting down and does not accept new work.</summary>
     Stopping = 32,
 
     /// <summary>No kernel could be started.</summary>
     NoKernel = 33,
 
-    /// <summary>The workers that had it were lost, as often as it may be tried.</summary>
+    /// <summary>The worker was lost on every allowed attempt.</summary>
     WorkerLost = 34,
 
-    /// <summary>The queue took no ticket in time: it has no leader, or cannot be reached.</summary>
+    /// <summary>The queue did not accept the ticket in time because it has no leader or is unreachable.</summary>
     QueueUnavailable = 35,
 
-    /// <summary>A durable job that no worker ended, in the time or the attempts in which one must.</summary>
+    /// <summary>No worker completed the durable job within its time limit or attempt limit.</summary>
     NotWorkedOn = 36,
 }

@@ -2,46 +2,46 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Imaging.Conversions;
 
-/// <summary>A conversion as its caller's edge orders it: the request, and what is known around it.</summary>
+/// <summary>A conversion request together with its context, such as the tenant and the deadline.</summary>
 public sealed record ConversionOrder
 {
-    /// <summary>The job's id, UUID version 7.</summary>
+    /// <summary>The job ID, a version 7 UUID.</summary>
     public required Guid Id { get; init; }
 
-    /// <summary>Whose image it is.</summary>
+    /// <summary>The tenant that owns the image.</summary>
     public required string Tenant { get; init; }
 
-    /// <summary>Image and transform.</summary>
+    /// <summary>The source image and the transform.</summary>
     public required ConversionRequest Request { get; init; }
 
-    /// <summary>SHA-256 of the source, lower-case hexadecimal.</summary>
+    /// <summary>The SHA-256 hash of the source image, in lowercase hexadecimal.</summary>
     public required string ContentHash { get; init; }
 
-    /// <summary>What the source claims to be.</summary>
+    /// <summary>The header of the source image, as read by the header probe.</summary>
     public required ImageHeader Header { get; init; }
 
-    /// <summary>How long its caller waits from now on.</summary>
+    /// <summary>The time remaining until the caller's deadline.</summary>
     public required TimeSpan Remaining { get; init; }
 
-    /// <summary>The caller's <c>traceparent</c>; null when there is none.</summary>
+    /// <summary>The caller's <c>traceparent</c> header, or null if none was sent.</summary>
     public string? Trace { get; init; }
 
     /// <summary>
-    /// Called before the outcome is handed back when somebody may still be reading the source: its buffer must then not
-    /// be used again. Null when the buffer is never used again.
+    /// Invoked before the outcome is returned if the source buffer may still have readers. The buffer must then not be
+    /// reused. Null if the caller never reuses the buffer.
     /// </summary>
     public Action? KeepSource { get; init; }
 }
 
-/// <summary>Has images converted, wherever. Safe for any number of threads.</summary>
+/// <summary>Converts images on a local or remote worker. Implementations are thread-safe.</summary>
 public interface IConverter
 {
     /// <summary>
-    /// Has one converted; never throws for what the image or the load is, only when cancelled or broken.
+    /// Converts one image. Invalid images and overload are reported in the outcome; only cancellation and internal
+    /// errors throw.
     /// </summary>
-    /// <param name="order">What to do, and for whom.</param>
     /// <param name="cancellationToken">
-    /// Gives up waiting; the source may then still be read, so its buffer must not be used again.
+    /// Cancels the wait. The source buffer may still be read after cancellation, so it must not be reused.
     /// </param>
     Task<ConversionOutcome> ConvertAsync(ConversionOrder order, CancellationToken cancellationToken);
 }

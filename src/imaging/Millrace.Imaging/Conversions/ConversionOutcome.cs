@@ -1,31 +1,31 @@
 namespace Millrace.Imaging.Conversions;
 
-/// <summary>How a conversion ended: an image, or a failure with its reason; never both.</summary>
-/// <param name="Image">The result; null when it failed. The receiver disposes it.</param>
-/// <param name="Failure">Why there is none; null when it succeeded.</param>
-/// <param name="Reason">One sentence for the caller, without internals; empty when it succeeded.</param>
-/// <param name="Timing">Where the time went.</param>
+/// <summary>The outcome of a conversion: either an image or a failure with a reason.</summary>
+/// <param name="Image">The converted image, or null on failure. The receiver must dispose it.</param>
+/// <param name="Failure">The failure, or null on success.</param>
+/// <param name="Reason">An error message for the client, without internal details. Empty on success.</param>
+/// <param name="Timing">The time spent in each stage.</param>
 public sealed record ConversionOutcome(
     ConvertedImage? Image, ConversionFailure? Failure, string Reason, ConversionTiming Timing)
 {
-    /// <summary>A success.</summary>
+    /// <summary>Creates a successful outcome.</summary>
     public static ConversionOutcome Of(ConvertedImage image, ConversionTiming timing) => new(image, null, "", timing);
 
     public static ConversionOutcome Of(ConversionFailure failure, string reason, ConversionTiming timing = default) =>
         new(null, failure, reason, timing);
 }
 
-/// <summary>Where the time of a conversion went.</summary>
-/// <param name="Queued">Waiting for a free kernel.</param>
-/// <param name="Converted">In kernels, all attempts together.</param>
-/// <param name="Attempts">Kernels that were given the image; 0 when none was.</param>
+/// <summary>The time that a conversion spent in each stage.</summary>
+/// <param name="Queued">The time spent waiting for a free kernel.</param>
+/// <param name="Converted">The time spent in kernels, summed over all attempts.</param>
+/// <param name="Attempts">The number of kernels that received the image. Can be 0.</param>
 public readonly record struct ConversionTiming(TimeSpan Queued, TimeSpan Converted, int Attempts);
 
 /// <summary>
-/// Converts one image; never throws for what the image or the load is, only when cancelled or broken.
+/// Converts one image. Invalid images and overload are reported in the outcome; only cancellation and internal errors
+/// throw.
 /// </summary>
-/// <param name="request">Image and transform.</param>
 /// <param name="cancellationToken">
-/// Gives up waiting; a conversion already in a kernel is finished and thrown away.
+/// Cancels the wait. A conversion that is already running in a kernel completes, and its result is discarded.
 /// </param>
 public delegate Task<ConversionOutcome> ConvertImage(ConversionRequest request, CancellationToken cancellationToken);

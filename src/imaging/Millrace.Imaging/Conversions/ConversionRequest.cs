@@ -2,16 +2,18 @@ using Millrace.Imaging.Transforms;
 
 namespace Millrace.Imaging.Conversions;
 
-/// <summary>One image and what to do with it.</summary>
-/// <param name="Source">The encoded image; stays valid and unchanged until the conversion has ended.</param>
-/// <param name="Transform">Its format is not <see cref="OutputFormat.Auto"/>: that is resolved before.</param>
-/// <param name="Watermark">The encoded watermark; empty unless the transform has one.</param>
+/// <summary>A source image and the transform to apply to it.</summary>
+/// <param name="Source">The encoded image. Must remain valid and unchanged until the conversion completes.</param>
+/// <param name="Transform">
+/// The transform. The caller must resolve <see cref="OutputFormat.Auto"/> to a concrete format first.
+/// </param>
+/// <param name="Watermark">The encoded watermark image. Empty if the transform has no watermark.</param>
 public sealed record ConversionRequest(
     ReadOnlyMemory<byte> Source, Transform Transform, ReadOnlyMemory<byte> Watermark = default)
 {
     /// <summary>
-    /// More results of the source, without a watermark, which the same kernel makes next, of the same decode where it
-    /// can. Whoever hands them over has those made by themselves that do not come.
+    /// Additional transforms of the same source image, without watermarks. The same kernel applies them next and reuses
+    /// the decoded pixels where possible. The caller must resubmit separately any transform that yields no result.
     /// </summary>
     public IReadOnlyList<Transform> Further { get; init; } = [];
 }

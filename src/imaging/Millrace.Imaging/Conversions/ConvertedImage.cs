@@ -3,16 +3,10 @@ using Millrace.Imaging.Formats;
 namespace Millrace.Imaging.Conversions;
 
 /// <summary>
-/// A converted image. Dispose it once its bytes have been sent: they stand in a rented buffer. No record, as a copy of
-/// it would give the buffer back a second time; <see cref="Share"/> makes one that does not.
+/// A converted image in a rented buffer. Dispose it after its bytes have been sent. This type is not a record because a
+/// copy would return the buffer twice; use <see cref="Share"/> to get a second reference.
 /// </summary>
-/// <param name="bytes">The encoded result; valid until disposed.</param>
-/// <param name="format">Its format.</param>
-/// <param name="width">Pixels.</param>
-/// <param name="height">Pixels of one frame.</param>
-/// <param name="frames">At least 1.</param>
-/// <param name="source">What the kernel found the source to be.</param>
-/// <param name="release">Gives the buffer back; called once.</param>
+/// <param name="release">Returns the buffer to its pool. Called once.</param>
 public sealed class ConvertedImage(
     ReadOnlyMemory<byte> bytes, ImageFormat format, int width, int height, int frames, ImageHeader source,
     Action? release) : IDisposable
@@ -20,29 +14,29 @@ public sealed class ConvertedImage(
     private int _released;
     private int _holders = 1;
 
-    /// <summary>The encoded result; valid until disposed.</summary>
+    /// <summary>The encoded output. Valid until this instance is disposed.</summary>
     public ReadOnlyMemory<byte> Bytes { get; } = bytes;
 
     public ImageFormat Format { get; } = format;
 
-    /// <summary>Pixels.</summary>
+    /// <summary>The width in pixels.</summary>
     public int Width { get; } = width;
 
-    /// <summary>Pixels of one frame.</summary>
+    /// <summary>The height of one frame in pixels.</summary>
     public int Height { get; } = height;
 
-    /// <summary>At least 1.</summary>
+    /// <summary>The number of frames, at least 1.</summary>
     public int Frames { get; } = frames;
 
-    /// <summary>What the kernel found the source to be.</summary>
+    /// <summary>The header of the source image, as determined by the kernel.</summary>
     public ImageHeader Source { get; } = source;
 
-    /// <summary>Whether pixels of the source were missing or broken. Default false.</summary>
+    /// <summary>Whether the source image had missing or corrupt pixel data.</summary>
     public bool IsDamaged { get; init; }
 
     /// <summary>
-    /// The same bytes for a second holder: they are given back once both have disposed theirs. Called before this one
-    /// is disposed.
+    /// Creates another reference to the same bytes. The buffer is released when all references have been disposed. Must
+    /// be called before this instance is disposed.
     /// </summary>
     public ConvertedImage Share()
     {

@@ -1,29 +1,31 @@
 namespace Millrace.Imaging.Conversions;
 
-/// <summary>Whose matter it is that a conversion failed.</summary>
+/// <summary>Classifies a conversion failure by its cause.</summary>
 public enum FailureKind
 {
-    /// <summary>The caller's: the image or the transform is why, and any server says the same.</summary>
+    /// <summary>A client error: the image or the transform is invalid, and any server would reject it.</summary>
     Image,
 
-    /// <summary>The caller's too, and a kernel died of it.</summary>
+    /// <summary>A client error: the image crashed a kernel.</summary>
     Death,
 
-    /// <summary>The caller's too, as kernels had died of it before: no kernel has seen it now.</summary>
+    /// <summary>
+    /// A client error: the image crashed kernels earlier, so it was rejected without reaching a kernel.
+    /// </summary>
     Quarantine,
 
-    /// <summary>The service's: it says nothing of the image, and another attempt may succeed.</summary>
+    /// <summary>A server error that is unrelated to the image. A retry may succeed.</summary>
     Service,
 }
 
 /// <summary>
-/// The kinds of <see cref="ConversionFailure"/>, each by its name: numbers in between may be given to new ones of any
-/// kind.
+/// Maps each <see cref="ConversionFailure"/> to its kind. The mapping lists names instead of numeric ranges because
+/// unused numbers may be assigned to new failures of any kind.
 /// </summary>
 public static class FailureKinds
 {
-    /// <summary>Whose matter it is.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">It is none of the declared failures.</exception>
+    /// <summary>Returns the kind of a failure.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is not a defined failure.</exception>
     public static FailureKind Kind(this ConversionFailure failure) => failure switch
     {
         ConversionFailure.Empty

@@ -3,33 +3,31 @@ using Millrace.Imaging.Transforms;
 
 namespace Millrace.Imaging.Conversions;
 
-/// <summary>
-/// What a transform comes to for a source of a known format: the result's format, and how many frames are used.
-/// </summary>
+/// <summary>Resolves the output format and the frame counts of a transform for a given source format.</summary>
 public static class FramesUsed
 {
-    /// <summary>The format of the result.</summary>
+    /// <summary>Returns the output format.</summary>
     /// <exception cref="ArgumentException">
-    /// The format is <see cref="OutputFormat.Auto"/>, which the edge resolves first.
+    /// The format is <see cref="OutputFormat.Auto"/>, which the edge must resolve first.
     /// </exception>
     public static ImageFormat ResultFormat(this Transform transform, ImageFormat source)
     {
         if (transform.Format == OutputFormat.Source) return source.AsWritten();
         return CanonicalTransform.Explicit(transform.Format)
-            ?? throw new ArgumentException("The format auto must be resolved before.", nameof(transform));
+            ?? throw new ArgumentException("The format 'auto' must be resolved first.", nameof(transform));
     }
 
-    /// <summary>Most frames or pages of the source that are decoded.</summary>
+    /// <summary>Returns the maximum number of source frames or pages that are decoded.</summary>
     public static int FramesUsedMax(this Transform transform, ImageFormat source) => source switch
     {
         _ when transform.FramesMadeMax(source) is var made and > 1 => made,
-        // A frame is what those before it have left; a page stands by itself.
+        // An animation frame depends on all earlier frames, whereas TIFF pages are independent.
         ImageFormat.Gif or ImageFormat.Webp => transform.Page + transform.Pages,
         ImageFormat.Tiff => transform.Pages,
         _ => 1,
     };
 
-    /// <summary>Most frames of the result: 1 unless source and result can move.</summary>
+    /// <summary>Returns the maximum number of output frames. This is 1 unless both formats support animation.</summary>
     public static int FramesMadeMax(this Transform transform, ImageFormat source) =>
         (source.HoldsAnimation() || source == ImageFormat.Png)
         && (transform.Format == OutputFormat.Auto || transform.ResultFormat(source).HoldsAnimationOf(source))
@@ -37,8 +35,8 @@ public static class FramesUsed
             : 1;
 
     /// <summary>
-    /// The pages of a source, or frames of an animation, that a result is made of which does not move; null: those are
-    /// not chosen, or there are none to choose from. The first may be past the last that there is.
+    /// Returns the range of pages or frames that a still output is built from, or null if the transform selects no
+    /// pages or the format has none. <c>First</c> may be beyond the last page of the source image.
     /// </summary>
     public static (int First, int Count)? PagesUsed(this Transform transform, ImageHeader source)
     {

@@ -3,26 +3,24 @@ using Millrace.Imaging.Transforms;
 
 namespace Millrace.Imaging.Conversions;
 
-/// <summary>Whether a source may be converted, decided from its header before anything decodes it. Pure.</summary>
+/// <summary>Validates a source image against the limits from its header, before anything is decoded.</summary>
 public static class SourceCheck
 {
     /// <summary>
-    /// Holds a source against the limits, in this order: bytes, type, pixels (of a frame, then of all used frames),
-    /// frames, scans. The first that does not hold is the answer.
+    /// Checks a source image in this order: size in bytes, format, pixels per frame, pixels in all used frames, frame
+    /// count, scan count. Returns the first violation.
     /// </summary>
-    /// <param name="source">The whole encoded image.</param>
+    /// <param name="source">The complete encoded image.</param>
     /// <param name="transform">
-    /// The limits on frames apply to no more than it works on, so the first frame of an animation of any length may be
-    /// taken.
+    /// The transform. Frame limits apply only to the frames that it uses, so the first frame can be extracted from an
+    /// animation of any length.
     /// </param>
-    /// <param name="limits">What is allowed.</param>
     public static SourceVerdict Check(ReadOnlySpan<byte> source, Transform transform, ImageLimits limits) =>
         CheckBytes(source, transform.FramesUsedMax, limits);
 
-    /// <summary>As the other, where the number of frames is known without a transform.</summary>
-    /// <param name="source">The whole encoded image.</param>
-    /// <param name="framesUsedMax">How many frames are worked on at most, at least 1.</param>
-    /// <param name="limits">What is allowed.</param>
+    /// <summary>Checks a source image when the number of frames to decode is known without a transform.</summary>
+    /// <param name="source">The complete encoded image.</param>
+    /// <param name="framesUsedMax">The maximum number of frames to decode, at least 1.</param>
     public static SourceVerdict Check(ReadOnlySpan<byte> source, int framesUsedMax, ImageLimits limits)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(framesUsedMax, 1);
@@ -43,10 +41,8 @@ public static class SourceCheck
             : new(null, FailureOf(probed.Failure), probed.Reason);
     }
 
-    /// <summary>Holds a header that is known already against the limits on pixels, frames and scans.</summary>
-    /// <param name="header">What the image is.</param>
-    /// <param name="framesUsedMax">How many frames the transform works on at most, at least 1.</param>
-    /// <param name="limits">What is allowed.</param>
+    /// <summary>Checks an already parsed header against the pixel, frame and scan limits.</summary>
+    /// <param name="framesUsedMax">The maximum number of frames to decode, at least 1.</param>
     public static SourceVerdict Check(ImageHeader header, int framesUsedMax, ImageLimits limits)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(framesUsedMax, 1);
@@ -72,7 +68,7 @@ public static class SourceCheck
 
     private static SourceVerdict TooManyPixels(ImageHeader header, string frames, long pixels, long pixelsMax)
     {
-        var found = $"{frames}{header.Width} × {header.Height} is {Millions(pixels)} pixels";
+        var found = $"The image has {Millions(pixels)} pixels ({frames}{header.Width} × {header.Height})";
         return new(header, ConversionFailure.TooManyPixels,
             $"{found}; at most {Millions(pixelsMax)} are allowed.");
     }
@@ -85,7 +81,8 @@ public static class SourceCheck
     };
 
     /// <summary>
-    /// Millions with one digit; whole numbers below one million, so that small limits do not read as 0.0.
+    /// Formats a pixel count in millions with one decimal place. Counts below one million are written in full so that
+    /// small limits do not appear as 0.0.
     /// </summary>
     private static string Millions(long pixels) =>
         pixels < 1_000_000 ? Text($"{pixels:N0}") : Text($"{pixels / 1_000_000.0:N1} million");
@@ -93,10 +90,10 @@ public static class SourceCheck
     private static string Text(FormattableString text) => FormattableString.Invariant(text);
 }
 
-/// <summary>What <see cref="SourceCheck"/> found.</summary>
-/// <param name="Header">What the source claims to be; null when it could not be read or has too many bytes.</param>
-/// <param name="Failure">Why it may not be converted; null when it may.</param>
+/// <summary>The result of <see cref="SourceCheck"/>.</summary>
+/// <param name="Header">The image header, or null if it is unreadable or the file is too large.</param>
+/// <param name="Failure">The failure, or null if the image is accepted.</param>
 /// <param name="Reason">
-/// One sentence for the caller that names what was found and what is allowed; empty when it may be converted.
+/// An error message for the client that states the actual value and the limit. Empty if the image is accepted.
 /// </param>
 public readonly record struct SourceVerdict(ImageHeader? Header, ConversionFailure? Failure, string Reason);

@@ -1,7 +1,7 @@
 namespace Millrace.Imaging.Formats;
 
 /// <summary>
-/// Reads a PNG, and how many frames it has: those that its acTL chunk claims, which stands before the pixels.
+/// Reads the header of a PNG, including the frame count from the acTL chunk that precedes the pixel data.
 /// </summary>
 internal static class AnimatedPngHeader
 {
@@ -9,7 +9,7 @@ internal static class AnimatedPngHeader
     private const int ChunkFrame = 12;
     private const int ChunksCap = 1024;
 
-    /// <summary>Reads sides, interlacing and frames.</summary>
+    /// <summary>Reads the dimensions, interlace method and frame count.</summary>
     public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
     {
         var outcome = PngHeader.Read(bytes);

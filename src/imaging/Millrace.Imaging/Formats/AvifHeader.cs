@@ -1,23 +1,27 @@
 namespace Millrace.Imaging.Formats;
 
 /// <summary>
-/// Reads an AVIF: the stored sides (ispe) of its primary item, which for a grid are those of the whole. Boxes are
-/// followed along one path (meta, iprp, ipco and ipma) without recursion, at most <see cref="BoxesCap"/> on each level.
+/// Reads the dimensions (ispe box) of the primary item of an AVIF. For a grid, these cover the whole grid. The parser
+/// follows a fixed path (meta, iprp, ipco and ipma) without recursion and reads at most <see cref="BoxesCap"/> boxes
+/// per level.
 /// </summary>
 /// <remarks>
-/// Always one frame: libvips reads the primary still and no image sequence, so a file of brand avis without a still is
-/// not read. A file that associates no sides with its primary item is taken to have the largest that it states. To
-/// state smaller sides than those encoded helps nobody: libvips 8.18 has libheif refuse to decode more.
+/// The frame count is always 1 because libvips reads only the primary still image. An image sequence (brand avis)
+/// without a still image is therefore unsupported. If the primary item has no dimensions, the largest dimensions in the
+/// file are used. Understating the dimensions does not bypass the limits, because libvips 8.18 configures libheif to
+/// reject a larger image.
 /// </remarks>
 internal static class AvifHeader
 {
     private const int BoxesCap = 1024;
     private const int BrandsCap = 64;
 
-    /// <summary>Whether the file type box names the brand avif or avis, as its own or a compatible one.</summary>
+    /// <summary>
+    /// Returns whether the file type box lists avif or avis as its major brand or a compatible brand.
+    /// </summary>
     public static bool Recognises(ReadOnlySpan<byte> bytes) => NamesBrand(bytes, "avifavis"u8);
 
-    /// <summary>Whether the file type box names one of these brands, of four letters each.</summary>
+    /// <summary>Returns whether the file type box lists any of the given concatenated four-character brands.</summary>
     public static bool NamesBrand(ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> brands)
     {
         if (!new ByteReader(bytes).Holds(4, "ftyp"u8)) return false;
@@ -25,21 +29,20 @@ internal static class AvifHeader
         for (var i = 0; i < BrandsCap && (i * 4) + 4 <= body.Length; i++)
         {
             var brand = body.Slice(i * 4, 4);
-            // The second four bytes are the version of the first.
+            // The second field is the minor version, not a brand.
             if (i != 1 && brands.IndexOf(brand) is >= 0 and var at && at % 4 == 0) return true;
         }
         return false;
     }
 
-    /// <summary>Reads the sides of the primary item.</summary>
-    /// <param name="bytes">The whole encoded image.</param>
-    /// <param name="format">AVIF, or another that is stored alike.</param>
+    /// <summary>Reads the dimensions of the primary item.</summary>
+    /// <param name="format">AVIF, or another format that uses the same container.</param>
     public static ProbeOutcome Read(ReadOnlySpan<byte> bytes, ImageFormat format = ImageFormat.Avif)
     {
         if (!TryFind(bytes, "meta"u8, out var meta) || meta.Length < 4)
         {
             return TryFind(bytes, "moov"u8, out _)
-                ? ProbeOutcome.Unsupported($"An {format.Title()} image sequence without a still image")
+                ? ProbeOutcome.Unsupported($"An image sequence ({format.Title()}) without a still image")
                 : ProbeOutcome.CutShort(format);
         }
         var items = meta[4..];
@@ -47,13 +50,13 @@ internal static class AvifHeader
             return ProbeOutcome.CutShort(format);
         var sides = Sides(all, PrimaryProperties(items, properties));
         return sides is { Width: 0, Height: 0 }
-            ? ProbeOutcome.Damaged($"The {format.Title()} header states no width and height.")
+            ? ProbeOutcome.Damaged($"The {format.Title()} header does not specify a width and height.")
             : ProbeOutcome.Of(format, sides.Width, sides.Height);
     }
 
     /// <summary>
-    /// What the primary item's code points say of colours; null where that is sRGB or nothing, or an ICC profile says
-    /// it.
+    /// Reads the color encoding from the code points of the primary item. Returns null if the encoding is sRGB,
+    /// unspecified, or defined by an ICC profile.
     /// </summary>
     public static ColorCoding? Color(ReadOnlySpan<byte> bytes)
     {
@@ -80,7 +83,10 @@ internal static class AvifHeader
             : null;
     }
 
-    /// <summary>The largest sides among the associated properties; among all when none of those are sides.</summary>
+    /// <summary>
+    /// Returns the largest dimensions among the associated properties, or among all properties if the item has no
+    /// dimensions.
+    /// </summary>
     private static (uint Width, uint Height) Sides(ReadOnlySpan<byte> properties, Associations associations)
     {
         (uint Width, uint Height) own = default, any = default;
@@ -110,7 +116,7 @@ internal static class AvifHeader
         return default;
     }
 
-    /// <summary>Item numbers have two bytes in version 0 of their box, four in later ones.</summary>
+    /// <summary>Reads an item ID, which has two bytes in version 0 of a box and four bytes in later versions.</summary>
     private static bool TryItemId(ReadOnlySpan<byte> body, long offset, out uint id)
     {
         var reader = new ByteReader(body);
@@ -133,14 +139,15 @@ internal static class AvifHeader
         return false;
     }
 
-    /// <summary>The numbers of the properties of one item, as they stand in an ipma box.</summary>
+    /// <summary>The property indices of one item, as stored in an ipma box.</summary>
     private readonly ref struct Associations(ReadOnlySpan<byte> numbers, bool wide)
     {
         private readonly ReadOnlySpan<byte> _numbers = numbers;
         private readonly bool _wide = wide;
 
         /// <summary>
-        /// Whether the property of that number, counted from 1, is the item's. The top bit is a flag.
+        /// Returns whether the item has the property with the given one-based index. The top bit of each entry is a
+        /// flag and is ignored.
         /// </summary>
         public bool Contain(int index)
         {

@@ -1,8 +1,8 @@
 namespace Millrace.Imaging.Formats;
 
 /// <summary>
-/// Reads a BigTIFF in either byte order, as <see cref="TiffHeader"/> does a classic one: numbers of eight bytes instead
-/// of four.
+/// Reads the header of a BigTIFF in either byte order. The layout matches <see cref="TiffHeader"/>, except that offsets
+/// and counts have eight bytes.
 /// </summary>
 internal static class BigTiffHeader
 {
@@ -14,20 +14,19 @@ internal static class BigTiffHeader
     private const ushort Long = 4;
     private const ushort LongLong = 16;
 
-    /// <summary>Whether the bytes begin as a BigTIFF does.</summary>
     public static bool Recognises(ReadOnlySpan<byte> bytes) =>
         bytes.StartsWith("II+\0"u8) || bytes.StartsWith("MM\0+"u8);
 
-    /// <summary>Reads the first directory, and counts the others.</summary>
+    /// <summary>Reads the dimensions from the first directory and counts the remaining directories.</summary>
     public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
     {
         var reader = new ByteReader(bytes, littleEndian: bytes[0] == (byte)'I');
         if (!reader.TryUInt64(8, out var first) || Next(reader, first) is not { } next)
             return ProbeOutcome.CutShort(ImageFormat.Tiff);
         if (Side(reader, first, WidthTag) is not { } width || Side(reader, first, HeightTag) is not { } height)
-            return ProbeOutcome.Damaged("The first page of the TIFF data states no width or no height.");
+            return ProbeOutcome.Damaged("The first page of the TIFF file does not specify a width or height.");
 
-        // Directories that go back in the file could form a loop; none is known that has any.
+        // Stop at a backward offset, which could form a loop. No real file is known to use one.
         var pages = 1;
         for (var last = first; next > last && pages < HeaderProbe.FramesCap; pages++)
         {
@@ -54,7 +53,9 @@ internal static class BigTiffHeader
         return null;
     }
 
-    /// <summary>Offset of the directory after this one, 0 after the last; null where this one is not whole.</summary>
+    /// <summary>
+    /// Returns the offset of the next directory, 0 after the last one, or null if this directory is incomplete.
+    /// </summary>
     private static ulong? Next(ByteReader reader, ulong directory) =>
         directory < (ulong)reader.Length && reader.TryUInt64((long)directory, out var entries) && entries <= EntriesCap
         && reader.TryUInt64((long)directory + 8 + ((long)entries * EntrySize), out var next) ? next : null;

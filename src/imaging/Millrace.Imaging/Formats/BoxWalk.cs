@@ -1,8 +1,8 @@
 namespace Millrace.Imaging.Formats;
 
-/// <summary>Goes over the boxes of one level of an ISO base media file (ISO/IEC 14496-12, 4.2).</summary>
-/// <param name="bytes">The level: a file, or the body of a box.</param>
-/// <param name="boxesMax">Stops after as many.</param>
+/// <summary>Enumerates the boxes at one level of an ISO base media file (ISO/IEC 14496-12, 4.2).</summary>
+/// <param name="bytes">A whole file, or the body of a box.</param>
+/// <param name="boxesMax">The maximum number of boxes to read.</param>
 internal ref struct BoxWalk(ReadOnlySpan<byte> bytes, int boxesMax)
 {
     private readonly ByteReader _reader = new(bytes);
@@ -10,7 +10,8 @@ internal ref struct BoxWalk(ReadOnlySpan<byte> bytes, int boxesMax)
     private long _position;
 
     /// <summary>
-    /// The next box; false at the end, at the limit, and at a box that is smaller than its own header.
+    /// Reads the next box. Returns false at the end of the data, at the box limit, or if a box is smaller than its own
+    /// header.
     /// </summary>
     public bool TryNext(out Box box)
     {
@@ -23,7 +24,10 @@ internal ref struct BoxWalk(ReadOnlySpan<byte> bytes, int boxesMax)
         return true;
     }
 
-    /// <summary>A size of 0 reaches to the end, a size of 1 announces eight bytes of size after the kind.</summary>
+    /// <summary>
+    /// Reads the box size. A size of 0 means that the box extends to the end of the data, and 1 means that a 64-bit
+    /// size follows the box type.
+    /// </summary>
     private readonly bool TrySize(uint size32, out int headerSize, out long size)
     {
         headerSize = size32 == 1 ? 16 : 8;
@@ -36,17 +40,15 @@ internal ref struct BoxWalk(ReadOnlySpan<byte> bytes, int boxesMax)
         return size >= headerSize;
     }
 
-    /// <summary>One box.</summary>
-    /// <param name="kind">Four letters.</param>
-    /// <param name="body">What follows its header; cut where the bytes end.</param>
+    /// <summary>A box with its four-character type and its body.</summary>
     public readonly ref struct Box(ReadOnlySpan<byte> kind, ReadOnlySpan<byte> body)
     {
         private readonly ReadOnlySpan<byte> _kind = kind;
 
-        /// <summary>What follows its header; cut where the bytes end.</summary>
+        /// <summary>The bytes after the box header. Shorter than declared if the data is truncated.</summary>
         public ReadOnlySpan<byte> Body { get; } = body;
 
-        /// <summary>Whether it is of that kind.</summary>
+        /// <summary>Returns whether the box has the given type.</summary>
         public bool Is(ReadOnlySpan<byte> kind) => _kind.SequenceEqual(kind);
     }
 }

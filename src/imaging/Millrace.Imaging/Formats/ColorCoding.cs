@@ -1,37 +1,29 @@
 namespace Millrace.Imaging.Formats;
 
-/// <summary>How much light a number of an encoded image stands for.</summary>
+/// <summary>The transfer function that maps encoded sample values to light intensity.</summary>
 public enum TransferCurve
 {
-    /// <summary>The curve of sRGB, which stands for that of ordinary video too.</summary>
+    /// <summary>The sRGB curve, which is also used for standard dynamic range video.</summary>
     Srgb,
 
-    /// <summary>A power: 1 is linear light.</summary>
+    /// <summary>A power function. An exponent of 1 is linear light.</summary>
     Power,
 
-    /// <summary>Perceptual quantisation of HDR, up to 10,000 cd/m² (ITU-R BT.2100).</summary>
+    /// <summary>The HDR perceptual quantizer, up to 10,000 cd/m² (ITU-R BT.2100).</summary>
     Pq,
 
-    /// <summary>Hybrid log-gamma of HDR (ITU-R BT.2100).</summary>
+    /// <summary>HDR hybrid log-gamma (ITU-R BT.2100).</summary>
     Hlg,
 }
 
-/// <summary>Where red, green, blue and white lie, as CIE x and y.</summary>
-/// <param name="RedX">Of red.</param>
-/// <param name="RedY">Of red.</param>
-/// <param name="GreenX">Of green.</param>
-/// <param name="GreenY">Of green.</param>
-/// <param name="BlueX">Of blue.</param>
-/// <param name="BlueY">Of blue.</param>
-/// <param name="WhiteX">Of white.</param>
-/// <param name="WhiteY">Of white.</param>
+/// <summary>The CIE xy coordinates of the red, green and blue primaries and of the white point.</summary>
 public readonly record struct Chromaticities(
     double RedX, double RedY, double GreenX, double GreenY, double BlueX, double BlueY, double WhiteX, double WhiteY)
 {
-    /// <summary>Those of sRGB and ITU-R BT.709.</summary>
+    /// <summary>The chromaticities of sRGB and ITU-R BT.709.</summary>
     public static Chromaticities Srgb { get; } = new(0.64, 0.33, 0.3, 0.6, 0.15, 0.06, 0.3127, 0.329);
 
-    /// <summary>Whether no value is further than that from its like.</summary>
+    /// <summary>Returns whether every coordinate is within the given distance of its counterpart.</summary>
     internal bool IsNear(Chromaticities other, double distance) =>
         Math.Abs(RedX - other.RedX) <= distance && Math.Abs(RedY - other.RedY) <= distance
         && Math.Abs(GreenX - other.GreenX) <= distance && Math.Abs(GreenY - other.GreenY) <= distance
@@ -40,34 +32,35 @@ public readonly record struct Chromaticities(
 }
 
 /// <summary>
-/// Which colours an image's numbers stand for, where its file says so without an ICC profile: by code points (ITU-T
-/// H.273) in AVIF and PNG, by gamma and chromaticities in PNG.
+/// The color encoding of an image without an ICC profile. AVIF and PNG can declare it with code points (ITU-T H.273),
+/// and PNG also with gamma and chromaticities.
 /// </summary>
-/// <param name="Primaries">Of its red, green, blue and white.</param>
-/// <param name="Curve">From number to light.</param>
-/// <param name="Exponent">Of <see cref="TransferCurve.Power"/>; else 1.</param>
+/// <param name="Primaries">The primaries and white point.</param>
+/// <param name="Curve">The transfer function.</param>
+/// <param name="Exponent">The exponent for <see cref="TransferCurve.Power"/>; otherwise 1.</param>
 public sealed record ColorCoding(Chromaticities Primaries, TransferCurve Curve, double Exponent = 1)
 {
     private static readonly ColorCoding Srgb = new(Chromaticities.Srgb, TransferCurve.Srgb);
 
-    // What a decoder's rounding leaves of 1/2.2, and of chromaticities with two decimals.
+    // Tolerances for a rounded gamma of 1/2.2 and for chromaticities rounded to two decimal places.
     private const double SameExponent = 0.1;
     private const double SamePlace = 0.005;
 
     /// <summary>
-    /// By code points; null where they say sRGB, nothing, or what nobody uses: viewers take those for sRGB.
+    /// Creates an encoding from code points. Returns null for sRGB and for unspecified or rare values, which viewers
+    /// treat as sRGB.
     /// </summary>
-    /// <param name="primaries">Table 2 of ITU-T H.273.</param>
-    /// <param name="transfer">Table 3 of ITU-T H.273.</param>
+    /// <param name="primaries">A value from Table 2 of ITU-T H.273.</param>
+    /// <param name="transfer">A value from Table 3 of ITU-T H.273.</param>
     public static ColorCoding? Of(int primaries, int transfer)
     {
         var coding = new ColorCoding(PrimariesOf(primaries), CurveOf(transfer), ExponentOf(transfer));
         return coding == Srgb ? null : coding;
     }
 
-    /// <summary>By a PNG's gamma; null where that is sRGB's.</summary>
-    /// <param name="gamma">What light was raised to.</param>
-    /// <param name="primaries">Null: those of sRGB.</param>
+    /// <summary>Creates an encoding from the gamma of a PNG. Returns null if it is equivalent to sRGB.</summary>
+    /// <param name="gamma">The encoding exponent from the gAMA chunk.</param>
+    /// <param name="primaries">The chromaticities, or null for sRGB.</param>
     public static ColorCoding? OfGamma(double gamma, Chromaticities? primaries)
     {
         if (gamma is < 0.1 or > 10) return null;

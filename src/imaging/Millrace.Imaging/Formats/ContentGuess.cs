@@ -1,22 +1,25 @@
 namespace Millrace.Imaging.Formats;
 
-/// <summary>What an encoded image probably shows, from its header and its size alone.</summary>
+/// <summary>Guesses the type of content in an encoded image from its header and file size.</summary>
 public static class ContentGuess
 {
-    /// <summary>Bits a pixel that a lossless file of a photograph has at least; of drawings few have one.</summary>
+    /// <summary>
+    /// The minimum bits per pixel of a losslessly compressed photograph. Most graphics need less than one bit.
+    /// </summary>
     private const int BitsMin = 5;
 
-    /// <summary>Smaller images are icons, and mostly header.</summary>
+    /// <summary>Smaller images are usually icons, whose file size is dominated by the header.</summary>
     private const int PixelsMin = 10_000;
 
     private const byte WebpAlpha = 0x10;
 
-    // What is said before the pixels, with a profile.
+    // The number of leading bytes to search for metadata, large enough to include an ICC profile.
     private const int HeadBytes = 64 * 1024;
 
-    /// <summary>Whether it is a photograph without transparency, of which a JPEG is a tenth of a PNG.</summary>
-    /// <param name="bytes">The whole encoded image.</param>
-    /// <param name="header">What the probe found in it.</param>
+    /// <summary>
+    /// Returns whether the image is probably an opaque photograph, for which JPEG is about a tenth of the size of PNG.
+    /// </summary>
+    /// <param name="bytes">The complete encoded image.</param>
     public static bool IsOpaquePhotograph(ReadOnlySpan<byte> bytes, ImageHeader header)
     {
         if (header.Frames > 1 && header.Format != ImageFormat.Tiff) return false;
@@ -37,11 +40,11 @@ public static class ContentGuess
             ImageFormat.Png => !reader.TryByte(25, out var kind) || kind is 3 or 4 or 6 || bytes.IndexOf("tRNS"u8) >= 0,
             ImageFormat.Webp when reader.Holds(12, "VP8X"u8) =>
                 !reader.TryByte(20, out var flags) || (flags & WebpAlpha) != 0,
-            // The bit after both sides of 14 bits each.
+            // The alpha flag follows the 14-bit width and height.
             ImageFormat.Webp when reader.Holds(12, "VP8L"u8) =>
                 !reader.TryByte(24, out var last) || (last & 0x10) != 0,
             ImageFormat.Webp => false,
-            // Phones have further pictures beside, of depth and light: only their names tell them apart.
+            // Phones also store depth and gain maps as auxiliary images. Only the type name identifies alpha.
             ImageFormat.Avif or ImageFormat.Heic =>
                 Head(bytes).IndexOf("auxiliary:alpha"u8) >= 0 || Head(bytes).IndexOf("auxid:1\0"u8) >= 0,
             ImageFormat.Jxl => JxlHeader.HasMoreChannels(bytes),

@@ -3,8 +3,9 @@ using static Millrace.Imaging.Formats.GifHeader;
 namespace Millrace.Imaging.Formats;
 
 /// <summary>
-/// Has cleared frames leave nothing behind, as browsers do. libvips leaves the file's background colour where the frame
-/// names no transparent one: so one is named that no pixel has.
+/// Makes frames with the "restore to background" disposal method clear to transparent, as browsers do. libvips fills
+/// with the background color if a frame has no transparent color index, so this class assigns an unused index as the
+/// transparent color.
 /// </summary>
 internal static class GifClearing
 {
@@ -15,10 +16,10 @@ internal static class GifClearing
     private const int RestoreBackground = 2;
 
     /// <summary>
-    /// Names them where the next frame lets see what was left; not where pixels have all 256 colours.
+    /// Assigns a transparent color to each cleared frame that the next frame does not fully cover. Frames that use all
+    /// 256 colors are left unchanged.
     /// </summary>
-    /// <param name="gif">The whole file.</param>
-    /// <returns>The same array where there is nothing to do; else a new one.</returns>
+    /// <returns>A repaired copy, or the same array if no repair is needed.</returns>
     public static byte[] Apply(byte[] gif)
     {
         var reader = new ByteReader(gif, littleEndian: true);
@@ -54,7 +55,7 @@ internal static class GifClearing
         control > 0 && reader.TryByte(control + ControlFlags, out var flags) && (flags & 1) == 0
         && ((flags >> 2) & 7) == RestoreBackground;
 
-    // Negative: there is none.
+    // Returns a color index that the frame does not use, or -1 if there is none.
     private static int Unused(byte[] gif, ByteReader reader, long frame)
     {
         var data = (int)frame + DescriptorSize + PaletteSize(reader, frame + FrameFlags);

@@ -1,20 +1,22 @@
 namespace Millrace.Imaging.Formats;
 
 /// <summary>
-/// Goes over the codes of a GIF's frame without making its pixels. How long a code is hangs on how many have come since
-/// the table was cleared, and on nothing else; and each colour comes by itself before it is part of a longer code.
+/// Scans the LZW codes of a GIF frame without decompressing it. This works because the code width depends only on the
+/// number of codes since the last clear code, and every color occurs as a literal before it occurs in a longer string.
 /// </summary>
 internal static class GifCodes
 {
-    /// <summary>Colours that a frame can have.</summary>
+    /// <summary>The maximum number of colors in a frame.</summary>
     public const int ColorsMax = 256;
 
     private const int BitsMax = 12;
 
-    /// <summary>Reads them.</summary>
-    /// <param name="data">The length of the first codes, then blocks, none of them cut.</param>
-    /// <param name="used">As many as <see cref="ColorsMax"/>: set for each colour that a pixel has.</param>
-    /// <returns>Whether the last code came, which ends a frame.</returns>
+    /// <summary>Scans the codes and records which colors are used.</summary>
+    /// <param name="data">The LZW minimum code size, followed by complete data sub-blocks.</param>
+    /// <param name="used">
+    /// Receives true for each color index in use. Must have <see cref="ColorsMax"/> elements.
+    /// </param>
+    /// <returns>True if the end-of-information code was found.</returns>
     public static bool Read(ReadOnlySpan<byte> data, Span<bool> used)
     {
         if (data is not [> 0 and <= 8 and var pixelBits, ..]) return false;

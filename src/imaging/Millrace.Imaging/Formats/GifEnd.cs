@@ -3,17 +3,16 @@ using static Millrace.Imaging.Formats.GifHeader;
 namespace Millrace.Imaging.Formats;
 
 /// <summary>
-/// Ends a GIF that stops behind its last pixel, without the empty block that says so. libvips takes that for a hole;
-/// one that stops earlier has one.
+/// Repairs a GIF whose pixel data is complete but lacks the block terminator, which libvips would report as truncated.
+/// Files with missing pixel data are left unchanged.
 /// </summary>
 internal static class GifEnd
 {
     private const int FrameFlags = 9;
     private const byte Trailer = 0x3B;
 
-    /// <summary>Adds the end where it alone is missing.</summary>
-    /// <param name="gif">The whole file.</param>
-    /// <returns>The same array where there is nothing to do; else a new one.</returns>
+    /// <summary>Appends the block terminator and the trailer if nothing else is missing.</summary>
+    /// <returns>A repaired copy, or the same array if no repair is needed.</returns>
     public static byte[] Apply(byte[] gif)
     {
         if (gif is [.., 0, Trailer]) return gif;
@@ -35,7 +34,10 @@ internal static class GifEnd
         return gif;
     }
 
-    /// <summary>Where blocks stop without a last one; null where there is one, or the one before it is cut.</summary>
+    /// <summary>
+    /// Returns the offset at which the sub-blocks end without a terminator. Returns null if there is a terminator or
+    /// the last sub-block is truncated.
+    /// </summary>
     private static int? OpenEnd(ByteReader reader, long position)
     {
         while (reader.TryByte(position, out var size))

@@ -1,9 +1,10 @@
 namespace Millrace.Imaging.Formats;
 
 /// <summary>
-/// Reads a GIF: its logical screen, and every frame up to <see cref="HeaderProbe.FramesCap"/>. The sides are those of
-/// the screen, enlarged by whatever frame reaches past it: the most that a decoder works on. libvips 8.18 makes do with
-/// less where the screen is of a size that broken encoders write, such as 640 × 480, or a later frame reaches past it.
+/// Reads the logical screen of a GIF and up to <see cref="HeaderProbe.FramesCap"/> frames. The reported dimensions are
+/// the screen size, enlarged to include every frame, which is the most that a decoder can need. libvips 8.18 uses a
+/// smaller canvas if the screen size is typical of faulty encoders, such as 640 × 480, or if only a later frame extends
+/// beyond the screen.
 /// </summary>
 internal static class GifHeader
 {
@@ -13,7 +14,7 @@ internal static class GifHeader
     internal const byte Image = 0x2C;
     internal const byte Extension = 0x21;
 
-    /// <summary>Walks the blocks; progressive when the first frame is interlaced.</summary>
+    /// <summary>Reads all blocks. The image is reported as progressive if its first frame is interlaced.</summary>
     public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
     {
         var reader = new ByteReader(bytes, littleEndian: true);
@@ -23,11 +24,13 @@ internal static class GifHeader
         var frames = new Frames { Right = screenWidth, Bottom = screenHeight };
         Walk(reader, ScreenEnd + PaletteSize(reader, ScreenFlags), ref frames);
         return frames.Count == 0
-            ? ProbeOutcome.Damaged("The GIF data holds no frame.")
+            ? ProbeOutcome.Damaged("The GIF file contains no frames.")
             : ProbeOutcome.Of(ImageFormat.Gif, frames.Right, frames.Bottom, frames.Count, frames.FirstInterlaced);
     }
 
-    /// <summary>Stops at the trailer, at a block of no known kind, where the bytes end, and at the cap.</summary>
+    /// <summary>
+    /// Reads blocks until the trailer, an unknown block type, the end of the data or the frame limit.
+    /// </summary>
     private static void Walk(ByteReader reader, long position, ref Frames frames)
     {
         while (frames.Count < HeaderProbe.FramesCap && reader.TryByte(position, out var kind))
@@ -38,11 +41,13 @@ internal static class GifHeader
         }
     }
 
-    /// <summary>Bytes of the palette that a flags byte announces; 0 when there is none.</summary>
+    /// <summary>Returns the size in bytes of the color table declared by a flags byte, or 0 if there is none.</summary>
     internal static int PaletteSize(ByteReader reader, long flagsAt) =>
         reader.TryByte(flagsAt, out var flags) && (flags & 0x80) != 0 ? 3 << ((flags & 7) + 1) : 0;
 
-    /// <summary>Whether the frame whose descriptor stands at the position hides all that was before.</summary>
+    /// <summary>
+    /// Returns whether the frame whose descriptor is at the given position covers the whole logical screen.
+    /// </summary>
     internal static bool CoversScreen(ByteReader reader, long position)
     {
         reader.TryUInt16(6, out var screenWidth);
@@ -54,7 +59,7 @@ internal static class GifHeader
         return (left, top) == (0, 0) && width >= screenWidth && height >= screenHeight;
     }
 
-    /// <summary>The position behind a frame or an extension.</summary>
+    /// <summary>Returns the position after a frame or an extension.</summary>
     internal static long SkipBlock(ByteReader reader, long position, bool isImage) => SkipSubBlocks(
         reader, position + (isImage ? DescriptorSize + PaletteSize(reader, position + 9) + 1 : 2));
 
@@ -68,7 +73,7 @@ internal static class GifHeader
         return position;
     }
 
-    /// <summary>What the frames seen so far add up to.</summary>
+    /// <summary>Accumulates the count and the bounds of the frames read so far.</summary>
     private ref struct Frames
     {
         public int Count;
@@ -76,7 +81,9 @@ internal static class GifHeader
         public int Bottom;
         public bool FirstInterlaced;
 
-        /// <summary>Adds the frame whose descriptor stands at the position; false when that is cut short.</summary>
+        /// <summary>
+        /// Adds the frame whose descriptor is at the given position. Returns false if the descriptor is truncated.
+        /// </summary>
         public bool TryAdd(ByteReader reader, long position)
         {
             if (!reader.TryByte(position + 9, out var flags)) return false;

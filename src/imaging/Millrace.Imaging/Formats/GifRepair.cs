@@ -1,8 +1,8 @@
 namespace Millrace.Imaging.Formats;
 
 /// <summary>
-/// libvips gives a GIF transparency only where a frame names a transparent colour. Where none does, parts of the screen
-/// that no frame has covered yet, or that a frame has cleared, would be black.
+/// Works around libvips limitations with GIF files. libvips adds an alpha channel only if a frame has a transparent
+/// color. Without one, uncovered or cleared areas of the screen would be black.
 /// </summary>
 public static class GifRepair
 {
@@ -13,18 +13,18 @@ public static class GifRepair
     private const byte Control = 0xF9;
     private const byte Trailer = 0x3B;
 
-    // A frame of one pixel, with a transparent colour. It stands after those that are read, and is never shown.
+    // A one-pixel frame with a transparent color. It is appended after the frames that are decoded, so it is never
+    // shown.
     private static readonly byte[] ClearFrame =
     [
         Extension, Control, 4, 1, 0, 0, 0, 0, Image, 0, 0, 0, 0, 1, 0, 1, 0, 0, 2, 2, 0x44, 1, 0, Trailer,
     ];
 
     /// <summary>
-    /// Adds a frame that names a transparent colour, where one is needed, and the file's end where that alone is
-    /// missing; and has cleared frames leave nothing behind.
+    /// Adds a missing terminator, makes disposed frames clear to transparent, and appends a frame with a transparent
+    /// color if the image needs an alpha channel.
     /// </summary>
-    /// <param name="gif">The whole file.</param>
-    /// <returns>The same array where there is nothing to do; else a new one.</returns>
+    /// <returns>A repaired copy, or the same array if no repair is needed.</returns>
     public static byte[] Apply(byte[] gif) => Cleared(GifClearing.Apply(GifEnd.Apply(gif)));
 
     private static byte[] Cleared(byte[] gif)
@@ -43,7 +43,7 @@ public static class GifRepair
         return frames.HasGaps && position <= gif.Length ? [.. gif.AsSpan(0, (int)position), .. ClearFrame] : gif;
     }
 
-    /// <summary>What the frames seen so far say of the screen behind them.</summary>
+    /// <summary>Tracks whether the frames read so far leave any part of the screen uncovered.</summary>
     private ref struct Frames
     {
         private const int RestoreBackground = 2;

@@ -1,27 +1,29 @@
 namespace Millrace.Imaging.Formats;
 
 /// <summary>
-/// Tells what an encoded image claims to be, from its bytes alone and without decoding or decompressing any: so that a
-/// bomb is refused by whoever sees it first. Pure, bounds-checked and fuzzed (fuzz/README.md); throws on no input.
+/// Reads the declared properties of an encoded image without decoding or decompressing it, so that decompression bombs
+/// can be rejected early. The probe is stateless, bounds-checked and fuzz-tested, and never throws.
 /// </summary>
 /// <remarks>
-/// Cost: PNG, AVIF and still WebP look at their header only. JPEG (scans), GIF, animated WebP and TIFF (frames) are
-/// walked once from front to back, at worst some 3 ns a byte, and stop at their caps: <see cref="FramesCap"/> and
-/// <see cref="ScansCap"/>. A header may lie in a way that only decoding shows; the kernel's own limits hold then.
+/// For PNG, AVIF and still WebP, only the header is read. JPEG, GIF, animated WebP and TIFF are scanned once to count
+/// scans or frames, at about 3 ns per byte in the worst case, up to <see cref="FramesCap"/> and <see cref="ScansCap"/>.
+/// If a header is wrong in a way that only decoding reveals, the kernel's resource limits still apply.
 /// </remarks>
 public static class HeaderProbe
 {
-    /// <summary>Frames are counted up to here, 100,000; an image with more is told to have as many.</summary>
+    /// <summary>The maximum number of frames that are counted. Larger counts are reported as this value.</summary>
     public const int FramesCap = 100_000;
 
-    /// <summary>Scans of a JPEG are counted up to here, 10,000; an image with more is told to have as many.</summary>
+    /// <summary>The maximum number of JPEG scans that are counted. Larger counts are reported as this value.</summary>
     public const int ScansCap = 10_000;
 
     /// <summary>Reads the header of an encoded image.</summary>
-    /// <param name="bytes">The whole encoded image; of a part, frames and scans are those that the part holds.</param>
+    /// <param name="bytes">
+    /// The encoded image. If it is incomplete, only the frames and scans present are counted.
+    /// </param>
     public static ProbeOutcome Read(ReadOnlySpan<byte> bytes) => Recognise(bytes) switch
     {
-        _ when bytes.IsEmpty => new(null, ProbeFailure.Empty, "The image has no bytes."),
+        _ when bytes.IsEmpty => new(null, ProbeFailure.Empty, "The image is empty."),
         ImageFormat.Jpeg => JpegHeader.Read(bytes),
         ImageFormat.Png => AnimatedPngHeader.Read(bytes),
         ImageFormat.Webp => WebpHeader.Read(bytes),
@@ -40,11 +42,9 @@ public static class HeaderProbe
     };
 
     /// <summary>
-    /// Which colours the numbers of an encoded image stand for, where its header says so and no ICC profile does; null:
-    /// sRGB, or the profile's.
+    /// Reads the color encoding declared in the header. Returns null if the image is sRGB or has an ICC profile.
     /// </summary>
-    /// <param name="bytes">The whole encoded image.</param>
-    /// <param name="format">As <see cref="Read"/> found it.</param>
+    /// <param name="format">The format returned by <see cref="Read"/>.</param>
     public static ColorCoding? ReadColor(ReadOnlySpan<byte> bytes, ImageFormat format) => format switch
     {
         ImageFormat.Png => PngHeader.Color(bytes),
@@ -52,12 +52,11 @@ public static class HeaderProbe
         _ => null,
     };
 
-    /// <summary>Whether a JPEG has 12 bits a channel, not 8.</summary>
-    /// <param name="bytes">The whole encoded image.</param>
+    /// <summary>Returns whether a JPEG has 12-bit sample precision.</summary>
     public static bool IsDeepJpeg(ReadOnlySpan<byte> bytes) => JpegHeader.IsDeep(bytes);
 
-    /// <summary>The format by the first bytes alone; null when it is none that Millrace reads.</summary>
-    /// <param name="bytes">The encoded image, or its beginning.</param>
+    /// <summary>Detects the format from the magic bytes. Returns null if the format is not supported.</summary>
+    /// <param name="bytes">The encoded image, or its first bytes.</param>
     public static ImageFormat? Recognise(ReadOnlySpan<byte> bytes) => bytes switch
     {
         [0xFF, 0xD8, 0xFF, ..] => ImageFormat.Jpeg,

@@ -1,31 +1,35 @@
 namespace Millrace.Imaging.Formats;
 
 /// <summary>
-/// Tells a HEIC by the brands of HEVC. Its sides stand where an AVIF states them; as decoders believe the coded
-/// pictures' own headers, those are looked at too.
+/// Reads the header of a HEIC, which declares its dimensions in the same way as AVIF. The HEVC parameter sets are also
+/// checked, because decoders use those instead of the container's dimensions.
 /// </summary>
 internal static class HeicHeader
 {
     private const int BoxesCap = 1024;
     private const int CodedCap = 256;
 
-    // A tile may reach past the picture: phones' have 512 a side, others up to 2,048.
+    // A tile may extend beyond the image. Phones use 512-pixel tiles, and other encoders use up to 2,048.
     private const long TilePixelsMax = 2_048 * 2_048;
 
-    /// <summary>Whether the file type box names a brand of HEVC stills or sequences, or of HEIF in general.</summary>
+    /// <summary>
+    /// Returns whether the file type box lists an HEVC image or sequence brand, or a generic HEIF brand.
+    /// </summary>
     public static bool Recognises(ReadOnlySpan<byte> bytes) =>
         AvifHeader.NamesBrand(bytes, "heicheixheimheishevchevxhevmhevsmif1msf1"u8);
 
-    /// <summary>Reads the sides of the primary item.</summary>
+    /// <summary>Reads the dimensions of the primary item.</summary>
     public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
     {
         var outcome = AvifHeader.Read(bytes, ImageFormat.Heic);
         return outcome.Header is { } header && LargestCoded(bytes) > Math.Max(header.PixelsPerFrame * 2, TilePixelsMax)
-            ? ProbeOutcome.Damaged("The HEIC header claims fewer pixels than are coded.")
+            ? ProbeOutcome.Damaged("The HEIC header declares fewer pixels than the encoded image contains.")
             : outcome;
     }
 
-    /// <summary>Pixels of the largest picture that a decoder's settings speak of; 0 when there are none.</summary>
+    /// <summary>
+    /// Returns the largest pixel count in any decoder configuration (hvcC box), or 0 if there is none.
+    /// </summary>
     private static long LargestCoded(ReadOnlySpan<byte> bytes)
     {
         var walk = new BoxWalk(bytes, BoxesCap);

@@ -1,6 +1,6 @@
 namespace Millrace.Imaging.Formats;
 
-/// <summary>Reads how large the pictures are that a decoder of HEVC is set up for (ITU-T H.265, 7.3.2.2).</summary>
+/// <summary>Reads the image size from an HEVC sequence parameter set (ITU-T H.265, 7.3.2.2).</summary>
 internal static class HevcSides
 {
     private const int ArraysAt = 22;
@@ -11,8 +11,8 @@ internal static class HevcSides
     private const int LevelBits = 8;
     private const int LayersMax = 8;
 
-    /// <summary>Pixels of the first sequence that is described; 0 when none is.</summary>
-    /// <param name="configuration">From the body of an hvcC box on (ISO/IEC 14496-15, 8.3.3.1).</param>
+    /// <summary>Returns the pixel count declared by the first sequence parameter set, or 0 if there is none.</summary>
+    /// <param name="configuration">The data starting at the body of an hvcC box (ISO/IEC 14496-15, 8.3.3.1).</param>
     public static long Pixels(ReadOnlySpan<byte> configuration)
     {
         var reader = new ByteReader(configuration);
@@ -58,7 +58,7 @@ internal static class HevcSides
         }
     }
 
-    // A 3 after two zeros stands for nothing.
+    // Removes emulation prevention bytes (0x03 after two zero bytes).
     private static int Unescape(ReadOnlySpan<byte> unit, Span<byte> plain)
     {
         var (length, zeros) = (0, 0);
@@ -75,7 +75,7 @@ internal static class HevcSides
         return length;
     }
 
-    /// <summary>Takes bits from the highest of each byte on; zeros past the end.</summary>
+    /// <summary>Reads bits, most significant first. Returns zeros after the end of the data.</summary>
     private ref struct BitReader(ReadOnlySpan<byte> bytes)
     {
         private readonly ReadOnlySpan<byte> _bytes = bytes;
@@ -94,7 +94,7 @@ internal static class HevcSides
             return value;
         }
 
-        /// <summary>A number whose zeros in front say how long it is (9.2); 0 where that is too long.</summary>
+        /// <summary>Reads an unsigned Exp-Golomb code (section 9.2). Returns 0 if the code is too long.</summary>
         public long TakeCounted()
         {
             var zeros = 0;

@@ -1,7 +1,8 @@
 namespace Millrace.Imaging.Formats;
 
 /// <summary>
-/// Reads the largest image of an icon or a cursor. Its own header counts: the directory's byte for a side may say less.
+/// Reads the dimensions of the largest image in an icon or cursor. Each image's own header is used because the one-byte
+/// dimensions in the directory can be too small.
 /// </summary>
 internal static class IcoHeader
 {
@@ -9,11 +10,10 @@ internal static class IcoHeader
     private const int EntrySize = 16;
     private const int EntriesCap = 1024;
 
-    /// <summary>Whether the bytes begin as an icon or a cursor with an image does.</summary>
+    /// <summary>Returns whether the data starts with an icon or cursor header that lists at least one image.</summary>
     public static bool Recognises(ReadOnlySpan<byte> bytes) =>
         bytes is [0, 0, 1 or 2, 0, var few, var many, ..] && (few | many) != 0;
 
-    /// <summary>Reads the sides of the largest image.</summary>
     public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
     {
         var reader = new ByteReader(bytes, littleEndian: true);
@@ -30,7 +30,7 @@ internal static class IcoHeader
             : ProbeOutcome.Of(ImageFormat.Ico, largest.Width, largest.Height);
     }
 
-    // A bitmap's mask lies below its colours, and counts in its height.
+    // The stored height of a bitmap includes its mask, so it is twice the image height.
     private static (long Width, long Height) Sides(ReadOnlySpan<byte> bytes, ByteReader reader, uint at)
     {
         if (at >= bytes.Length) return default;

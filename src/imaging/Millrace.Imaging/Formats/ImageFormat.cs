@@ -1,8 +1,8 @@
 namespace Millrace.Imaging.Formats;
 
 /// <summary>
-/// The image formats that Millrace reads; <see cref="ImageFormats.Written"/> names those that results may have.
-/// Everything else is refused by its magic bytes. Numbers are stored and sent: a new format stands at the end.
+/// The supported input formats. <see cref="ImageFormats.Written"/> lists the output formats. The numeric values are
+/// stored and transmitted, so add new formats at the end.
 /// </summary>
 public enum ImageFormat
 {
@@ -23,24 +23,24 @@ public enum ImageFormat
     /// <summary>TIFF and BigTIFF, one or many pages (image/tiff).</summary>
     Tiff,
 
-    /// <summary>HEIC: HEVC in ISOBMFF, as phones save photographs (image/heic).</summary>
+    /// <summary>HEIC: HEVC in ISOBMFF, as used by phone cameras (image/heic).</summary>
     Heic,
 
-    /// <summary>JPEG XL, of an animation its first frame (image/jxl).</summary>
+    /// <summary>JPEG XL (image/jxl). Only the first frame of an animation is read.</summary>
     Jxl,
 
-    /// <summary>BMP of Windows or OS/2 (image/bmp). Read only.</summary>
+    /// <summary>Windows or OS/2 bitmap (image/bmp). Input only.</summary>
     Bmp,
 
-    /// <summary>ICO, and CUR: the largest image of an icon (image/vnd.microsoft.icon). Read only.</summary>
+    /// <summary>ICO or CUR (image/vnd.microsoft.icon). The largest image is used. Input only.</summary>
     Ico,
 
-    /// <summary>SVG, drawn in the size that is asked for (image/svg+xml). Read only.</summary>
+    /// <summary>SVG (image/svg+xml), rendered at the requested size. Input only.</summary>
     Svg,
 
-    /// <summary>The flat picture of a Photoshop document, PSD or PSB (image/vnd.adobe.photoshop). Read only.</summary>
+    /// <summary>Photoshop PSD or PSB (image/vnd.adobe.photoshop). The flattened image is used. Input only.</summary>
     Psd,
 
-    /// <summary>One page of a PDF, drawn in the size that is asked for (application/pdf). Read only.</summary>
+    /// <summary>PDF (application/pdf). One page is rendered at the requested size. Input only.</summary>
     Pdf,
 }

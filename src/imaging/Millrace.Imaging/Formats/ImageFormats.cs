@@ -1,17 +1,17 @@
 namespace Millrace.Imaging.Formats;
 
-/// <summary>What several places need to know of each <see cref="ImageFormat"/>: names, media type, abilities.</summary>
+/// <summary>Names, media types and capabilities of each <see cref="ImageFormat"/>.</summary>
 public static class ImageFormats
 {
-    /// <summary>Every format that is read, in declaration order.</summary>
+    /// <summary>All input formats, in declaration order.</summary>
     public static IReadOnlyList<ImageFormat> All { get; } = Enum.GetValues<ImageFormat>();
 
     /// <summary>
-    /// The formats that a result may have, in declaration order; HEIC and JPEG XL where the machine has their encoders.
+    /// All output formats, in declaration order. HEIC and JPEG XL require their encoders to be installed.
     /// </summary>
     public static IReadOnlyList<ImageFormat> Written { get; } = [.. All.Where(format => format <= ImageFormat.Jxl)];
 
-    /// <summary>All that are read, as a sentence has them: JPEG, PNG, … and PDF.</summary>
+    /// <summary>The display names of all input formats, for use in messages: "JPEG, PNG, … and PDF".</summary>
     public static string Titles { get; } =
         string.Join(", ", All.SkipLast(1).Select(Title)) + " and " + All[^1].Title();
 
@@ -44,7 +44,7 @@ public static class ImageFormats
         _ => throw new ArgumentOutOfRangeException(nameof(format), format, null),
     };
 
-    /// <summary>The name as it is written in a sentence: JPEG, PNG, WebP, …, JPEG XL, …</summary>
+    /// <summary>The display name, for example "JPEG", "WebP" or "JPEG XL".</summary>
     public static string Title(this ImageFormat format) => format switch
     {
         ImageFormat.Webp => "WebP",
@@ -57,8 +57,8 @@ public static class ImageFormats
         format == ImageFormat.Jpeg ? ".jpg" : "." + format.Name();
 
     /// <summary>
-    /// The format of a result that is to have its source's: that itself where every machine writes and every browser
-    /// shows it, else JPEG for what is mostly photographs, and PNG for drawings.
+    /// Returns the default output format for a source format. Formats that can always be encoded keep their format. Of
+    /// the others, photographic formats become JPEG and the rest become PNG.
     /// </summary>
     public static ImageFormat AsWritten(this ImageFormat source) => source switch
     {
@@ -67,26 +67,24 @@ public static class ImageFormats
         _ => ImageFormat.Png,
     };
 
-    /// <summary>Whether its decoder and its encoder take several times as long as those of JPEG.</summary>
+    /// <summary>Returns whether decoding and encoding take several times as long as for JPEG.</summary>
     public static bool IsSlow(this ImageFormat format) =>
         format is ImageFormat.Avif or ImageFormat.Heic or ImageFormat.Jxl;
 
-    /// <summary>Whether an encoded file of this format can hold transparent pixels.</summary>
+    /// <summary>Returns whether the format supports transparency.</summary>
     public static bool HoldsAlpha(this ImageFormat format) => format != ImageFormat.Jpeg;
 
-    /// <summary>Whether Millrace writes more than one frame in this format.</summary>
+    /// <summary>Returns whether the format supports animated output for any animated source image.</summary>
     public static bool HoldsAnimation(this ImageFormat format) => format is ImageFormat.Webp or ImageFormat.Gif;
 
     /// <summary>
-    /// Whether a result of this format moves where its source does. An animated PNG stays one; everything else becomes
-    /// a still PNG, as whoever asks for PNG expects.
+    /// Returns whether output in this format preserves the animation of the given source format. PNG output is animated
+    /// only if the source image is also a PNG, because clients that request PNG normally expect a still image.
     /// </summary>
     public static bool HoldsAnimationOf(this ImageFormat format, ImageFormat source) =>
         format.HoldsAnimation() || (format, source) is (ImageFormat.Png, ImageFormat.Png);
 
-    /// <summary>
-    /// Parses the name of a format that is written (<c>jpg</c> and <c>tif</c> are taken too), in any case.
-    /// </summary>
+    /// <summary>Parses the name of an output format, ignoring case. Also accepts <c>jpg</c> and <c>tif</c>.</summary>
     public static ImageFormat? Parse(ReadOnlySpan<char> name)
     {
         if (name.Equals("jpg", StringComparison.OrdinalIgnoreCase)) return ImageFormat.Jpeg;
@@ -94,7 +92,7 @@ public static class ImageFormats
         return Parse(name, Written);
     }
 
-    /// <summary>Parses the name of any format that is read.</summary>
+    /// <summary>Parses the name of an input format.</summary>
     public static ImageFormat? ParseSource(ReadOnlySpan<char> name) => Parse(name, All);
 
     private static ImageFormat? Parse(ReadOnlySpan<char> name, IReadOnlyList<ImageFormat> formats)

@@ -1,8 +1,8 @@
 namespace Millrace.Imaging.Formats;
 
 /// <summary>
-/// Reads a JPEG as libjpeg walks it: from marker to marker, over whatever stands between. Segments are skipped by their
-/// length, so that a thumbnail in EXIF data is never met; what follows the end marker is not looked at.
+/// Reads a JPEG from marker to marker, skipping stray bytes as libjpeg does. Segments are skipped by their length, so
+/// an Exif thumbnail is never mistaken for the image. Data after the EOI marker is ignored.
 /// </summary>
 internal static class JpegHeader
 {
@@ -22,14 +22,14 @@ internal static class JpegHeader
         while (NextMarker(bytes, ref position) is { } marker)
         {
             if (marker is StartOfScan or EndOfImage)
-                return ProbeOutcome.Damaged("The JPEG data has no frame header before its first scan.");
+                return ProbeOutcome.Damaged("The JPEG file has no frame header before its first scan.");
             if (IsFrameHeader(marker)) return Frame(reader, marker, position);
             if (!IsBare(marker)) position = Skip(reader, position);
         }
         return ProbeOutcome.CutShort(ImageFormat.Jpeg);
     }
 
-    /// <summary>Whether it has 12 bits a channel.</summary>
+    /// <summary>Returns whether the sample precision is 12 bits.</summary>
     public static bool IsDeep(ReadOnlySpan<byte> bytes)
     {
         var reader = new ByteReader(bytes);
@@ -44,13 +44,13 @@ internal static class JpegHeader
 
     private static ProbeOutcome Frame(ByteReader reader, byte marker, int position)
     {
-        if (!IsDecodable(marker)) return ProbeOutcome.Unsupported("JPEG of a hierarchical or arithmetic lossless kind");
+        if (!IsDecodable(marker)) return ProbeOutcome.Unsupported("Hierarchical or arithmetic-coded lossless JPEG");
         if (!reader.TryUInt16(position + 3, out var height) || !reader.TryUInt16(position + 5, out var width))
             return ProbeOutcome.CutShort(ImageFormat.Jpeg);
         if (reader.TryByte(position + 2, out var bits) && !IsReadWith(bits, marker))
-            return ProbeOutcome.UnsupportedKind($"JPEG with {bits} bits a channel", "save it with 8");
+            return ProbeOutcome.UnsupportedKind($"JPEG with {bits} bits per channel", "save the image as 8-bit");
         var scans = CountScans(reader, Skip(reader, position));
-        if (scans == 0) return ProbeOutcome.Damaged("The JPEG data ends before its first scan.");
+        if (scans == 0) return ProbeOutcome.Damaged("The JPEG file ends before its first scan.");
         var outcome = ProbeOutcome.Of(ImageFormat.Jpeg, width, height, 1, marker is ProgressiveFrame or 0xCA, scans);
         return marker == LosslessFrame && outcome.Header is { } header
             ? outcome with { Header = header with { Lossless = true } }
@@ -72,7 +72,9 @@ internal static class JpegHeader
         return scans;
     }
 
-    /// <summary>Moves past the next marker; a stuffed zero (FF 00) and fill bytes (FF FF) are none.</summary>
+    /// <summary>
+    /// Advances past the next marker and returns its code. Skips stuffed zeros (FF 00) and fill bytes (FF FF).
+    /// </summary>
     internal static byte? NextMarker(ReadOnlySpan<byte> bytes, ref int position)
     {
         while (position < bytes.Length)
@@ -88,18 +90,22 @@ internal static class JpegHeader
         return null;
     }
 
-    /// <summary>The position after a segment, whose length counts itself; the end when it is cut.</summary>
+    /// <summary>
+    /// Returns the position after a segment, or the end of the data if the segment is truncated. The segment length
+    /// includes the length field.
+    /// </summary>
     private static int Skip(ByteReader reader, int position) => reader.TryUInt16(position, out var length)
         ? Math.Min(position + Math.Max((int)length, 2), reader.Length)
         : reader.Length;
 
-    /// <summary>
-    /// Markers without a segment: restart, start of image, and the temporary one of arithmetic coding.
-    /// </summary>
+    /// <summary>Returns whether a marker stands alone, without a segment: RSTn, SOI or TEM.</summary>
     internal static bool IsBare(byte marker) => marker is (>= 0xD0 and <= 0xD8) or 0x01;
 
     internal static bool IsFrameHeader(byte marker) => marker is >= 0xC0 and <= 0xCF and not (0xC4 or 0xC8 or 0xCC);
 
-    /// <summary>Baseline, extended, progressive, lossless, and the first two of those with arithmetic coding.</summary>
+    /// <summary>
+    /// Returns whether the frame type is supported: baseline, extended sequential, progressive or lossless with Huffman
+    /// coding, or extended sequential or progressive with arithmetic coding.
+    /// </summary>
     private static bool IsDecodable(byte marker) => marker is (>= 0xC0 and <= 0xC3) or 0xC9 or 0xCA;
 }

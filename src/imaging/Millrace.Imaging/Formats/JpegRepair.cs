@@ -1,8 +1,8 @@
 namespace Millrace.Imaging.Formats;
 
 /// <summary>
-/// Puts right what cameras and programs write into JPEGs and viewers overlook, though libjpeg warns of it: so that a
-/// warning that is left means missing or broken pixels. No byte of pixels is touched.
+/// Repairs harmless JPEG defects that viewers ignore but libjpeg warns about, so that any remaining warning indicates
+/// missing or corrupt pixels. The entropy-coded data is not modified.
 /// </summary>
 public static class JpegRepair
 {
@@ -17,12 +17,11 @@ public static class JpegRepair
     private const int AdobeTransform = ApplicationBody + 11;
 
     /// <summary>
-    /// Drops stray bytes between segments, corrects the ranges that a sequential scan names, version and transform that
-    /// no standard knows, and adds an end marker where the file does not end with one. Zeros that a broken download
-    /// left behind the pixels are dropped too: they would decode to a grey rest.
+    /// Removes stray bytes between segments, corrects the spectral selection of sequential scans, replaces invalid JFIF
+    /// versions and Adobe color transforms, and appends a missing EOI marker. Also removes trailing zeros left by an
+    /// interrupted download, which would decode as a gray area.
     /// </summary>
-    /// <param name="jpeg">The whole file.</param>
-    /// <returns>The same array where there is nothing to do; else a new one.</returns>
+    /// <returns>A repaired copy, or the same array if no repair is needed.</returns>
     public static byte[] Apply(byte[] jpeg)
     {
         List<Range> kept = [new(0, MarkerBytes)];
@@ -44,7 +43,7 @@ public static class JpegRepair
         return Join(repaired, kept, hasEnd ? [] : [0xFF, JpegHeader.EndOfImage]);
     }
 
-    /// <returns>False where there is no whole header before a scan: libjpeg says what is wrong.</returns>
+    /// <returns>False if the header before the first scan is incomplete. libjpeg then reports the error.</returns>
     private static bool ReadHeader(byte[] jpeg, List<Range> kept, List<(int At, byte Value)> wrong)
     {
         var (position, frame, adobe) = (MarkerBytes, default(byte), -1);
@@ -76,7 +75,8 @@ public static class JpegRepair
         return position <= jpeg.Length;
     }
 
-    // Its length follows from its components: where it does not, what comes behind is part of it.
+    // The length of a frame header must match its component count. Otherwise, the bytes after it may be part of the
+    // header and must not be removed as stray bytes.
     private static bool IsWholeFrame(byte[] jpeg, int start, int end) =>
         new ByteReader(jpeg).TryByte(start + FrameComponents, out var count) && end - start == FrameBytes(count);
 
@@ -95,7 +95,7 @@ public static class JpegRepair
 
     private static int FrameBytes(int components) => FrameComponents + 1 + (3 * components);
 
-    // What libjpeg takes an unknown one for: YCbCr of three colours, YCCK of four.
+    // Replaces an unknown color transform with the one libjpeg assumes: YCbCr for three components, YCCK for four.
     private static void JudgeTransform(byte[] jpeg, int adobe, int scan, List<(int At, byte Value)> wrong)
     {
         var reader = new ByteReader(jpeg);
@@ -105,8 +105,8 @@ public static class JpegRepair
     }
 
     /// <summary>
-    /// A sequential scan has all coefficients, 0 to 63; Samsung's phones say that it has the first. Where the first
-    /// scan is right, so are the others.
+    /// Corrects the spectral selection of sequential scans, which must be 0 to 63. Samsung phones declare only the
+    /// first coefficient. If the first scan is correct, the others are assumed to be correct too.
     /// </summary>
     private static void JudgeScans(byte[] jpeg, int start, List<(int At, byte Value)> wrong)
     {
@@ -126,7 +126,8 @@ public static class JpegRepair
         }
     }
 
-    // Behind a scan's header stand its pixels, whatever those are; behind a table the next marker has to.
+    // Any bytes after a scan header are entropy-coded data and are retained. Any other segment must be followed
+    // directly by a marker, so bytes in between are removed.
     private static void KeepScans(byte[] jpeg, Range scans, List<Range> kept)
     {
         var hasFurther = HasFurtherScans(jpeg, kept);
@@ -147,7 +148,7 @@ public static class JpegRepair
         kept.Add(start..last);
     }
 
-    // Progressive, or colour by colour. The last segment that is kept is the first scan's header.
+    // Progressive and non-interleaved images have multiple scans. The last retained segment is the first scan header.
     private static bool HasFurtherScans(byte[] jpeg, List<Range> kept) =>
         kept.Exists(segment => jpeg[segment.Start.Value + 1] is 0xC2 or 0xCA)
         || new ByteReader(jpeg).Holds(kept[^1].Start.Value + ApplicationBody, [1]);

@@ -1,25 +1,24 @@
 namespace Millrace.Imaging.Formats;
 
 /// <summary>
-/// Reads the sides of a JPEG XL from the first bits of its codestream (ISO/IEC 18181-1), which stands by itself or in
-/// boxes. Always one frame: of an animation the first is read.
+/// Reads the dimensions of a JPEG XL image from the start of its codestream (ISO/IEC 18181-1), with or without a
+/// container. The frame count is always 1 because only the first frame of an animation is decoded.
 /// </summary>
 internal static class JxlHeader
 {
     private const int BoxesCap = 1024;
 
-    // Bits of a side, by two bits before it.
+    // The bit width of a dimension, indexed by the preceding two-bit selector.
     private static ReadOnlySpan<byte> SideBits => [9, 13, 18, 30];
 
-    // Width for height, by three bits; none is the first.
+    // The aspect ratios, indexed by a three-bit field. Index 0 means that the width is stored explicitly.
     private static readonly (uint Width, uint Height)[] Ratios =
         [(0, 1), (1, 1), (12, 10), (4, 3), (3, 2), (16, 9), (5, 4), (2, 1)];
 
-    /// <summary>Whether the bytes begin as a codestream or as a file of boxes does.</summary>
+    /// <summary>Returns whether the data starts with the codestream signature or the container signature.</summary>
     public static bool Recognises(ReadOnlySpan<byte> bytes) =>
         bytes is [0xFF, 0x0A, ..] || bytes.StartsWith((ReadOnlySpan<byte>)[0, 0, 0, 12, .. "JXL "u8]);
 
-    /// <summary>Reads the sides.</summary>
     public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
     {
         var codestream = Codestream(bytes);
@@ -35,8 +34,8 @@ internal static class JxlHeader
     }
 
     /// <summary>
-    /// Whether there is more than the colours, which transparency may be; also where that stands behind what is not
-    /// looked at.
+    /// Returns whether the image may have extra channels, such as alpha. Also returns true if the channel count follows
+    /// fields that this parser does not read.
     /// </summary>
     public static bool HasMoreChannels(ReadOnlySpan<byte> bytes)
     {
@@ -50,7 +49,7 @@ internal static class JxlHeader
         if (isUsual) return false;
         if (bits.Take(1) == 1)
         {
-            // The turn, then whether other sides, a preview and an animation follow.
+            // Skip the orientation, then read the flags for intrinsic size, preview and animation.
             bits.Take(3);
             if (bits.Take(3) != 0) return true;
         }
@@ -69,7 +68,9 @@ internal static class JxlHeader
     private static long Side(ref BitReader bits, bool isSmall) =>
         isSmall ? (bits.Take(5) + 1) * 8 : bits.Take(SideBits[(int)bits.Take(2)]) + 1;
 
-    /// <summary>A codestream in parts has its beginning in the first, after four bytes with a number.</summary>
+    /// <summary>
+    /// Finds the start of the codestream. A split codestream starts in the first jxlp box, after a four-byte index.
+    /// </summary>
     private static ReadOnlySpan<byte> Codestream(ReadOnlySpan<byte> bytes)
     {
         if (bytes is [0xFF, ..]) return bytes;
@@ -82,7 +83,7 @@ internal static class JxlHeader
         return [];
     }
 
-    /// <summary>Takes bits from the lowest of each byte on; zeros past the end.</summary>
+    /// <summary>Reads bits, least significant first. Returns zeros after the end of the data.</summary>
     private ref struct BitReader(ReadOnlySpan<byte> bytes)
     {
         private readonly ReadOnlySpan<byte> _bytes = bytes;

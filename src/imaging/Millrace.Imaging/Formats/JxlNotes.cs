@@ -2,19 +2,22 @@ using System.IO.Compression;
 
 namespace Millrace.Imaging.Formats;
 
-/// <summary>What a JPEG XL in boxes says beside its pixels (ISO/IEC 18181-2), packed or not.</summary>
+/// <summary>
+/// Reads metadata boxes from a JPEG XL container (ISO/IEC 18181-2), including Brotli-compressed boxes.
+/// </summary>
 public static class JxlNotes
 {
     private const int BoxesCap = 1024;
     private const int KindBytes = 4;
     private const int BytesMax = 4 * 1024 * 1024;
 
-    /// <summary>The content of the first box of a kind; null when there is none, or it is too large.</summary>
-    /// <param name="bytes">The whole encoded image.</param>
-    /// <param name="kind">Four letters: <c>Exif</c>, or <c>xml</c> and a blank.</param>
+    /// <summary>
+    /// Returns the content of the first box of the given type, or null if it is missing or too large.
+    /// </summary>
+    /// <param name="kind">The four-character box type: <c>Exif</c>, or <c>xml</c> followed by a space.</param>
     public static byte[]? Find(ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> kind)
     {
-        // A codestream alone has no boxes.
+        // A bare codestream has no boxes.
         if (bytes is [0xFF, ..]) return null;
         var walk = new BoxWalk(bytes, BoxesCap);
         while (walk.TryNext(out var box))

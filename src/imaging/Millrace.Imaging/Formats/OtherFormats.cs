@@ -3,14 +3,12 @@ using System.Text;
 
 namespace Millrace.Imaging.Formats;
 
-/// <summary>
-/// Names what is sent by mistake or on purpose and is not read, so that a refusal says what was found.
-/// </summary>
+/// <summary>Identifies common unsupported file types so that the error message can name the type.</summary>
 internal static class OtherFormats
 {
     private const int TextWindow = 1024;
 
-    /// <summary>Magic bytes at the beginning, longest first where two begin alike.</summary>
+    /// <summary>File signatures. If two share a prefix, the longer one comes first.</summary>
     private static readonly (byte[] Magic, string Name)[] Known =
     [
         ("%!PS"u8.ToArray(), "PostScript (PS, EPS)"),
@@ -35,13 +33,13 @@ internal static class OtherFormats
         ([0x1F, 0x8B], "gzip"),
         ("7z"u8.ToArray(), "7z"),
         ("Rar!"u8.ToArray(), "RAR"),
-        ([0x7F, .. "ELF"u8], "A program"),
-        ("MZ"u8.ToArray(), "A program"),
+        ([0x7F, .. "ELF"u8], "An executable file"),
+        ("MZ"u8.ToArray(), "An executable file"),
     ];
 
     private static readonly SearchValues<byte> Whitespace = SearchValues.Create(" \t\r\n"u8);
 
-    /// <summary>The subject of "… is not read": a format's name, or what little can be said.</summary>
+    /// <summary>Returns a description of the file type, for use as the subject of "… is not supported".</summary>
     public static string NameOf(ReadOnlySpan<byte> bytes)
     {
         foreach (var (magic, name) in Known)
@@ -55,7 +53,7 @@ internal static class OtherFormats
     private static bool IsNetpbm(ReadOnlySpan<byte> bytes) =>
         bytes is [(byte)'P', >= (byte)'1' and <= (byte)'7', var next, ..] && Whitespace.Contains(next);
 
-    /// <summary>SVG, HTML, other XML or plain text; null when the bytes are no text.</summary>
+    /// <summary>Returns "HTML", "XML" or "Text", or null if the data is not text.</summary>
     private static string? Text(ReadOnlySpan<byte> bytes)
     {
         if (bytes is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..]) return "Text";

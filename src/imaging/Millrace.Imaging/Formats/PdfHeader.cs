@@ -4,9 +4,9 @@ using System.Text;
 namespace Millrace.Imaging.Formats;
 
 /// <summary>
-/// Reads the size of a PDF's pages in points, 1/72 inch, each of which is a pixel where a transform names no size. It
-/// is that of the first media box that stands in plain text; newer files compress it, and are told to be of letter
-/// size. The kernel asks the page itself before it draws.
+/// Reads the page size of a PDF in points (1/72 inch). One point becomes one pixel unless the transform specifies a
+/// size. The size comes from the first uncompressed MediaBox; files that compress it are reported as US Letter. The
+/// kernel reads the actual page size before rendering.
 /// </summary>
 internal static class PdfHeader
 {
@@ -14,10 +14,8 @@ internal static class PdfHeader
     private const int LetterWidth = 612;
     private const int LetterHeight = 792;
 
-    /// <summary>Whether the bytes begin as a PDF does.</summary>
     public static bool Recognises(ReadOnlySpan<byte> bytes) => bytes.StartsWith("%PDF-"u8);
 
-    /// <summary>Reads the size of a page.</summary>
     public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
     {
         var (width, height) = MediaBox(bytes) ?? (LetterWidth, LetterHeight);

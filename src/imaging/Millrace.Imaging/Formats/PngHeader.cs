@@ -1,8 +1,9 @@
 namespace Millrace.Imaging.Formats;
 
 /// <summary>
-/// Reads the IHDR chunk of a PNG, which must be its first. No other chunk is looked at, so bombs in text, profile or
-/// animation chunks cost nothing here; an animated PNG counts as one frame, as libvips reads its default image alone.
+/// Reads the IHDR chunk, which must be the first chunk of a PNG, and the color chunks. Nothing is decompressed, so
+/// decompression bombs in text, profile or animation chunks have no effect here. Frames are counted by
+/// <see cref="AnimatedPngHeader"/>.
 /// </summary>
 internal static class PngHeader
 {
@@ -12,24 +13,24 @@ internal static class PngHeader
     private const int ChunksCap = 1024;
     private const double Scale = 100_000;
 
-    /// <summary>Reads sides and interlacing.</summary>
+    /// <summary>Reads the dimensions and the interlace method.</summary>
     public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
     {
         var reader = new ByteReader(bytes);
         if (reader.Length < HeaderEnd) return ProbeOutcome.CutShort(ImageFormat.Png);
         if (!reader.Holds(8, [0, 0, 0, 13, (byte)'I', (byte)'H', (byte)'D', (byte)'R']))
-            return ProbeOutcome.Damaged("The PNG data does not begin with an IHDR chunk.");
+            return ProbeOutcome.Damaged("The PNG file does not begin with an IHDR chunk.");
         reader.TryUInt32(16, out var width);
         reader.TryUInt32(20, out var height);
         reader.TryByte(28, out var interlace);
         return interlace > 1
-            ? ProbeOutcome.Damaged("The PNG header names an interlacing that does not exist.")
+            ? ProbeOutcome.Damaged("The PNG header specifies an invalid interlace method.")
             : ProbeOutcome.Of(ImageFormat.Png, width, height, progressive: interlace == 1);
     }
 
     /// <summary>
-    /// What chunks before the pixels say of colours; null where that is sRGB or nothing, or an ICC profile says it. Of
-    /// several the latest standard counts: cICP, then iCCP, sRGB, and gAMA with cHRM.
+    /// Reads the color encoding from the chunks before the pixel data. Returns null if the encoding is sRGB,
+    /// unspecified, or defined by an ICC profile. The order of precedence is cICP, iCCP, sRGB, and then gAMA with cHRM.
     /// </summary>
     public static ColorCoding? Color(ReadOnlySpan<byte> bytes)
     {
@@ -62,14 +63,14 @@ internal static class PngHeader
     private static double? Raised(ReadOnlySpan<byte> body) =>
         new ByteReader(body).TryUInt32(0, out var raised) ? raised / Scale : null;
 
-    // White stands first.
+    // The cHRM chunk stores the white point first.
     private static Chromaticities? Places(ReadOnlySpan<byte> body)
     {
         var reader = new ByteReader(body);
         Span<double> places = stackalloc double[8];
         for (var i = 0; i < places.Length; i++)
         {
-            // A y of 0 would be endlessly bright.
+            // A y coordinate of 0 would cause a division by zero in the conversion to XYZ.
             if (!reader.TryUInt32(i * 4, out var place) || (place == 0 && i % 2 == 1)) return null;
             places[i] = place / Scale;
         }

@@ -1,47 +1,49 @@
 namespace Millrace.Imaging.Formats;
 
-/// <summary>
-/// What <see cref="HeaderProbe"/> made of some bytes: a header, or a failure with its reason; never both.
-/// </summary>
-/// <param name="Header">What the bytes claim; null when it failed.</param>
-/// <param name="Failure">Why there is none; null when there is one.</param>
-/// <param name="Reason">One sentence for the caller, without internals; empty when there is a header.</param>
+/// <summary>The result of <see cref="HeaderProbe"/>: either a header or a failure with a reason.</summary>
+/// <param name="Header">The header, or null on failure.</param>
+/// <param name="Failure">The failure, or null on success.</param>
+/// <param name="Reason">An error message for the client, without internal details. Empty on success.</param>
 public readonly record struct ProbeOutcome(ImageHeader? Header, ProbeFailure? Failure, string Reason)
 {
-    /// <summary>A header, if its sides can be: sides of 0 pixels, or of more than an int holds, are damage.</summary>
+    /// <summary>
+    /// Creates a successful result, or a failure if a dimension is less than 1 or does not fit in an int.
+    /// </summary>
     internal static ProbeOutcome Of(
         ImageFormat format, long width, long height, int frames = 1, bool progressive = false, int scans = 1) =>
         width is < 1 or > int.MaxValue || height is < 1 or > int.MaxValue
-            ? Damaged($"The {format.Title()} header claims {width} × {height} pixels, which no image has.")
+            ? Damaged($"The {format.Title()} header declares invalid dimensions of {width} × {height} pixels.")
             : new(new(format, (int)width, (int)height, frames, progressive, scans), null, "");
 
-    /// <summary>The type is one that is read, its header is not right.</summary>
+    /// <summary>Creates a failure for a supported format with an invalid header.</summary>
     internal static ProbeOutcome Damaged(string reason) => new(null, ProbeFailure.Damaged, reason);
 
-    /// <summary>The bytes end before the header does.</summary>
+    /// <summary>Creates a failure for a truncated header.</summary>
     internal static ProbeOutcome CutShort(ImageFormat format) =>
-        Damaged($"The {format.Title()} data ends within its header.");
+        Damaged($"The {format.Title()} header is truncated.");
 
-    /// <summary>The type is one that is read, but not in this kind.</summary>
-    /// <param name="what">Which kind.</param>
-    /// <param name="instead">What to do, after a semicolon.</param>
+    /// <summary>Creates a failure for an unsupported variant of a supported format.</summary>
+    /// <param name="what">A description of the variant.</param>
+    /// <param name="instead">The suggested fix, which follows a semicolon in the message.</param>
     internal static ProbeOutcome UnsupportedKind(string what, string instead) =>
-        new(null, ProbeFailure.UnsupportedFormat, $"{what} is not read; {instead}.");
+        new(null, ProbeFailure.UnsupportedFormat, $"{what} is not supported; {instead}.");
 
-    /// <summary>The bytes are something else.</summary>
-    internal static ProbeOutcome Unsupported(string what) =>
-        new(null, ProbeFailure.UnsupportedFormat, $"{what} is not read; {ImageFormats.Titles} are.");
+    /// <summary>Creates a failure for an unsupported format.</summary>
+    internal static ProbeOutcome Unsupported(string what) => new(
+        null,
+        ProbeFailure.UnsupportedFormat,
+        $"{what} is not supported. The supported formats are {ImageFormats.Titles}.");
 }
 
-/// <summary>Why there is no header.</summary>
+/// <summary>The reasons a header cannot be read.</summary>
 public enum ProbeFailure
 {
-    /// <summary>There are no bytes.</summary>
+    /// <summary>The input is empty.</summary>
     Empty,
 
-    /// <summary>The bytes are of no format that is read; the reason names theirs where it is known.</summary>
+    /// <summary>The format is not supported. The error message names the format if it is recognized.</summary>
     UnsupportedFormat,
 
-    /// <summary>The header is cut short, contradicts itself or claims no pixels.</summary>
+    /// <summary>The header is truncated, is inconsistent, or declares an empty image.</summary>
     Damaged,
 }

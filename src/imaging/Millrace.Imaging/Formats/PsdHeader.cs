@@ -1,13 +1,12 @@
 namespace Millrace.Imaging.Formats;
 
-/// <summary>Reads the sides of a Photoshop document, in its small form (PSD) or its large one (PSB).</summary>
+/// <summary>Reads the dimensions of a Photoshop document in the standard (PSD) or large (PSB) format.</summary>
 internal static class PsdHeader
 {
-    /// <summary>Whether the bytes begin as a document of version 1 or 2 does.</summary>
+    /// <summary>Returns whether the data starts with the signature of a version 1 or version 2 document.</summary>
     public static bool Recognises(ReadOnlySpan<byte> bytes) =>
         bytes.StartsWith("8BPS\0"u8) && bytes is [_, _, _, _, _, 1 or 2, ..];
 
-    /// <summary>Reads the sides.</summary>
     public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
     {
         var reader = new ByteReader(bytes);

@@ -4,12 +4,12 @@ using System.Text;
 namespace Millrace.Imaging.Formats;
 
 /// <summary>
-/// Reads the size of an SVG from its root element, in CSS pixels: width and height, or the view box where those are
-/// missing or parts of a page. The kernel asks the drawing itself before it draws.
+/// Reads the size of an SVG in CSS pixels from the root element. Uses the width and height attributes, or the viewBox
+/// if they are missing or are percentages. The kernel determines the actual size before rendering.
 /// </summary>
 internal static class SvgHeader
 {
-    // Editors write long comments and tables of entities before the root.
+    // Editors can write long comments and entity declarations before the root element.
     private const int Window = 64 * 1024;
     private const int DefaultWidth = 300;
     private const int DefaultHeight = 150;
@@ -20,13 +20,12 @@ internal static class SvgHeader
         ("ex", 8), ("", 1),
     ];
 
-    // What may stand before the root, by how it begins and ends.
+    // The start and end delimiters of the constructs that can precede the root element.
     private static readonly (string Start, string End)[] Prolog = [("<!--", "-->"), ("<?", "?>"), ("<!", ">")];
 
-    /// <summary>Whether the first element is one named svg.</summary>
+    /// <summary>Returns whether the root element is <c>svg</c>.</summary>
     public static bool Recognises(ReadOnlySpan<byte> bytes) => Root(bytes) is not null;
 
-    /// <summary>Reads the size.</summary>
     public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
     {
         var root = Root(bytes) ?? "";
@@ -42,7 +41,9 @@ internal static class SvgHeader
 
     private static long Side(double length) => (long)Math.Clamp(Math.Ceiling(length), 1, uint.MaxValue);
 
-    /// <summary>The attributes of the root element; null when that is no svg, or there is none.</summary>
+    /// <summary>
+    /// Returns the text after the name of the root element, or null if the root element is not <c>svg</c>.
+    /// </summary>
     private static string? Root(ReadOnlySpan<byte> bytes)
     {
         var start = bytes.IndexOfAnyExcept(" \t\r\n"u8);
@@ -70,7 +71,7 @@ internal static class SvgHeader
         foreach (var (start, end) in Prolog)
         {
             if (!text.StartsWith(start, StringComparison.Ordinal)) continue;
-            // A document type may declare entities, in brackets.
+            // A document type declaration can contain entity declarations in square brackets.
             var from = start == "<!" && text.IndexOfAny(['[', '>']) is >= 0 and var first && text[first] == '['
                 ? text.IndexOf(']', first)
                 : 0;
@@ -80,7 +81,7 @@ internal static class SvgHeader
         return null;
     }
 
-    /// <summary>The value of the root's attribute of that name; empty where it has none.</summary>
+    /// <summary>Returns the value of an attribute of the root element, or an empty string if it is missing.</summary>
     private static string Attribute(string tag, string name)
     {
         var at = 0;
@@ -95,7 +96,7 @@ internal static class SvgHeader
         return "";
     }
 
-    /// <summary>Null for what is missing, no length, or a part of something.</summary>
+    /// <summary>Converts a length to pixels. Returns null if the value is missing, invalid or a percentage.</summary>
     private static double? Length(string text)
     {
         var trimmed = text.Trim();

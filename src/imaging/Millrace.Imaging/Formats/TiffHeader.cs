@@ -1,8 +1,9 @@
 namespace Millrace.Imaging.Formats;
 
 /// <summary>
-/// Reads a classic TIFF in either byte order: the sides of its first page, and the number of its pages up to
-/// <see cref="HeaderProbe.FramesCap"/>. libvips takes several pages together only when all have the first one's sides.
+/// Reads the header of a classic TIFF in either byte order: the dimensions of the first page, and the page count up to
+/// <see cref="HeaderProbe.FramesCap"/>. libvips loads multiple pages together only if they all have the same
+/// dimensions.
 /// </summary>
 internal static class TiffHeader
 {
@@ -12,7 +13,7 @@ internal static class TiffHeader
     private const ushort Short = 3;
     private const ushort Long = 4;
 
-    /// <summary>Reads the first directory, then follows the chain of the others.</summary>
+    /// <summary>Reads the first directory and counts the remaining directories.</summary>
     public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
     {
         var reader = new ByteReader(bytes, littleEndian: bytes[0] == (byte)'I');
@@ -22,13 +23,15 @@ internal static class TiffHeader
         if (Side(reader, first, entries, WidthTag) is not { } width) return Missing("width");
         if (Side(reader, first, entries, HeightTag) is not { } height) return Missing("height");
         if (Unsupported(TiffLayout.Read(bytes)) is { } kind)
-            return ProbeOutcome.UnsupportedKind(kind, "save it as RGB with LZW, Deflate or no compression");
+            return ProbeOutcome.UnsupportedKind(kind, "save the image as RGB with LZW, Deflate or no compression");
         return CountPages(reader, first) is { } pages
             ? ProbeOutcome.Of(ImageFormat.Tiff, width, height, pages)
-            : ProbeOutcome.Damaged("The pages of the TIFF data form a loop.");
+            : ProbeOutcome.Damaged("The page directories of the TIFF file form a loop.");
     }
 
-    /// <summary>What this libtiff was built without, by name; null where it can read it.</summary>
+    /// <summary>
+    /// Describes a feature that the bundled libtiff does not support, or returns null if the image is readable.
+    /// </summary>
     private static string? Unsupported(TiffLayout? layout) => layout switch
     {
         { Compression: 34712 or 33003 or 33005 } => "TIFF data compressed as JPEG 2000",
@@ -38,15 +41,16 @@ internal static class TiffHeader
         { Compression: 34661 or 34715 } => "TIFF data compressed with JBIG",
         { Compression: 50002 or 52546 } => "TIFF data compressed as JPEG XL",
         { Photometric: TiffPhotometric.YCbCr, IsPlanar: true, IsSubsampled: true, IsJpeg: false } =>
-            "TIFF data in YCbCr planes of different sizes",
+            "TIFF data with subsampled planar YCbCr",
         _ => null,
     };
 
     private static ProbeOutcome Missing(string side) =>
-        ProbeOutcome.Damaged($"The first page of the TIFF data states no {side}.");
+        ProbeOutcome.Damaged($"The first page of the TIFF file does not specify a {side}.");
 
     /// <summary>
-    /// The value of the first entry with that tag, as in libtiff; null when it is absent or no number.
+    /// Returns the value of the first entry with the given tag, as libtiff does. Returns null if the tag is missing or
+    /// is not an integer.
     /// </summary>
     private static uint? Side(ByteReader reader, long directory, int entries, ushort wanted)
     {
@@ -66,8 +70,8 @@ internal static class TiffHeader
     }
 
     /// <summary>
-    /// Null when the chain loops. Found as Brent does, without memory: one earlier directory is held against each new
-    /// one, and moved forward at every power of two.
+    /// Counts the pages, or returns null if the directory chain has a cycle. Uses Brent's cycle detection, which needs
+    /// constant memory: each directory is compared with a saved one, which is replaced at every power of two.
     /// </summary>
     private static int? CountPages(ByteReader reader, uint first)
     {
@@ -82,7 +86,7 @@ internal static class TiffHeader
         return pages;
     }
 
-    /// <summary>Offset of the directory after this one; 0 at the end, and where the next one is not whole.</summary>
+    /// <summary>Returns the offset of the next directory, or 0 if there is none or it is truncated.</summary>
     private static uint Next(ByteReader reader, uint directory) =>
         reader.TryUInt16(directory, out var entries)
         && reader.TryUInt32(directory + 2L + (entries * EntrySize), out var next)

@@ -1,38 +1,39 @@
 namespace Millrace.Imaging.Formats;
 
-/// <summary>How the first page of a TIFF stores its pixels.</summary>
+/// <summary>The pixel layout of the first page of a TIFF.</summary>
 public sealed record TiffLayout
 {
     private const int EntrySize = 12;
     private const int ValuePlace = 8;
     private const ushort Short = 3;
 
-    /// <summary>Tag 258, of the first channel; default 1.</summary>
+    /// <summary>The bit depth of the first channel (tag 258). Default: 1.</summary>
     public int BitsPerSample { get; private init; } = 1;
 
-    /// <summary>Tag 259; default 1: none.</summary>
+    /// <summary>The compression scheme (tag 259). Default: 1, uncompressed.</summary>
     public int Compression { get; private init; } = 1;
 
-    /// <summary>Tag 262: what the numbers are; null where none says it.</summary>
+    /// <summary>The photometric interpretation (tag 262), or null if the tag is missing.</summary>
     public TiffPhotometric? Photometric { get; private init; }
 
-    /// <summary>Where the value of tag 262 stands in the file; 0 where there is none.</summary>
+    /// <summary>The file offset of the value of tag 262, or 0 if the tag is missing.</summary>
     public int PhotometricAt { get; private init; }
 
-    /// <summary>Whether each channel stands by itself.</summary>
+    /// <summary>Whether each channel is stored in a separate plane.</summary>
     public bool IsPlanar { get; private init; }
 
-    /// <summary>Whether colours have fewer pixels than brightness, which only YCbCr has. Its default.</summary>
+    /// <summary>Whether chroma is subsampled. Applies only to YCbCr, where subsampling is the default.</summary>
     public bool IsSubsampled { get; private init; } = true;
 
-    /// <summary>Whether pixels have more than their colours: transparency, selections.</summary>
+    /// <summary>Whether pixels have extra samples, such as alpha or selection masks.</summary>
     public bool HasMoreChannels { get; private init; }
 
-    /// <summary>Whether pixels are JPEG data, of which its decoder makes RGB.</summary>
+    /// <summary>Whether the pixels are JPEG-compressed, in which case the decoder converts them to RGB.</summary>
     public bool IsJpeg => Compression is 6 or 7;
 
-    /// <summary>Reads the first directory; null where it is not whole, and of a BigTIFF.</summary>
-    /// <param name="tiff">The whole file.</param>
+    /// <summary>
+    /// Reads the first directory. Returns null if the directory is truncated or the file is a BigTIFF.
+    /// </summary>
     public static TiffLayout? Read(ReadOnlySpan<byte> tiff)
     {
         if (tiff.Length < 8 || BigTiffHeader.Recognises(tiff)) return null;
@@ -60,7 +61,7 @@ public sealed record TiffLayout
         _ => this,
     };
 
-    // More than two numbers stand elsewhere.
+    // More than two values do not fit in the entry, so the entry contains an offset instead.
     private static int Bits(ByteReader reader, ushort value, long place) =>
         reader.TryUInt32(place - 4, out var count) && count > 2
             && reader.TryUInt32(place, out var elsewhere) && reader.TryUInt16(elsewhere, out var first)
@@ -68,18 +69,18 @@ public sealed record TiffLayout
             : value;
 }
 
-/// <summary>What the numbers of a TIFF are; those that are treated in a way of their own.</summary>
+/// <summary>The TIFF photometric interpretations that need special handling.</summary>
 public enum TiffPhotometric
 {
     /// <summary>Red, green and blue.</summary>
     Rgb = 2,
 
-    /// <summary>Brightness and two differences of colour.</summary>
+    /// <summary>Luma and two chroma channels.</summary>
     YCbCr = 6,
 
     /// <summary>CIE L*a*b* with signed a* and b*.</summary>
     CieLab = 8,
 
-    /// <summary>CIE L*a*b* as ICC profiles have it.</summary>
+    /// <summary>CIE L*a*b* in the ICC encoding, with unsigned a* and b*.</summary>
     IccLab = 9,
 }

@@ -1,8 +1,6 @@
 namespace Millrace.Imaging.Formats;
 
-/// <summary>
-/// Reads a WebP: lossy (VP8), lossless (VP8L) or extended (VP8X), of which an animation's frames are counted.
-/// </summary>
+/// <summary>Reads the header of a lossy (VP8), lossless (VP8L) or extended (VP8X) WebP.</summary>
 internal static class WebpHeader
 {
     private const int FirstChunk = 12;
@@ -10,7 +8,7 @@ internal static class WebpHeader
     private const byte AnimationFlag = 0x02;
 
     /// <summary>
-    /// Reads the first chunk; of an animation, walks the others up to <see cref="HeaderProbe.FramesCap"/>.
+    /// Reads the first chunk. For an animation, also counts the frames, up to <see cref="HeaderProbe.FramesCap"/>.
     /// </summary>
     public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
     {
@@ -20,7 +18,7 @@ internal static class WebpHeader
         if (reader.Holds(FirstChunk, "VP8L"u8)) return Lossless(reader);
         return reader.Holds(FirstChunk, "VP8 "u8)
             ? Lossy(reader)
-            : ProbeOutcome.Damaged("The WebP data does not begin with an image chunk.");
+            : ProbeOutcome.Damaged("The WebP file does not begin with an image chunk.");
     }
 
     private static ProbeOutcome Lossy(ByteReader reader)
@@ -40,7 +38,7 @@ internal static class WebpHeader
         if (!reader.TryUInt32(signature + 1, out var sides)) return ProbeOutcome.CutShort(ImageFormat.Webp);
         return reader.Holds(signature, [0x2F])
             ? ProbeOutcome.Of(ImageFormat.Webp, (sides & 0x3FFF) + 1, ((sides >> 14) & 0x3FFF) + 1)
-            : ProbeOutcome.Damaged("The lossless WebP data lacks its signature.");
+            : ProbeOutcome.Damaged("The lossless WebP data has an invalid signature.");
     }
 
     private static ProbeOutcome Extended(ByteReader reader)

@@ -3,17 +3,16 @@ using System.Buffers.Binary;
 namespace Millrace.Imaging.Formats;
 
 /// <summary>
-/// Some programs count a WebP's own header in the size that it states, and libwebp waits for bytes that never come.
-/// What is really cut short stays so: its last chunk still says it.
+/// Corrects the RIFF size of a WebP. Some encoders wrongly include the RIFF header in the size, which makes libwebp
+/// treat the file as truncated. Real truncation is still detected from the size of the last chunk.
 /// </summary>
 public static class WebpRepair
 {
     private const int SizePlace = 4;
     private const int Head = 8;
 
-    /// <summary>States the size that the file has, where it claims more.</summary>
-    /// <param name="webp">The whole file.</param>
-    /// <returns>The same array where there is nothing to do; else a new one.</returns>
+    /// <summary>Sets the RIFF size to the actual size if the declared size is too large.</summary>
+    /// <returns>A repaired copy, or the same array if no repair is needed.</returns>
     public static byte[] Apply(byte[] webp)
     {
         if (webp.Length <= Head) return webp;

@@ -3,8 +3,8 @@ using System.Text;
 namespace Millrace.Imaging.Info;
 
 /// <summary>
-/// Writes a BlurHash (blurha.sh): a blurred picture in some twenty characters, as weights of cosines in linear light.
-/// Pure. Transparent pixels lie on white.
+/// Encodes a BlurHash (blurha.sh), a blurred placeholder of about 20 characters that consists of cosine coefficients in
+/// linear light. Transparent pixels are composited over white.
 /// </summary>
 public static class Blurhash
 {
@@ -13,10 +13,10 @@ public static class Blurhash
 
     private const int Steps = 19;
 
-    /// <summary>The text.</summary>
-    /// <param name="pixels">Few: time grows with them and the components.</param>
-    /// <param name="across">Components across, 1 to 9.</param>
-    /// <param name="down">Components down, 1 to 9.</param>
+    /// <summary>Computes the BlurHash of an image.</summary>
+    /// <param name="pixels">A small image. The cost is proportional to the number of pixels and components.</param>
+    /// <param name="across">The number of horizontal components, 1 to 9.</param>
+    /// <param name="down">The number of vertical components, 1 to 9.</param>
     public static string Of(PixelView pixels, int across, int down)
     {
         var light = Linear(pixels);
@@ -87,7 +87,7 @@ public static class Blurhash
         return (int)((light <= 0.0031308 ? light * 12.92 : 1.055 * Math.Pow(light, 1 / 2.4) - 0.055) * 255 + 0.5);
     }
 
-    // Small ones are told more finely.
+    // The square root gives small values finer quantization steps.
     private static int Step(double share) =>
         (int)Math.Clamp(Math.Floor(Math.Sign(share) * Math.Sqrt(Math.Abs(share)) * 9 + 9.5), 0, Steps - 1);
 

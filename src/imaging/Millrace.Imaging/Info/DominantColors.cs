@@ -1,12 +1,12 @@
 namespace Millrace.Imaging.Info;
 
 /// <summary>
-/// The colours by which a page is made to suit a picture: vibrant and muted ones, each in a light, a middle and a dark
-/// tone. Chosen from its palette by saturation, lightness and how many pixels are of a colour. Pure.
+/// Selects theme colors from an image: a vibrant and a muted color, each in a light, medium and dark variant. Colors
+/// are chosen from the image's palette by saturation, lightness and pixel count.
 /// </summary>
 public static class DominantColors
 {
-    // So many colours tell the tones of a photograph apart.
+    // The palette size, large enough to distinguish the tones of a photograph.
     private const int PaletteColors = 64;
     private const byte VisibleAlpha = 125;
     private const double SaturationWeight = 3;
@@ -19,16 +19,15 @@ public static class DominantColors
     private static readonly Tone Vibrant = new(0.35, 1, 1);
     private static readonly Tone Muted = new(0, 0.3, 0.4);
 
-    // In the order in which they choose: what one has taken is no other's.
+    // The targets in priority order. Each palette color is assigned to at most one target.
     private static readonly (string Name, Tone Saturation, Tone Lightness)[] Targets =
     [
         ("vibrant", Vibrant, Middle), ("light_vibrant", Vibrant, Light), ("dark_vibrant", Vibrant, Dark),
         ("muted", Muted, Middle), ("light_muted", Muted, Light), ("dark_muted", Muted, Dark),
     ];
 
-    /// <summary>Those that the picture has.</summary>
-    /// <param name="pixels">The picture.</param>
-    /// <param name="areAllMade">Whether those that it has not are made of the others.</param>
+    /// <summary>Returns the dominant colors by name.</summary>
+    /// <param name="areAllMade">Whether to derive missing variants from the ones that were found.</param>
     public static IReadOnlyDictionary<string, InfoColor> Of(PixelView pixels, bool areAllMade)
     {
         var swatches = Palette.Of(pixels, PaletteColors).Where(swatch => swatch.Color.A >= VisibleAlpha).ToList();
@@ -55,7 +54,7 @@ public static class DominantColors
             + PixelsWeight * swatch.Pixels / most;
     }
 
-    // Of the nearest kin: the same vividness first, then any.
+    // Derives each missing variant from a color in the same saturation range, or else from any color that was found.
     private static void Complete(Dictionary<string, Hsl> found)
     {
         var known = found.ToList();
@@ -67,7 +66,7 @@ public static class DominantColors
         }
     }
 
-    /// <summary>A range, and what in it is wanted most.</summary>
+    /// <summary>An allowed range and the preferred value within it.</summary>
     private readonly record struct Tone(double Least, double Target, double Most)
     {
         public bool Has(double value) => value >= Least && value <= Most;
@@ -75,7 +74,7 @@ public static class DominantColors
         public double Nearest(double value) => Math.Clamp(value, Least, Most);
     }
 
-    /// <summary>A colour by hue (0 to 6), saturation and lightness (0 to 1).</summary>
+    /// <summary>A color as hue (0 to 6), saturation (0 to 1) and lightness (0 to 1).</summary>
     private readonly record struct Hsl(double Hue, double Saturation, double Lightness)
     {
         public static Hsl Of(InfoColor color)

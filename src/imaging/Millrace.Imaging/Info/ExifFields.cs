@@ -3,18 +3,18 @@ using System.Text;
 namespace Millrace.Imaging.Info;
 
 /// <summary>
-/// EXIF as it is told: by the titles that libexif has for its fields, or by their names in the standard.
+/// Formats Exif fields for the info response, keyed by their libexif titles or by their standard tag names.
 /// </summary>
 public static class ExifFields
 {
     private const string Prefix = "exif-ifd";
 
-    // Of the thumbnail, not of the picture.
+    // IFD 1 describes the thumbnail, not the main image.
     private const char ThumbnailDirectory = '1';
 
     private const string Ascii = ", ASCII, ";
 
-    // Where a title is not the name with blanks.
+    // Titles that cannot be derived by inserting spaces into the tag name.
     private static readonly Dictionary<string, string> Titles = new(StringComparer.Ordinal)
     {
         ["Make"] = "Manufacturer",
@@ -53,13 +53,13 @@ public static class ExifFields
         ["GPSDateStamp"] = "GPS Date",
     };
 
-    /// <summary>Whether a field of libvips is one of these.</summary>
+    /// <summary>Returns whether a libvips metadata field is an Exif field of the main image.</summary>
     public static bool IsField(string name) => name.StartsWith(Prefix, StringComparison.Ordinal)
         && name.Length > Prefix.Length + 2 && name[Prefix.Length] != ThumbnailDirectory;
 
-    /// <summary>Title and text of each field.</summary>
-    /// <param name="fields">By libvips' names and in its texts.</param>
-    /// <param name="hasNames">Whether by the standard's names.</param>
+    /// <summary>Returns the display name and value of each Exif field.</summary>
+    /// <param name="fields">The field names and values, as libvips reports them.</param>
+    /// <param name="hasNames">Whether to use standard tag names instead of titles.</param>
     public static IReadOnlyDictionary<string, string> Read(
         IReadOnlyDictionary<string, string> fields, bool hasNames)
     {
@@ -73,7 +73,7 @@ public static class ExifFields
         return told;
     }
 
-    // libvips shows "raw (text, type, 1 components, 8 bytes)"; of a text, raw and text are one.
+    // libvips formats a field as "raw (text, type, 1 components, 8 bytes)". For ASCII fields, raw and text are equal.
     private static string TextOf(string shown)
     {
         var ascii = shown.LastIndexOf(Ascii, StringComparison.Ordinal);

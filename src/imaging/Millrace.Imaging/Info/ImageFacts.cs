@@ -4,57 +4,58 @@ using System.Text.Json.Serialization;
 namespace Millrace.Imaging.Info;
 
 /// <summary>
-/// What a kernel has found out of an image, as it answers it: JSON in the place of a picture. What was not asked for is
-/// null.
+/// Image metadata that the kernel returns as JSON instead of an image. Properties that were not requested are null.
 /// </summary>
 public sealed record ImageFacts
 {
-    /// <summary>EXIF's number for how the picture is to be turned, 1 to 8.</summary>
+    /// <summary>The Exif orientation, 1 to 8.</summary>
     public int Orientation { get; init; }
 
-    /// <summary>As libvips names it: <c>srgb</c>, <c>b-w</c>, <c>cmyk</c>.</summary>
+    /// <summary>The libvips color space name, such as <c>srgb</c>, <c>b-w</c> or <c>cmyk</c>.</summary>
     public string? ColorSpace { get; init; }
 
-    /// <summary>Channels.</summary>
+    /// <summary>The number of channels.</summary>
     public int? Bands { get; init; }
 
-    /// <summary>What a sample is: <c>uchar</c>, <c>ushort</c>.</summary>
+    /// <summary>The libvips sample format, such as <c>uchar</c> or <c>ushort</c>.</summary>
     public string? SampleFormat { get; init; }
 
-    /// <summary>Whether there is an alpha channel.</summary>
+    /// <summary>Whether the image has an alpha channel.</summary>
     public bool? HasAlpha { get; init; }
 
-    /// <summary>Whether any pixel lets light through.</summary>
+    /// <summary>Whether any pixel is not fully opaque.</summary>
     public bool? HasTransparency { get; init; }
 
-    /// <summary>The colours that make it up, the most frequent first.</summary>
+    /// <summary>The color palette, most frequent color first.</summary>
     public IReadOnlyList<InfoColor>? Palette { get; init; }
 
-    /// <summary>The average colour; null also where every pixel is transparent and these have no part in it.</summary>
+    /// <summary>
+    /// The average color. Also null if transparent pixels are excluded and all pixels are transparent.
+    /// </summary>
     public InfoColor? Average { get; init; }
 
-    /// <summary>By name.</summary>
+    /// <summary>The dominant colors by name.</summary>
     public IReadOnlyDictionary<string, InfoColor>? DominantColors { get; init; }
 
-    /// <summary>See blurha.sh.</summary>
+    /// <summary>The BlurHash string (see blurha.sh).</summary>
     public string? Blurhash { get; init; }
 
-    /// <summary>The bytes of a ThumbHash.</summary>
+    /// <summary>The ThumbHash bytes.</summary>
     public byte[]? Thumbhash { get; init; }
 
-    /// <summary>EXIF by libvips' names and in its texts.</summary>
+    /// <summary>The Exif field names and values, as libvips reports them.</summary>
     public IReadOnlyDictionary<string, string>? Exif { get; init; }
 
-    /// <summary>IPTC's block as it stands in the file, with or without Photoshop's around it.</summary>
+    /// <summary>The raw IPTC block, which may be wrapped in Photoshop image resources.</summary>
     public byte[]? Iptc { get; init; }
 
-    /// <summary>XMP's block: XML.</summary>
+    /// <summary>The raw XMP block, which is XML.</summary>
     public byte[]? Xmp { get; init; }
 
-    /// <summary>As a kernel answers it.</summary>
+    /// <summary>Serializes this instance as the JSON that the kernel returns.</summary>
     public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(this, ImageFactsJson.Default.ImageFacts);
 
-    /// <summary>Reads a kernel's answer; null: it is none.</summary>
+    /// <summary>Parses the JSON that the kernel returns. Returns null if the JSON is invalid.</summary>
     public static ImageFacts? Read(ReadOnlySpan<byte> bytes)
     {
         try
@@ -68,10 +69,10 @@ public sealed record ImageFacts
     }
 }
 
-/// <summary>A colour as it is told.</summary>
+/// <summary>An RGBA color in the info response.</summary>
 public readonly record struct InfoColor(byte R, byte G, byte B, byte A);
 
-/// <summary>Between kernel and edge: fields may be added.</summary>
+/// <summary>The JSON contract between the kernel and the edge. Adding fields is backward compatible.</summary>
 [JsonSourceGenerationOptions(DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(ImageFacts))]
 internal sealed partial class ImageFactsJson : JsonSerializerContext;

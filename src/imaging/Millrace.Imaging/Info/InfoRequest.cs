@@ -2,21 +2,24 @@ using System.Globalization;
 
 namespace Millrace.Imaging.Info;
 
-/// <summary>What a kernel is asked to tell of an image.</summary>
-/// <param name="Parts">Those that it must open the image for; their numbers travel.</param>
-/// <param name="PaletteMax">Most colours of a palette, 2 to 256; 0: none.</param>
-/// <param name="BlurhashX">Components of a BlurHash across, 1 to 9; 0: none.</param>
-/// <param name="BlurhashY">The same down.</param>
+/// <summary>The metadata that is requested from the kernel.</summary>
+/// <param name="Parts">The parts that require opening the image. The numeric values are part of the protocol.</param>
+/// <param name="PaletteMax">The maximum number of palette colors, 2 to 256, or 0 for no palette.</param>
+/// <param name="BlurhashX">The number of horizontal BlurHash components, 1 to 9, or 0 for no BlurHash.</param>
+/// <param name="BlurhashY">The number of vertical BlurHash components, 1 to 9, or 0 for no BlurHash.</param>
 public readonly record struct InfoRequest(InfoParts Parts, int PaletteMax, int BlurhashX, int BlurhashY)
 {
     private const int Components = 9;
     private const int Colors = 256;
 
-    /// <summary>Whether pixels are needed for it.</summary>
+    /// <summary>Whether the request requires decoding the pixels.</summary>
     public bool NeedsPixels => PaletteMax > 0 || BlurhashX > 0
         || (Parts & (InfoParts.Average | InfoParts.DominantColors | InfoParts.Thumbhash)) != 0;
 
-    /// <summary>Reads <see cref="ToString"/>; null: it is none.</summary>
+    /// <summary>Creates a request from a parsed URL or query string.</summary>
+    public static InfoRequest Of(PictureInfoUrl url) => new(url.Parts, url.PaletteMax, url.Blurhash.X, url.Blurhash.Y);
+
+    /// <summary>Parses the output of <see cref="ToString"/>. Returns null if the text is invalid.</summary>
     public static InfoRequest? Read(string text)
     {
         var numbers = new int[4];

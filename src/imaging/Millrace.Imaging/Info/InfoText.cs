@@ -4,18 +4,17 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Imaging.Info;
 
-/// <summary>Writes what is told of a picture, in the names that imgproxy has for it.</summary>
+/// <summary>Serializes image metadata as JSON, using imgproxy's property names.</summary>
 public static class InfoText
 {
-    // It is no page: what HTML reads otherwise may stand as it is.
+    // The response is not embedded in HTML, so HTML-sensitive characters need no escaping.
     private static readonly JsonWriterOptions Options = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    /// <summary>The JSON.</summary>
-    /// <param name="parts">What was asked for.</param>
-    /// <param name="header">What the image is.</param>
-    /// <param name="bytes">Its length.</param>
-    /// <param name="found">What a kernel has found.</param>
-    /// <param name="hashes">Of its bytes, in hexadecimal, by name.</param>
+    /// <summary>Returns the info response as UTF-8 JSON.</summary>
+    /// <param name="parts">The requested parts.</param>
+    /// <param name="bytes">The file size in bytes.</param>
+    /// <param name="found">The metadata that the kernel returned.</param>
+    /// <param name="hashes">The hexadecimal hashes of the file, by algorithm name.</param>
     public static byte[] Write(
         InfoParts parts, ImageHeader header, long bytes, ImageFacts found,
         IReadOnlyDictionary<string, string> hashes)
@@ -136,7 +135,7 @@ public static class InfoText
         json.WriteEndObject();
     }
 
-    // A text, a list or a structure of such.
+    // Writes a string, or a list or dictionary of such values, recursively.
     private static void WriteValue(Utf8JsonWriter json, string? name, object value)
     {
         if (name is not null) json.WritePropertyName(name);

@@ -4,11 +4,13 @@ using System.Text;
 namespace Millrace.Imaging.Info;
 
 /// <summary>
-/// Reads IPTC-IIM, also where it stands among Photoshop's resources, as in a JPEG. Never throws for what a file holds:
-/// what cannot be read ends the reading.
+/// IPTC-IIM metadata, read from a bare block or from Photoshop image resources, as in a JPEG. Parsing stops at
+/// malformed data and never throws.
 /// </summary>
-/// <param name="Fields">A text, or several of a field that may be there more than once.</param>
-/// <param name="Resolution">Photoshop's resolution; null: there is none.</param>
+/// <param name="Fields">
+/// The fields by name. Each value is a string, or a list of strings for a repeatable field.
+/// </param>
+/// <param name="Resolution">The Photoshop resolution resource, or null if there is none.</param>
 public sealed record IptcBlock(IReadOnlyDictionary<string, object> Fields, PhotoshopResolution? Resolution)
 {
     private const int FieldsMax = 1_000;
@@ -53,11 +55,10 @@ public sealed record IptcBlock(IReadOnlyDictionary<string, object> Fields, Photo
 
     private static readonly byte[] Repeated = [20, 25, 80, 85, 118, 122];
 
-    /// <summary>Reads a block.</summary>
     public static IptcBlock Read(ReadOnlySpan<byte> block)
     {
         var begin = block.IndexOf("8BIM"u8);
-        // Photoshop's name stands before its resources, and IPTC alone begins with its marker.
+        // Photoshop resources follow a Photoshop signature, whereas a bare IPTC block starts with the tag marker.
         if (begin < 0 || (!block.IsEmpty && block[0] == Marker)) return new(ReadFields(block), null);
         IReadOnlyDictionary<string, object>? fields = null;
         PhotoshopResolution? resolution = null;
@@ -70,7 +71,8 @@ public sealed record IptcBlock(IReadOnlyDictionary<string, object> Fields, Photo
         return new(fields ?? new Dictionary<string, object>(), resolution);
     }
 
-    // "8BIM", id, a name whose length and bytes are even together, length, content, made even.
+    // Layout: "8BIM", ID, Pascal string name padded to an even length, content length, content padded to an even
+    // length.
     private static bool NextResource(ref ReadOnlySpan<byte> rest, out ushort id, out ReadOnlySpan<byte> content)
     {
         id = 0;
@@ -116,13 +118,13 @@ public sealed record IptcBlock(IReadOnlyDictionary<string, object> Fields, Photo
             .GetString(content).TrimEnd('\0', ' ');
 }
 
-/// <summary>How large Photoshop prints a picture.</summary>
-/// <param name="X">Pixels in a unit across.</param>
-/// <param name="Y">The same down.</param>
-/// <param name="XUnit">inches or cm.</param>
-/// <param name="YUnit">inches or cm.</param>
-/// <param name="WidthUnit">What the width is shown in.</param>
-/// <param name="HeightUnit">What the height is shown in.</param>
+/// <summary>The print resolution stored by Photoshop.</summary>
+/// <param name="X">The horizontal resolution in pixels per unit.</param>
+/// <param name="Y">The vertical resolution in pixels per unit.</param>
+/// <param name="XUnit">The unit of the horizontal resolution: "inches" or "cm".</param>
+/// <param name="YUnit">The unit of the vertical resolution: "inches" or "cm".</param>
+/// <param name="WidthUnit">The unit in which the width is displayed.</param>
+/// <param name="HeightUnit">The unit in which the height is displayed.</param>
 public sealed record PhotoshopResolution(
     double X, double Y, string XUnit, string YUnit, string WidthUnit, string HeightUnit)
 {

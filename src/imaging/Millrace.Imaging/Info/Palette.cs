@@ -1,20 +1,22 @@
 namespace Millrace.Imaging.Info;
 
 /// <summary>
-/// The colours that make up a picture, by median cut: pixels are divided at the middle of the channel in which they
-/// differ most, until there are as many groups as colours are wanted. Pure.
+/// Computes a color palette by median cut. Groups of pixels are split at the median of the channel with the largest
+/// range until the requested number of colors is reached.
 /// </summary>
 public static class Palette
 {
     private const int Channels = 4;
 
-    /// <summary>At most so many colours, with how many pixels are of each, the most frequent first.</summary>
+    /// <summary>
+    /// Returns up to <paramref name="colorsMax"/> colors with their pixel counts, most frequent first.
+    /// </summary>
     public static IReadOnlyList<Swatch> Of(PixelView pixels, int colorsMax)
     {
         var all = new InfoColor[pixels.Count];
         for (var i = 0; i < all.Length; i++)
         {
-            // What cannot be seen is one colour.
+            // All fully transparent pixels count as one color.
             all[i] = pixels[i] is { A: > 0 } pixel ? pixel : default;
         }
         var groups = new List<Group> { Group.Of(all) };
@@ -41,10 +43,10 @@ public static class Palette
         _ => color.A,
     };
 
-    /// <summary>Pixels that become one colour, unless they are divided.</summary>
-    /// <param name="Pixels">At least one.</param>
-    /// <param name="Widest">The channel in which they differ most.</param>
-    /// <param name="Range">By how much.</param>
+    /// <summary>A group of pixels that becomes one palette color unless it is split.</summary>
+    /// <param name="Pixels">The pixels, at least one.</param>
+    /// <param name="Widest">The channel with the largest range.</param>
+    /// <param name="Range">The range of values in that channel.</param>
     private sealed record Group(ArraySegment<InfoColor> Pixels, int Widest, int Range)
     {
         public static Group Of(ArraySegment<InfoColor> pixels)
@@ -63,7 +65,7 @@ public static class Palette
             return new(pixels, widest, range);
         }
 
-        // Equal pixels stay together: a border between two colours is none within one.
+        // Splits between two different values so that equal pixels stay in the same group.
         public Group[] Divide()
         {
             Pixels.AsSpan().Sort((one, other) => Channel(one, Widest).CompareTo(Channel(other, Widest)));
@@ -88,7 +90,7 @@ public static class Palette
     }
 }
 
-/// <summary>A colour of a picture.</summary>
-/// <param name="Color">Average of its pixels.</param>
-/// <param name="Pixels">How many are of it.</param>
+/// <summary>A palette entry.</summary>
+/// <param name="Color">The average color of the pixels that the entry represents.</param>
+/// <param name="Pixels">The number of those pixels.</param>
 public readonly record struct Swatch(InfoColor Color, int Pixels);

@@ -1,28 +1,26 @@
 namespace Millrace.Imaging.Info;
 
-/// <summary>Pixels in memory, of which colours and hashes are made: red, green, blue and alpha, a byte each.</summary>
-/// <param name="bytes">Four for each pixel, row by row.</param>
-/// <param name="width">At least 1.</param>
-/// <param name="height">At least 1.</param>
+/// <summary>A read-only view of 8-bit RGBA pixels, used to compute colors and hashes.</summary>
+/// <param name="bytes">Four bytes per pixel, in row-major order.</param>
+/// <param name="width">The width in pixels, at least 1.</param>
+/// <param name="height">The height in pixels, at least 1.</param>
 public readonly ref struct PixelView(ReadOnlySpan<byte> bytes, int width, int height)
 {
     private readonly ReadOnlySpan<byte> _bytes = bytes;
 
-    /// <summary>Pixels across.</summary>
     public int Width { get; } = width;
 
-    /// <summary>Pixels down.</summary>
     public int Height { get; } = height;
 
-    /// <summary>All of them.</summary>
+    /// <summary>The total number of pixels.</summary>
     public int Count => Width * Height;
 
-    /// <summary>One, counted row by row.</summary>
+    /// <summary>Gets the pixel at a row-major index.</summary>
     public InfoColor this[int index] =>
         new(_bytes[4 * index], _bytes[4 * index + 1], _bytes[4 * index + 2], _bytes[4 * index + 3]);
 
-    /// <summary>The average colour, each pixel as much as it is opaque; null: none counts.</summary>
-    /// <param name="isOpaqueOnly">Whether pixels that are wholly transparent have no part in its alpha.</param>
+    /// <summary>Returns the alpha-weighted average color, or null if all pixels are excluded.</summary>
+    /// <param name="isOpaqueOnly">Whether to exclude fully transparent pixels from the average alpha.</param>
     public InfoColor? Average(bool isOpaqueOnly)
     {
         var (red, green, blue, alpha, count) = (0L, 0L, 0L, 0L, 0L);

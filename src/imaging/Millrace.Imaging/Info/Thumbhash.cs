@@ -1,13 +1,13 @@
 namespace Millrace.Imaging.Info;
 
 /// <summary>
-/// Writes a ThumbHash (evanw.github.io/thumbhash): a blurred picture with its ratio and transparency in some 25 bytes,
-/// as weights of cosines of lightness, two colour differences and alpha. Pure.
+/// Encodes a ThumbHash (evanw.github.io/thumbhash), a blurred placeholder of about 25 bytes that includes the aspect
+/// ratio and transparency. The hash consists of cosine coefficients of luminance, two chroma channels and alpha.
 /// </summary>
 public static class Thumbhash
 {
-    /// <summary>The bytes.</summary>
-    /// <param name="pixels">At most 100 a side, as the form has it.</param>
+    /// <summary>Computes the ThumbHash of an image.</summary>
+    /// <param name="pixels">An image of at most 100 × 100 pixels, as the specification requires.</param>
     public static byte[] Of(PixelView pixels)
     {
         var average = Average(pixels, out var hasAlpha);
@@ -58,7 +58,7 @@ public static class Thumbhash
         return alpha == 0 ? default : (red / alpha, green / alpha, blue / alpha);
     }
 
-    // What is transparent lies on the average colour.
+    // Transparent pixels are composited over the average color.
     private static (double[] Lightness, double[] Yellow, double[] Red, double[] Alpha) Channels(
         PixelView pixels, (double Red, double Green, double Blue) below)
     {
@@ -76,10 +76,10 @@ public static class Thumbhash
         return (lightness, yellow, redness, alpha);
     }
 
-    /// <summary>One channel as weights of cosines.</summary>
-    /// <param name="Constant">Its average.</param>
-    /// <param name="Varying">The others, 0 to 1 where 0.5 is none.</param>
-    /// <param name="Scale">The largest of these before that.</param>
+    /// <summary>The cosine coefficients of one channel.</summary>
+    /// <param name="Constant">The DC coefficient, which is the channel's average.</param>
+    /// <param name="Varying">The AC coefficients, normalized to the range 0 to 1, where 0.5 represents zero.</param>
+    /// <param name="Scale">The largest AC magnitude before normalization.</param>
     private sealed record Wave(double Constant, double[] Varying, double Scale)
     {
         public static Wave Of(double[] channel, int width, int height, int across, int down)

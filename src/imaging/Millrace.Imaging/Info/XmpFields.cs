@@ -3,9 +3,7 @@ using System.Xml.Linq;
 
 namespace Millrace.Imaging.Info;
 
-/// <summary>
-/// Reads XMP: texts, lists and structures by the prefixes of their namespaces. Never throws for what a file holds.
-/// </summary>
+/// <summary>Parses XMP metadata into strings, lists and structures. Never throws on malformed input.</summary>
 public static class XmpFields
 {
     private const int DepthMax = 16;
@@ -24,7 +22,8 @@ public static class XmpFields
     };
 
     /// <summary>
-    /// By prefix: by name a text, a list of such values, or a structure by name; empty where it cannot be read.
+    /// Returns the properties grouped by namespace prefix. Each value is a string, a list or a dictionary. Returns an
+    /// empty dictionary if the XML is invalid.
     /// </summary>
     public static IReadOnlyDictionary<string, object> Read(byte[] xml)
     {
@@ -42,7 +41,7 @@ public static class XmpFields
         }
     }
 
-    // Of a document that is, .NET takes the texts by calls within calls, and no exception ends a stack that is full.
+    // .NET collects element text recursively, so deep nesting would cause a stack overflow, which cannot be caught.
     private static bool IsTooDeep(byte[] xml)
     {
         using var reader = Open(xml);
@@ -53,7 +52,7 @@ public static class XmpFields
         return false;
     }
 
-    // What stands in a file may end with zeros.
+    // An embedded XMP block may be padded with zeros.
     private static XmlReader Open(byte[] xml) =>
         XmlReader.Create(new MemoryStream(xml, 0, xml.AsSpan().TrimEnd((byte)0).Length), Settings);
 
@@ -61,7 +60,7 @@ public static class XmpFields
     {
         foreach (var (name, value) in Properties(description, depth: 0))
         {
-            // A namespace may be declared at the property itself.
+            // The namespace may be declared on the property element itself.
             var prefix = description.GetPrefixOfNamespace(name.Namespace)
                 ?? description.Element(name)?.GetPrefixOfNamespace(name.Namespace);
             if (string.IsNullOrEmpty(prefix)) continue;
@@ -85,7 +84,7 @@ public static class XmpFields
     private static object Value(XElement element, int depth)
     {
         if (depth > DepthMax) return "";
-        // Of texts in several languages the first is the default.
+        // The first language alternative is the default.
         if (element.Element(Rdf + "Alt") is { } languages)
             return languages.Elements(Rdf + "li").Select(each => Value(each, depth + 1)).FirstOrDefault("");
         if ((element.Element(Rdf + "Seq") ?? element.Element(Rdf + "Bag")) is { } list)

@@ -4,53 +4,55 @@ using Millrace.Imaging.Formats;
 namespace Millrace.Imaging.KernelProtocol;
 
 /// <summary>
-/// What follows from the text by which a kernel tells its parts (<see cref="KernelHello.Build"/>): some formats need
-/// one that is the operator's to install.
+/// Determines the supported formats from a kernel's build string (<see cref="KernelHello.Build"/>). Some formats need
+/// an optional library that the operator must install.
 /// </summary>
 public static class KernelBuild
 {
     private static readonly (ImageFormat Format, string Part, string Install, string InstallEncoder)[] Parts =
     [
         (ImageFormat.Heic, "libheif",
-            "apt-get install libheif1 libde265-0 (from Debian 13 and Ubuntu 24.04 on libheif1 "
+            "apt-get install libheif1 libde265-0 (on Debian 13, Ubuntu 24.04 and later: libheif1 "
             + "libheif-plugin-libde265)",
-            "apt-get install libheif1 (from Debian 13 and Ubuntu 24.04 on libheif1 libheif-plugin-x265)"),
+            "apt-get install libheif1 (on Debian 13, Ubuntu 24.04 and later: libheif1 libheif-plugin-x265)"),
         (ImageFormat.Jxl, "libjxl", InstallJxl, InstallJxl),
     ];
 
-    private const string InstallJxl = "apt-get install libjxl0.7 (on Debian 13 libjxl0.11)";
+    private const string InstallJxl = "apt-get install libjxl0.7 (on Debian 13: libjxl0.11)";
 
-    /// <summary>The formats that all of these builds read.</summary>
+    /// <summary>Returns the formats that all of the given builds can decode.</summary>
     public static IReadOnlyList<ImageFormat> Read(IReadOnlyList<string> builds) =>
         [.. ImageFormats.All.Where(format => builds.All(build => Reads(build, format)))];
 
-    /// <summary>The formats that all of these builds write.</summary>
+    /// <summary>Returns the formats that all of the given builds can encode.</summary>
     public static IReadOnlyList<ImageFormat> Written(IReadOnlyList<string> builds) =>
         [.. ImageFormats.Written.Where(format => CanWrite(builds, format))];
 
-    /// <summary>Whether all of these builds write a format.</summary>
+    /// <summary>Returns whether all of the given builds can encode a format.</summary>
     public static bool CanWrite(IReadOnlyList<string> builds, ImageFormat format) =>
         builds.All(build => Writes(build, format));
 
-    /// <summary>What one who wants a format read has to do on a machine whose kernels cannot.</summary>
-    /// <exception cref="InvalidOperationException">All kernels read it.</exception>
+    /// <summary>Returns the command that installs the decoder for a format.</summary>
+    /// <exception cref="InvalidOperationException">The format needs no optional library.</exception>
     public static string Install(ImageFormat format) => Parts.Single(part => part.Format == format).Install;
 
-    /// <summary>What one who wants a format written has to do on a machine whose kernels cannot.</summary>
-    /// <exception cref="InvalidOperationException">All kernels write it.</exception>
+    /// <summary>Returns the command that installs the encoder for a format.</summary>
+    /// <exception cref="InvalidOperationException">The format needs no optional library.</exception>
     public static string InstallEncoder(ImageFormat format) =>
         Parts.Single(part => part.Format == format).InstallEncoder;
 
-    /// <summary>Why a format is not written, and who can change that.</summary>
-    /// <exception cref="InvalidOperationException">All kernels write it.</exception>
+    /// <summary>Returns the error message for an output format whose encoder is not installed.</summary>
+    /// <exception cref="InvalidOperationException">The format needs no optional library.</exception>
     public static string NotWritten(ImageFormat format) =>
-        $"{format.Title()} is not written here until the operator has installed its encoder: "
+        $"{format.Title()} output is not available on this server. The operator must install the encoder: "
         + InstallEncoder(format) + ".";
 
-    /// <summary>How a build says that it writes a format that not all do.</summary>
+    /// <summary>Returns the token in a build string that indicates an optional encoder.</summary>
     public static string WritesPart(ImageFormat format) => "writes " + format.Name();
 
-    /// <summary>Writes the property <c>formats</c>: what these builds read, and what they write.</summary>
+    /// <summary>
+    /// Writes the JSON property <c>formats</c>, which lists the input and output formats of the builds.
+    /// </summary>
     public static void WriteFormats(Utf8JsonWriter writer, IReadOnlyList<string> builds)
     {
         writer.WriteStartObject("formats");
@@ -62,7 +64,7 @@ public static class KernelBuild
     private static bool Reads(string build, ImageFormat format) =>
         Parts.All(part => part.Format != format || build.Contains(part.Part, StringComparison.Ordinal));
 
-    // Kernels of before read these formats, and did not write them.
+    // Older kernels can decode these formats but not encode them, so the library name alone is not sufficient.
     private static bool Writes(string build, ImageFormat format) =>
         Parts.All(part => part.Format != format || build.Contains(WritesPart(format), StringComparison.Ordinal));
 

@@ -4,38 +4,39 @@ using Millrace.Imaging.Formats;
 namespace Millrace.Imaging.KernelProtocol;
 
 /// <summary>
-/// The frames between a worker and its kernel, over one Unix stream socket. A frame is a fixed header (little endian)
-/// and the bodies whose lengths it names, in order. The worker sends a request and waits for its reply; a kernel sends
-/// one hello when it is warm and sandboxed, then one reply for each transform of a request. Neither side trusts the
-/// other's lengths.
+/// The frame protocol between a worker and its kernel, over a Unix stream socket. A frame consists of a fixed-size
+/// little-endian header followed by the bodies whose lengths it declares. After warm-up and sandboxing, the kernel
+/// sends one hello frame. The worker then sends one request at a time, and the kernel sends one reply per transform.
+/// Both sides validate all lengths.
 /// </summary>
 public static class KernelFrames
 {
     /// <summary>
-    /// "MRK2": changes when the frames change, so that a kernel of another build is noticed at its hello.
+    /// The magic number "MRK2". Change it whenever the frame format changes, so that an incompatible kernel is detected
+    /// by its hello frame.
     /// </summary>
     public const uint Magic = 0x324B524D;
 
-    /// <summary>Bytes of a request's header.</summary>
+    /// <summary>The size of a request header in bytes.</summary>
     public const int RequestHeaderBytes = 32;
 
-    /// <summary>Bytes of a reply's header.</summary>
+    /// <summary>The size of a reply header in bytes.</summary>
     public const int ReplyHeaderBytes = 64;
 
-    /// <summary>Longest text in a frame, in UTF-8 bytes: transforms, or a reason.</summary>
+    /// <summary>The maximum size of a frame's text body (transforms or an error message), in UTF-8 bytes.</summary>
     public const int TextBytesMax = 8 * 1024;
 
-    /// <summary>Between the transforms of one request; none has it in its text.</summary>
+    /// <summary>The separator between the transforms of a request. It never occurs in a canonical transform.</summary>
     public const char TransformsEnd = '\n';
 }
 
-/// <summary>Header of a request: bodies follow in the order transforms, source, watermark.</summary>
-/// <param name="Sequence">Counts a kernel's requests from 1; each reply repeats it.</param>
+/// <summary>The header of a request. It is followed by the transforms, the source image and the watermark.</summary>
+/// <param name="Sequence">The request number for this kernel, starting at 1. Replies carry the same number.</param>
 /// <param name="TextBytes">
-/// Canonical transforms, UTF-8, with <see cref="KernelFrames.TransformsEnd"/> between them.
+/// The length of the canonical transforms, in UTF-8 and separated by <see cref="KernelFrames.TransformsEnd"/>.
 /// </param>
-/// <param name="SourceBytes">Encoded source.</param>
-/// <param name="WatermarkBytes">Encoded watermark; 0 when there is none.</param>
+/// <param name="SourceBytes">The length of the encoded source image.</param>
+/// <param name="WatermarkBytes">The length of the encoded watermark, or 0 if there is none.</param>
 public readonly record struct KernelRequestHeader(ulong Sequence, int TextBytes, int SourceBytes, int WatermarkBytes)
 {
     /// <summary>Writes <see cref="KernelFrames.RequestHeaderBytes"/> bytes.</summary>
@@ -49,9 +50,9 @@ public readonly record struct KernelRequestHeader(ulong Sequence, int TextBytes,
         BinaryPrimitives.WriteInt32LittleEndian(target[20..], WatermarkBytes);
     }
 
-    /// <summary>Reads a header; null when the magic or a length is wrong.</summary>
+    /// <summary>Parses a header. Returns null if the magic number or a length is invalid.</summary>
     /// <param name="source">At least <see cref="KernelFrames.RequestHeaderBytes"/> bytes.</param>
-    /// <param name="bodyBytesMax">Longest source or watermark accepted.</param>
+    /// <param name="bodyBytesMax">The maximum accepted length of the source image or watermark.</param>
     public static KernelRequestHeader? Read(ReadOnlySpan<byte> source, long bodyBytesMax)
     {
         if (BinaryPrimitives.ReadUInt32LittleEndian(source) != KernelFrames.Magic) return null;
@@ -67,23 +68,25 @@ public readonly record struct KernelRequestHeader(ulong Sequence, int TextBytes,
     }
 }
 
-/// <summary>Header of a hello or a reply: bodies follow in the order text, image.</summary>
-/// <param name="Sequence">0 for a hello, else the request's.</param>
-/// <param name="Failure">0 for an image or a hello; else a <see cref="Imaging.Conversions.ConversionFailure"/>.</param>
-/// <param name="TextBytes">The hello's report, or the reason of a failure, UTF-8; 0 with an image.</param>
-/// <param name="ImageBytes">The encoded result; 0 without.</param>
-/// <param name="Format">The result's format.</param>
-/// <param name="Width">The result's width in pixels.</param>
-/// <param name="Height">The height of one frame in pixels.</param>
-/// <param name="Frames">Frames of the result.</param>
-/// <param name="Source">What the source was found to be; null in a hello and where the header was never read.</param>
+/// <summary>The header of a hello frame or a reply. It is followed by the text and the image.</summary>
+/// <param name="Sequence">The sequence number of the request, or 0 for a hello frame.</param>
+/// <param name="Failure">
+/// A <see cref="Conversions.ConversionFailure"/> value, or 0 for success or a hello frame.
+/// </param>
+/// <param name="TextBytes">The UTF-8 length of the hello text or the error message. 0 if there is an image.</param>
+/// <param name="ImageBytes">The length of the encoded output, or 0 if there is none.</param>
+/// <param name="Format">The output format.</param>
+/// <param name="Width">The output width in pixels.</param>
+/// <param name="Height">The height of one output frame in pixels.</param>
+/// <param name="Frames">The number of output frames.</param>
+/// <param name="Source">The header of the source image. Null in a hello frame or if the header was not read.</param>
 public readonly record struct KernelReplyHeader(
     ulong Sequence, int Failure, int TextBytes, int ImageBytes,
     ImageFormat Format, int Width, int Height, int Frames, ImageHeader? Source)
 {
     private const int DamagePlace = 60;
 
-    /// <summary>Whether pixels of the source were missing or broken. Default false.</summary>
+    /// <summary>Whether the source image had missing or corrupt pixel data.</summary>
     public bool IsDamaged { get; init; }
 
     /// <summary>Writes <see cref="KernelFrames.ReplyHeaderBytes"/> bytes.</summary>
@@ -110,9 +113,9 @@ public readonly record struct KernelReplyHeader(
         BinaryPrimitives.WriteInt32LittleEndian(target[56..], Source.Scans);
     }
 
-    /// <summary>Reads a header; null when the magic, a length or a number in it cannot be.</summary>
+    /// <summary>Parses a header. Returns null if the magic number, a length or another field is invalid.</summary>
     /// <param name="source">At least <see cref="KernelFrames.ReplyHeaderBytes"/> bytes.</param>
-    /// <param name="imageBytesMax">Longest image accepted.</param>
+    /// <param name="imageBytesMax">The maximum accepted length of the image.</param>
     public static KernelReplyHeader? Read(ReadOnlySpan<byte> source, long imageBytesMax)
     {
         if (BinaryPrimitives.ReadUInt32LittleEndian(source) != KernelFrames.Magic) return null;

@@ -1,20 +1,20 @@
 namespace Millrace.Imaging.KernelProtocol;
 
 /// <summary>
-/// What a kernel says of itself when it is warm and its sandbox is closed; the worker checks what it can in /proc.
+/// The status that a kernel reports after warm-up and sandboxing. The worker verifies the sandbox in /proc where
+/// possible.
 /// </summary>
 /// <param name="Build">
-/// Version of kernel and libvips: part of a poison fingerprint, as a new decoder may survive an old pill.
+/// The kernel and libvips versions. They are part of a poison fingerprint because a newer decoder may handle an image
+/// that crashed an older one.
 /// </param>
-/// <param name="Missing">
-/// Sandbox mechanisms that could not be switched on, each with its reason; empty when all are on.
-/// </param>
+/// <param name="Missing">The sandbox mechanisms that could not be enabled, each with the reason.</param>
 public sealed record KernelHello(string Build, IReadOnlyList<string> Missing)
 {
-    /// <summary>A line for the build, then a line for each missing mechanism.</summary>
+    /// <summary>Formats the build on the first line, followed by one line per missing mechanism.</summary>
     public string ToText() => string.Join('\n', [Build, .. Missing]);
 
-    /// <summary>Parses <see cref="ToText"/>.</summary>
+    /// <summary>Parses the output of <see cref="ToText"/>.</summary>
     public static KernelHello Parse(string text)
     {
         var lines = text.Split('\n', StringSplitOptions.RemoveEmptyEntries);

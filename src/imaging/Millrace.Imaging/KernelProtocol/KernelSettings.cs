@@ -3,22 +3,24 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Imaging.KernelProtocol;
 
-/// <summary>What a worker tells a kernel on its command line: limits, never secrets.</summary>
+/// <summary>The limits that a worker passes to a kernel on the command line. Must not contain secrets.</summary>
 public sealed record KernelSettings
 {
-    /// <summary>Limits on sources and results.</summary>
+    /// <summary>The limits on source and output images.</summary>
     public ImageLimits Limits { get; init; } = new();
 
     /// <summary>
-    /// RLIMIT_DATA in bytes: the backstop behind the worker's memory watch. Default 4.5 GiB; a lossless AVIF of 50 MP
-    /// needs 2.4.
+    /// RLIMIT_DATA in bytes, as a fallback for the worker's memory monitor. A 50 MP lossless AVIF needs 2.4 GiB.
+    /// Default: 4.5 GiB.
     /// </summary>
     public long DataBytesMax { get; init; } = 4608L * 1024 * 1024;
 
-    /// <summary>RLIMIT_CPU for one image in seconds: the backstop behind the worker's deadline. Default 60.</summary>
+    /// <summary>
+    /// RLIMIT_CPU per image in seconds, as a fallback for the worker's conversion timeout. Default: 60.
+    /// </summary>
     public int CpuSecondsMax { get; init; } = 60;
 
-    /// <summary>The command line: numbers in a fixed order.</summary>
+    /// <summary>Formats the settings as positional command-line arguments.</summary>
     public IReadOnlyList<string> ToArguments() =>
     [
         Text(Limits.BytesMax), Text(Limits.PixelsMax), Text(Limits.FramesMax), Text(Limits.PixelsAllFramesMax),
@@ -26,7 +28,9 @@ public sealed record KernelSettings
         Text(CpuSecondsMax), Text(Limits.MemoryBytesMax),
     ];
 
-    /// <summary>Parses <see cref="ToArguments"/>; null when a number is missing, malformed or not positive.</summary>
+    /// <summary>
+    /// Parses the output of <see cref="ToArguments"/>. Returns null if a number is missing, malformed or not positive.
+    /// </summary>
     public static KernelSettings? Parse(IReadOnlyList<string> arguments)
     {
         var numbers = new long[10];

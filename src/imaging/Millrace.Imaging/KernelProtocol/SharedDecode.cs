@@ -4,26 +4,28 @@ using Millrace.Imaging.Transforms;
 namespace Millrace.Imaging.KernelProtocol;
 
 /// <summary>
-/// Which results of one source are made of one decode. Only those that need the same pixels of the decoder are, as
-/// each has to be, byte for byte, what the transform gives when it is asked for alone
-/// (docs/adr/2026-12-18-shared-decodes.md).
+/// Decides which transforms of a source image can share one decode. Transforms are grouped only if they need identical
+/// decoder output, because each result must be byte-identical to the result of a separate request.
 /// </summary>
 public static class SharedDecode
 {
-    /// <summary>Results of one decode, at most: a kernel is held for all of them.</summary>
+    /// <summary>
+    /// The maximum number of results per decode. The kernel is occupied until all of them are complete.
+    /// </summary>
     public const int ResultsMax = 4;
 
-    /// <summary>Pixels of the decode, at most: the kernel keeps them, 3 to 8 bytes each.</summary>
+    /// <summary>The maximum number of decoded pixels. The kernel holds them in memory at 3 to 8 bytes each.</summary>
     public const long PixelsMax = 16_000_000;
 
-    /// <summary>Pixels of each result, at most: the worker keeps all results until the last is made.</summary>
+    /// <summary>
+    /// The maximum number of pixels per result. The worker buffers all results until the last is complete.
+    /// </summary>
     public const long ResultPixelsMax = 4_000_000;
 
-    /// <summary>The transforms that are made together with one of them.</summary>
-    /// <param name="source">What the source claims to be.</param>
-    /// <param name="transforms">Of one job; null where there is nothing left to make, or it cannot be read.</param>
-    /// <param name="first">The number of the one that is to be made now; it is not null.</param>
-    /// <returns>Numbers of later ones, ascending; none when it is best made alone.</returns>
+    /// <summary>Finds the later transforms that can share a decode with a given transform.</summary>
+    /// <param name="transforms">The transforms of a job. Completed or invalid transforms are null.</param>
+    /// <param name="first">The index of the transform to run next, which must not be null.</param>
+    /// <returns>The indices in ascending order. Empty if the transform should run alone.</returns>
     public static IReadOnlyList<int> With(ImageHeader source, IReadOnlyList<Transform?> transforms, int first)
     {
         if (Key(source, transforms[first]!) is not { } key) return [];
@@ -39,15 +41,15 @@ public static class SharedDecode
         return with;
     }
 
-    /// <returns>By what the decoder divides the sides; null when the pixels are not for others.</returns>
+    /// <returns>The decoder's shrink factor, or null if the decoded pixels cannot be shared.</returns>
     private static int? Key(ImageHeader source, Transform transform)
     {
-        // A WebP is scaled by its decoder, and a GIF or TIFF read by pages.
+        // WebP is excluded because its decoder scales to the output size. GIF and TIFF are loaded by page.
         var isFit = source is { Format: ImageFormat.Jpeg or ImageFormat.Png or ImageFormat.Avif, Frames: 1 }
             && transform is { Trim: null, Crop: null, Watermark: null, Format: not OutputFormat.Auto };
         if (!isFit) return null;
 
-        // It may be stored on its side, which the probe does not say.
+        // The header probe does not report the orientation, so check both.
         var turned = source with { Width = source.Height, Height = source.Width };
         var (shrink, other) = (DecodeSize.Shrink(source, transform), DecodeSize.Shrink(turned, transform));
         var pixels = source.PixelsPerFrame / (Math.Min(shrink, other) * Math.Min(shrink, other));

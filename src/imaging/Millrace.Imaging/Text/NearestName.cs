@@ -1,18 +1,18 @@
 namespace Millrace.Imaging.Text;
 
-/// <summary>Finds which known name somebody probably meant by one that is not known.</summary>
+/// <summary>Suggests a known name for a misspelled one.</summary>
 public static class NearestName
 {
-    /// <summary>Longest name that is compared, characters; a longer one has no nearest.</summary>
+    /// <summary>The maximum name length in characters. Longer names get no suggestion.</summary>
     public const int LengthMax = 128;
 
-    /// <summary>Shortest name that counts as a part of a longer one, characters.</summary>
+    /// <summary>The minimum length of a substring match, in characters.</summary>
     private const int PartLengthMin = 3;
 
-    /// <summary>The nearest name, or null when none is near. The case of letters does not count.</summary>
+    /// <summary>Returns the most similar known name, ignoring case, or null if no name is similar.</summary>
     /// <remarks>
-    /// A name is near when at most a third of its letters differ, or when one of the two is a part of the other. The
-    /// cost is that of an edit distance for each known name: some microseconds.
+    /// Two names are similar if at most a third of their characters differ, or if one contains the other. The method
+    /// computes one edit distance per known name, which takes a few microseconds.
     /// </remarks>
     public static string? Find(string wrong, IEnumerable<string> known)
     {
@@ -28,7 +28,10 @@ public static class NearestName
             .FirstOrDefault();
     }
 
-    /// <summary>The end of an error's text: a space and <c>Did you mean 'width'?</c>, or nothing.</summary>
+    /// <summary>
+    /// Returns a suffix for an error message, such as a space followed by <c>Did you mean 'width'?</c>, or an empty
+    /// string if no name is similar.
+    /// </summary>
     public static string Hint(string wrong, IEnumerable<string> known) =>
         Find(wrong, known) is { } name ? $" Did you mean '{name}'?" : "";
 
@@ -38,7 +41,9 @@ public static class NearestName
     private static bool IsPart(string part, string whole) =>
         part.Length >= PartLengthMin && whole.Contains(part, StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Letters to add, remove, replace or swap with their neighbour to make one name the other.</summary>
+    /// <summary>
+    /// Computes the edit distance, counting insertions, deletions, substitutions and adjacent transpositions.
+    /// </summary>
     internal static int Edits(string from, string to)
     {
         var rows = new int[3][];

@@ -2,9 +2,7 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Jpeg.Codec;
 
-/// <summary>
-/// What APP segments tell of a JPEG's pixels: orientation, colour profile, and what its components are.
-/// </summary>
+/// <summary>The metadata in APPn segments that affects decoding: orientation, ICC profile and color space.</summary>
 internal sealed class ApplicationSegments
 {
     private const byte Jfif = 0xE0;
@@ -14,24 +12,24 @@ internal sealed class ApplicationSegments
     private const byte AdobeYcc = 1;
     private const int AdobeLength = 12;
 
-    // libjpeg warns of any version but the first.
+    // The minimum length of a JFIF segment. Only major version 1 is accepted, because libjpeg warns about others.
     private const int JfifLength = 14;
 
     private bool _hasExif;
 
-    /// <summary>As EXIF has it, 1 to 8. Default 1.</summary>
+    /// <summary>The Exif orientation, 1 to 8. Default: 1.</summary>
     public int Orientation { get; private set; } = 1;
 
-    /// <summary>ICC profile; empty where there is none.</summary>
+    /// <summary>The ICC profile, or empty if there is none.</summary>
     public ReadOnlyMemory<byte> Profile { get; private set; }
 
-    /// <summary>Whether a segment says that three components are YCbCr.</summary>
+    /// <summary>Whether a JFIF or Adobe segment declares the components to be YCbCr.</summary>
     public bool NameYcc { get; private set; }
 
-    /// <summary>Reads a segment.</summary>
-    /// <param name="code">Of its marker.</param>
-    /// <param name="body">Behind its length.</param>
-    /// <returns>False where it tells something out of the ordinary.</returns>
+    /// <summary>Parses a segment.</summary>
+    /// <param name="code">The marker code.</param>
+    /// <param name="body">The segment data after the length field.</param>
+    /// <returns>False if the segment is malformed or not supported by the fast path.</returns>
     public bool Take(byte code, ReadOnlyMemory<byte> body)
     {
         var bytes = body.Span;
@@ -52,7 +50,7 @@ internal sealed class ApplicationSegments
         }
     }
 
-    // One profile in one segment: larger ones are not sRGB's.
+    // Only single-segment profiles are supported. A larger profile cannot be sRGB.
     private bool TakeProfile(ReadOnlyMemory<byte> body)
     {
         const int head = 14;

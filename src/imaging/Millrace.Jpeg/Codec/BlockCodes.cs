@@ -1,15 +1,15 @@
 namespace Millrace.Jpeg.Codec;
 
 /// <summary>
-/// What blocks of a sequential scan are written with: the Huffman codes that T.81 K.3 proposes. They are not the
-/// shortest for one picture, but good for any, and known before the first block is.
+/// The typical Huffman tables from T.81 K.3. They are not optimal for a particular image, but they work well for any
+/// image and are known before the first block is encoded.
 /// </summary>
 internal sealed class BlockCodes
 {
-    /// <summary>The most that a DC difference has, in bits.</summary>
+    /// <summary>The largest magnitude category of a DC difference, in bits.</summary>
     public const int DcSizeMax = 11;
 
-    /// <summary>The most that another coefficient has, in bits.</summary>
+    /// <summary>The largest magnitude category of an AC coefficient, in bits.</summary>
     public const int AcSizeMax = 10;
 
     private const int EndOfBlockSymbol = 0;
@@ -43,30 +43,33 @@ internal sealed class BlockCodes
         + "65666768696A737475767778797A82838485868788898A92939495969798999AA2A3A4A5A6A7A8A9AAB2B3B4B5B6B7B8B9BAC2C3C4"
         + "C5C6C7C8C9CAD2D3D4D5D6D7D8D9DAE2E3E4E5E6E7E8E9EAF2F3F4F5F6F7F8F9FA");
 
-    /// <summary>For sizes of DC differences.</summary>
+    /// <summary>The codes for the magnitude categories of DC differences.</summary>
     public HuffmanCodes DcCodes => _dc;
 
-    /// <summary>For runs of zeros and sizes of what ends them.</summary>
+    /// <summary>The codes for the run/size symbols of AC coefficients.</summary>
     public HuffmanCodes AcCodes => _ac;
 
-    /// <summary>Says that the rest of a block is zero.</summary>
+    /// <summary>The EOB code, which indicates that all remaining coefficients of the block are zero.</summary>
     public BitString EndOfBlock => _ac[EndOfBlockSymbol];
 
-    /// <summary>Sixteen zeros.</summary>
+    /// <summary>The ZRL code, which represents a run of 16 zeros.</summary>
     public BitString LongRun => _ac[LongRunSymbol];
 
-    /// <summary>How a scan's header names them: the table for DC differences, then that for the others.</summary>
+    /// <summary>
+    /// The table selector byte for the scan header: DC table in the high four bits, AC table in the low four.
+    /// </summary>
     public byte Choice => (byte)((_index << 4) | _index);
 
-    /// <summary>As DHT has them, without the marker and its length.</summary>
+    /// <summary>The body of a DHT segment that defines both tables.</summary>
     public byte[] Tables => [(byte)_index, .. _dc.Table, (byte)(0x10 | _index), .. _ac.Table];
 
-    /// <param name="difference">To the block before.</param>
-    /// <param name="size">Its bits, 0 to 11.</param>
+    /// <summary>Encodes a DC difference.</summary>
+    /// <param name="difference">The difference from the DC coefficient of the previous block.</param>
+    /// <param name="size">The magnitude category, 0 to 11.</param>
     public BitString Dc(int difference, int size) => _dc[size].ThenSigned(difference, size);
 
-    /// <param name="zeros">In front of it, 0 to 15.</param>
-    /// <param name="value">Not 0.</param>
-    /// <param name="size">Its bits, 1 to 10.</param>
+    /// <summary>Encodes a nonzero AC coefficient.</summary>
+    /// <param name="zeros">The number of preceding zero coefficients, 0 to 15.</param>
+    /// <param name="size">The magnitude category, 1 to 10.</param>
     public BitString Ac(int zeros, int value, int size) => _ac[(zeros << 4) | size].ThenSigned(value, size);
 }

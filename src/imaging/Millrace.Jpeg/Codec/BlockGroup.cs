@@ -3,8 +3,8 @@ using System.Runtime.CompilerServices;
 namespace Millrace.Jpeg.Codec;
 
 /// <summary>
-/// The coefficients of the same block of eight MCUs that follow one another. Coefficient k (zigzag order) of MCU m
-/// stands at 8 k + m, so one vector holds one frequency of all eight.
+/// The coefficients of the same block position in eight consecutive MCUs. Coefficient k (in zigzag order) of MCU m is
+/// at index 8k + m, so one vector contains the same frequency of all eight blocks.
 /// </summary>
 [InlineArray(Length)]
 internal struct BlockGroup

@@ -5,14 +5,14 @@ using Millrace.Jpeg.Planes;
 namespace Millrace.Jpeg.Codec;
 
 /// <summary>
-/// The forward DCT of a block and its quantization. It is the factorization of Arai, Agui and Nakajima, whose scale
-/// factors are part of the divisors.
+/// Computes the forward DCT of a block and quantizes the result. Uses the Arai-Agui-Nakajima algorithm, with its scale
+/// factors folded into the divisors.
 /// </summary>
 internal sealed class BlockQuantizer
 {
     private const int Side = Component.BlockSide;
 
-    // 1.5 × 2^23. Adding it leaves no bits for a fraction, so it rounds, in the same way on every processor.
+    // Adding 1.5 × 2^23 leaves no mantissa bits for a fraction, which rounds identically on every processor.
     private const float NoFraction = 12_582_912;
 
     private static readonly double[] Scales =
@@ -22,7 +22,7 @@ internal sealed class BlockQuantizer
     private FloatSquare _rows;
     private FloatSquare _columns;
 
-    /// <param name="steps">Row by row.</param>
+    /// <param name="steps">The quantization table in row-major order.</param>
     public BlockQuantizer(byte[] steps)
     {
         var factors = MemoryMarshal.Cast<Vector256<float>, float>((Span<Vector256<float>>)_factors);
@@ -30,17 +30,19 @@ internal sealed class BlockQuantizer
             factors[Transposed(i)] = (float)(1 / (steps[i] * Scales[i / Side] * Scales[i % Side]));
     }
 
-    /// <summary>Where <see cref="Quantize"/> puts each coefficient, by its number in the zigzag.</summary>
+    /// <summary>Maps a zigzag index to the index at which <see cref="Quantize"/> stores that coefficient.</summary>
     public static byte[] Places { get; } = [.. Zigzag.Places.Select(place => (byte)Transposed(place))];
 
-    // By column, then by a mask of its eight coefficients: the same mask in zigzag order.
+    // Maps a column and a bit mask of its eight coefficients to the equivalent mask in zigzag order.
     private static ulong[] ZigzagMasks { get; } = MakeZigzagMasks();
 
-    /// <summary>Computes a block's coefficients. Those of 8-bit samples always fit a baseline JPEG.</summary>
-    /// <param name="pixels">From the block's first one on.</param>
-    /// <param name="stride">Bytes from one row to the next.</param>
-    /// <param name="coefficients">Gets all 64, column by column.</param>
-    /// <returns>A bit in zigzag order for each that is not zero, but for the first.</returns>
+    /// <summary>
+    /// Computes the quantized coefficients of a block. With 8-bit samples, they always fit a baseline JPEG.
+    /// </summary>
+    /// <param name="pixels">The samples, starting at the top-left corner of the block.</param>
+    /// <param name="stride">The distance between rows in bytes.</param>
+    /// <param name="coefficients">Receives the 64 coefficients in column-major order.</param>
+    /// <returns>A bit mask of the nonzero AC coefficients, in zigzag order.</returns>
     public ulong Quantize(ReadOnlySpan<byte> pixels, int stride, Span<short> coefficients)
     {
         for (var y = 0; y < Side; y++) _rows[y] = Packing.ToFloats(pixels[(y * stride)..]) - Vector256.Create(128f);
@@ -58,7 +60,8 @@ internal sealed class BlockQuantizer
         return ~zeros;
     }
 
-    // Of all eight columns at once. Sums of mirrored rows make the even frequencies, their differences the odd ones.
+    // Transforms all eight columns in parallel. The sums of mirrored rows give the even frequencies, and their
+    // differences give the odd frequencies.
     private static void Transform(ref FloatSquare rows)
     {
         const float cos4 = 0.70710678f, cos6 = 0.38268343f, cos2 = 0.92387953f;

@@ -5,12 +5,12 @@ using System.Runtime.CompilerServices;
 namespace Millrace.Jpeg.Codec;
 
 /// <summary>
-/// The symbols of a picture's blocks, in order, and how often each comes: noted first, written once the codes are
-/// known. Pooled: dispose it.
+/// Buffers the entropy-coding symbols of an image and counts their frequencies, so that they can be written after the
+/// Huffman tables are chosen. Dispose the instance to return its pooled buffer.
 /// </summary>
 internal sealed class BlockTokens : IDisposable
 {
-    /// <summary>DC and AC, of luminance and of colour.</summary>
+    /// <summary>The number of Huffman tables: DC and AC, for luminance and for chrominance.</summary>
     public const int Tables = 4;
 
     private const int BlockTokensMax = Component.BlockSize + 1;
@@ -26,17 +26,19 @@ internal sealed class BlockTokens : IDisposable
     private int[] _tokens;
     private int _count;
 
-    /// <param name="blocks">Blocks that will come.</param>
+    /// <param name="blocks">The expected number of blocks.</param>
     public BlockTokens(int blocks) => _tokens = ArrayPool<int>.Shared.Rent(Math.Max(BlockTokensMax, blocks * 8));
 
-    /// <summary>How often each symbol of a table came, and a last place for <see cref="OptimalCodes"/>.</summary>
+    /// <summary>
+    /// Returns the symbol frequencies of a table, plus the extra element that <see cref="OptimalCodes"/> needs.
+    /// </summary>
     public int[] Frequencies(int table) => [.. _frequencies.AsSpan(table * Symbols, Symbols), 0];
 
-    /// <summary>Notes a block.</summary>
-    /// <param name="isColor">Whether it is of Cb or Cr.</param>
-    /// <param name="difference">Of its first coefficient to that of the block before.</param>
-    /// <param name="coefficients">As <see cref="BlockQuantizer"/> leaves them; the first does not count.</param>
-    /// <param name="nonZero">A bit for each that is not zero but the first.</param>
+    /// <summary>Adds the symbols of a block.</summary>
+    /// <param name="isColor">Whether the block belongs to Cb or Cr.</param>
+    /// <param name="difference">The difference from the DC coefficient of the previous block.</param>
+    /// <param name="coefficients">The output of <see cref="BlockQuantizer"/>. The DC coefficient is ignored.</param>
+    /// <param name="nonZero">A bit mask of the nonzero AC coefficients.</param>
     public void Add(bool isColor, int difference, ReadOnlySpan<short> coefficients, ulong nonZero)
     {
         if (_count > _tokens.Length - BlockTokensMax) Grow();
@@ -56,9 +58,9 @@ internal sealed class BlockTokens : IDisposable
         _count = count;
     }
 
-    /// <summary>Writes all blocks; false where there is no room.</summary>
-    /// <param name="codes">For each table.</param>
-    /// <param name="writer">Behind the scan's header.</param>
+    /// <summary>Writes all blocks. Returns false if the output size limit is reached.</summary>
+    /// <param name="codes">The codes of each table.</param>
+    /// <param name="writer">A writer that is positioned after the scan header.</param>
     public bool Write(HuffmanCodes[] codes, SequentialWriter writer)
     {
         Span<BitString> all = stackalloc BitString[Tables * Symbols];
@@ -78,7 +80,7 @@ internal sealed class BlockTokens : IDisposable
 
     public void Dispose() => ArrayPool<int>.Shared.Return(_tokens);
 
-    // Counts it too.
+    // Creates a token and increments the frequency of its symbol.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private int Token(int tableAndRun, int value)
     {

@@ -4,12 +4,13 @@ using System.Runtime.CompilerServices;
 namespace Millrace.Jpeg.Codec;
 
 /// <summary>
-/// Reads bits, the highest of a byte first, from bytes without stuffing. Has no branch: a decoder's next bits are
-/// nobody's guess. To be copied to the stack before a loop, so that it lives in registers.
+/// Reads bits, most significant first, from data with the byte stuffing removed. The code is branch-free because
+/// entropy-coded data is unpredictable. Copy the struct to a local variable before a loop so that it stays in
+/// registers.
 /// </summary>
 internal struct CodedBits
 {
-    /// <summary>Bytes that have to stand behind the last one that is needed.</summary>
+    /// <summary>The number of readable bytes that must follow the last data byte.</summary>
     public const int PaddingBytes = sizeof(ulong);
 
     private const int Width = 64;
@@ -18,30 +19,30 @@ internal struct CodedBits
     private int _position;
     private int _count;
 
-    /// <param name="position">Of the first byte.</param>
+    /// <param name="position">The offset of the first byte to read.</param>
     public CodedBits(int position) => _position = position;
 
-    /// <summary>Bits taken, from the first byte of all on.</summary>
+    /// <summary>The number of bits consumed, counted from the start of the data.</summary>
     public readonly long Taken => (8L * _position) - _count;
 
-    /// <summary>The next 32 bits, not taken yet.</summary>
+    /// <summary>The next 32 bits, without consuming them.</summary>
     public readonly uint Ahead => (uint)(_buffer >> (Width - 32));
 
-    /// <summary>Has 56 bits ready.</summary>
+    /// <summary>Refills the buffer to at least 56 bits.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Fill(ReadOnlySpan<byte> data)
     {
-        // Bits past the count are the next ones already, and are laid over themselves.
+        // Buffered bits beyond the count are already the next input bits, so merging them again is harmless.
         _buffer |= BinaryPrimitives.ReadUInt64BigEndian(data.Slice(_position, sizeof(ulong))) >> _count;
         _position += ((Width - 1) ^ _count) >> 3;
         _count |= Width - 8;
     }
 
-    /// <summary>The next bits as a number.</summary>
+    /// <summary>Returns the next bits without consuming them.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public readonly int Look(int bits) => (int)(_buffer >> (Width - bits));
 
-    /// <summary>Drops bits that were looked at.</summary>
+    /// <summary>Consumes the given number of buffered bits.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Skip(int bits)
     {

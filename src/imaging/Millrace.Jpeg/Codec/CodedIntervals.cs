@@ -3,8 +3,8 @@ using System.Buffers;
 namespace Millrace.Jpeg.Codec;
 
 /// <summary>
-/// The bytes of a scan without stuffed zeros and restart markers, so that nobody has to look out for them between bits.
-/// Pooled: dispose it once the scan is decoded.
+/// The entropy-coded data of a scan with stuffed zeros and restart markers removed, so that the bit reader does not
+/// have to check for them. Dispose the instance after decoding to return its pooled buffer.
 /// </summary>
 internal sealed class CodedIntervals : IDisposable
 {
@@ -13,7 +13,9 @@ internal sealed class CodedIntervals : IDisposable
     private const int Restarts = 8;
     private const int McuBlocksMax = 6;
 
-    /// <summary>Zeros behind the last byte: the most that is read before the decoder checks where it is.</summary>
+    /// <summary>
+    /// The number of zero bytes after the data. This is the most that the decoder reads between position checks.
+    /// </summary>
     private const int Padding = (McuBlocksMax * BlockGroup.Length * 4) + CodedBits.PaddingBytes;
 
     private readonly byte[] _bytes;
@@ -24,12 +26,12 @@ internal sealed class CodedIntervals : IDisposable
 
     public ReadOnlySpan<byte> Bytes => _bytes.AsSpan(0, _length + Padding);
 
-    /// <summary>Where each interval between two restarts ends; the next one begins there.</summary>
+    /// <summary>The end offset of each restart interval, which is also the start of the next one.</summary>
     public IReadOnlyList<int> Ends => _ends;
 
-    /// <param name="coded">From the first byte of the scan on.</param>
-    /// <param name="restarts">Whether there may be restart markers.</param>
-    /// <returns>Null where anything but the end of the image follows it.</returns>
+    /// <param name="coded">The data starting at the first entropy-coded byte of the scan.</param>
+    /// <param name="restarts">Whether restart markers are allowed.</param>
+    /// <returns>Null if the scan is not directly followed by the EOI marker.</returns>
     public static CodedIntervals? Read(ReadOnlySpan<byte> coded, bool restarts)
     {
         var intervals = new CodedIntervals(coded.Length);

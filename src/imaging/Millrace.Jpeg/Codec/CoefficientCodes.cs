@@ -3,24 +3,25 @@ using System.Runtime.CompilerServices;
 namespace Millrace.Jpeg.Codec;
 
 /// <summary>
-/// What some bits of a sequential scan decode to: one or two coefficients, and maybe the end of their block. Distances
-/// count places of a <see cref="BlockGroup"/> from the coefficient before. A single coefficient is both first and last.
+/// The result of one table lookup in a sequential scan: one or two coefficients, optionally followed by an EOB.
+/// Distances are <see cref="BlockGroup"/> index offsets from the previous coefficient. If there is only one
+/// coefficient, it is both the first and the last.
 /// </summary>
-/// <param name="Bits">Of all codes and values, at most 27.</param>
-/// <param name="ToFirst">Distance to the first coefficient.</param>
-/// <param name="ToLast">Distance to the last one, plus <see cref="EndOfBlock"/> where that follows.</param>
-/// <param name="First">Its value.</param>
-/// <param name="Last">Its value.</param>
+/// <param name="Bits">The total length of the codes and additional bits, at most 27.</param>
+/// <param name="ToFirst">The distance to the first coefficient.</param>
+/// <param name="ToLast">The distance to the last coefficient, plus <see cref="EndOfBlock"/> if an EOB follows.</param>
+/// <param name="First">The value of the first coefficient.</param>
+/// <param name="Last">The value of the last coefficient.</param>
 internal readonly record struct CodedStep(byte Bits, byte ToFirst, ushort ToLast, short First, short Last)
 {
-    /// <summary>Further than any coefficient.</summary>
+    /// <summary>The distance that marks an EOB. It is larger than the distance to any coefficient.</summary>
     public const int EndOfBlock = 2 * BlockGroup.Length;
 
-    /// <summary>Bits that are no code, or too few for one: further than any end of a block.</summary>
+    /// <summary>The entry for an invalid or incomplete code. Its distance is larger than that of any EOB.</summary>
     public static CodedStep None => new(0, 0, 4 * EndOfBlock, 0, 0);
 }
 
-/// <summary>The steps that the next bits of a scan begin with.</summary>
+/// <summary>A lookup table that is indexed by the next bits of a scan.</summary>
 [InlineArray(1 << Bits)]
 internal struct StepTable
 {
@@ -29,7 +30,9 @@ internal struct StepTable
     private CodedStep _first;
 }
 
-/// <summary>A DC and an AC table of a sequential scan, prepared for up to three symbols with one lookup.</summary>
+/// <summary>
+/// The DC and AC Huffman tables of a sequential scan, expanded to decode up to three symbols per lookup.
+/// </summary>
 internal sealed class CoefficientCodes
 {
     private const int SizeMax = 11;
@@ -53,15 +56,17 @@ internal sealed class CoefficientCodes
         }
     }
 
-    /// <summary>Looks up the start of a block, without taking its bits.</summary>
+    /// <summary>Looks up the first symbols of a block without consuming any bits.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public ref readonly CodedStep FromDc(CodedBits bits) => ref _fromDc[bits.Look(StepTable.Bits)];
 
-    /// <summary>Looks up what follows within a block, without taking its bits.</summary>
+    /// <summary>Looks up the next AC symbols without consuming any bits.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public ref readonly CodedStep FromAc(CodedBits bits) => ref _fromAc[bits.Look(StepTable.Bits)];
 
-    /// <summary>Decodes one symbol of any length. The end of a block and 16 zeros are coefficients of zero.</summary>
+    /// <summary>
+    /// Decodes one symbol of any length. EOB and ZRL are returned as coefficients with the value zero.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public CodedStep Single(uint ahead, bool isDc)
     {
@@ -84,7 +89,7 @@ internal sealed class CoefficientCodes
         return new CodedStep((byte)(length + size), (byte)distance, (ushort)distance, value, value);
     }
 
-    // Adds a second coefficient and the end of the block, as far as they lie within the index.
+    // Adds a second coefficient and an EOB to an entry if their bits fit in the table index.
     private static CodedStep Extend(CodedStep step, int index, in StepTable singles)
     {
         if (step.Bits > StepTable.Bits) return CodedStep.None;

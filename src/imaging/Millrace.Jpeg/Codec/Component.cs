@@ -1,21 +1,21 @@
 namespace Millrace.Jpeg.Codec;
 
 /// <summary>
-/// One colour plane of a frame, and the coefficients of the one row of MCUs that is worked on. Most are zero in most
-/// blocks, so the first ones lie apart, and the others are looked at only where a bit says so.
+/// A component of a frame, with the coefficients of the current MCU row. Most AC coefficients are zero, so DC
+/// coefficients are stored separately and AC coefficients are read only if their bit is set in a mask.
 /// </summary>
 internal sealed class Component
 {
-    /// <summary>Coefficients of a block.</summary>
+    /// <summary>The number of coefficients in a block.</summary>
     public const int BlockSize = 64;
 
-    /// <summary>Pixels on a side of a block.</summary>
+    /// <summary>The width and height of a block in samples.</summary>
     public const int BlockSide = 8;
 
-    /// <param name="id">As SOF and SOS name it.</param>
-    /// <param name="across">Blocks of an MCU from left to right, 1 to 4.</param>
-    /// <param name="down">Blocks of an MCU from top to bottom, 1 to 4.</param>
-    /// <param name="stepsNumber">Of its quantization table.</param>
+    /// <param name="id">The component identifier used in the SOF and SOS segments.</param>
+    /// <param name="across">The horizontal sampling factor, 1 to 4.</param>
+    /// <param name="down">The vertical sampling factor, 1 to 4.</param>
+    /// <param name="stepsNumber">The quantization table selector.</param>
     public Component(byte id, int across, int down, int stepsNumber) =>
         (Id, Across, Down, StepsNumber) = (id, across, down, stepsNumber);
 
@@ -27,31 +27,35 @@ internal sealed class Component
 
     public int StepsNumber { get; }
 
-    /// <summary>Blocks that hold pixels, in a row.</summary>
+    /// <summary>The width in blocks, excluding padding blocks.</summary>
     public int Width { get; private set; }
 
-    /// <summary>Rows of blocks that hold pixels.</summary>
+    /// <summary>The height in blocks, excluding padding blocks.</summary>
     public int Height { get; private set; }
 
-    /// <summary>Blocks from one row to the next in the arrays: a whole number of MCUs.</summary>
+    /// <summary>The number of blocks per row in the arrays, padded to whole MCUs.</summary>
     public int Stride { get; private set; }
 
-    /// <summary>Of each block the first coefficient.</summary>
+    /// <summary>The DC coefficient of each block.</summary>
     public short[] Dc { get; private set; } = [];
 
-    /// <summary>Of each block 64 in the order of the zigzag, the first of them not used.</summary>
+    /// <summary>
+    /// The AC coefficients, 64 elements per block in zigzag order. The first element of each block is unused.
+    /// </summary>
     public short[] Ac { get; private set; } = [];
 
-    /// <summary>Of each block, a bit for each coefficient of <see cref="Ac"/> that is not zero.</summary>
+    /// <summary>For each block, a bit mask of the nonzero coefficients in <see cref="Ac"/>.</summary>
     public ulong[] NonZero { get; private set; } = [];
 
-    /// <summary>A bit for each coefficient whose value is needed; the others are not refined.</summary>
+    /// <summary>A bit mask of the coefficients whose values are needed. Refinement is skipped for the others.</summary>
     public ulong Wanted { get; set; } = ulong.MaxValue;
 
-    /// <summary>Lowest bit that scans have told of each coefficient so far; none yet: -1.</summary>
+    /// <summary>
+    /// For each coefficient, the lowest bit position covered by the scans so far, or -1 if there is none.
+    /// </summary>
     public int[] Precision { get; } = [.. Enumerable.Repeat(-1, BlockSize)];
 
-    /// <summary>Makes room for a row of MCUs.</summary>
+    /// <summary>Computes the dimensions in blocks and allocates the arrays for one MCU row.</summary>
     public void Measure(int width, int height, int acrossMax, int downMax)
     {
         Width = Divided(width * Across, BlockSide * acrossMax);
@@ -62,9 +66,9 @@ internal sealed class Component
         NonZero = new ulong[Stride * Down];
     }
 
-    /// <summary>The coefficients of a block of the row but the first.</summary>
+    /// <summary>Returns the AC coefficients of a block in the current row.</summary>
     public Span<short> AcOf(int block) => Ac.AsSpan(block * BlockSize, BlockSize);
 
-    /// <summary>Rounded up.</summary>
+    /// <summary>Divides and rounds up.</summary>
     public static int Divided(int length, int by) => (length + by - 1) / by;
 }

@@ -3,8 +3,8 @@ using System.Numerics;
 namespace Millrace.Jpeg.Codec;
 
 /// <summary>
-/// Makes coefficients of 12-bit samples those of the same picture with 8 bits. Both are sums over samples, so that no
-/// pixel has to be decoded for it.
+/// Converts the coefficients of a 12-bit JPEG to 8-bit precision. The DCT is linear, so the coefficients can be
+/// rescaled without decoding any pixels.
 /// </summary>
 internal sealed class DepthReduction
 {
@@ -16,18 +16,17 @@ internal sealed class DepthReduction
     private readonly Component _component;
     private readonly double[] _factors = new double[Component.BlockSize];
 
-    /// <param name="component">Whose coefficients they are.</param>
-    /// <param name="steps">Of its quantization table.</param>
+    /// <param name="steps">The quantization table of the component.</param>
     public DepthReduction(Component component, ushort[] steps)
     {
         _component = component;
         for (var i = 0; i < steps.Length; i++) _factors[i] = steps[i] / (Factor * Step(steps[i]));
     }
 
-    /// <summary>The quantization table that the result has, as DQT has it without the number.</summary>
+    /// <summary>Returns the 8-bit quantization table for the output, in DQT order.</summary>
     public static byte[] StepsOf(ushort[] steps) => [.. steps.Select(Step)];
 
-    /// <summary>Changes the row of MCUs that all scans have decoded.</summary>
+    /// <summary>Rescales the current MCU row in place. Call this method after all scans have decoded the row.</summary>
     public void Apply()
     {
         for (var block = 0; block < _component.Dc.Length; block++)

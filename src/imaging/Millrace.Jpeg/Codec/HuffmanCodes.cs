@@ -1,16 +1,16 @@
 namespace Millrace.Jpeg.Codec;
 
-/// <summary>Codes by their symbols.</summary>
-/// <param name="counts">Codes of 1 to 16 bits.</param>
-/// <param name="symbols">In the order of their codes.</param>
+/// <summary>A Huffman encoding table, which maps symbols to codes.</summary>
+/// <param name="counts">The number of codes of each length from 1 to 16 bits.</param>
+/// <param name="symbols">The symbols in code order.</param>
 internal sealed class HuffmanCodes(byte[] counts, byte[] symbols)
 {
     private readonly BitString[] _bySymbol = Assign(counts, symbols);
 
-    /// <summary>As DHT has them.</summary>
+    /// <summary>The table in DHT format: the counts followed by the symbols.</summary>
     public byte[] Table { get; } = [.. counts, .. symbols];
 
-    /// <summary>The code of a symbol; without a bit where it has none.</summary>
+    /// <summary>Gets the code of a symbol. The code is empty if the symbol is not in the table.</summary>
     public BitString this[int symbol] => _bySymbol[symbol];
 
     private static BitString[] Assign(byte[] counts, byte[] symbols)

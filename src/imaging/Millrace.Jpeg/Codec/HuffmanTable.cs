@@ -3,39 +3,42 @@ using System.Runtime.CompilerServices;
 namespace Millrace.Jpeg.Codec;
 
 /// <summary>
-/// Finds the symbol of a code: by one look where the code has up to nine bits, by its length otherwise.
+/// A Huffman decoding table. Codes of up to nine bits need a single lookup; longer codes are searched by length.
 /// </summary>
 internal sealed class HuffmanTable
 {
-    /// <summary>Of a code, in bits.</summary>
+    /// <summary>The maximum code length in bits.</summary>
     private const int LengthMax = 16;
 
     private const int SymbolsMax = 256;
     private const int LookBits = 9;
 
-    /// <summary>What stands for no code at all: 16 bits that mean the symbol 0.</summary>
+    /// <summary>The result for an invalid code: length 16 and symbol 0.</summary>
     private const int NoCode = LengthMax << 8;
 
-    // Length and symbol, 0 where the code is longer.
+    // Each entry is (length << 8) | symbol, or 0 if the code is longer than the lookup.
     private readonly ushort[] _brief = new ushort[1 << LookBits];
 
-    // By length: the first 16 bits past its codes, and what makes an index of symbols out of a code.
+    // For each code length: the exclusive upper bound of its codes, left-aligned to 16 bits, and the offset that
+    // converts a code to a symbol index.
     private readonly int[] _ends = new int[LengthMax + 1];
     private readonly int[] _offsets = new int[LengthMax + 1];
     private readonly byte[] _symbols;
 
     private HuffmanTable(byte[] symbols) => _symbols = symbols;
 
-    /// <summary>Whether bits were met that are no code.</summary>
+    /// <summary>Whether an invalid code has been read.</summary>
     public bool HasFailed { get; private set; }
 
-    /// <summary>Whether every symbol can stand for a DC difference, which has 15 bits at most.</summary>
+    /// <summary>Whether every symbol is a valid DC magnitude category (at most 15).</summary>
     public bool FitsDc => Array.TrueForAll(_symbols, symbol => symbol <= 15);
 
-    /// <summary>A table as DHT has it.</summary>
-    /// <param name="counts">Codes of 1 to 16 bits.</param>
-    /// <param name="symbols">As many as all counts together.</param>
-    /// <returns>Null where there can be no such codes; one of ones alone is none (T.81 C).</returns>
+    /// <summary>Creates a table from its DHT representation.</summary>
+    /// <param name="counts">The number of codes of each length from 1 to 16 bits.</param>
+    /// <param name="symbols">The symbols in code order, one per code.</param>
+    /// <returns>
+    /// Null if the table is invalid, including if it needs the reserved all-ones code (T.81 Annex C).
+    /// </returns>
     public static HuffmanTable? Create(ReadOnlySpan<byte> counts, ReadOnlySpan<byte> symbols)
     {
         if (symbols.Length is 0 or > SymbolsMax) return null;
@@ -55,7 +58,7 @@ internal sealed class HuffmanTable
         return table;
     }
 
-    /// <summary>Takes the next symbol; 16 bits have to be ready.</summary>
+    /// <summary>Reads the next symbol. The reader must have at least 16 bits buffered.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public int Read(ref ScanBits bits)
     {
@@ -66,9 +69,9 @@ internal sealed class HuffmanTable
     }
 
     /// <summary>
-    /// The code that these bits begin with: its length, shifted by 8, and its symbol; 0 where it is none.
+    /// Looks up the code at the start of the given 16 bits. Returns the code length in the high byte and the symbol in
+    /// the low byte, or 0 if the code is invalid.
     /// </summary>
-    /// <param name="ahead">16 bits.</param>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public int Find(int ahead)
     {

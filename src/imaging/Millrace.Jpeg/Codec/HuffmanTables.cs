@@ -1,6 +1,8 @@
 namespace Millrace.Jpeg.Codec;
 
-/// <summary>The tables that DHT segments have defined so far; a later one takes the place of an earlier one.</summary>
+/// <summary>
+/// The Huffman tables defined by the DHT segments so far. A later definition replaces an earlier one.
+/// </summary>
 internal sealed class HuffmanTables
 {
     private const int TablesMax = 4;
@@ -9,14 +11,13 @@ internal sealed class HuffmanTables
     private readonly HuffmanTable?[] _dc = new HuffmanTable?[TablesMax];
     private readonly HuffmanTable?[] _ac = new HuffmanTable?[TablesMax];
 
-    /// <summary>For the first coefficients; null where there is none of that number.</summary>
+    /// <summary>Returns the DC table with the given selector, or null if it is not defined.</summary>
     public HuffmanTable? Dc(int number) => _dc.ElementAtOrDefault(number);
 
-    /// <summary>For the others; null where there is none of that number.</summary>
+    /// <summary>Returns the AC table with the given selector, or null if it is not defined.</summary>
     public HuffmanTable? Ac(int number) => _ac.ElementAtOrDefault(number);
 
-    /// <summary>Reads a segment; false where it is not in order.</summary>
-    /// <param name="body">Behind its length.</param>
+    /// <summary>Parses the body of a DHT segment. Returns false if it is invalid.</summary>
     public bool Take(ReadOnlySpan<byte> body)
     {
         while (!body.IsEmpty)

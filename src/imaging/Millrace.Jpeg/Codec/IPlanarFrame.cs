@@ -1,24 +1,24 @@
 namespace Millrace.Jpeg.Codec;
 
-/// <summary>An ordinary JPEG, in YCbCr or grey, whose planes can be decoded each at a size of its own.</summary>
+/// <summary>A YCbCr or grayscale JPEG frame whose components can each be decoded at a different scale.</summary>
 internal interface IPlanarFrame
 {
-    /// <summary>Pixels from left to right.</summary>
+    /// <summary>The width in pixels.</summary>
     int Width { get; }
 
-    /// <summary>Pixels from top to bottom.</summary>
+    /// <summary>The height in pixels.</summary>
     int Height { get; }
 
-    /// <summary>Blocks that each component has in an MCU; the first has the most.</summary>
+    /// <summary>The sampling factors of each component. The first component has the largest factors.</summary>
     IReadOnlyList<(int Across, int Down)> Sampling { get; }
 
-    /// <summary>What is told of its pixels.</summary>
+    /// <summary>The metadata from the APPn segments.</summary>
     ApplicationSegments Applications { get; }
 
-    /// <summary>A component's quantization table, in zigzag order.</summary>
+    /// <summary>Returns the quantization table of a component, in zigzag order.</summary>
     ushort[] StepsOf(int component);
 
-    /// <summary>Decodes each component into its target, once.</summary>
-    /// <returns>False where anything is wrong: then it is for libjpeg to judge.</returns>
+    /// <summary>Decodes each component into its target. Can be called only once.</summary>
+    /// <returns>False if the data is invalid. The caller then falls back to libjpeg.</returns>
     bool Decode(ScaledComponent[] targets);
 }

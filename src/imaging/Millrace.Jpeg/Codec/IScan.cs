@@ -1,13 +1,13 @@
 namespace Millrace.Jpeg.Codec;
 
-/// <summary>A scan that is decoded a row of MCUs at a time, into the arrays of its components.</summary>
+/// <summary>A scan that is decoded one MCU row at a time into the arrays of its components.</summary>
 internal interface IScan
 {
-    /// <summary>Decodes the next row.</summary>
-    /// <param name="row">Of MCUs, each once and in order.</param>
-    /// <returns>False where the data are not in order.</returns>
+    /// <summary>Decodes the next MCU row.</summary>
+    /// <param name="row">The row index. Rows must be decoded once each, in order.</param>
+    /// <returns>False if the data is invalid.</returns>
     bool Decode(int row);
 
-    /// <summary>Whether all data were used and every code was one.</summary>
+    /// <summary>Returns whether all data was consumed and every Huffman code was valid.</summary>
     bool HasEndedWell();
 }

@@ -4,51 +4,55 @@ using Millrace.Jpeg.Planes;
 namespace Millrace.Jpeg.Codec;
 
 /// <summary>
-/// An ordinary JPEG that is resized to another one without ever being RGB: its planes are decoded no larger than they
-/// are needed, scaled each by itself, and coded again.
+/// Resizes a JPEG without converting it to RGB. Each component is decoded at the smallest sufficient scale, resampled
+/// separately and encoded again.
 /// </summary>
 public sealed class JpegPicture
 {
-    /// <summary>What libjpeg takes.</summary>
+    /// <summary>The maximum width or height that libjpeg supports.</summary>
     private const int SideMax = 65_500;
 
     private const int FirstTurned = 5;
 
-    /// <summary>From this quality on, colour is as fine as luminance; libvips has the same.</summary>
+    /// <summary>Chroma is not subsampled at this quality or higher. libvips uses the same threshold.</summary>
     private const int FineColorQuality = 90;
 
-    /// <summary>Samples that a decoded plane has for one of the result at least, in each direction.</summary>
+    /// <summary>The minimum number of decoded samples per output sample in each direction.</summary>
     private const double ReserveMin = 1.75;
 
-    /// <summary>The same where a block is one sample: its mean, which is a good reduction by itself.</summary>
+    /// <summary>
+    /// The minimum when each block is decoded to a single sample. It is lower because the block average is already a
+    /// good downsampling filter.
+    /// </summary>
     private const double MeanReserveMin = 1.6;
 
-    /// <summary>For scaling a plane. A large picture needs more if it is squeezed to a few long rows.</summary>
+    /// <summary>
+    /// The maximum buffer size for scaling one plane. A large image scaled to a few long rows can exceed it.
+    /// </summary>
     private const int BufferBytesMax = 16 << 20;
 
     private readonly IPlanarFrame _frame;
 
     private JpegPicture(IPlanarFrame frame) => _frame = frame;
 
-    /// <summary>ICC profile; empty where it has none.</summary>
+    /// <summary>The ICC profile, or empty if there is none.</summary>
     public ReadOnlyMemory<byte> Profile => _frame.Applications.Profile;
 
-    /// <summary>Width once upright.</summary>
+    /// <summary>The width after orientation is applied.</summary>
     public int Width => IsTurned ? _frame.Height : _frame.Width;
 
-    /// <summary>Height once upright.</summary>
+    /// <summary>The height after orientation is applied.</summary>
     public int Height => IsTurned ? _frame.Width : _frame.Height;
 
-    /// <summary>Whether it has no colours: then its pixels have one byte, otherwise three.</summary>
+    /// <summary>Whether the image is grayscale, with one byte per pixel instead of three.</summary>
     public bool IsGray => _frame.Sampling.Count == 1;
 
     private int Orientation => _frame.Applications.Orientation;
 
     private bool IsTurned => Orientation >= FirstTurned;
 
-    /// <summary>Reads the headers.</summary>
-    /// <param name="bytes">The whole file.</param>
-    /// <returns>Null where it is out of the ordinary: then it is for libvips.</returns>
+    /// <summary>Parses the headers of a JPEG file.</summary>
+    /// <returns>Null if the fast path does not support the file. The caller then falls back to libvips.</returns>
     public static JpegPicture? Open(byte[] bytes)
     {
         IPlanarFrame? frame = SequentialFrame.Parse(bytes);
@@ -56,23 +60,26 @@ public sealed class JpegPicture
         return frame is { Width: <= SideMax, Height: <= SideMax } ? new JpegPicture(frame) : null;
     }
 
-    /// <summary>Makes a smaller JPEG.</summary>
-    /// <param name="plan">What the upright picture is scaled and cropped to.</param>
-    /// <param name="place">Top left of what is kept, in the scaled picture.</param>
-    /// <param name="quality">1 to 100.</param>
-    /// <param name="optimised">Whether Huffman codes are made for the picture.</param>
-    /// <returns>Null where it is damaged or needs too much memory: then it is for libvips.</returns>
+    /// <summary>Downscales the image and encodes it as JPEG.</summary>
+    /// <param name="plan">The scaled and cropped dimensions, after orientation is applied.</param>
+    /// <param name="place">The top-left corner of the crop in the scaled image.</param>
+    /// <param name="quality">The JPEG quality, 1 to 100.</param>
+    /// <param name="optimised">Whether to compute optimal Huffman tables.</param>
+    /// <returns>Null if the image is corrupt or needs too much memory. The caller then falls back to libvips.</returns>
     public byte[]? ToJpeg(ScalePlan plan, (int X, int Y) place, int quality, bool optimised)
     {
         var sampling = quality < FineColorQuality && !IsGray ? 2 : 1;
         return Use(plan, place, sampling, planes => PlanesEncoder.Encode(planes, sampling, quality, optimised));
     }
 
-    /// <summary>Makes smaller pixels, for an encoder that takes them in RGB.</summary>
-    /// <param name="plan">What the upright picture is scaled and cropped to.</param>
-    /// <param name="place">Top left of what is kept, in the scaled picture.</param>
-    /// <param name="halvesColors">Whether the encoder keeps no more than a colour for four pixels.</param>
-    /// <returns>Row by row; null where it is damaged or needs too much memory: then it is for libvips.</returns>
+    /// <summary>Downscales the image and returns its pixels, for encoders that take RGB input.</summary>
+    /// <param name="plan">The scaled and cropped dimensions, after orientation is applied.</param>
+    /// <param name="place">The top-left corner of the crop in the scaled image.</param>
+    /// <param name="halvesColors">Whether the encoder uses 4:2:0 chroma subsampling.</param>
+    /// <returns>
+    /// The pixels in row-major order, or null if the image is corrupt or needs too much memory. The caller then falls
+    /// back to libvips.
+    /// </returns>
     public byte[]? ToPixels(ScalePlan plan, (int X, int Y) place, bool halvesColors = false) =>
         Use(plan, place, halvesColors && !IsGray ? 2 : 1, RgbPixels.Of);
 
@@ -92,7 +99,7 @@ public sealed class JpegPicture
         }
     }
 
-    // One direction of the picture as it is stored.
+    // One axis of the image in its stored orientation.
     private readonly record struct Direction(int Length, int Scaled, int Start, int Kept, bool IsReversed)
     {
         public double Ratio => (double)Length / Scaled;
@@ -110,7 +117,7 @@ public sealed class JpegPicture
 
     private Plane[]? Scaled(Direction across, Direction down, int sampling)
     {
-        // Both colours have the same sampling.
+        // Cb and Cr have the same sampling factors.
         var luma = ScalingOf(0, across, down, 1);
         var color = IsGray ? luma : ScalingOf(1, across, down, sampling);
         if (Math.Max(PlaneScaler.BufferBytes(luma), PlaneScaler.BufferBytes(color)) > BufferBytesMax) return null;
@@ -135,7 +142,7 @@ public sealed class JpegPicture
         return new Scaling(side, layout, across.Taps(side, x, sampling), down.Taps(side, y, sampling));
     }
 
-    // The smallest that leaves enough for scaling.
+    // Returns the smallest decoded block size that leaves enough samples for resampling.
     private int Side(int component, Direction across, Direction down, int sampling)
     {
         var side = 1;
@@ -149,7 +156,7 @@ public sealed class JpegPicture
         return side;
     }
 
-    // Samples of the decoded plane for a pixel of the picture.
+    // Returns the number of decoded samples per source pixel on each axis.
     private (double X, double Y) Density(int component, int side)
     {
         var (one, first) = (_frame.Sampling[component], _frame.Sampling[0]);

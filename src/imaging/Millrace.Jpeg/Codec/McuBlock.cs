@@ -3,8 +3,8 @@ using System.Runtime.CompilerServices;
 namespace Millrace.Jpeg.Codec;
 
 /// <summary>
-/// One of the blocks that every MCU of a sequential scan has, with its coefficients for eight MCUs. The blocks form a
-/// ring, which the entropy decoder follows.
+/// One block position in the MCUs of a sequential scan, with its coefficients for eight MCUs. The blocks form a
+/// circular list that the entropy decoder follows.
 /// </summary>
 internal sealed class McuBlock(int component, int x, int y, CoefficientCodes codes)
 {
@@ -24,7 +24,7 @@ internal sealed class McuBlock(int component, int x, int y, CoefficientCodes cod
 
     public ref BlockGroup Group => ref _group;
 
-    /// <summary>Joins the blocks of an MCU, in the order of the scan.</summary>
+    /// <summary>Links the blocks of an MCU into a circular list, in scan order.</summary>
     public static void Link(McuBlock[] blocks)
     {
         for (var i = 0; i < blocks.Length; i++) blocks[i]._next = blocks[(i + 1) % blocks.Length];
@@ -32,14 +32,14 @@ internal sealed class McuBlock(int component, int x, int y, CoefficientCodes cod
     }
 
     /// <summary>
-    /// Reads whole MCUs, beginning with this block. DC coefficients are left as differences. A third of a conversion is
-    /// spent here: everything is inlined, so that the state stays in registers.
+    /// Decodes whole MCUs, starting with this block. DC coefficients are left as differences. This method takes a third
+    /// of the conversion time, so all calls are inlined to keep the state in registers.
     /// </summary>
-    /// <param name="source">Filled. A block takes at most 64 × 27 bits of it.</param>
-    /// <param name="data">What the bits are read from.</param>
-    /// <param name="mcu">The first one, counted within its group.</param>
-    /// <param name="end">The one behind the last, at most 8.</param>
-    /// <returns>False where the bits are no blocks.</returns>
+    /// <param name="source">A filled bit reader. One block consumes at most 64 × 27 bits.</param>
+    /// <param name="data">The unstuffed scan data.</param>
+    /// <param name="mcu">The index of the first MCU within the group.</param>
+    /// <param name="end">The exclusive end index, at most 8.</param>
+    /// <returns>False if the data is invalid.</returns>
     public bool ReadMcus(ref CodedBits source, ReadOnlySpan<byte> data, int mcu, int end)
     {
         var bits = source;
@@ -68,7 +68,8 @@ internal sealed class McuBlock(int component, int x, int y, CoefficientCodes cod
                     block.Put(step, ref bits, ref at);
                     break;
                 }
-                // A long code; or the last coefficient, behind which the table has misread the next block.
+                // Slow path for a long code, or for the last coefficient of a block, where the lookup may have read
+                // into the next block.
                 bits.Fill(data);
                 block.Put(table.Single(bits.Ahead, isDc: at < 0), ref bits, ref at);
                 if ((at & ~CodedStep.EndOfBlock) > PlaceMask) return false;

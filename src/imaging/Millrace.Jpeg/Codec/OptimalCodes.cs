@@ -1,15 +1,19 @@
 namespace Millrace.Jpeg.Codec;
 
-/// <summary>Finds the Huffman codes that write symbols of known frequencies with the fewest bits (T.81 K.2).</summary>
+/// <summary>Builds optimal Huffman codes from symbol frequencies (T.81 K.2).</summary>
 internal static class OptimalCodes
 {
-    /// <summary>Frequencies to pass: of 256 symbols, and of one that keeps the code of ones alone free.</summary>
+    /// <summary>
+    /// The required length of the frequency array: 256 symbols plus one that reserves the all-ones code.
+    /// </summary>
     public const int Room = 257;
 
     private const int LengthMax = 16;
     private const int LengthBefore = 48;
 
-    /// <param name="frequencies">Of each symbol; one is added for the code of ones.</param>
+    /// <param name="frequencies">
+    /// The frequency of each symbol. The last element is set to 1 to reserve the all-ones code.
+    /// </param>
     public static HuffmanCodes Of(int[] frequencies)
     {
         frequencies[Room - 1] = 1;
@@ -23,7 +27,8 @@ internal static class OptimalCodes
         return new HuffmanCodes([.. counts.Skip(1).Take(LengthMax).Select(count => (byte)count)], [.. symbols]);
     }
 
-    // Two lists are enough: leaves by frequency, and nodes as they are made, none of which weighs less than the last.
+    // Uses the two-queue method: leaves are sorted by frequency, and internal nodes are created in order of increasing
+    // weight.
     private static int[] Lengths(int[] frequencies)
     {
         var leaves = Enumerable.Range(0, Room).Where(symbol => frequencies[symbol] > 0)

@@ -1,15 +1,15 @@
 namespace Millrace.Jpeg.Codec;
 
-/// <summary>What both kinds of ordinary JPEGs have in common.</summary>
+/// <summary>Helpers shared by sequential and progressive frames.</summary>
 internal static class PlanarFrames
 {
     private const int SamplingMax = 2;
     private const int GraySamplingMax = 4;
 
     /// <summary>
-    /// Whether it is grey alone, or has three components with no more than twice the luminance in each direction.
+    /// Returns whether the fast path supports the sampling factors. It supports grayscale, and three components with
+    /// chroma subsampled by at most 2 in each direction.
     /// </summary>
-    /// <param name="sampling">Blocks that each component has in an MCU.</param>
     public static bool IsOrdinary(IReadOnlyList<(int Across, int Down)> sampling)
     {
         var most = sampling.Count == 1 ? GraySamplingMax : SamplingMax;
@@ -18,9 +18,11 @@ internal static class PlanarFrames
             && sampling.Skip(1).All(one => one == (1, 1));
     }
 
-    /// <summary>Whether three components are YCbCr; where no segment says so, libjpeg goes by their numbers.</summary>
-    /// <param name="applications">Of the file.</param>
-    /// <param name="numbers">Of its components.</param>
+    /// <summary>
+    /// Returns whether three components are YCbCr. If no segment declares the color space, the component identifiers
+    /// decide, as in libjpeg.
+    /// </summary>
+    /// <param name="numbers">The component identifiers.</param>
     public static bool IsYcc(ApplicationSegments applications, IEnumerable<byte> numbers) =>
         applications.NameYcc || numbers.SequenceEqual<byte>([1, 2, 3]);
 

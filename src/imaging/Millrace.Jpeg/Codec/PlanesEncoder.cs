@@ -2,13 +2,13 @@ using Millrace.Jpeg.Planes;
 
 namespace Millrace.Jpeg.Codec;
 
-/// <summary>Codes planes as a sequential JPEG.</summary>
+/// <summary>Encodes sample planes as a baseline JPEG.</summary>
 internal sealed class PlanesEncoder
 {
     private const int Side = Component.BlockSide;
     private const int Overhead = 1024;
 
-    /// <summary>Bytes that a pixel takes at most, at quality 100 with all its colour.</summary>
+    /// <summary>An upper bound on the encoded bytes per pixel, at quality 100 without chroma subsampling.</summary>
     private const int PixelBytesMax = 12;
 
     private static readonly HuffmanCodes[] Plain =
@@ -33,11 +33,11 @@ internal sealed class PlanesEncoder
         _predicted = new int[planes.Length];
     }
 
-    /// <summary>Codes them.</summary>
-    /// <param name="planes">Grey alone, or Y, Cb and Cr.</param>
-    /// <param name="sampling">Samples of Y for one of Cb and Cr in each direction: 1 or 2.</param>
-    /// <param name="quality">1 to 100, as libjpeg has it.</param>
-    /// <param name="optimised">Whether Huffman codes are made for the picture: smaller by some 4 %.</param>
+    /// <summary>Encodes the planes and returns the JPEG file.</summary>
+    /// <param name="planes">One grayscale plane, or the Y, Cb and Cr planes.</param>
+    /// <param name="sampling">The chroma subsampling factor in each direction: 1 or 2.</param>
+    /// <param name="quality">The quality on the libjpeg scale, 1 to 100.</param>
+    /// <param name="optimised">Whether to compute optimal Huffman tables, which saves about 4%.</param>
     public static byte[] Encode(Plane[] planes, int sampling, int quality, bool optimised)
     {
         var encoder = new PlanesEncoder(planes, sampling, quality);
@@ -50,7 +50,7 @@ internal sealed class PlanesEncoder
             .Select(i => optimised ? OptimalCodes.Of(tokens.Frequencies(i)) : Plain[i]).ToArray();
         var isWritten = writer.Append(encoder.Headers(codes)) && tokens.Write(codes, writer) && writer.EndScan()
             && writer.Append([0xFF, 0xD9]);
-        if (!isWritten) throw new InvalidOperationException("A JPEG came out larger than any can be.");
+        if (!isWritten) throw new InvalidOperationException("The encoded JPEG exceeded its maximum possible size.");
         return writer.ToArray();
     }
 

@@ -3,10 +3,9 @@ using System.Buffers.Binary;
 namespace Millrace.Jpeg.Codec;
 
 /// <summary>
-/// Where things stand in a progressive JPEG of the ordinary kind: Huffman codes, no restarts, all tables but those of
-/// the codes before the first scan, nothing but scans after it, and each coefficient told to its last bit. Or in a
-/// sequential one of 12 bits, which libjpeg does not read as libvips has it. Whatever else there is, or is wrong, is
-/// for libjpeg.
+/// Parses the structure of a progressive JPEG. The file must use Huffman coding without restart markers, have only DHT
+/// and SOS segments after the first scan, and refine every coefficient to full precision. Also parses 12-bit sequential
+/// JPEGs, which the libjpeg build in libvips cannot read. All other files, including corrupt ones, are left to libjpeg.
 /// </summary>
 internal sealed class ProgressiveFrame : IPlanarFrame
 {
@@ -27,10 +26,10 @@ internal sealed class ProgressiveFrame : IPlanarFrame
     private const int ComponentsMax = 4;
     private const int SamplingMax = 4;
 
-    /// <summary>Of an interleaved MCU (T.81 B.2.3).</summary>
+    /// <summary>The maximum number of blocks in an interleaved MCU (T.81 B.2.3).</summary>
     private const int McuBlocksMax = 10;
 
-    /// <summary>An encoder's own script has about ten.</summary>
+    /// <summary>The maximum number of scans. Default encoder settings produce about ten.</summary>
     private const int ScansMax = 64;
 
     private readonly byte[] _bytes;
@@ -44,19 +43,19 @@ internal sealed class ProgressiveFrame : IPlanarFrame
 
     private ProgressiveFrame(byte[] bytes) => _bytes = bytes;
 
-    /// <summary>1 to 4, in the order of the frame header.</summary>
+    /// <summary>The 1 to 4 components, in frame header order.</summary>
     public Component[] Components { get; private set; } = [];
 
-    /// <summary>In the order of the file.</summary>
+    /// <summary>The scans in file order.</summary>
     public IReadOnlyList<IScan> Scans => _scans;
 
-    /// <summary>Segments before the first scan, without the tables of its codes.</summary>
+    /// <summary>The segments before the first scan, except DHT and DRI.</summary>
     public IReadOnlyList<Range> Kept => _kept;
 
-    /// <summary>Where the code of the frame header stands, which says that it is progressive.</summary>
+    /// <summary>The file offset of the SOFn marker code.</summary>
     public int FrameCode { get; private set; }
 
-    /// <summary>Whether samples have 12 bits, not 8.</summary>
+    /// <summary>Whether the sample precision is 12 bits instead of 8.</summary>
     public bool IsDeep { get; private set; }
 
     public int Width { get; private set; }
@@ -67,23 +66,25 @@ internal sealed class ProgressiveFrame : IPlanarFrame
 
     public ApplicationSegments Applications { get; } = new();
 
-    /// <summary>Whether its planes can be decoded: they are YCbCr or grey, and nothing unusual is told.</summary>
+    /// <summary>
+    /// Whether the components can be decoded as planes, which requires YCbCr or grayscale and supported metadata.
+    /// </summary>
     public bool IsPlanar { get; private set; } = true;
 
-    /// <summary>MCUs from left to right.</summary>
+    /// <summary>The number of MCUs per row.</summary>
     public int McusAcross { get; private set; }
 
-    /// <summary>MCUs from top to bottom.</summary>
+    /// <summary>The number of MCU rows.</summary>
     public int McusDown { get; private set; }
 
-    /// <returns>Null where it is of another kind.</returns>
+    /// <returns>Null if the file is invalid or not supported.</returns>
     public static ProgressiveFrame? Parse(byte[] bytes)
     {
         var frame = new ProgressiveFrame(bytes);
         return frame.Read() ? frame : null;
     }
 
-    /// <summary>By what a component's coefficients are multiplied; null where that is not told.</summary>
+    /// <summary>Returns the quantization table of a component, or null if it is not defined.</summary>
     public ushort[]? StepsOf(Component component) => _steps[component.StepsNumber];
 
     public ushort[] StepsOf(int component) => StepsOf(Components[component])!;
@@ -229,7 +230,7 @@ internal sealed class ProgressiveFrame : IPlanarFrame
 
     private HuffmanTable[]? TablesOf(ScanHeader header, ReadOnlySpan<byte> body)
     {
-        // Bits that refine the first coefficients stand there as they are.
+        // DC refinement bits are not Huffman-coded.
         if (header is { IsDc: true, IsRefinement: true }) return [];
         var tables = new HuffmanTable[header.Components.Length];
         for (var i = 0; i < tables.Length; i++)
@@ -242,7 +243,7 @@ internal sealed class ProgressiveFrame : IPlanarFrame
         return tables;
     }
 
-    /// <summary>What stands before the next marker belongs to the scan, in parts where it restarts.</summary>
+    /// <summary>Reads the entropy-coded data up to the next marker, split into restart intervals.</summary>
     private List<ReadOnlyMemory<byte>>? CodedParts()
     {
         var parts = new List<ReadOnlyMemory<byte>>();

@@ -2,7 +2,7 @@ using System.Numerics;
 
 namespace Millrace.Jpeg.Codec;
 
-/// <summary>Decodes a progressive JPEG, a row of MCUs of all scans at a time.</summary>
+/// <summary>Decodes a progressive JPEG into planes, processing one MCU row of every scan at a time.</summary>
 internal static class ProgressivePlanes
 {
     /// <inheritdoc cref="IPlanarFrame.Decode"/>
@@ -33,7 +33,7 @@ internal static class ProgressivePlanes
                 target.Take(ref group, first, x, y);
             }
         }
-        // The other coefficients may stay: nobody reads one whose bit is not set.
+        // The AC array needs no clearing because a coefficient is read only if its mask bit is set.
         Array.Clear(component.Dc);
         Array.Clear(component.NonZero);
         target.Scaler.Advance();

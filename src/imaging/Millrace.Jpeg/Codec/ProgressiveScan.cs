@@ -4,26 +4,26 @@ using System.Runtime.CompilerServices;
 namespace Millrace.Jpeg.Codec;
 
 /// <summary>
-/// Decodes one scan, a row of MCUs at a time, into the arrays of its components. Not all scans of a file one after the
-/// other but all of them side by side: so no more than a row is ever held.
+/// Decodes one progressive scan, one MCU row at a time, into the arrays of its components. All scans of a file advance
+/// together, so only one row of coefficients is in memory.
 /// </summary>
-/// <param name="header">What it tells.</param>
-/// <param name="tables">For each component; none where it needs none.</param>
-/// <param name="data">Its bytes, each 0xFF with its stuffed zero.</param>
-/// <param name="mcusAcross">MCUs of the frame in a row.</param>
+/// <param name="tables">The Huffman table of each component. Empty for a DC refinement scan.</param>
+/// <param name="data">The entropy-coded data, including stuffed zeros.</param>
+/// <param name="mcusAcross">The number of MCUs per row.</param>
 internal sealed class ProgressiveScan(
     ScanHeader header, HuffmanTable[] tables, ReadOnlyMemory<byte> data, int mcusAcross) : IScan
 {
     private const int LongRun = 15;
 
-    // Some encoders leave a few bytes between scans, and viewers pass over them; libjpeg warns of some, as of a hole.
+    // Some encoders leave a few stray bytes between scans. Viewers ignore them, but libjpeg may warn about corrupt
+    // data.
     private const int StrayMax = 8;
 
     private readonly int[] _predicted = new int[header.Components.Length];
     private readonly Place[] _mcu = [.. header.Components.SelectMany(Places)];
     private ScanBits _bits;
 
-    // Blocks to come that have nothing (more) in this scan's band, this one included.
+    // The remaining length of the current EOB run, including the current block.
     private int _emptyBlocks;
 
     public bool Decode(int row)
@@ -153,8 +153,8 @@ internal sealed class ProgressiveScan(
         return _bits.Count >= 0;
     }
 
-    /// <summary>Reads a block that has symbols of its own.</summary>
-    /// <returns>How many blocks without any follow it; -1 where the symbols are wrong.</returns>
+    /// <summary>Decodes an AC refinement block that is not part of an earlier EOB run.</summary>
+    /// <returns>The number of following blocks in the EOB run, or -1 if the data is invalid.</returns>
     private int RefineBlock(ReadOnlySpan<byte> coded, Component component, int block, ulong band)
     {
         var (bits, table, nonZero, empty) = (_bits, tables[0], component.NonZero[block], 0);
@@ -190,7 +190,9 @@ internal sealed class ProgressiveScan(
         component.NonZero[block] |= bit;
     }
 
-    /// <summary>The set bit that has so many below it; 0 where there is none.</summary>
+    /// <summary>
+    /// Isolates the set bit that has <paramref name="below"/> set bits below it. Returns 0 if there is none.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static ulong NthBit(ulong mask, int below)
     {
@@ -200,7 +202,7 @@ internal sealed class ProgressiveScan(
 
     private static ulong Upto(int last) => ulong.MaxValue >> (Component.BlockSize - 1 - last);
 
-    /// <summary>Gives each of these coefficients its next bit.</summary>
+    /// <summary>Reads one correction bit for each coefficient in the mask.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private void Correct(ref ScanBits bits, ReadOnlySpan<byte> coded, Component component, int block, ulong which)
     {
@@ -208,7 +210,7 @@ internal sealed class ProgressiveScan(
         {
             if (bits.Count <= 0) bits.Fill(coded);
 
-            // Without a branch on the bit, which cannot be predicted.
+            // Avoid branching on the bit because its value is unpredictable.
             var place = (block * Component.BlockSize) + BitOperations.TrailingZeroCount(which);
             ref var coefficient = ref component.Ac[place];
             coefficient += (short)(((coefficient >> 15) | 1) * (bits.Take(1) << header.Lowest));
@@ -216,6 +218,8 @@ internal sealed class ProgressiveScan(
         bits.Discard(BitOperations.PopCount(which), coded);
     }
 
-    /// <summary>Where a block of an MCU has its first coefficient, and how much further on the next MCU's is.</summary>
+    /// <summary>
+    /// The location of a block's DC coefficient in the first MCU, and the distance to the same block in the next MCU.
+    /// </summary>
     private readonly record struct Place(short[] Dc, int Index, int First, int Step);
 }

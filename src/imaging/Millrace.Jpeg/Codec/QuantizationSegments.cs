@@ -2,21 +2,20 @@ using System.Buffers.Binary;
 
 namespace Millrace.Jpeg.Codec;
 
-/// <summary>The quantization tables that DQT segments have defined so far.</summary>
+/// <summary>The quantization tables defined by the DQT segments so far.</summary>
 internal sealed class QuantizationSegments
 {
     private const int TablesMax = 4;
 
     private readonly ushort[]?[] _steps = new ushort[]?[TablesMax];
 
-    /// <summary>Steps in the order of the zigzag; null where there is no table of that number.</summary>
+    /// <summary>Gets the table with the given selector in zigzag order, or null if it is not defined.</summary>
     public ushort[]? this[int number] => _steps.ElementAtOrDefault(number);
 
-    /// <summary>Whether there are steps of 16 bits, which belong to 12-bit samples.</summary>
+    /// <summary>Whether any table has 16-bit elements, which are intended for 12-bit samples.</summary>
     public bool AreWide { get; private set; }
 
-    /// <summary>Reads a segment; false where it is not in order.</summary>
-    /// <param name="body">Behind its length.</param>
+    /// <summary>Parses the body of a DQT segment. Returns false if it is invalid.</summary>
     public bool Take(ReadOnlySpan<byte> body)
     {
         while (!body.IsEmpty)

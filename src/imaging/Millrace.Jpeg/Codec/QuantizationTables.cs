@@ -1,6 +1,6 @@
 namespace Millrace.Jpeg.Codec;
 
-/// <summary>The steps that T.81 K.1 proposes, scaled by quality as libjpeg scales them.</summary>
+/// <summary>The example quantization tables from T.81 K.1, scaled by quality in the same way as in libjpeg.</summary>
 internal static class QuantizationTables
 {
     private const int StepMax = 255;
@@ -19,9 +19,9 @@ internal static class QuantizationTables
         99, 99, 99, 99, 99, 99, 99, 99, 99, 99, 99, 99, 99, 99, 99, 99,
     ];
 
-    /// <summary>Steps row by row.</summary>
-    /// <param name="isColor">Whether they are for Cb and Cr.</param>
-    /// <param name="quality">1 to 100.</param>
+    /// <summary>Returns a quantization table in row-major order.</summary>
+    /// <param name="isColor">True for the chrominance table, false for the luminance table.</param>
+    /// <param name="quality">The JPEG quality, 1 to 100.</param>
     public static byte[] Of(bool isColor, int quality)
     {
         var percent = quality < 50 ? 5000 / quality : 200 - (2 * quality);

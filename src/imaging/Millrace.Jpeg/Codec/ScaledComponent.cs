@@ -5,8 +5,8 @@ using Millrace.Jpeg.Planes;
 namespace Millrace.Jpeg.Codec;
 
 /// <summary>
-/// Dequantizes the blocks of one component and hands them to its scaler. Only the lowest frequencies are used: they
-/// make the same picture at a smaller size.
+/// Dequantizes the blocks of one component and passes them to its scaler. Only the lowest frequencies are used, which
+/// yields a downscaled image.
 /// </summary>
 internal sealed class ScaledComponent : IDisposable
 {
@@ -14,8 +14,7 @@ internal sealed class ScaledComponent : IDisposable
     private readonly int _mcuWidth;
     private readonly (int Number, int Offset, float Step)[] _used;
 
-    /// <param name="steps">The quantization table, in zigzag order.</param>
-    /// <param name="scaling">What becomes of the coefficients.</param>
+    /// <param name="steps">The quantization table in zigzag order.</param>
     public ScaledComponent(ushort[] steps, Scaling scaling)
     {
         var side = scaling.Side;
@@ -25,7 +24,7 @@ internal sealed class ScaledComponent : IDisposable
         {
             var (row, column) = Math.DivRem((int)Zigzag.Places[number], Component.BlockSide);
             if (row >= side || column >= side) continue;
-            // A block's first coefficient is eight times its mean.
+            // The DC coefficient is eight times the block average.
             _used[(row * side) + column] = (number, (row * Scaler.Stride) + column, steps[number] / 8f);
             Used |= 1UL << number;
         }
@@ -33,12 +32,12 @@ internal sealed class ScaledComponent : IDisposable
 
     public PlaneScaler Scaler { get; }
 
-    /// <summary>A bit for each coefficient that is used, in zigzag order.</summary>
+    /// <summary>A bit mask of the coefficients that are used, in zigzag order.</summary>
     public ulong Used { get; }
 
-    /// <summary>Takes the coefficients that are used, and leaves zeros in their place.</summary>
-    /// <param name="blocks">Of the current row of MCUs.</param>
-    /// <param name="firstMcu">Of the group, a multiple of 8.</param>
+    /// <summary>Moves the used coefficients to the scaler and sets them to zero in the group.</summary>
+    /// <param name="blocks">A block group from the current MCU row.</param>
+    /// <param name="firstMcu">The index of the group's first MCU, a multiple of 8.</param>
     /// <param name="x">The block's column within its MCU.</param>
     /// <param name="y">The block's row within its MCU.</param>
     public void Take(ref BlockGroup blocks, int firstMcu, int x, int y)

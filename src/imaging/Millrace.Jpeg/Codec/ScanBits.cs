@@ -4,12 +4,12 @@ using System.Runtime.CompilerServices;
 namespace Millrace.Jpeg.Codec;
 
 /// <summary>
-/// Reads the bits of one scan, the highest of a byte first. Four fields or fewer and no call that takes its address, so
-/// that a copy of it on the stack lives in registers.
+/// Reads the bits of a scan, most significant first. The struct must have at most four fields and its address must not
+/// be passed to a call, so that the JIT can keep a local copy in registers.
 /// </summary>
 internal struct ScanBits
 {
-    /// <summary>What <see cref="Fill"/> makes sure of, where the scan has as many.</summary>
+    /// <summary>The number of bits that <see cref="Fill"/> guarantees, unless the scan ends first.</summary>
     private const int Ready = 32;
 
     private const int Width = 64;
@@ -19,20 +19,20 @@ internal struct ScanBits
     private ulong _buffer;
     private int _position;
 
-    /// <summary>Bits at hand; negative once more were taken than the scan has.</summary>
+    /// <summary>The number of buffered bits. Negative after reading past the end of the scan.</summary>
     public int Count { readonly get; private set; }
 
-    /// <summary>The next 16 bits, not taken yet; zeros past the end.</summary>
+    /// <summary>The next 16 bits, without consuming them. Bits past the end are zero.</summary>
     public readonly int Ahead => (int)(_buffer >> (Width - 16));
 
-    /// <summary>Whether all was taken but the padding of the last byte.</summary>
-    /// <param name="length">Of the scan in bytes.</param>
-    /// <param name="strayMax">Bytes behind it that may belong to nothing.</param>
+    /// <summary>Returns whether all data was consumed, except for the padding in the last byte.</summary>
+    /// <param name="length">The length of the scan in bytes.</param>
+    /// <param name="strayMax">The number of unused trailing bytes to tolerate.</param>
     public readonly bool IsUsedUp(int length, int strayMax = 0) =>
         Count >= 0 && length - _position + (Count / 8) <= strayMax;
 
-    /// <summary>Has 32 bits ready, or what is left.</summary>
-    /// <param name="data">The scan; each 0xFF in it has its stuffed zero behind it.</param>
+    /// <summary>Refills the buffer to at least 32 bits, or with all remaining data.</summary>
+    /// <param name="data">The entropy-coded data, including stuffed zeros.</param>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Fill(ReadOnlySpan<byte> data)
     {
@@ -42,7 +42,8 @@ internal struct ScanBits
             var next = BinaryPrimitives.ReadUInt64BigEndian(data[_position..]);
             if (((~next - EveryLowest) & next & EveryHighest) == 0)
             {
-                // No 0xFF among them. Bits past the count are the next ones already, and are laid over themselves.
+                // Fast path when no byte is 0xFF. Buffered bits beyond the count are already the next input bits, so
+                // merging them again is harmless.
                 _buffer |= next >> Count;
                 _position += (Width - 1 - Count) >> 3;
                 Count |= Width - 8;
@@ -52,7 +53,7 @@ internal struct ScanBits
         this = Filled(this, data);
     }
 
-    /// <summary>Drops bits that were looked at.</summary>
+    /// <summary>Consumes the given number of buffered bits.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Skip(int bits)
     {
@@ -60,7 +61,7 @@ internal struct ScanBits
         Count -= bits;
     }
 
-    /// <summary>Drops up to 63 bits, whether or not they are ready.</summary>
+    /// <summary>Consumes up to 63 bits, refilling the buffer if necessary.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Discard(int bits, ReadOnlySpan<byte> data)
     {
@@ -73,7 +74,7 @@ internal struct ScanBits
         Skip(bits);
     }
 
-    /// <summary>Takes 0 to 16 bits as a number.</summary>
+    /// <summary>Reads an unsigned value of 0 to 16 bits.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public int Take(int bits)
     {
@@ -82,11 +83,11 @@ internal struct ScanBits
         return value;
     }
 
-    /// <summary>Takes 0 to 15 bits as a number with a sign, as T.81 F.2.2.1 extends it.</summary>
+    /// <summary>Reads a signed value of 0 to 15 bits, using the EXTEND procedure of T.81 F.2.2.1.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public int TakeSigned(int bits)
     {
-        // Without a branch on its highest bit, which nobody could foretell: set in numbers that stand for themselves.
+        // The top bit is set for positive values. Avoid branching on it because it is unpredictable.
         var value = Take(bits);
         var isNegative = (value >> (bits - 1)) - 1;
         return value + (isNegative & (1 - (1 << bits)));

@@ -1,11 +1,13 @@
 namespace Millrace.Jpeg.Codec;
 
-/// <summary>What a scan says of itself (T.81 B.2.3).</summary>
-/// <param name="Components">1 to 4, in the order of their blocks in an MCU.</param>
-/// <param name="First">First coefficient, in the order of the zigzag.</param>
-/// <param name="Last">Last coefficient.</param>
-/// <param name="Before">Lowest bit that an earlier scan told of them, 0 where there was none.</param>
-/// <param name="Lowest">Lowest bit that this one tells.</param>
+/// <summary>The parameters of a scan header (T.81 B.2.3).</summary>
+/// <param name="Components">The 1 to 4 components, in MCU order.</param>
+/// <param name="First">The start of the spectral selection (Ss), as a zigzag index.</param>
+/// <param name="Last">The end of the spectral selection (Se).</param>
+/// <param name="Before">
+/// The successive approximation high bit (Ah), or 0 for the first scan of these coefficients.
+/// </param>
+/// <param name="Lowest">The successive approximation low bit (Al).</param>
 internal sealed record ScanHeader(Component[] Components, int First, int Last, int Before, int Lowest)
 {
     private const int LowestMax = 13;
@@ -15,8 +17,8 @@ internal sealed record ScanHeader(Component[] Components, int First, int Last, i
     public bool IsRefinement => Before != 0;
 
     /// <summary>
-    /// Notes what it tells. False where that is not the next thing to be told: libjpeg makes something of that, which
-    /// is not for here.
+    /// Records the precision that this scan adds. Returns false if the scan does not continue a valid progression, in
+    /// which case the file is left to libjpeg.
     /// </summary>
     public bool Follows()
     {

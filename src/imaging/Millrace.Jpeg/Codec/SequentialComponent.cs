@@ -1,10 +1,10 @@
 namespace Millrace.Jpeg.Codec;
 
-/// <summary>One colour plane of a sequential frame.</summary>
-/// <param name="id">As SOF and SOS name it.</param>
-/// <param name="across">Blocks of an MCU from left to right.</param>
-/// <param name="down">Blocks of an MCU from top to bottom.</param>
-/// <param name="stepsNumber">Of its quantization table.</param>
+/// <summary>A component of a sequential frame.</summary>
+/// <param name="id">The component identifier used in the SOF and SOS segments.</param>
+/// <param name="across">The horizontal sampling factor.</param>
+/// <param name="down">The vertical sampling factor.</param>
+/// <param name="stepsNumber">The quantization table selector.</param>
 internal sealed class SequentialComponent(byte id, int across, int down, int stepsNumber)
 {
     public byte Id => id;
@@ -15,18 +15,18 @@ internal sealed class SequentialComponent(byte id, int across, int down, int ste
 
     public int StepsNumber => stepsNumber;
 
-    /// <summary>By what each coefficient is multiplied, in the order of the zigzag.</summary>
+    /// <summary>The quantization table in zigzag order.</summary>
     public ushort[] Steps { get; private set; } = [];
 
-    /// <summary>For first coefficients.</summary>
+    /// <summary>The Huffman table for DC coefficients.</summary>
     public HuffmanTable? Dc { get; private set; }
 
-    /// <summary>For the others.</summary>
+    /// <summary>The Huffman table for AC coefficients.</summary>
     public HuffmanTable? Ac { get; private set; }
 
-    /// <summary>The same, with MCUs of one block.</summary>
+    /// <summary>Returns a copy with one block per MCU, for a non-interleaved scan.</summary>
     public SequentialComponent Alone() => new(id, 1, 1, stepsNumber);
 
-    /// <summary>Notes the tables in force when its scan begins.</summary>
+    /// <summary>Sets the tables that are in effect at the start of the scan.</summary>
     public void Use(ushort[] steps, HuffmanTable dc, HuffmanTable ac) => (Steps, Dc, Ac) = (steps, dc, ac);
 }

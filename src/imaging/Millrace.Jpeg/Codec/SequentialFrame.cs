@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace Millrace.Jpeg.Codec;
 
 /// <summary>
-/// Where things stand in a sequential JPEG of the ordinary kind: Huffman codes, 8 bits, YCbCr or grey, all tables
-/// before its one scan and nothing behind that. Whatever else there is, or is wrong, is for libjpeg.
+/// Parses the structure of a sequential JPEG. The file must be 8-bit YCbCr or grayscale, use Huffman coding, and have a
+/// single scan with no segments after it. All other files, including corrupt ones, are left to libjpeg.
 /// </summary>
 internal sealed class SequentialFrame : IPlanarFrame
 {
@@ -29,20 +29,20 @@ internal sealed class SequentialFrame : IPlanarFrame
 
     public int Height { get; private set; }
 
-    /// <summary>Grey alone, or Y, Cb and Cr; the first has the most samples.</summary>
+    /// <summary>One grayscale component, or Y, Cb and Cr. The first component has the most samples.</summary>
     public SequentialComponent[] Components { get; private set; } = [];
 
-    /// <summary>MCUs from one restart to the next; 0 where there is none.</summary>
+    /// <summary>The number of MCUs between restart markers, or 0 if there are no restart markers.</summary>
     public int RestartInterval { get; private set; }
 
-    /// <summary>What stands behind the scan's header.</summary>
+    /// <summary>The data after the scan header.</summary>
     public ReadOnlyMemory<byte> Coded { get; private set; }
 
     public ApplicationSegments Applications { get; } = new();
 
     public IReadOnlyList<(int Across, int Down)> Sampling { get; private set; } = [];
 
-    /// <returns>Null where it is of another kind.</returns>
+    /// <returns>Null if the file is invalid or not supported.</returns>
     public static SequentialFrame? Parse(byte[] bytes)
     {
         var frame = new SequentialFrame(bytes);
@@ -110,7 +110,7 @@ internal sealed class SequentialFrame : IPlanarFrame
         Sampling = [.. Components.Select(one => (one.Across, one.Down))];
         if (!PlanarFrames.IsOrdinary(Sampling) || Components.DistinctBy(one => one.Id).Count() < count) return false;
 
-        // One alone is not interleaved: its blocks stand in their order, whatever it says.
+        // A single component is never interleaved, so its declared sampling factors are ignored.
         if (count == 1) (Components[0], Sampling) = (Components[0].Alone(), [(1, 1)]);
         return true;
     }

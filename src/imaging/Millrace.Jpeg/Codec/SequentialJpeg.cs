@@ -1,15 +1,15 @@
 namespace Millrace.Jpeg.Codec;
 
 /// <summary>
-/// Rewrites a progressive JPEG as a sequential one with the same coefficients, so with the same pixels. libjpeg goes
-/// through all pixels of a progressive file once a scan, and holds all coefficients meanwhile; a sequential one it
-/// decodes as it comes. docs/adr/2026-12-01-progressive-jpeg.md has the figures. One of 12 bits, sequential or not,
-/// becomes one of 8, as that is all that libvips takes of a JPEG.
+/// Losslessly transcodes a progressive JPEG to a sequential one. For a progressive file, libjpeg buffers all
+/// coefficients and makes one pass over them per scan, whereas it streams a sequential file. Also converts 12-bit JPEGs
+/// to 8 bits, the only precision that libvips accepts.
 /// </summary>
 public static class SequentialJpeg
 {
     /// <summary>
-    /// Times the source that a result may have: files met in practice come to 0.9 to 1.4, a flat picture to more.
+    /// The maximum ratio of output size to input size. Typical files have a ratio of 0.9 to 1.4; images with flat color
+    /// have more.
     /// </summary>
     private const int GrowthMax = 4;
 
@@ -18,10 +18,9 @@ public static class SequentialJpeg
     private const byte QuantizationTables = 0xDB;
     private const byte BitsPerChannel = 8;
 
-    /// <summary>Rewrites it.</summary>
-    /// <param name="source">The whole file.</param>
+    /// <summary>Transcodes a JPEG file.</summary>
     /// <returns>
-    /// Null where anything is out of the ordinary, wrong or missing: then the file is for libjpeg to judge as it is.
+    /// Null if the file is unsupported, corrupt or truncated. The caller then passes the original to libjpeg.
     /// </returns>
     public static byte[]? Rewrite(byte[] source)
     {

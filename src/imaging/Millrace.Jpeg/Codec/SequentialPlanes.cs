@@ -26,7 +26,7 @@ internal sealed class SequentialPlanes
         McuBlock.Link(_blocks);
     }
 
-    // Nothing is left of the interval but the bits that fill its last byte.
+    // True if only the padding bits of the restart interval remain.
     private bool IsAtEnd => _bitsEnd - _bits.Taken is >= 0 and < 8;
 
     /// <inheritdoc cref="IPlanarFrame.Decode"/>

@@ -1,14 +1,18 @@
 namespace Millrace.Jpeg.Codec;
 
-/// <summary>Writes rows of MCUs in the order of a sequential scan of all components, and empties them.</summary>
+/// <summary>
+/// Writes MCU rows as a single sequential scan of all components, and clears each row after writing it.
+/// </summary>
 internal sealed class SequentialRows(ProgressiveFrame frame, SequentialWriter writer)
 {
     private readonly int[] _predicted = new int[frame.Components.Length];
 
-    /// <summary>The first component is mostly luminance, the others never are.</summary>
+    /// <summary>Returns the Huffman codes for a component. The first component is assumed to be luminance.</summary>
     public static BlockCodes CodesOf(int component) => component == 0 ? BlockCodes.Luminance : BlockCodes.Chrominance;
 
-    /// <summary>Appends the row that all scans have decoded; false where it cannot be written.</summary>
+    /// <summary>
+    /// Appends the current row after all scans have decoded it. Returns false if the row cannot be written.
+    /// </summary>
     public bool Append(int row) => frame.Components.Length == 1 ? AppendAlone(row) : AppendInterleaved();
 
     private bool AppendAlone(int row)

@@ -1,12 +1,12 @@
 namespace Millrace.Jpeg.Codec;
 
-/// <summary>Decodes a scan that tells all coefficients at once, of samples of up to 12 bits (T.81 F.2).</summary>
-/// <param name="components">1 to 4, in the order of their blocks in an MCU.</param>
-/// <param name="dc">For each component.</param>
-/// <param name="ac">For each component.</param>
-/// <param name="parts">Its bytes from one restart to the next, each 0xFF with its stuffed zero.</param>
-/// <param name="partMcus">MCUs of each part but the last; 0: there is one part.</param>
-/// <param name="mcusAcross">MCUs of the frame in a row.</param>
+/// <summary>Decodes a sequential scan with a sample precision of up to 12 bits (T.81 F.2).</summary>
+/// <param name="components">The 1 to 4 components, in MCU order.</param>
+/// <param name="dc">The DC table of each component.</param>
+/// <param name="ac">The AC table of each component.</param>
+/// <param name="parts">The entropy-coded data of each restart interval, including stuffed zeros.</param>
+/// <param name="partMcus">The number of MCUs per restart interval, or 0 if there are no restart markers.</param>
+/// <param name="mcusAcross">The number of MCUs per row.</param>
 internal sealed class SequentialScan(
     Component[] components, HuffmanTable[] dc, HuffmanTable[] ac, IReadOnlyList<ReadOnlyMemory<byte>> parts,
     int partMcus, int mcusAcross) : IScan
@@ -59,7 +59,7 @@ internal sealed class SequentialScan(
         return true;
     }
 
-    // Before each MCU: goes on to the next part where one ends.
+    // Advances to the next restart interval if the current one is complete.
     private bool Begin()
     {
         if (partMcus == 0 || _mcus++ < partMcus) return true;

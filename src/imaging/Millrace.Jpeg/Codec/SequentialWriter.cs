@@ -4,15 +4,17 @@ using System.Runtime.CompilerServices;
 
 namespace Millrace.Jpeg.Codec;
 
-/// <summary>Writes segments, and blocks of a sequential scan with <see cref="BlockCodes"/>.</summary>
-/// <param name="expectedBytes">Room to start with; it grows.</param>
-/// <param name="bytesMax">Where it stops to grow.</param>
+/// <summary>Writes marker segments and the blocks of a sequential scan, using <see cref="BlockCodes"/>.</summary>
+/// <param name="expectedBytes">The initial buffer capacity.</param>
+/// <param name="bytesMax">The maximum output size in bytes.</param>
 internal sealed class SequentialWriter(int expectedBytes, int bytesMax)
 {
     private const int ZerosMax = 15;
     private const int Width = 64;
 
-    /// <summary>64 numbers of 27 bits and the bits that are pending; each byte may need a zero behind it.</summary>
+    /// <summary>
+    /// The worst-case size of a block: 64 coefficients of 27 bits plus the pending bits, doubled for byte stuffing.
+    /// </summary>
     private const int BlockBytesMax = ((64 * 27) + Width) / 8 * 2;
 
     private byte[] _bytes = new byte[Math.Min(expectedBytes, bytesMax)];
@@ -20,10 +22,10 @@ internal sealed class SequentialWriter(int expectedBytes, int bytesMax)
     private ulong _pending;
     private int _free = Width;
 
-    /// <summary>What was written; not to be used before <see cref="EndScan"/>.</summary>
+    /// <summary>Returns the output. Call <see cref="EndScan"/> first.</summary>
     public byte[] ToArray() => _bytes.AsSpan(0, _length).ToArray();
 
-    /// <summary>Appends bytes as they are; false where there is no more room.</summary>
+    /// <summary>Appends raw bytes. Returns false if the size limit is reached.</summary>
     public bool Append(ReadOnlySpan<byte> bytes)
     {
         if (!HasRoom(bytes.Length)) return false;
@@ -32,8 +34,8 @@ internal sealed class SequentialWriter(int expectedBytes, int bytesMax)
         return true;
     }
 
-    /// <summary>Appends a block that has nothing but its first coefficient.</summary>
-    /// <returns>False where there is no code for it, or no more room.</returns>
+    /// <summary>Appends a block that has only a DC coefficient.</summary>
+    /// <returns>False if the value is out of range or the size limit is reached.</returns>
     public bool AppendFlat(int difference, BlockCodes codes)
     {
         if (!HasBlockRoom()) return false;
@@ -43,12 +45,11 @@ internal sealed class SequentialWriter(int expectedBytes, int bytesMax)
         return true;
     }
 
-    /// <summary>Appends a block and clears it.</summary>
-    /// <param name="difference">Of its first coefficient to that of the block before.</param>
-    /// <param name="coefficients">In the order of the zigzag; the first does not count.</param>
-    /// <param name="nonZero">A bit for each that is not zero, at least one.</param>
-    /// <param name="codes">How they are written.</param>
-    /// <returns>False where there is no code for it, or no more room.</returns>
+    /// <summary>Appends a block and clears its coefficients.</summary>
+    /// <param name="difference">The difference from the DC coefficient of the previous block.</param>
+    /// <param name="coefficients">The coefficients in zigzag order. The DC coefficient is ignored.</param>
+    /// <param name="nonZero">A bit mask of the nonzero AC coefficients. At least one bit must be set.</param>
+    /// <returns>False if a value is out of range or the size limit is reached.</returns>
     public bool AppendBlock(int difference, Span<short> coefficients, ulong nonZero, BlockCodes codes)
     {
         if (!HasBlockRoom()) return false;
@@ -75,7 +76,7 @@ internal sealed class SequentialWriter(int expectedBytes, int bytesMax)
         return true;
     }
 
-    /// <summary>Pads the last byte with ones.</summary>
+    /// <summary>Pads the last byte with 1 bits and flushes the pending bits.</summary>
     public bool EndScan()
     {
         if (!HasRoom(2 * sizeof(ulong))) return false;
@@ -88,14 +89,14 @@ internal sealed class SequentialWriter(int expectedBytes, int bytesMax)
         return true;
     }
 
-    /// <summary>Makes room for a block; false where there is no more.</summary>
+    /// <summary>Ensures capacity for one block. Returns false if the size limit is reached.</summary>
     public bool HasBlockRoom() => _length <= _bytes.Length - BlockBytesMax || HasRoom(BlockBytesMax);
 
-    /// <summary>Bits that a number has without its sign.</summary>
+    /// <summary>Returns the magnitude category of a value, which is the bit length of its absolute value.</summary>
     public static int Size(int value) =>
         (Width / 2) - BitOperations.LeadingZeroCount((uint)((value ^ (value >> 31)) - (value >> 31)));
 
-    /// <summary>Appends bits of a block that there is room for.</summary>
+    /// <summary>Appends bits. The caller must first ensure capacity with <see cref="HasBlockRoom"/>.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Put(BitString bits)
     {

@@ -1,9 +1,9 @@
 namespace Millrace.Jpeg.Codec;
 
-/// <summary>The order in which a block's coefficients are coded (T.81 figure 5).</summary>
+/// <summary>The zigzag order in which the coefficients of a block are encoded (T.81 Figure 5).</summary>
 internal static class Zigzag
 {
-    /// <summary>Of each in that order, its place in the block, row by row.</summary>
+    /// <summary>Maps a zigzag index to a row-major index in the block.</summary>
     public static byte[] Places { get; } =
     [
         0, 1, 8, 16, 9, 2, 3, 10, 17, 24, 32, 25, 18, 11, 4, 5,

@@ -4,8 +4,8 @@ using System.Runtime.Intrinsics;
 namespace Millrace.Jpeg.Planes;
 
 /// <summary>
-/// 32 numbers of a row or a column. Each lane adds in one order and nothing is fused, so every processor computes the
-/// same bytes, with vectors of any width or none.
+/// A run of 32 floats from a row or column. Additions have a fixed order and do not use fused multiply-add, so the
+/// output is identical on every processor, regardless of vector width.
 /// </summary>
 [InlineArray(Vectors)]
 internal struct FloatRun
@@ -13,7 +13,7 @@ internal struct FloatRun
     public const int Vectors = 4;
     public const int Length = Vectors * FloatSquare.Side;
 
-    /// <summary>The level shift of a JPEG, and a half for rounding.</summary>
+    /// <summary>The JPEG level shift of 128, plus 0.5 for rounding.</summary>
     private const float Middle = 128.5f;
 
     private Vector256<float> _first;

@@ -5,7 +5,7 @@ using System.Runtime.Intrinsics.X86;
 
 namespace Millrace.Jpeg.Planes;
 
-/// <summary>Eight rows of eight numbers.</summary>
+/// <summary>An 8 × 8 matrix of floats.</summary>
 [InlineArray(Side)]
 internal struct FloatSquare
 {
@@ -13,7 +13,7 @@ internal struct FloatSquare
 
     private Vector256<float> _first;
 
-    /// <summary>Writes its columns as the rows of another square.</summary>
+    /// <summary>Writes the transpose of this matrix to <paramref name="target"/>.</summary>
     public readonly void Transpose(ref FloatSquare target)
     {
         Transpose(Left(0), Left(1), Left(2), Left(3), target[..4]);
@@ -27,7 +27,7 @@ internal struct FloatSquare
     private readonly Vector256<float> Right(int row) =>
         Vector256.Create(this[row].GetUpper(), this[row + 4].GetUpper());
 
-    // Two squares of 4 × 4, side by side.
+    // Transposes two adjacent 4 × 4 matrices.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static void Transpose(
         Vector256<float> a, Vector256<float> b, Vector256<float> c, Vector256<float> d, Span<Vector256<float>> target)

@@ -5,16 +5,19 @@ using System.Runtime.Intrinsics.X86;
 
 namespace Millrace.Jpeg.Planes;
 
-/// <summary>Changes the width of lanes. On x86 each is one instruction, which the portable form misses.</summary>
+/// <summary>
+/// Widens and narrows vector elements. Uses x86 intrinsics where available because the portable APIs do not compile to
+/// the equivalent single instructions.
+/// </summary>
 internal static class Packing
 {
-    /// <summary>Narrows with saturation.</summary>
+    /// <summary>Narrows 32-bit integers to 16 bits with saturation.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static Vector128<short> ToWords(Vector256<int> values) => Sse2.IsSupported
         ? Sse2.PackSignedSaturate(values.GetLower(), values.GetUpper())
         : Vector128.NarrowWithSaturation(values.GetLower(), values.GetUpper());
 
-    /// <summary>Clamps to 0 and 255.</summary>
+    /// <summary>Narrows 16-bit integers to bytes, clamping them to the range 0 to 255.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static Vector128<byte> ToBytes(Vector128<short> lower, Vector128<short> upper) => Sse2.IsSupported
         ? Sse2.PackUnsignedSaturate(lower, upper)
@@ -26,7 +29,7 @@ internal static class Packing
         ? Avx2.ConvertToVector256Int32(values)
         : Vector256.Create(Vector128.WidenLower(values), Vector128.WidenUpper(values)));
 
-    /// <summary>Of the first eight bytes.</summary>
+    /// <summary>Converts the first eight bytes to floats.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static Vector256<float> ToFloats(ReadOnlySpan<byte> bytes) => ToFloats(Vector128.WidenLower(
         Vector128.CreateScalar(BinaryPrimitives.ReadUInt64LittleEndian(bytes)).AsByte()).AsInt16());

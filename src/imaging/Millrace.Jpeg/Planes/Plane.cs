@@ -6,7 +6,9 @@ using System.Runtime.Intrinsics.X86;
 
 namespace Millrace.Jpeg.Planes;
 
-/// <summary>Samples of one colour, in pooled memory. Both sides are padded to a multiple of 32.</summary>
+/// <summary>
+/// The samples of one component, in pooled memory. The width and height are padded to a multiple of 32.
+/// </summary>
 internal sealed class Plane(int width, int height) : IDisposable
 {
     private readonly byte[] _samples = ArrayPool<byte>.Shared.Rent(checked(Padded(width) * Padded(height)));
@@ -17,20 +19,20 @@ internal sealed class Plane(int width, int height) : IDisposable
 
     public int Stride { get; } = Padded(width);
 
-    /// <summary>A row without its padding.</summary>
+    /// <summary>Returns a row without its padding.</summary>
     public Span<byte> Row(int y) => _samples.AsSpan(y * Stride, Width);
 
-    /// <summary>Everything from the start of a row on.</summary>
+    /// <summary>Returns the buffer from the start of a row to the end.</summary>
     public Span<byte> RowAt(int y) => _samples.AsSpan(y * Stride);
 
-    /// <summary>Fills the padding with the last column and the last row.</summary>
+    /// <summary>Fills the padding by replicating the last column and the last row.</summary>
     public void RepeatEdges()
     {
         for (var y = 0; y < Height; y++) RowAt(y)[Width..Stride].Fill(Row(y)[^1]);
         for (var y = Height; y < Padded(Height); y++) RowAt(Height - 1)[..Stride].CopyTo(RowAt(y));
     }
 
-    /// <summary>Makes a plane with rows for columns; the caller disposes it.</summary>
+    /// <summary>Returns a transposed copy. The caller must dispose it.</summary>
     public Plane Transpose()
     {
         var turned = new Plane(Height, Width);
@@ -46,7 +48,7 @@ internal sealed class Plane(int width, int height) : IDisposable
 
     private static int Padded(int length) => (length + FloatRun.Length - 1) & -FloatRun.Length;
 
-    // 8 × 8 bytes: each round interleaves the first half of them with the second.
+    // Transposes 8 × 8 bytes in three rounds, each of which interleaves the first half with the second.
     private static void TransposeSquare(ReadOnlySpan<byte> source, int stride, Span<byte> target, int targetStride)
     {
         var (a, b) = (ReadRows(source, 0, stride), ReadRows(source, 2, stride));

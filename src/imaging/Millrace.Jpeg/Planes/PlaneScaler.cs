@@ -3,25 +3,30 @@ using System.Runtime.Intrinsics;
 
 namespace Millrace.Jpeg.Planes;
 
-/// <summary>How the coefficients of a plane arrive: a row of MCUs at a time.</summary>
-/// <param name="Mcus">In a row.</param>
-/// <param name="Width">Columns of coefficients in an MCU.</param>
-/// <param name="Height">Rows of coefficients in an MCU.</param>
+/// <summary>The layout of the coefficients in one MCU row of a plane.</summary>
+/// <param name="Mcus">The number of MCUs per row.</param>
+/// <param name="Width">The number of coefficient columns per MCU.</param>
+/// <param name="Height">The number of coefficient rows per MCU.</param>
 internal readonly record struct McuLayout(int Mcus, int Width, int Height)
 {
-    /// <summary>Vectors of a row. Each holds the same column of eight MCUs that follow one another.</summary>
+    /// <summary>
+    /// The number of vectors per row. Each vector contains the same column of eight consecutive MCUs.
+    /// </summary>
     public int Vectors { get; } = (Mcus + FloatSquare.Side - 1) / FloatSquare.Side * Width;
 
-    /// <summary><see cref="FloatRun"/>s of a row.</summary>
+    /// <summary>The number of <see cref="FloatRun"/> elements per row.</summary>
     public int Runs => (Vectors + FloatRun.Vectors - 1) / FloatRun.Vectors;
 }
 
-/// <summary>How a plane is scaled; <c>Side</c> is how many frequencies of a block count in each direction.</summary>
+/// <summary>
+/// The scaling parameters of a plane. <c>Side</c> is the number of frequencies used per block in each direction.
+/// </summary>
 internal sealed record Scaling(int Side, McuLayout Layout, Taps Across, Taps Down);
 
 /// <summary>
-/// Makes a scaled plane of DCT coefficients while they are decoded. A ring buffer holds the rows that the filter still
-/// needs. Eight rows of the result are filtered vertically at a time and transposed; 32 are then filtered horizontally.
+/// Produces a scaled plane directly from DCT coefficients as they are decoded. A ring buffer contains the input rows
+/// that the filter still needs. Output rows are filtered vertically and transposed in groups of 8, and then filtered
+/// horizontally in groups of 32.
 /// </summary>
 internal sealed class PlaneScaler : IDisposable
 {
@@ -48,16 +53,18 @@ internal sealed class PlaneScaler : IDisposable
         _transposed = new Plane(down.Length, across.Length);
     }
 
-    /// <summary>Where the next row of MCUs is to be written, with <see cref="Stride"/> vectors a row.</summary>
+    /// <summary>The buffer for the next MCU row, with <see cref="Stride"/> vectors per row.</summary>
     public Span<Vector256<float>> Input => MemoryMarshal.Cast<FloatRun, Vector256<float>>(_ring.Runs[_inputStart..]);
 
     public int Stride { get; }
 
-    /// <summary>The memory that a scaler would take beside its result.</summary>
+    /// <summary>Returns the working memory that a scaler needs in bytes, excluding the output.</summary>
     public static long BufferBytes(Scaling scaling) => (RingRows(scaling.Layout, scaling.Down) + (long)FloatRun.Length)
         * scaling.Layout.Runs * FloatRun.Length * sizeof(float);
 
-    /// <summary>Takes what was written to <see cref="Input"/>, and makes the rows that it completes.</summary>
+    /// <summary>
+    /// Consumes the MCU row in <see cref="Input"/> and computes every output row whose input is complete.
+    /// </summary>
     public void Advance()
     {
         _rowsIn += _layout.Height;
@@ -70,12 +77,14 @@ internal sealed class PlaneScaler : IDisposable
         }
     }
 
-    /// <summary>Hands over the result, once, after the last row; the caller disposes it.</summary>
-    /// <param name="isTransposed">Whether the source's columns become its rows.</param>
+    /// <summary>
+    /// Transfers ownership of the output plane to the caller. Call this method once, after the last row.
+    /// </summary>
+    /// <param name="isTransposed">Whether to swap rows and columns.</param>
     public Plane TakeResult(bool isTransposed)
     {
         if (_rowsOut < _down.Length || _transposed is not { } plane)
-            throw new InvalidOperationException("The plane is not complete, or was taken before.");
+            throw new InvalidOperationException("The plane is incomplete or has already been returned.");
         _transposed = null;
         for (var x = 0; _down.IsReversed && x < plane.Height; x++) plane.Row(x).Reverse();
         if (isTransposed) return plane;
@@ -89,7 +98,7 @@ internal sealed class PlaneScaler : IDisposable
         _transposed?.Dispose();
     }
 
-    // The most rows of MCUs that eight rows of the result touch.
+    // Returns a ring buffer height that covers all MCU rows needed by any group of eight output rows.
     private static int RingRows(McuLayout layout, Taps down)
     {
         var most = 0;

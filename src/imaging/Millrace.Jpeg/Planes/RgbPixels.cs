@@ -4,14 +4,16 @@ using System.Runtime.Intrinsics;
 
 namespace Millrace.Jpeg.Planes;
 
-/// <summary>Makes pixels of planes, as JFIF defines them.</summary>
+/// <summary>Converts YCbCr planes to interleaved RGB pixels, as specified by JFIF.</summary>
 internal static class RgbPixels
 {
     private const int Step = 8;
     private const byte None = 0xFF;
 
-    /// <summary>Pixels row by row: of three bytes, or of one where there is grey alone.</summary>
-    /// <param name="planes">All of one size, or those of colours half as wide and high.</param>
+    /// <summary>Returns the pixels in row-major order, with three bytes per pixel, or one for grayscale.</summary>
+    /// <param name="planes">
+    /// The planes. The chroma planes have either the full size or half the width and height.
+    /// </param>
     public static byte[] Of(Plane[] planes)
     {
         var luma = planes[0];
@@ -45,7 +47,7 @@ internal static class RgbPixels
         }
     }
 
-    // Eight samples, or four of which each counts twice.
+    // Reads eight samples, or reads four subsampled ones and duplicates each.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static Vector256<float> Read(ReadOnlySpan<byte> samples, int shift)
     {
@@ -59,7 +61,7 @@ internal static class RgbPixels
     private static Vector128<short> Words(Vector256<float> values) =>
         Packing.ToWords(Vector256.ConvertToInt32Native(values));
 
-    // Writes 24 bytes, and four more that the next pixels overwrite.
+    // Writes 24 bytes, plus four extra bytes that the next pixels overwrite.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static void Interleave(Vector128<byte> redGreen, Vector128<byte> blue, Span<byte> target)
     {

@@ -3,7 +3,9 @@ using System.Runtime.InteropServices;
 
 namespace Millrace.Jpeg.Planes;
 
-/// <summary>Pooled <see cref="FloatRun"/>s that begin at a cache line, so that no vector lies in two.</summary>
+/// <summary>
+/// A pooled buffer of <see cref="FloatRun"/> elements, aligned so that no vector crosses a cache line.
+/// </summary>
 internal sealed class RunBuffer : IDisposable
 {
     private const int LineBytes = 64;
@@ -16,9 +18,9 @@ internal sealed class RunBuffer : IDisposable
     {
         _length = checked(runs * FloatRun.Length * sizeof(float));
         _bytes = ArrayPool<byte>.Shared.Rent(_length + LineBytes);
-        // The address is only a hint: if the collector moves the array, nothing but speed is lost.
+        // The array is not pinned. If the garbage collector moves it, the lost alignment affects only performance.
         _start = (int)(-Marshal.UnsafeAddrOfPinnedArrayElement(_bytes, 0) & (LineBytes - 1));
-        // Unused lanes are computed too, and denormal numbers in them would be slow.
+        // Unused lanes are also computed, and leftover denormal values in them would slow down the arithmetic.
         Runs.Clear();
     }
 

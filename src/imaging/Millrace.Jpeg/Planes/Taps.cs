@@ -3,32 +3,32 @@ using System.Runtime.Intrinsics;
 namespace Millrace.Jpeg.Planes;
 
 /// <summary>
-/// The filter of one direction: the weights by which DCT coefficients add up to each sample of the result. The inverse
-/// DCT and Lanczos 3 are both linear, so their product does both in one pass. The source's edges are repeated.
+/// The filter weights for one axis, which map DCT coefficients directly to output samples. The inverse DCT and the
+/// Lanczos 3 filter are both linear, so they are combined into one pass. Edge samples are replicated.
 /// </summary>
 internal sealed class Taps
 {
     private const int Lobes = 3;
     private const int SideMax = 8;
 
-    // Entries a sample; linear interpolation between them is right to a millionth.
+    // The number of table entries per sample. Linear interpolation between entries is accurate to one millionth.
     private const int TableSteps = 1024;
 
     private static readonly float[] Table = [.. Enumerable.Range(0, (2 * Lobes * TableSteps) + 2)
         .Select(i => (float)Lanczos(Math.Abs(((double)i / TableSteps) - Lobes)))];
 
-    // By a block's side less one, then by sample: what each frequency adds to that sample.
+    // The DCT basis values, indexed by block size minus one and then by sample. Each lane is one frequency.
     private static readonly Vector256<float>[][] Cosines = [.. Enumerable.Range(1, SideMax).Select(CosinesOf)];
 
     private readonly (int First, int Count)[] _ranges;
     private readonly float[] _weights;
     private readonly int _stride;
 
-    /// <param name="source">Samples that the source would have if it were decoded, at least 1.</param>
-    /// <param name="side">Samples, and so coefficients, that a block has in this direction: 1 to 8.</param>
-    /// <param name="origin">Where the first result begins, in samples of the source.</param>
-    /// <param name="step">Samples of the source in one of the result; negative: from the end to the start.</param>
-    /// <param name="length">Samples of the result.</param>
+    /// <param name="source">The number of samples that the decoded source would have, at least 1.</param>
+    /// <param name="side">The number of samples and coefficients per block on this axis, 1 to 8.</param>
+    /// <param name="origin">The start of the first output sample, in source samples.</param>
+    /// <param name="step">The number of source samples per output sample. A negative value reverses the axis.</param>
+    /// <param name="length">The number of output samples.</param>
     public Taps(int source, int side, double origin, double step, int length)
     {
         var scale = Math.Max(1, Math.Abs(step));
@@ -47,16 +47,18 @@ internal sealed class Taps
         }
     }
 
-    /// <summary>Samples of the result.</summary>
+    /// <summary>The number of output samples.</summary>
     public int Length => _ranges.Length;
 
-    /// <summary>Indices follow the source. Where this is true, index 0 is the last sample of the result.</summary>
+    /// <summary>Whether index 0 is the last output sample. Indices always follow the order of the source.</summary>
     public bool IsReversed { get; }
 
-    /// <summary>The first coefficient of a sample, counted through all blocks.</summary>
+    /// <summary>
+    /// Returns the index of the first coefficient that an output sample uses, counted across all blocks.
+    /// </summary>
     public int First(int index) => _ranges[index].First;
 
-    /// <summary>The coefficient behind its last.</summary>
+    /// <summary>Returns the exclusive end index of the coefficients that an output sample uses.</summary>
     public int End(int index) => _ranges[index].First + _ranges[index].Count;
 
     public ReadOnlySpan<float> Weights(int index) => _weights.AsSpan(index * _stride, _ranges[index].Count);
@@ -74,7 +76,7 @@ internal sealed class Taps
         return sum;
     }
 
-    // The weights of samples outside the source go to the sample at its edge.
+    // Adds the weights of samples outside the source to the nearest edge sample.
     private static Span<float> FoldEdges(Span<float> weights, int before, int behind)
     {
         for (; before > 0 && weights.Length > 1; before--, weights = weights[1..]) weights[1] += weights[0];

@@ -12,20 +12,23 @@ using Source = Millrace.Kernel.Decode.Source;
 
 namespace Millrace.Kernel.Conversion;
 
-/// <summary>Makes a result without libvips' pipeline; null where the image has to go through that.</summary>
+/// <summary>
+/// Converts an image on the fast path, bypassing libvips. Returns null if the image needs the libvips pipeline.
+/// </summary>
 /// <param name="bytes">The encoded image.</param>
-/// <param name="header">What the probe found in it.</param>
-/// <param name="transform">What to do.</param>
-/// <param name="pixels">Of the same source, for all that are made of it; null when this is the only one.</param>
+/// <param name="pixels">
+/// The decode cache shared by all results of this source image, or null for a single result.
+/// </param>
 internal delegate ConvertedImage? ConvertPlanes(
     byte[] bytes, ImageHeader header, Transform transform, SharedPixels? pixels);
 
 /// <summary>
-/// Converts one image in this process: header and limits first, pixels after. Expected failures are values.
+/// Converts one image in the current process. Limits are checked against the header before any pixels are decoded.
+/// Expected failures are returned, not thrown.
 /// </summary>
 internal sealed class Converter
 {
-    // What decoders say of files that are sound, but not for them.
+    // Phrases in decoder errors that indicate a valid but unsupported file.
     private static readonly string[] Unreadable =
     [
         "not supported", "unsupported", "not implemented", "not configured", "samples out of range",
@@ -33,7 +36,7 @@ internal sealed class Converter
     ];
 
     private static readonly ConversionOutcome Damaged = ConversionOutcome.Of(
-        ConversionFailure.Damaged, "The image is damaged: its pixels end early or do not decode.");
+        ConversionFailure.Damaged, "The image is damaged: its pixel data is truncated or cannot be decoded.");
 
     private readonly ImageLimits _limits;
     private readonly ConvertPlanes _convertPlanes;
@@ -45,9 +48,11 @@ internal sealed class Converter
         TiffWarnings.Listen();
     }
 
-    /// <summary>Makes the request's first result.</summary>
-    /// <param name="request">Its further transforms are requests of their own.</param>
-    /// <param name="pixels">Of the same source, for all that are made of it; null when this is the only one.</param>
+    /// <summary>Applies the main transform of a request.</summary>
+    /// <param name="request">The request. The caller submits its additional transforms separately.</param>
+    /// <param name="pixels">
+    /// The decode cache shared by all results of this source image, or null for a single result.
+    /// </param>
     public ConversionOutcome Convert(ConversionRequest request, SharedPixels? pixels = null)
     {
         var check = SourceCheck.Check(request.Source.Span, request.Transform, _limits);
@@ -117,13 +122,13 @@ internal sealed class Converter
         transform.PagesUsed(header)?.First >= header.Frames
             ? ConversionOutcome.Of(
                 ConversionFailure.TransformImpossible,
-                $"There is no page {transform.Page}: the image has {header.Frames}, counted from 0.")
+                $"Page {transform.Page} does not exist. The image has {header.Frames} page(s), numbered from 0.")
             : null;
 
     private ConversionOutcome? LayWatermark(Picture picture, ConversionRequest request, bool keepsDamaged)
     {
         if (request.Transform.Watermark is not { } watermark) return null;
-        // The source is decoded here, so that what fails below is the watermark and nothing else.
+        // Decode the source image first so that any later failure can be attributed to the watermark.
         picture.Materialize();
         if (TiffWarnings.HaveDamage && !keepsDamaged) return Damaged;
         TiffWarnings.HaveDamage = false;
@@ -132,7 +137,7 @@ internal sealed class Converter
         {
             var check = SourceCheck.Check(request.Watermark.Span, framesUsedMax: 1, _limits);
             if (check.Header is null || check.Failure is not null)
-                return ConversionOutcome.Of(ConversionFailure.WatermarkUnreadable, "The watermark: " + check.Reason);
+                return ConversionOutcome.Of(ConversionFailure.WatermarkUnreadable, "Invalid watermark. " + check.Reason);
             header = check.Header;
         }
         try
@@ -146,15 +151,15 @@ internal sealed class Converter
         }
         catch (VipsException)
         {
-            // Told below.
+            // The failure is reported below.
         }
         TiffWarnings.HaveDamage = false;
         return ConversionOutcome.Of(
             ConversionFailure.WatermarkUnreadable,
             watermark.IsText
-                ? "The watermark's text cannot be drawn: its markup is wrong (write & as &amp;), it is too large, or "
-                    + "the worker has no fonts."
-                : "The watermark is damaged: its pixels end early or do not decode.");
+                ? "The watermark text cannot be rendered. The markup may be invalid (write & as &amp;), the text may "
+                    + "be too large, or the worker may have no fonts installed."
+                : "The watermark is damaged: its pixel data is truncated or cannot be decoded.");
     }
 
     private static ConversionOutcome Encode(
@@ -186,10 +191,10 @@ internal sealed class Converter
         if (Math.Max(width, height) > sideMax || pixels > _limits.OutputPixelsMax)
         {
             var found = FormattableString.Invariant(
-                $"The result would be {width} × {height} with {source.Frames} frame(s), {pixels / 1e6:0.0} million ");
+                $"{width} × {height} with {source.Frames} frame(s), or {pixels / 1e6:0.0} million pixels");
             var allowed = FormattableString.Invariant(
-                $"at most {sideMax} a side as {format.Title()}, {_limits.OutputPixelsMax / 1e6:0.0} million, ");
-            return TooLarge($"{found}pixels; {allowed}are allowed.");
+                $"{sideMax} pixels per side and {_limits.OutputPixelsMax / 1e6:0.0} million pixels in total");
+            return TooLarge($"The output would be {found}. The limit for {format.Title()} is {allowed}.");
         }
         var bytes = ConverterMemory.Estimate(source, transform, format, pixels);
         return MemoryRefusal(bytes, ConversionFailure.OutputTooLarge);
@@ -198,9 +203,10 @@ internal sealed class Converter
     private ConversionOutcome? MemoryRefusal(long bytes, ConversionFailure failure)
     {
         if (bytes <= _limits.MemoryBytesMax) return null;
-        var found = FormattableString.Invariant($"This needs about {bytes / 1e9:0.0} GB of memory; ");
-        var allowed = FormattableString.Invariant($"at most {_limits.MemoryBytesMax / 1e9:0.0} are allowed. ");
-        return ConversionOutcome.Of(failure, found + allowed + "Ask for fewer pixels, for another format, or no crop.");
+        var found = FormattableString.Invariant($"The conversion needs about {bytes / 1e9:0.0} GB of memory; ");
+        var allowed = FormattableString.Invariant($"the limit is {_limits.MemoryBytesMax / 1e9:0.0} GB. ");
+        return ConversionOutcome.Of(
+            failure, found + allowed + "Request a smaller size or another format, or remove the crop.");
     }
 
     private static ConversionOutcome TooLarge(string reason) =>
@@ -211,12 +217,12 @@ internal sealed class Converter
         if (Says(exception, "out of memory"))
         {
             return ConversionOutcome.Of(
-                ConversionFailure.KernelOutOfMemory, "The image needs more memory than one image may have.");
+                ConversionFailure.KernelOutOfMemory, "The conversion exceeded the memory limit for one image.");
         }
         return Unreadable.Any(words => Says(exception, words))
             ? ConversionOutcome.Of(
                 ConversionFailure.UnsupportedFormat,
-                "The image stores its pixels in a way that is not read; save it anew, in an ordinary one.")
+                "The image uses an unsupported pixel format or compression. Save it again with standard settings.")
             : Damaged;
     }
 

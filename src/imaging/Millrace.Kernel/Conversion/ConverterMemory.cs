@@ -7,13 +7,14 @@ using Millrace.Kernel.Sandbox;
 namespace Millrace.Kernel.Conversion;
 
 /// <summary>
-/// What an image takes of a kernel's memory; and keeps the C heap of a long-lived kernel from growing with the largest
-/// it ever saw.
+/// Estimates the memory that a conversion needs, and releases free heap memory so that a long-lived kernel does not
+/// stay at its peak size.
 /// </summary>
 internal static class ConverterMemory
 {
-    // Bytes a pixel, measured at 50 and 74 million and rounded up: of results, with what is encoded and with a filter;
-    // of what an AVIF's decoder holds beside its pixels; of sources that stream, whose rows are few.
+    // Bytes per pixel, measured at 50 and 74 megapixels and rounded up. The output values include the encoded data and
+    // one filter. Planes is the additional memory of the AVIF decoder, and Streamed applies to sources of which only a
+    // few rows are in memory at a time.
     private const int Result = 10;
     private const int LosslessWebp = 28;
     private const int Avif = 27;
@@ -27,28 +28,29 @@ internal static class ConverterMemory
     private const int Streamed = 1;
     private const int Held = 4;
 
-    // Of a decoder that is not libvips': its pixels, and what is handed on.
+    // Bytes per pixel for a decoder outside libvips: its own pixel buffer plus the copy that is passed to libvips.
     private const int Foreign = 12;
 
     private const int TrimThresholdBytes = 4 * 1024 * 1024;
     private const int TrimThresholdPixels = 8_000_000;
 
-    /// <summary>What it takes to have a source decoded for libvips; nothing where libvips reads it.</summary>
-    /// <param name="header">Of the source. Drawings have no pixels yet.</param>
+    /// <summary>
+    /// Estimates the bytes needed by a decoder outside libvips. Returns 0 for formats that libvips decodes, and for
+    /// vector formats, whose pixel size is not known yet.
+    /// </summary>
     public static long OfDecoder(ImageHeader header) =>
         header.Format is <= ImageFormat.Tiff or ImageFormat.Svg or ImageFormat.Pdf
             ? 0
             : header.PixelsPerFrame * Foreign;
 
-    /// <summary>What it takes to make a result of this source.</summary>
-    /// <param name="source">Opened for the transform.</param>
-    /// <param name="transform">What is made.</param>
-    /// <param name="format">Of the result.</param>
-    /// <param name="resultPixels">In all frames.</param>
+    /// <summary>Estimates the peak memory of a conversion in bytes.</summary>
+    /// <param name="source">The source image, opened for this transform.</param>
+    /// <param name="format">The output format.</param>
+    /// <param name="resultPixels">The total number of pixels in all output frames.</param>
     public static long Estimate(Source source, Transform transform, ImageFormat format, long resultPixels)
     {
         var pixels = (long)source.Width * source.Height;
-        // Read in any order, all frames are there at once; else one is, and of most formats only some rows.
+        // Random access loads all frames. Sequential access loads one frame, or only a few rows for most formats.
         var isSmart = transform.Crop is not null
             && (transform.CropGravity ?? transform.Gravity).Kind == GravityKind.Smart;
         var isTurned = source.IsOriented && (transform.Crop is not null || resultPixels >= pixels);
@@ -60,23 +62,23 @@ internal static class ConverterMemory
         return held + (resultPixels * (encoding + Beside(source, transform)));
     }
 
-    // What is held of a result beside what one encoder needs.
+    // Returns the bytes per output pixel that are needed in addition to the encoder's memory.
     private static int Beside(Source source, Transform transform)
     {
         var isEncodedAgain = transform.OrFormats != FormatSet.None || transform.AutoQuality is not null
             || transform.BytesMax is not null;
-        // A watermark that may cover all of it is laid on a copy.
+        // A watermark that can cover the whole image is composited onto a copy.
         var isCovered = transform.Watermark is { Tiles: not null } or { Size: not null };
         return (isEncodedAgain ? Held : 0) + (isCovered ? 2 * Held : 0) + (source.IsDeep ? 2 * Held : 0);
     }
 
-    // What a crop leaves of each frame.
+    // Returns the size in bytes of the cropped region of all frames.
     private static long Cropped(Source source, Transform transform) =>
         transform.Crop is not null && Geometry.CropRegion(transform, source.Width, source.Height) is { } region
             ? (long)region.Width * region.Height * source.Frames * source.PixelBytes
             : 0;
 
-    // A step may hold what it changes while it makes the next.
+    // Adds 50% because a step can hold its input while it produces its output.
     private static int Whole(int pixelBytes) => ((pixelBytes * 3) + 1) / 2;
 
     private static int OfSource(ImageHeader header, int pixelBytes) => header switch
@@ -96,17 +98,22 @@ internal static class ConverterMemory
         _ => Result,
     };
 
-    /// <summary>Whether an image took so many pages that the next one is not to find them taken.</summary>
+    /// <summary>
+    /// Returns whether a conversion was large enough that the heap should be trimmed before the next one.
+    /// </summary>
     public static bool IsLarge(ConversionRequest request, ConvertedImage? result) =>
         request.Source.Length >= TrimThresholdBytes || result?.Source.PixelsPerFrame >= TrimThresholdPixels;
 
     /// <summary>
-    /// Gives freed pages back. The small images that follow would otherwise keep them, and every kernel would stay as
-    /// large as its largest image made it.
+    /// Returns free native heap pages to the operating system. Without trimming, each kernel would stay as large as its
+    /// largest conversion made it.
     /// </summary>
     public static void Trim() => _ = Posix.malloc_trim(0);
 
-    /// <summary>Gives back the free pages of the managed heap too. A full collection: for an idle kernel.</summary>
+    /// <summary>
+    /// Releases free memory of both the managed and native heaps. This runs a full garbage collection, so call it only
+    /// when the kernel is idle.
+    /// </summary>
     public static void Release()
     {
         GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);

@@ -10,13 +10,13 @@ using Source = Millrace.Kernel.Decode.Source;
 
 namespace Millrace.Kernel.Conversion;
 
-/// <summary>Tells what is known of an image, in the place of a result.</summary>
+/// <summary>Handles info requests, which return image metadata instead of an image.</summary>
 internal static class ImageInspector
 {
     private const string IptcField = "iptc-data";
     private const string XmpField = "xmp-data";
 
-    // Of more pixels, hashes and colours are the same to the eye.
+    // Hashes and colors are computed from a thumbnail of this size. A larger one gives no visible improvement.
     private const int Side = 100;
 
     private const InfoParts AllParts = (InfoParts)(((int)InfoParts.Thumbhash << 1) - 1);
@@ -28,20 +28,19 @@ internal static class ImageInspector
         Format = OutputFormat.Png,
     };
 
-    /// <summary>All that can be told, for <see cref="WarmUp"/>.</summary>
+    /// <summary>A transform that requests all metadata, used by <see cref="WarmUp"/>.</summary>
     public static string Everything { get; } = Transform.Telling($"{new InfoRequest(AllParts, 8, 4, 3)}").ToString();
 
-    /// <summary>Tells it.</summary>
+    /// <summary>Returns the requested metadata as JSON.</summary>
     /// <param name="bytes">The encoded image.</param>
-    /// <param name="header">What the probe found in it.</param>
-    /// <param name="told">An <see cref="InfoRequest"/>.</param>
+    /// <param name="told">A serialized <see cref="InfoRequest"/>.</param>
     /// <exception cref="VipsException">The image is damaged.</exception>
     public static ConversionOutcome Tell(byte[] bytes, ImageHeader header, string told)
     {
         if (InfoRequest.Read(told) is not { } request)
         {
             return ConversionOutcome.Of(
-                ConversionFailure.TransformImpossible, "What is to be told of the image cannot be read.");
+                ConversionFailure.TransformImpossible, "The image info request is invalid.");
         }
         var (readable, inner) = ForeignFormats.Open(bytes, header, Small, framesUsed: 1);
         using var image = Image.NewFromBuffer(readable, access: Enums.Access.Sequential);

@@ -5,7 +5,7 @@ using Millrace.Imaging.Formats;
 namespace Millrace.Kernel.Decode;
 
 /// <summary>
-/// Writes what a file says of its colours in another way as an ICC profile: three colorants and one curve (ICC.1:2001).
+/// Builds an ICC profile (ICC.1:2001) with three colorants and one tone curve from a <see cref="ColorCoding"/>.
 /// </summary>
 internal static class CodedProfile
 {
@@ -15,11 +15,11 @@ internal static class CodedProfile
     private const double Fixed = 65_536;
     private static readonly Vector3 D50 = new(0.9642f, 1, 0.8249f);
 
-    // Bradford's cone responses, by which colours are brought from one white to another; for rows.
+    // The Bradford cone response matrix for chromatic adaptation, arranged for row vectors.
     private static readonly Matrix4x4 Cones = new(
         0.8951f, -0.7502f, 0.0389f, 0, 0.2664f, 1.7135f, -0.0685f, 0, -0.1614f, 0.0367f, 1.0296f, 0, 0, 0, 0, 1);
 
-    /// <returns>Null where the file's numbers are no colours.</returns>
+    /// <returns>Null if the chromaticities do not define a valid color space.</returns>
     public static byte[]? Of(ColorCoding coding)
     {
         if (Colorants(coding.Primaries) is not { } colorants) return null;
@@ -71,7 +71,7 @@ internal static class CodedProfile
         return body;
     }
 
-    // ASCII, and empty places for Unicode and Macintosh, which a reader expects.
+    // The description tag contains ASCII text, followed by the required but empty Unicode and Macintosh fields.
     private static byte[] Description()
     {
         var body = new byte[12 + 5 + 78];

@@ -6,9 +6,8 @@ using NetVips;
 namespace Millrace.Kernel.Decode;
 
 /// <summary>
-/// What is done to an encoded image before libvips reads it, and to the numbers that libvips gives, so that every other
-/// step meets ordinary ones: of grey, RGB, CMYK or Lab, with at most one channel more, and a profile where they are not
-/// sRGB.
+/// Repairs an encoded image before libvips loads it and normalizes the loaded pixels. Later steps receive only
+/// grayscale, RGB, CMYK or Lab, with at most one extra channel, and with an ICC profile if the colors are not sRGB.
 /// </summary>
 internal sealed class Preparation
 {
@@ -16,7 +15,7 @@ internal sealed class Preparation
     private const double Middle = 128;
     private const double Wheel = 256;
 
-    // ITU-R BT.601, as TIFF has it by default.
+    // The ITU-R BT.601 matrix, which is the TIFF default.
     private static readonly double[,] FromYCbCr = { { 1, 0, 1.402 }, { 1, -0.344136, -0.714136 }, { 1, 1.772, 0 } };
 
     private readonly ColorCoding? _coding;
@@ -29,18 +28,19 @@ internal sealed class Preparation
         if (format != ImageFormat.Tiff || TiffLayout.Read(bytes) is not { } layout || !IsMisread(layout)) return;
         _photometric = layout.Photometric;
         Bytes = bytes.ToArray();
-        // Both bytes of the number, whatever their order: the other one is zero.
+        // Only the low byte of the 16-bit value is set, because the high byte is already zero.
         var isLittle = bytes[0] == (byte)'I';
         Bytes[layout.PhotometricAt + (isLittle ? 0 : 1)] = (byte)TiffPhotometric.Rgb;
     }
 
-    /// <summary>What libvips is given.</summary>
+    /// <summary>The bytes to pass to libvips.</summary>
     public byte[] Bytes { get; }
 
-    /// <summary>Makes one ready.</summary>
-    /// <param name="bytes">The encoded image; not changed.</param>
-    /// <param name="header">What the probe found in it.</param>
-    /// <param name="pixels">For all results of these bytes; null when there is one.</param>
+    /// <summary>Repairs an encoded image and determines how to normalize its pixels.</summary>
+    /// <param name="bytes">The encoded image. The array is not modified.</param>
+    /// <param name="pixels">
+    /// The decode cache shared by all results of this source image, or null for a single result.
+    /// </param>
     public static Preparation Of(byte[] bytes, ImageHeader header, SharedPixels? pixels)
     {
         var repaired = header.Format switch
@@ -53,7 +53,7 @@ internal sealed class Preparation
         if (header.Format == ImageFormat.Jpeg && (header.Progressive || HeaderProbe.IsDeepJpeg(repaired)))
         {
             var sequential = pixels is null ? SequentialJpeg.Rewrite(repaired) : pixels.Sequential(repaired);
-            // libvips takes no other than 8 bits.
+            // libvips supports only 8-bit JPEG.
             if (sequential is null && HeaderProbe.IsDeepJpeg(repaired))
                 throw UnreadableException.Damaged("12-bit JPEG");
             repaired = sequential ?? repaired;
@@ -61,7 +61,7 @@ internal sealed class Preparation
         return new Preparation(repaired, header.Format);
     }
 
-    /// <summary>Makes what libvips opened ordinary; disposes it where the result is another.</summary>
+    /// <summary>Normalizes an image that libvips has loaded. Takes ownership of <paramref name="opened"/>.</summary>
     public Image Apply(Image opened)
     {
         using var picture = new Picture(opened, frames: 1);
@@ -81,7 +81,7 @@ internal sealed class Preparation
         return picture.Image.Copy();
     }
 
-    // libvips gives these numbers as they are, and calls them RGB or nothing.
+    // libvips returns these samples unconverted and labels them as RGB or as an unknown color space.
     private static bool IsMisread(TiffLayout layout) => layout switch
     {
         { IsJpeg: true } => false,
@@ -90,7 +90,7 @@ internal sealed class Preparation
         _ => false,
     };
 
-    // Of several further channels only the first can be transparency; the others are selections and spot colours.
+    // Only the first extra channel can be alpha. The others are selection masks or spot colors, and are dropped.
     private static Image Ordinary(Image image)
     {
         var colors = image.Interpretation switch
@@ -102,7 +102,7 @@ internal sealed class Preparation
         return image.Bands > colors + 1 ? image.ExtractBand(0, n: colors + 1) : image;
     }
 
-    // The profile is one of RGB.
+    // The generated profile is an RGB profile, so grayscale images must be converted to RGB.
     private static Image InColors(Image image) => image.Bands >= 3
         ? image
         : image.Colourspace(image.Interpretation == Enums.Interpretation.Grey16

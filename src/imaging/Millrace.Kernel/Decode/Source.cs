@@ -6,16 +6,16 @@ using NetVips;
 namespace Millrace.Kernel.Decode;
 
 /// <summary>
-/// A source whose header libvips has read, before a pixel is decoded. It is opened once where that will do: a JPEG at
-/// once as small as its result needs it, going by the sides that the header probe found and libvips confirmed. Dispose
-/// it after the pixels were read.
+/// A source image whose header libvips has read but whose pixels are not decoded yet. To avoid opening it twice, a JPEG
+/// is opened with the shrink factor that the output needs, based on the probed dimensions. Dispose the instance after
+/// the pixels have been read.
 /// </summary>
 internal sealed class Source : IDisposable
 {
     private const int Upright = 1;
     private const int FirstTurned = 5;
 
-    // Pins the bytes for libvips, which reads them where they are: disposed after the last pixel was read.
+    // Pins the bytes, which libvips reads in place. Must not be disposed until all pixels have been read.
     private readonly NetVips.Source _encoded;
     private readonly Preparation _prepared;
     private readonly string _failOn;
@@ -41,48 +41,48 @@ internal sealed class Source : IDisposable
         (Width, Height) = IsTurned ? (height, width) : (width, height);
     }
 
-    /// <summary>What the probe found.</summary>
+    /// <summary>The header from the header probe.</summary>
     public ImageHeader Header => _header;
 
-    /// <summary>Whether it has transparency.</summary>
+    /// <summary>Whether the image has an alpha channel.</summary>
     public bool HasAlpha { get; }
 
-    /// <summary>Bytes that a pixel takes as it is decoded.</summary>
+    /// <summary>The number of bytes per decoded pixel.</summary>
     public int PixelBytes { get; }
 
-    /// <summary>Width once upright.</summary>
+    /// <summary>The width after orientation is applied.</summary>
     public int Width { get; }
 
-    /// <summary>Height of one frame once upright.</summary>
+    /// <summary>The height of one frame after orientation is applied.</summary>
     public int Height { get; }
 
-    /// <summary>Frames that will be decoded.</summary>
+    /// <summary>The number of frames that will be decoded.</summary>
     public int Frames { get; }
 
-    /// <summary>EXIF orientation to apply, 1 to 8; 1 where it is not to be applied.</summary>
+    /// <summary>The Exif orientation to apply, 1 to 8. The value is 1 if orientation is not applied.</summary>
     public int Orientation { get; }
 
-    /// <summary>Whether an ICC transform has to bring the colours into sRGB.</summary>
+    /// <summary>Whether an ICC transform to sRGB is needed.</summary>
     public bool NeedsTransform { get; }
 
-    /// <summary>Whether its pixels keep more than 8 bits a channel.</summary>
+    /// <summary>Whether more than 8 bits per channel are preserved.</summary>
     public bool IsDeep { get; }
 
-    /// <summary>Whether a part was chosen: its pixels are those that were opened, and read once.</summary>
+    /// <summary>Whether specific pages or frames were selected. Their pixels can be read only once.</summary>
     public bool IsPart { get; private init; }
 
     public bool IsOriented => Orientation != Upright;
 
-    /// <summary>Whether its stored sides are those of the upright image the other way round.</summary>
+    /// <summary>Whether the orientation swaps the width and height.</summary>
     public bool IsTurned => Orientation >= FirstTurned;
 
-    /// <summary>Reads the header; a progressive JPEG is made sequential before.</summary>
-    /// <param name="bytes">The encoded image; not to be changed until this is disposed.</param>
-    /// <param name="header">What the probe found in it.</param>
-    /// <param name="transform">What it is read for.</param>
-    /// <param name="framesUsed">Frames that the transform works on at most.</param>
-    /// <param name="pixels">For all results of these bytes; null when there is one.</param>
-    /// <param name="keepsDamaged">Whether what can be decoded will do.</param>
+    /// <summary>Opens an image and reads its header. A progressive JPEG is first transcoded to sequential.</summary>
+    /// <param name="bytes">The encoded image. Must not be modified until the instance is disposed.</param>
+    /// <param name="framesUsed">The maximum number of frames that the transform uses.</param>
+    /// <param name="pixels">
+    /// The decode cache shared by all results of this source image, or null for a single result.
+    /// </param>
+    /// <param name="keepsDamaged">Whether to accept a partially decoded image.</param>
     public static Source Open(
         byte[] bytes, ImageHeader header, Transform transform, int framesUsed, SharedPixels? pixels = null,
         bool keepsDamaged = false)
@@ -106,7 +106,7 @@ internal sealed class Source : IDisposable
                 };
             }
             image = Load(encoded, prepared, Options(failOn, header.Format, frames, scale));
-            // Where libvips sees other sides than the probe, its own count, and it has to tell them whole.
+            // If libvips disagrees with the probed dimensions, reopen at full size to get the dimensions from libvips.
             var shrink = (int)(1 / scale);
             if (shrink > 1 && (image.Width, image.Height) != (header.Width / shrink, header.Height / shrink))
             {
@@ -125,11 +125,11 @@ internal sealed class Source : IDisposable
     }
 
     /// <summary>
-    /// The image for one pass from top to bottom, as small as its decoder makes it for a result of these sides. The
-    /// caller disposes it.
+    /// Returns the image for sequential access, shrunk on load as far as the output size allows. The caller must
+    /// dispose it.
     /// </summary>
-    /// <param name="width">Of the result, upright.</param>
-    /// <param name="height">Of the result, upright.</param>
+    /// <param name="width">The output width after orientation is applied.</param>
+    /// <param name="height">The output height after orientation is applied.</param>
     public Image Read(int width, int height)
     {
         var scale = ScaleFor(width, height);
@@ -137,7 +137,7 @@ internal sealed class Source : IDisposable
         return _pixels?.Read(scale, () => Load(_encoded, _prepared, options)) ?? Take(scale, options);
     }
 
-    /// <summary>The whole image, to be read in any order. The caller disposes it.</summary>
+    /// <summary>Returns the full-size image for random access. The caller must dispose it.</summary>
     public Image ReadWhole()
     {
         var options = Options(_failOn, _header.Format, Frames, 1);
@@ -150,7 +150,8 @@ internal sealed class Source : IDisposable
         _encoded.Dispose();
     }
 
-    // A decoder of JPEG divides by whole numbers, one of WebP scales; that of an animation would mix its frames.
+    // The JPEG decoder shrinks by integer factors, and the WebP decoder by any factor. Animated WebP is not scaled on
+    // load because that would blend its frames.
     private double ScaleFor(int width, int height)
     {
         if (IsPart) return 1;
@@ -167,8 +168,8 @@ internal sealed class Source : IDisposable
     }
 
     /// <summary>
-    /// Every decoding error counts: a picture that is half there is no picture. Warnings count too, but for TIFF, where
-    /// most are of tags: <see cref="TiffWarnings"/> judges those.
+    /// Returns the libvips option that fails on any decoding error or warning, so that partial images are rejected.
+    /// Most TIFF warnings concern tags, so <see cref="TiffWarnings"/> evaluates those instead.
     /// </summary>
     private static string FailOn(ImageFormat format) =>
         format == ImageFormat.Tiff ? "fail_on=error" : "fail_on=warning";

@@ -5,7 +5,9 @@ using System.Xml.Linq;
 
 namespace Millrace.Kernel.Encode;
 
-/// <summary>What IPTC and XMP say of who made a picture and who may use it; all else is left out.</summary>
+/// <summary>
+/// Extracts the authorship and rights fields from IPTC and XMP metadata and discards all other fields.
+/// </summary>
 internal static class CopyrightNotices
 {
     private const int BytesMax = 1 << 20;
@@ -16,7 +18,7 @@ internal static class CopyrightNotices
     private const int RecordHeader = 5;
     private const int Resource = 0x0404;
 
-    // By-line, credit, source, copyright notice (IPTC-IIM 4.2); and in which letters they are written.
+    // The IPTC-IIM 4.2 datasets to retain: By-line, Credit, Source and Copyright Notice, plus Coded Character Set.
     private static readonly byte[] Kept = [80, 110, 115, 116];
     private static readonly byte[] Letters = [1, 90];
 
@@ -30,7 +32,9 @@ internal static class CopyrightNotices
 
     private static ReadOnlySpan<byte> Block => "8BIM"u8;
 
-    /// <summary>Notices of an IPTC block, in the same wrapping; null where there are none.</summary>
+    /// <summary>
+    /// Returns an IPTC block with only the copyright fields, in the same container format, or null if there are none.
+    /// </summary>
     public static byte[]? OfIptc(ReadOnlySpan<byte> block)
     {
         var isWrapped = block.StartsWith(Photoshop3);
@@ -41,7 +45,9 @@ internal static class CopyrightNotices
         return [.. head, .. kept, .. new byte[kept.Length & 1]];
     }
 
-    /// <summary>Notices of an XMP packet; null where there are none, or it is none.</summary>
+    /// <summary>
+    /// Returns an XMP packet with only the copyright fields, or null if there are none or the packet is invalid.
+    /// </summary>
     public static byte[]? OfXmp(ReadOnlySpan<byte> packet)
     {
         if (packet.Length > BytesMax) return null;
@@ -76,7 +82,7 @@ internal static class CopyrightNotices
         || name == Core + "rights" || name == Core + "creator"
         || name == Photoshop + "Credit" || name == Photoshop + "Source";
 
-    // The resource of IPTC's records among those of Photoshop.
+    // Returns the IPTC resource from a block of Photoshop image resources.
     private static ReadOnlySpan<byte> Unwrapped(ReadOnlySpan<byte> block)
     {
         var left = block[Photoshop3.Length..];

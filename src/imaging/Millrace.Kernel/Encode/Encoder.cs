@@ -6,19 +6,21 @@ using NetVips;
 
 namespace Millrace.Kernel.Encode;
 
-/// <summary>The encoders and what each is told.</summary>
+/// <summary>Encodes the output image with the encoder options derived from the transform.</summary>
 internal static class Encoder
 {
     private const int BitsPerChannel = 8;
     private const double MillimetresPerInch = 25.4;
 
-    /// <summary>Encodes in this format, or in the one of several whose result is the smallest.</summary>
+    /// <summary>
+    /// Encodes in the given format. If the transform allows several formats, returns the smallest result.
+    /// </summary>
     public static (byte[] Bytes, ImageFormat Format) Encode(Picture picture, Transform transform, ImageFormat format)
     {
         picture.Apply(source => SourceMetadata.Reduce(source, transform.Metadata));
         if (transform.Dpi is { } dpi)
             picture.Apply(image => image.Copy(xres: dpi / MillimetresPerInch, yres: dpi / MillimetresPerInch));
-        // A PNG's pixels are looked at before they are written.
+        // The palette check reads the pixels before the PNG encoder does, so they must be in memory.
         var mayBePng = format == ImageFormat.Png || transform.OrFormats != FormatSet.None;
         if (mayBePng && transform.Palette == PaletteUse.Auto) picture.Materialize();
         if (transform.OrFormats == FormatSet.None) return (EncodeOne(picture, transform, format), format);
@@ -32,8 +34,8 @@ internal static class Encoder
     }
 
     /// <summary>
-    /// The format that decides on what lies behind the picture: one that can be transparent, where the picture is and
-    /// there is a choice.
+    /// Returns the format that determines the default background. If the image has transparent pixels and several
+    /// formats are allowed, this is the first format that supports alpha.
     /// </summary>
     public static ImageFormat Leading(Picture picture, Transform transform, ImageFormat format)
     {
@@ -52,12 +54,12 @@ internal static class Encoder
             (EncodingDefaults.Abilities(format).Quality, EncodingDefaults.Abilities(format).Effort);
         if (format == ImageFormat.Png && picture.Frames > 1)
             return AnimatedPng.Encode(picture.Image, picture.Frames, transform.Effort ?? defaultEffort ?? 0);
-        // It has no grey of its own that all readers know.
+        // Not all HEIC decoders support grayscale images.
         if (format == ImageFormat.Heic) picture.Apply(Colors.ToRgb);
         var quality = transform.Quality ?? defaultQuality;
         if (quality is null || transform is { BytesMax: null, AutoQuality: null })
             return Encode(picture.Image, transform, format, quality);
-        // Decoded once, encoded several times.
+        // Decode once, because the quality search encodes several times.
         picture.Materialize();
         return QualityChoice.Encode(
             picture, transform, EncodingDefaults.QualityRange(format), quality.Value,
@@ -96,7 +98,7 @@ internal static class Encoder
         };
     }
 
-    // As libvips decides it for AVIF.
+    // Uses the same rule as libvips does for AVIF.
     private static bool HasAllColors(Subsampling subsampling, int? quality) =>
         subsampling == Subsampling.Off || (subsampling == Subsampling.Auto && quality >= 90);
 

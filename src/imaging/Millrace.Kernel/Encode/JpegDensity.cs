@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 namespace Millrace.Kernel.Encode;
 
 /// <summary>
-/// Names the dots in an inch in a JPEG (JFIF 1.02), where libvips writes none once metadata are dropped.
+/// Sets the pixel density in the JFIF 1.02 header of a JPEG. libvips omits the density when metadata is stripped.
 /// </summary>
 internal static class JpegDensity
 {
@@ -14,9 +14,9 @@ internal static class JpegDensity
     private static readonly byte[] Header =
         [0xFF, 0xE0, 0, 16, (byte)'J', (byte)'F', (byte)'I', (byte)'F', 0, 1, 2, PerInch, 0, 0, 0, 0, 0, 0];
 
-    /// <summary>The JPEG with this density.</summary>
-    /// <param name="jpeg">May be changed.</param>
-    /// <param name="dpi">At most 65,535.</param>
+    /// <summary>Returns the JPEG with the given density, adding a JFIF header if necessary.</summary>
+    /// <param name="jpeg">The encoded image, which may be modified in place.</param>
+    /// <param name="dpi">The density in dots per inch, at most 65,535.</param>
     public static byte[] Set(byte[] jpeg, int dpi)
     {
         if (!jpeg.AsSpan(StartBytes).StartsWith(Header.AsSpan(0, 9)))

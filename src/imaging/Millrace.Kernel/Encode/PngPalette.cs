@@ -4,8 +4,9 @@ using NetVips;
 namespace Millrace.Kernel.Encode;
 
 /// <summary>
-/// Whether a PNG is best written with a palette. Where 256 colours are enough, no pixel changes; a drawing that had a
-/// palette gets some more by scaling, whose nearest nobody tells from them.
+/// Decides whether to encode a PNG with a palette. An image with up to 256 colors is stored losslessly. A source image
+/// that had a palette may have more colors, because scaling adds intermediate colors that can be quantized without
+/// visible loss.
 /// </summary>
 internal static class PngPalette
 {
@@ -13,17 +14,17 @@ internal static class PngPalette
     private const int ScaledMax = 16 * PaletteMax;
     private const int RowsAtOnce = 16;
 
-    /// <param name="image">Of 8 bits, in memory.</param>
-    /// <param name="use">What was asked for.</param>
+    /// <param name="image">An 8-bit image in memory.</param>
+    /// <param name="use">The palette mode of the transform.</param>
     public static bool Suits(Image image, PaletteUse use) => use switch
     {
         PaletteUse.Always => true,
         PaletteUse.Never => false,
-        // Grey has no more than 256 levels, and needs a byte a pixel with or without a palette.
+        // 8-bit grayscale needs one byte per pixel with or without a palette.
         _ => image.Bands >= 3 && HasAtMost(image, image.Contains("palette") ? ScaledMax : PaletteMax),
     };
 
-    // A photograph is known after some rows.
+    // Reads a few rows at a time so that a photograph is ruled out early.
     private static bool HasAtMost(Image image, int colorsMax)
     {
         var colors = new HashSet<int>();

@@ -3,15 +3,16 @@ using Millrace.Kernel.Pixels;
 
 namespace Millrace.Kernel.Encode;
 
-/// <summary>Finds a quality by trying, half of what is left each time: at most 8 encodings for each aim.</summary>
+/// <summary>Selects the encoding quality by binary search, with at most 8 encodings per target.</summary>
 internal static class QualityChoice
 {
-    /// <summary>Encodes as <see cref="AutoQuality"/> and <see cref="Transform.BytesMax"/> want it.</summary>
-    /// <param name="picture">With pixels that are read several times.</param>
-    /// <param name="transform">What is wanted.</param>
-    /// <param name="range">Qualities to choose from where the transform does not say.</param>
-    /// <param name="quality">That to begin with where none is chosen.</param>
-    /// <param name="encode">Encodes with a quality.</param>
+    /// <summary>
+    /// Encodes an image to meet the <see cref="AutoQuality"/> and <see cref="Transform.BytesMax"/> targets.
+    /// </summary>
+    /// <param name="picture">An image in memory, because its pixels are read several times.</param>
+    /// <param name="range">The default quality range, used if the transform does not specify one.</param>
+    /// <param name="quality">The initial quality if automatic quality is not requested.</param>
+    /// <param name="encode">Encodes the image at a given quality.</param>
     public static byte[] Encode(
         Picture picture, Transform transform, (int Min, int Max) range, int quality, Func<int, byte[]> encode)
     {
@@ -31,7 +32,7 @@ internal static class QualityChoice
         return Fitting(encode, low, new Tried(high, encode(high)), (int)wanted.Target);
     }
 
-    // The highest quality that fits; the lowest where none does.
+    // Finds the highest quality that fits the size limit. Falls back to the lowest quality.
     private static Tried Fitting(Func<int, byte[]> encode, int min, Tried highest, int bytesMax)
     {
         var last = highest;
@@ -48,7 +49,7 @@ internal static class QualityChoice
         return fitting ?? last;
     }
 
-    // The lowest quality that is as like as wanted, or as near to that as need be.
+    // Finds the lowest quality that meets the DSSIM target, stopping early at a result within the tolerance.
     private static Tried Alike(Func<int, byte[]> encode, AutoQuality wanted, (int Min, int Max) range, Picture picture)
     {
         using var original = Similarity.Brightness(picture.Image, picture.Height);

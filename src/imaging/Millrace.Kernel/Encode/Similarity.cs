@@ -6,8 +6,8 @@ using NetVips;
 namespace Millrace.Kernel.Encode;
 
 /// <summary>
-/// How alike two images look: SSIM of their brightness (Wang et al. 2004), of the middle million pixels of the first
-/// frame where there are more, as an image is held against itself several times.
+/// Measures the structural similarity (SSIM, Wang et al. 2004) of the luminance of two images. Only the central 1,000 ×
+/// 1,000 pixels of the first frame are compared, because a quality search runs several comparisons.
 /// </summary>
 internal static class Similarity
 {
@@ -16,9 +16,9 @@ internal static class Similarity
     private const double MeansFloor = 0.01 * byte.MaxValue * 0.01 * byte.MaxValue;
     private const double SpreadFloor = 0.03 * byte.MaxValue * 0.03 * byte.MaxValue;
 
-    /// <summary>What <see cref="Dssim"/> holds against others.</summary>
-    /// <param name="image">Its pixels are read once.</param>
-    /// <param name="height">Of the first frame.</param>
+    /// <summary>Extracts the luminance region that <see cref="Dssim"/> compares.</summary>
+    /// <param name="image">The image. Its pixels are read once.</param>
+    /// <param name="height">The height of the first frame.</param>
     public static Image Brightness(Image image, int height)
     {
         var (wide, high) = (Math.Min(image.Width, SideMax), Math.Min(height, SideMax));
@@ -29,10 +29,10 @@ internal static class Similarity
         return exact.CopyMemory();
     }
 
-    /// <summary>How unlike an encoded image is: (1 − SSIM) ÷ 2, 0 for the same.</summary>
-    /// <param name="original">By <see cref="Brightness"/>.</param>
-    /// <param name="encoded">What was made of the image.</param>
-    /// <param name="height">Of the first frame.</param>
+    /// <summary>Computes the structural dissimilarity, (1 − SSIM) / 2, which is 0 for identical images.</summary>
+    /// <param name="original">The luminance of the original, from <see cref="Brightness"/>.</param>
+    /// <param name="encoded">The encoded image to compare with the original.</param>
+    /// <param name="height">The height of the first frame.</param>
     public static double Dssim(Image original, byte[] encoded, int height)
     {
         var (readable, _) = ForeignFormats.Open(
@@ -47,7 +47,7 @@ internal static class Similarity
         return (1 - Ssim(means.WriteToMemory<float>())) / 2;
     }
 
-    // For each pixel five means of what is around it: of both, of their squares, of their product.
+    // The input has five local means per pixel: x, y, x², y² and xy, where x and y are the two images.
     private static double Ssim(ReadOnlySpan<float> means)
     {
         var sum = 0.0;

@@ -4,21 +4,22 @@ using NetVips;
 namespace Millrace.Kernel.Encode;
 
 /// <summary>
-/// What is left of the source's metadata before a result is encoded; the encoder drops whole kinds by itself.
+/// Filters individual metadata fields before encoding. The encoder removes entire categories of metadata.
 /// </summary>
 internal static class SourceMetadata
 {
     private const string ExifPrefix = "exif-";
     private const string Tail = ", ASCII, ";
 
-    // libvips cuts such a tail off before it writes a text, at its last parenthesis: without it, it would cut the text.
+    // libvips strips this suffix, starting at the last parenthesis, before writing a string. Without the suffix, it
+    // would truncate values that contain parentheses.
     private const string EmptyTail = " (, ASCII, 1 components, 1 bytes)";
     private const string Orientation = "orientation";
     private const string Iptc = "iptc-data";
     private const string Xmp = "xmp-data";
     private static readonly string[] Copyright = ["exif-ifd0-Copyright", "exif-ifd0-Artist"];
 
-    // A thumbnail shows what was cropped or blurred away.
+    // An embedded thumbnail would reveal content that was cropped or blurred.
     private static readonly string[] Thumbnail = ["jpeg-thumbnail-data"];
 
     public static Image Reduce(Image image, MetadataPolicy policy) => policy switch
@@ -28,7 +29,8 @@ internal static class SourceMetadata
         _ => image,
     };
 
-    // Without the EXIF block itself, a new one is made of the fields that are left: no maker's note, no place, no time.
+    // Removing the raw Exif block makes libvips rebuild it from the remaining fields, without maker notes, location or
+    // timestamps.
     private static Image OnlyCopyright(Image image)
     {
         var kept = Copyright.Where(image.Contains)
@@ -59,7 +61,7 @@ internal static class SourceMetadata
     private static bool IsExif(string field) =>
         field == Orientation || Thumbnail.Contains(field) || field.StartsWith(ExifPrefix, StringComparison.Ordinal);
 
-    // libvips shows a text as "text (text, ASCII, 4 components, 4 bytes)".
+    // libvips formats a string field as "text (text, ASCII, 4 components, 4 bytes)".
     private static string Plain(string shown)
     {
         var end = shown.LastIndexOf(Tail, StringComparison.Ordinal);

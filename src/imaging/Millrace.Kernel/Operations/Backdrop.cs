@@ -6,7 +6,7 @@ using NetVips;
 namespace Millrace.Kernel.Operations;
 
 /// <summary>
-/// What lies beside and behind the picture: extension to the box, padding, and a colour under transparent pixels.
+/// Applies the background color under transparent pixels, extends the image to the canvas, and adds padding.
 /// </summary>
 internal static class Backdrop
 {
@@ -30,7 +30,7 @@ internal static class Backdrop
         byte Over(byte channel) => (byte)(((channel * color.Alpha) + (255 * (255 - color.Alpha)) + 127) / 255);
     }
 
-    // Before anything is added around it, which is the fill itself and must not get it twice.
+    // Must run before extending and padding. Otherwise, a translucent fill would be applied twice to the added border.
     private static void Underlay(Picture picture, Color fill)
     {
         if (fill.Alpha == 0 || !picture.Image.HasAlpha()) return;

@@ -5,20 +5,20 @@ using NetVips;
 
 namespace Millrace.Kernel.Operations;
 
-/// <summary>Blurs parts of a picture whose pixels can be read in any order.</summary>
+/// <summary>Blurs parts of an image. The image must support random access.</summary>
 internal static class Blurring
 {
-    // Between two blurs the picture is mixed of both: more steps show no difference.
+    // The number of blur levels that are blended for a progressive blur. More levels make no visible difference.
     private const int Steps = 5;
 
-    /// <summary>Blurs parts of the source, wherever trim, crop, turn and scale have brought them.</summary>
+    /// <summary>Blurs areas given in source coordinates, mapped through the trim, crop, rotation and scaling.</summary>
     public static void Apply(Picture picture, BlurAreas blur)
     {
         var regions = blur.Areas.Select(area => RegionOf(picture, area)).OfType<PixelRectangle>().ToList();
         picture.ApplyToFrames(image => Blur(image, regions, (double)blur.Sigma));
     }
 
-    /// <summary>Blurs more and more along a way.</summary>
+    /// <summary>Applies a blur that increases along a gradient.</summary>
     public static Image Apply(Image image, ProgressiveBlur blur) => Effects.OnPremultiplied(image, sharp =>
     {
         using var way = Fading.Along(sharp.Width, sharp.Height, blur.Fade);
@@ -47,7 +47,7 @@ internal static class Blurring
         return painted;
     }
 
-    // Null: none of it is left. Whatever is touched is blurred.
+    // Maps an area to output pixels, including partly covered ones. Returns null if the area is outside the output.
     private static PixelRectangle? RegionOf(Picture picture, SourceArea area)
     {
         var (width, height) = picture.SourceSides;
@@ -60,7 +60,7 @@ internal static class Blurring
         return right > left && bottom > top ? new PixelRectangle(left, top, right - left, bottom - top) : null;
     }
 
-    // A thousandth of a pixel is what is lost in counting.
+    // The margin of 0.001 pixels absorbs floating-point rounding errors.
     private static (int First, int End) Within(float first, float end, int side) =>
         ((int)Math.Clamp(Math.Floor(first + 0.001f), 0, side), (int)Math.Clamp(Math.Ceiling(end - 0.001f), 0, side));
 }

@@ -5,12 +5,12 @@ using NetVips;
 namespace Millrace.Kernel.Operations;
 
 /// <summary>
-/// The filters, each on every frame: grayscale, blur of areas, blur, progressive blur, sharpen, unsharp, tones,
-/// pixelate, in that order.
+/// Applies filters to each frame in this order: grayscale, area blur, blur, progressive blur, sharpen, unsharp mask,
+/// tone adjustments, pixelate.
 /// </summary>
 internal static class Effects
 {
-    // The filter that sharpens looks further than one that blurs by the same sigma.
+    // The sharpen filter has a larger radius than a blur with the same sigma.
     private const int SpreadReach = 3;
 
     public static void Apply(Picture picture, Transform transform)
@@ -44,7 +44,7 @@ internal static class Effects
             picture.ApplyToFrames(image => Sharpen(image, 1, colors => SharpenOpaque(colors, unsharp)));
     }
 
-    // Sharpening looks at neighbours: hidden ones are given the colour of the visible ones around them first.
+    // Sharpening reads neighboring pixels, so transparent pixels are first filled with nearby visible colors.
     private static Image Sharpen(Image image, double sigma, Func<Image, Image> sharpen)
     {
         if (!image.HasAlpha()) return sharpen(image);
@@ -74,8 +74,8 @@ internal static class Effects
         return Colors.ToBytes(sharpened);
     }
 
-    // Tiles at the right and the bottom may be cut off: they are the mean of what is there, so each sum is divided by
-    // how much of its tile that is.
+    // Tiles at the right and bottom edges can be partial, so each tile's value is divided by the fraction of the tile
+    // that is inside the image.
     private static Image Mosaic(Image image, int side)
     {
         using var sums = Tiles(image, side);
@@ -98,7 +98,8 @@ internal static class Effects
     private static int Multiple(int length, int side) => (length + side - 1) / side * side;
 
     /// <summary>
-    /// Does what mixes neighbours: transparent pixels have a colour too, which must not bleed into them.
+    /// Runs a filter with premultiplied alpha so that the color of transparent pixels does not bleed into their
+    /// neighbors.
     /// </summary>
     public static Image OnPremultiplied(Image image, Func<Image, Image> step)
     {

@@ -3,16 +3,17 @@ using NetVips;
 
 namespace Millrace.Kernel.Operations;
 
-/// <summary>The way on which something comes in gradually.</summary>
+/// <summary>Creates linear gradient masks.</summary>
 internal static class Fading
 {
     /// <summary>
-    /// One band of numbers: 0 where it begins, 1 where it is whole, and as far beyond both as an image reaches.
+    /// Returns a one-band image that is 0 at the start of the fade and 1 at its end. Values outside that range are not
+    /// clamped.
     /// </summary>
     public static Image Along(int width, int height, Fade fade)
     {
         var (sin, cos) = Math.SinCos(fade.Angle * Math.PI / 180);
-        // Clockwise from down is to the left first. The way leads from corner to corner.
+        // An angle of 0 points down and increases clockwise, toward the left. The gradient spans opposite corners.
         var (x, y) = (-sin * (width - 1), cos * (height - 1));
         var length = Math.Max(1, Math.Abs(x) + Math.Abs(y));
         var start = 0.5 - ((x + y) / 2 / length);

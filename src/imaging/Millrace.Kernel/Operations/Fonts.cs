@@ -3,24 +3,24 @@ using NetVips;
 namespace Millrace.Kernel.Operations;
 
 /// <summary>
-/// Draws texts. Fonts are files, which a kernel can no longer open once it serves: those that were used before stay
-/// open, in any size, as long as the resolution stays the same.
+/// Renders text. The sandbox prevents opening font files, so fonts are loaded at startup. They remain usable at any
+/// size as long as the resolution does not change.
 /// </summary>
 internal static class Fonts
 {
     private const string Sans = "sans 16";
     private const string Bold = "sans bold 16";
 
-    // Without fonts, letters are boxes of one width.
+    // Without fonts, every letter is rendered as a box of the same width.
     private const string Narrow = "i";
     private const string Wide = "W";
 
     private static bool AreThere;
 
-    /// <summary>Opens the fonts that texts may have; takes 40 ms.</summary>
+    /// <summary>Loads the fonts that text watermarks can use. Takes about 40 ms.</summary>
     public static void Load()
     {
-        // It would tell of each box that stands for a letter that the font has not.
+        // Suppress the warning that Pango logs for every missing glyph.
         Log.SetLogHandler("Pango", Enums.LogLevelFlags.Warning, (_, _, _) => { });
         using var bold = Image.Text(Narrow, font: Bold, rgba: true);
         using var narrow = Image.Text(Narrow, font: Sans, rgba: true);
@@ -28,9 +28,11 @@ internal static class Fonts
         AreThere = narrow.Width != wide.Width;
     }
 
-    /// <summary>Draws a text in Pango's markup, black where that names no colour.</summary>
-    /// <exception cref="VipsException">The markup is wrong, the text too large, or there are no fonts.</exception>
+    /// <summary>Renders text in Pango markup. The default color is black.</summary>
+    /// <exception cref="VipsException">
+    /// The markup is invalid, the text is too large, or no fonts are installed.
+    /// </exception>
     public static Image Write(string markup) => AreThere
         ? Image.Text($"<span fallback='false'>{markup}</span>", font: Sans, rgba: true)
-        : throw new VipsException("There are no fonts.");
+        : throw new VipsException("No fonts are installed.");
 }

@@ -3,10 +3,10 @@ using NetVips;
 
 namespace Millrace.Kernel.Operations;
 
-/// <summary>Scales pixels, in whatever numbers they are.</summary>
+/// <summary>Resizes images of any sample format.</summary>
 internal static class Resampling
 {
-    /// <summary>The image with these sides; itself where it has them.</summary>
+    /// <summary>Resizes an image. Returns the same instance if it already has the given dimensions.</summary>
     public static Image Resize(
         Image image, int width, int height, Interpolation interpolation = Interpolation.Lanczos3)
     {
@@ -15,7 +15,7 @@ internal static class Resampling
         var (across, down) = ((double)width / image.Width, (double)height / image.Height);
         if (!image.HasAlpha()) return image.Resize(across, kernel: kernel, vscale: down);
 
-        // Transparent pixels have a colour too, which must not bleed into their neighbours.
+        // Premultiply so that the color of transparent pixels does not bleed into their neighbors.
         using var premultiplied = image.Premultiply();
         using var resized = premultiplied.Resize(across, kernel: kernel, vscale: down);
         using var straight = resized.Unpremultiply();

@@ -8,18 +8,19 @@ using Source = Millrace.Kernel.Decode.Source;
 namespace Millrace.Kernel.Operations;
 
 /// <summary>
-/// From encoded bytes to the picture in its box: orient, trim, crop, rotate, flip, scale, crop to the box. Without trim
-/// and crop the decoder itself scales (a JPEG to an eighth costs a tenth), otherwise the pixels are decoded first.
+/// Decodes an image and applies the geometric steps in this order: orient, trim, crop, rotate, flip, scale, crop to the
+/// target box. Without trim or crop, the decoder shrinks on load; decoding a JPEG at one eighth of its size takes a
+/// tenth of the time. Otherwise, the image is decoded at full size.
 /// </summary>
 internal static class Scaler
 {
-    /// <returns>Null when refused.</returns>
+    /// <returns>Null if the conversion is rejected, in which case <paramref name="refusal"/> has the error.</returns>
     public static Picture? Scale(
         Source source, Transform transform, Func<ScalePlan, ConversionOutcome?> check,
         out ConversionOutcome? refusal)
     {
         if (transform.Trim is null && transform.Crop is null) return Direct(source, transform, check, out refusal);
-        // The border is looked for before it is cut; a crop takes its rows as they come.
+        // Trimming needs random access because it finds the border first. Cropping can stream rows.
         var picture = Decode(source, randomAccess: transform.Trim is not null);
         try
         {
@@ -80,7 +81,7 @@ internal static class Scaler
             FromSource = Matrix3x2.CreateScale((float)width / source.Width, (float)height / source.Height),
         };
         var (across, down) = source.IsTurned ? (height, width) : (width, height);
-        // Frames lie one below the other, and come so: each is read to its end before the next, and none sees another.
+        // Frames are stacked vertically and decoded in order. Resize each one separately so that they do not blend.
         if (source.Frames == 1) picture.Apply(image => Resampling.Resize(image, across, down, interpolation));
         else picture.ApplyToFrames(frame => InMemory(frame, across, down, interpolation));
         picture.Apply(image => InColors(image, source));
@@ -151,7 +152,7 @@ internal static class Scaler
             picture.ApplyToFrames(image => image.Flip(Enums.Direction.Vertical));
     }
 
-    // What becomes of a place when an image of these sides is turned, then mirrored.
+    // Returns the coordinate transform for rotating and then flipping an image of the given dimensions.
     private static Matrix3x2 Turning(Transform transform, int width, int height)
     {
         var turned = transform.Rotate switch
@@ -203,7 +204,7 @@ internal static class Scaler
             picture.Apply(image => image.ExtractArea(region.X, region.Y, region.Width, region.Height));
             return;
         }
-        // Frame by frame, as they come: what is left of them is held, and no more.
+        // Crop each frame as it is decoded so that only the cropped regions stay in memory.
         picture.ApplyToFrames(image =>
         {
             using var left = image.ExtractArea(region.X, region.Y, region.Width, region.Height);

@@ -4,8 +4,8 @@ using NetVips;
 namespace Millrace.Kernel.Pixels;
 
 /// <summary>
-/// Colour spaces. Everything that leaves a kernel has 8 bits and is RGB or grey: in sRGB, or in the source's own
-/// profile where the transform keeps that.
+/// Color space conversions. Output is normally 8-bit RGB or grayscale, either in sRGB or, if the transform requests it,
+/// in the source image's own profile.
 /// </summary>
 internal static class Colors
 {
@@ -15,21 +15,22 @@ internal static class Colors
     private const int ProfileSpaceAt = 16;
 
     /// <summary>
-    /// Whether an ICC transform is needed: for CMYK always, as hardly a viewer shows it and no background can be laid
-    /// under it; for a profile of these channels that is not sRGB unless it is kept.
+    /// Returns whether an ICC transform is needed. CMYK is always converted because few viewers support it and a
+    /// background cannot be composited under it. Other images are converted if they have a matching non-sRGB profile
+    /// that the transform does not preserve.
     /// </summary>
     public static bool NeedTransform(Image image, Transform transform)
     {
         if (image.Interpretation == Enums.Interpretation.Cmyk) return true;
 
-        // Without colours nothing is left that the profile could be true of.
+        // A color profile no longer applies after conversion to grayscale.
         var keeps = transform is { Color: ColorPolicy.Keep, Grayscale: false };
         return !keeps && FitProfile(image) && !SrgbProfiles.Contain(Profile(image)!, image.Bands < 3);
     }
 
     /// <summary>
-    /// 8-bit sRGB by the image's profile, or by that of usual offset print. Black stays black: the darkest that paper
-    /// shows is brought to the darkest that a screen does.
+    /// Converts to 8-bit sRGB using the embedded profile, or a default offset printing profile for CMYK. Black point
+    /// compensation maps the darkest printable color to screen black.
     /// </summary>
     public static Image ToSrgb(Image image)
     {
@@ -39,11 +40,11 @@ internal static class Colors
         return converted.Format == Enums.BandFormat.Uchar ? converted.Copy() : ToEightBits(converted);
     }
 
-    /// <summary>8-bit sRGB or grey from whatever numbers libvips holds, without a profile.</summary>
+    /// <summary>Converts any libvips sample format to 8-bit sRGB or grayscale without using an ICC profile.</summary>
     public static Image ToEightBits(Image image) => (image.Interpretation, image.Format) switch
     {
         (Enums.Interpretation.Srgb or Enums.Interpretation.Bw, Enums.BandFormat.Uchar) => image,
-        // libvips would take them for bytes, and all that is not black for white.
+        // libvips would treat 32-bit values as bytes and clip almost everything to white.
         (Enums.Interpretation.Srgb or Enums.Interpretation.Bw, Enums.BandFormat.Uint) =>
             image.Cast(Enums.BandFormat.Uchar, shift: true),
         (Enums.Interpretation.Bw, Enums.BandFormat.Float or Enums.BandFormat.Double) => LightToSrgb(image),
@@ -51,7 +52,7 @@ internal static class Colors
         _ => image.Colourspace(Enums.Interpretation.Srgb),
     };
 
-    // Numbers with a point are light, 0 to 1, in grey as in colour.
+    // Floating-point samples are linear light from 0 to 1, in both grayscale and color images.
     private static Image LightToSrgb(Image image)
     {
         using var light = image.ExtractBand(0);
@@ -60,12 +61,13 @@ internal static class Colors
         return typed.Colourspace(Enums.Interpretation.Srgb);
     }
 
-    /// <summary>The image with that ICC profile.</summary>
+    /// <summary>Returns a copy of the image with the given ICC profile attached.</summary>
     public static Image WithProfile(Image image, byte[] profile) =>
         image.Mutate(mutable => mutable.Set(GValue.BlobType, ProfileField, profile));
 
     /// <summary>
-    /// Rounded: a plain cast cuts off, and would darken by one what was whole before premultiplication.
+    /// Converts to bytes with rounding. A plain cast truncates, which can darken a value by one after
+    /// premultiplication.
     /// </summary>
     public static Image ToBytes(Image image)
     {
@@ -74,7 +76,7 @@ internal static class Colors
         return rounded.Cast(Enums.BandFormat.Uchar);
     }
 
-    /// <summary>Whether the embedded profile speaks of the channels that the image has now.</summary>
+    /// <summary>Returns whether the color space of the embedded profile matches the image's current bands.</summary>
     public static bool FitProfile(Image image)
     {
         var space = Profile(image).AsSpan() is { Length: > ProfileSpaceAt + 4 } profile
@@ -83,7 +85,7 @@ internal static class Colors
         return space.StartsWith(image.Bands < 3 ? "GRAY"u8 : "RGB "u8);
     }
 
-    /// <summary>A colour as libvips wants it for an image of these bands.</summary>
+    /// <summary>Converts a color to the libvips value array for an image with the given number of bands.</summary>
     public static double[] Bands(Color color, int bands) => bands switch
     {
         1 => [color.Red],
@@ -92,14 +94,14 @@ internal static class Colors
         _ => [color.Red, color.Green, color.Blue, color.Alpha],
     };
 
-    /// <summary>The image, in RGB where it is grey and the colour is not.</summary>
+    /// <summary>Converts a grayscale image to RGB if that is needed to represent the given color.</summary>
     public static Image Holding(Image image, Color color)
     {
         var isGrey = color.Red == color.Green && color.Green == color.Blue;
         return isGrey ? image : ToRgb(image);
     }
 
-    /// <summary>Three or four bands, so that a colour or an overlay can be laid on a grey image.</summary>
+    /// <summary>Converts a grayscale image to RGB so that a color or an overlay can be composited onto it.</summary>
     public static Image ToRgb(Image image)
     {
         if (image.Bands >= 3) return image;

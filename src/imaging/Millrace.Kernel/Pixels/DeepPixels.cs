@@ -6,27 +6,27 @@ using NetVips;
 namespace Millrace.Kernel.Pixels;
 
 /// <summary>
-/// Pixels of more than 8 bits a channel that stay so: from decoder to encoder, through what moves and mixes them alone.
+/// Preserves more than 8 bits per channel from decoder to encoder when a transform uses only geometric operations.
 /// </summary>
 internal static class DeepPixels
 {
-    /// <summary>Bits in an AVIF that keeps its depth: what browsers read.</summary>
+    /// <summary>The bit depth of high-bit-depth AVIF output, chosen for browser support.</summary>
     public const int AvifBits = 10;
 
     private const int Bits = 16;
 
-    /// <summary>Whether the pixels of a source stay deep.</summary>
+    /// <summary>Returns whether the conversion preserves the bit depth of the source image.</summary>
     public static bool Stay(Image opened, ImageFormat format, Transform transform) =>
         transform.KeepsDepth && opened.Format == Enums.BandFormat.Ushort
         && transform.ResultFormat(format) is ImageFormat.Png or ImageFormat.Tiff or ImageFormat.Avif
         && IsPlain(transform);
 
-    /// <summary>In sRGB where they are not; with their depth.</summary>
+    /// <summary>Converts to 16-bit sRGB if an ICC transform is needed.</summary>
     public static Image ToSrgb(Image image, bool needsTransform) => needsTransform
         ? image.IccTransform(Colors.SrgbProfile, embedded: true, depth: Bits)
         : image;
 
-    // Whatever looks at colours or adds some computes with 8 bits.
+    // Operations that analyze or add colors work only with 8-bit samples.
     private static bool IsPlain(Transform transform) => transform is
     {
         Trim: null, Grayscale: false, Blur: 0, Sharpen: 0, Pixelate: 0, Tones: null, Unsharp: null, BlurAreas: null,

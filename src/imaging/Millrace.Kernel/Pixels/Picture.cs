@@ -5,8 +5,8 @@ using NetVips;
 namespace Millrace.Kernel.Pixels;
 
 /// <summary>
-/// The image on its way through the steps: one libvips image, frames of an animation one below the other. Each step
-/// replaces the image and frees the one before, as libvips itself keeps what it still needs.
+/// The image being processed by the pipeline: one libvips image with animation frames stacked vertically. Each step
+/// replaces the image and disposes the previous one. libvips holds its own references to inputs it still needs.
 /// </summary>
 internal sealed class Picture(Image image, int frames) : IDisposable
 {
@@ -14,16 +14,16 @@ internal sealed class Picture(Image image, int frames) : IDisposable
 
     public int Frames { get; } = frames;
 
-    /// <summary>What it is scaled, cropped and extended to; null until it is scaled.</summary>
+    /// <summary>The scale, crop and canvas dimensions, or null before scaling.</summary>
     public ScalePlan? Plan { get; set; }
 
-    /// <summary>From pixels of the upright source, untrimmed and uncropped, to those of a frame here.</summary>
+    /// <summary>Maps coordinates in the oriented source image, before trim and crop, to the current frame.</summary>
     public Matrix3x2 FromSource { get; set; } = Matrix3x2.Identity;
 
-    /// <summary>Whether it has fewer pixels than the part of the source that it shows.</summary>
+    /// <summary>Whether the image has been downscaled.</summary>
     public bool IsReduced => Math.Abs(FromSource.GetDeterminant()) < 1;
 
-    /// <summary>Sides of the upright source.</summary>
+    /// <summary>The dimensions of the source image after orientation is applied.</summary>
     public (int Width, int Height) SourceSides { get; init; }
 
     public int Width => Image.Width;
@@ -38,7 +38,7 @@ internal sealed class Picture(Image image, int frames) : IDisposable
         Image = next;
     }
 
-    /// <summary>Applies a step to each frame by itself; all results have one size.</summary>
+    /// <summary>Applies a step to each frame separately. The step must return the same size for every frame.</summary>
     public void ApplyToFrames(Func<Image, Image> step)
     {
         if (Frames == 1)
@@ -49,7 +49,7 @@ internal sealed class Picture(Image image, int frames) : IDisposable
         Apply(image => Join(image, step));
     }
 
-    /// <summary>Decodes now, so that later steps may read in any order.</summary>
+    /// <summary>Evaluates the image into memory so that later steps have random access.</summary>
     public void Materialize() => Apply(image => image.CopyMemory());
 
     public void Dispose() => Image.Dispose();

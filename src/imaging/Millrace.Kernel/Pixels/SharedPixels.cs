@@ -4,8 +4,8 @@ using NetVips;
 namespace Millrace.Kernel.Pixels;
 
 /// <summary>
-/// What the decoder gave of one source, kept while several results are made of it. Each result is the same as from a
-/// decode of its own: whoever needs other pixels has them decoded again.
+/// Caches the decoded pixels of a source image while several results are produced from it. A result that needs a
+/// different decoder scale triggers a new decode, so each result is identical to that of a separate conversion.
 /// </summary>
 internal sealed class SharedPixels : IDisposable
 {
@@ -14,14 +14,17 @@ internal sealed class SharedPixels : IDisposable
     private double _scale;
     private bool _isDamaged;
 
-    /// <summary>A progressive JPEG as a sequential one, made once; null when it cannot be.</summary>
+    /// <summary>
+    /// Transcodes a progressive JPEG to sequential and caches the result. Returns null if transcoding fails.
+    /// </summary>
     public byte[]? Sequential(byte[] progressive) => _sequential ??= SequentialJpeg.Rewrite(progressive);
 
-    /// <summary>The pixels of one decode.</summary>
-    /// <param name="scale">By what the decoder multiplies the sides.</param>
-    /// <param name="load">Opens the source so, for one pass from top to bottom.</param>
+    /// <summary>Returns the decoded pixels, decoding them if they are not cached at this scale.</summary>
+    /// <param name="scale">The scale factor that the decoder applies.</param>
+    /// <param name="load">Opens the source image at that scale for sequential access.</param>
     /// <returns>
-    /// Null when not all of it decodes: a result may need only what does. The caller disposes it.
+    /// An image that the caller must dispose, or null if decoding fails. A result that needs only the intact part can
+    /// still succeed with its own decode.
     /// </returns>
     public Image? Read(double scale, Func<Image> load)
     {
