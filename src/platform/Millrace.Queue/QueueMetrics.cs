@@ -4,7 +4,7 @@ using Millrace.Core.Tickets;
 
 namespace Millrace.Queue;
 
-/// <summary>What becomes of tickets, for operators: meter <c>Millrace.Queue</c>; every instrument by lane.</summary>
+/// <summary>Ticket metrics of the <c>Millrace.Queue</c> meter. Every instrument is tagged by lane.</summary>
 public sealed class QueueMetrics
 {
     private static readonly KeyValuePair<string, object?>[] LaneTags =
@@ -17,43 +17,38 @@ public sealed class QueueMetrics
     private readonly Counter<long> _completed;
     private readonly Counter<long> _released;
 
-    /// <summary>Makes the instruments.</summary>
     public QueueMetrics(IMeterFactory factory)
     {
         _meter = factory.Create("Millrace.Queue");
-        _enqueued = Counter("enqueued", "Tickets stored.");
-        _refused = Counter("refused", "Tickets refused, as their lane was full.");
-        _leased = Counter("leased", "Tickets handed out.");
-        _completed = Counter("completed", "Tickets taken out for good.");
-        _released = Counter("released", "Tickets given back.");
+        _enqueued = Counter("enqueued", "Number of tickets enqueued.");
+        _refused = Counter("refused", "Number of tickets rejected because their lane was full.");
+        _leased = Counter("leased", "Number of tickets delivered to consumers.");
+        _completed = Counter("completed", "Number of tickets completed and removed from the queue.");
+        _released = Counter("released", "Number of tickets returned to the queue for redelivery.");
     }
 
-    /// <summary>Adds the gauges of a queue: how many tickets wait, and how long the oldest has.</summary>
-    /// <param name="health">As <see cref="IJobQueue.Health"/>; asked at each collection.</param>
+    /// <summary>Registers the gauges for queue depth and for the age of the oldest ticket.</summary>
+    /// <param name="health">Returns <see cref="IJobQueue.Health"/>. Called each time metrics are collected.</param>
     public void Observe(Func<IReadOnlyList<CellHealth>> health)
     {
         _meter.CreateObservableGauge(
             "millrace.queue.depth", () => ByLane(health(), lanes => (double)lanes.Sum(lane => lane.Depth)),
-            "{ticket}", "Tickets that wait.");
+            "{ticket}", "Number of tickets waiting in the queue.");
         _meter.CreateObservableGauge(
             "millrace.queue.oldest.age",
             () => ByLane(health(), lanes => lanes.Max(lane => lane.OldestAge).TotalSeconds),
-            "s", "How long the oldest ticket has waited.");
+            "s", "Age of the oldest waiting ticket.");
     }
 
-    /// <summary>A ticket was stored.</summary>
     public void Enqueued(Lane lane) => _enqueued.Add(1, LaneTags[(int)lane]);
 
-    /// <summary>A ticket was refused, as its lane was full.</summary>
+    /// <summary>Counts a ticket that was rejected because its lane was full.</summary>
     public void Refused(Lane lane) => _refused.Add(1, LaneTags[(int)lane]);
 
-    /// <summary>A ticket was handed out.</summary>
     public void Leased(Lane lane) => _leased.Add(1, LaneTags[(int)lane]);
 
-    /// <summary>A ticket was taken out for good.</summary>
     public void Completed(Lane lane) => _completed.Add(1, LaneTags[(int)lane]);
 
-    /// <summary>A ticket was given back.</summary>
     public void Released(Lane lane) => _released.Add(1, LaneTags[(int)lane]);
 
     private Counter<long> Counter(string name, string description) =>

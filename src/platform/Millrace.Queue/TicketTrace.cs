@@ -4,14 +4,16 @@ using Millrace.Core.Tickets;
 namespace Millrace.Queue;
 
 /// <summary>
-/// The hand-out of each ticket at Debug, under the category <c>Millrace.Tickets</c> that edges write to as well: off
-/// unless an operator wants to see whether the order of tickets holds.
+/// Logs each ticket delivery at Debug level in the category <c>Millrace.Tickets</c>, which edges also use. Operators
+/// can enable the category to verify the order of tickets.
 /// </summary>
 internal sealed partial class TicketTrace(ILoggerFactory logs)
 {
     private readonly ILogger _log = logs.CreateLogger("Millrace.Tickets");
 
-    /// <summary>The queue has handed it out to this worker, where it may still wait for its turn.</summary>
+    /// <summary>
+    /// Logs that the queue delivered a ticket to this worker, where it may still wait in a local buffer.
+    /// </summary>
     public void Leased(Ticket ticket, int deliveries) => Log(
         nameof(Leased), ticket.Id, ticket.Tenant, ticket.Lane.Name(), ticket.Cell, deliveries);
 

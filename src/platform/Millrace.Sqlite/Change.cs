@@ -1,39 +1,43 @@
 namespace Millrace.Sqlite;
 
-/// <summary>A change that shares its transaction with others.</summary>
+/// <summary>A database change that is committed in one transaction together with other changes.</summary>
 public abstract class Change
 {
-    /// <summary>What it takes of the disk's room, about; 0 where it takes none, or makes some.</summary>
+    /// <summary>
+    /// The approximate disk space that the change needs, in bytes. 0 if it needs none or frees space.
+    /// </summary>
     public long Bytes { get; init; }
 
     /// <summary>
-    /// Whether it must outlive the power before it is done. One that need not is in the system's hands, and outlives
-    /// the process.
+    /// Whether the change must be synced to disk before it completes. An unsynced change survives a process crash but
+    /// not necessarily a power failure.
     /// </summary>
     public bool IsSynced { get; init; } = true;
 
-    /// <summary>Called when it could not be made.</summary>
+    /// <summary>Called if the change fails.</summary>
     public Action? Failed { get; init; }
 
-    /// <summary>It is not on the disk, or nobody knows.</summary>
+    /// <summary>Reports that the change was not committed, or that its outcome is unknown.</summary>
     public abstract void Fail(Exception exception);
 
-    /// <summary>Makes it; called again after a transaction was rolled back.</summary>
+    /// <summary>Applies the change. May be called again after a rollback.</summary>
     internal abstract void Run();
 
-    /// <summary>The transaction is on the disk, or, if nothing in it is to be synced, on its way there.</summary>
+    /// <summary>Reports that the transaction was committed, and synced if any of its changes required that.</summary>
     internal abstract void Succeed();
 }
 
-/// <summary>A change with a result, which comes once it is committed.</summary>
-/// <param name="run">Makes it, in a transaction.</param>
-/// <param name="committed">Called in the order of the changes, before <see cref="Done"/> ends.</param>
+/// <summary>A change whose result becomes available after the commit.</summary>
+/// <param name="run">Applies the change within a transaction.</param>
+/// <param name="committed">
+/// Called after the commit, in the order of the changes and before <see cref="Done"/> completes.
+/// </param>
 public sealed class Change<T>(Func<T> run, Action<T>? committed = null) : Change
 {
     private readonly TaskCompletionSource<T> _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private T _result = default!;
 
-    /// <summary>The result.</summary>
+    /// <summary>Completes with the result after the commit.</summary>
     public Task<T> Done => _done.Task;
 
     public override void Fail(Exception exception)
@@ -41,7 +45,7 @@ public sealed class Change<T>(Func<T> run, Action<T>? committed = null) : Change
         Failed?.Invoke();
         _done.TrySetException(exception);
 
-        // Whoever has given up waiting does not look at it.
+        // Mark the exception as observed, because a caller that has cancelled will never await the task.
         _ = _done.Task.Exception;
     }
 

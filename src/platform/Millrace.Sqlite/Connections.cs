@@ -3,21 +3,21 @@ using Microsoft.Data.Sqlite;
 
 namespace Millrace.Sqlite;
 
-/// <summary>How files are opened here, and statements without parameters.</summary>
+/// <summary>
+/// Helpers for opening and configuring SQLite connections and for running statements without parameters.
+/// </summary>
 public static class Connections
 {
     private const int PageBytes = 4096;
 
-    // Where SQLite keeps what it was told last; beyond this it gives the disk back after a checkpoint.
+    // After a checkpoint, SQLite truncates the write-ahead log to this size.
     private const long LogBytesMax = 64L << 20;
 
-    // The client's own wait for others' locks, which stands behind that of SQLite.
+    // The client library's command timeout, which applies in addition to SQLite's busy timeout.
     private const int WaitSeconds = 1;
 
-    /// <summary>Opens a connection that is in no pool: what is disposed has closed its file.</summary>
-    /// <param name="path">The file.</param>
-    /// <param name="mode">Whether it is made.</param>
-    /// <param name="busyTimeout">How long to wait for another process that writes.</param>
+    /// <summary>Opens an unpooled connection, so that disposing the connection closes the file.</summary>
+    /// <param name="busyTimeout">How long to wait for a lock held by another process.</param>
     public static SqliteConnection Open(string path, SqliteOpenMode mode, TimeSpan busyTimeout)
     {
         var settings = new SqliteConnectionStringBuilder
@@ -42,8 +42,8 @@ public static class Connections
     }
 
     /// <summary>
-    /// Has changes written ahead into a log, and each commit wait for the disk: what was committed outlives the process
-    /// and the power.
+    /// Enables write-ahead logging with a sync on every commit, so that committed data survives a crash or power
+    /// failure.
     /// </summary>
     public static void WriteAhead(this SqliteConnection connection)
     {
@@ -52,30 +52,32 @@ public static class Connections
         connection.Execute(Text($"PRAGMA journal_size_limit = {LogBytesMax}"));
     }
 
-    /// <summary>Refuses what would make the file longer than so many bytes.</summary>
+    /// <summary>Limits the size of the database file. Writes that would exceed the limit fail.</summary>
     public static void LimitTo(this SqliteConnection connection, long bytes) =>
         connection.Execute(Text($"PRAGMA max_page_count = {bytes / PageBytes}"));
 
-    /// <summary>Bytes of the file that rows are in.</summary>
+    /// <summary>Returns the size of the pages in use, in bytes.</summary>
     public static long BytesUsed(this SqliteConnection connection) =>
         (connection.Number("PRAGMA page_count") * PageBytes) - connection.BytesFree();
 
-    /// <summary>Bytes of the file that deleted rows have left, and new ones take first.</summary>
+    /// <summary>
+    /// Returns the size of the free pages, in bytes. SQLite reuses these pages before it grows the file.
+    /// </summary>
     public static long BytesFree(this SqliteConnection connection) =>
         connection.Number("PRAGMA freelist_count") * PageBytes;
 
-    /// <summary>Whether a transaction is open.</summary>
+    /// <summary>Returns whether a transaction is open.</summary>
     public static bool IsInTransaction(this SqliteConnection connection) =>
         SQLitePCL.raw.sqlite3_get_autocommit(connection.Handle) == 0;
 
-    /// <summary>Runs a statement, or several.</summary>
+    /// <summary>Executes one or more SQL statements.</summary>
     public static void Execute(this SqliteConnection connection, string sql)
     {
         using var statement = new Statement(connection, sql);
         statement.Run();
     }
 
-    /// <summary>The one number that a statement finds.</summary>
+    /// <summary>Executes a query and returns its integer result, or 0 if there is none.</summary>
     public static long Number(this SqliteConnection connection, string sql)
     {
         using var statement = new Statement(connection, sql);

@@ -5,10 +5,10 @@ using Microsoft.Data.Sqlite;
 namespace Millrace.Sqlite;
 
 /// <summary>
-/// The one writer that a process has for a file: takes changes in the order in which they come and commits as many as
-/// wait together, so that a sync of the disk is shared. A transaction in which nothing need outlive the power is not
-/// synced; the next one that is syncs it too, as both stand in one log. It has a thread of its own: a disk that hangs
-/// holds up nobody else's.
+/// The single writer for a database file, using group commit. Queued changes are applied in order and committed in one
+/// transaction, so they share one disk sync. A transaction is not synced if none of its changes requires that; the next
+/// synced transaction also makes it durable, because both are in the same write-ahead log. The writer uses a dedicated
+/// thread so that a stalled disk does not block the thread pool.
 /// </summary>
 public abstract class GroupWriter : IAsyncDisposable
 {
@@ -21,34 +21,35 @@ public abstract class GroupWriter : IAsyncDisposable
     private volatile bool _isClosed;
     private bool? _isSyncing;
 
-    /// <summary>Starts the writer, which alone uses the connection from now on.</summary>
-    /// <param name="connection">To the file.</param>
-    /// <param name="name">Of its thread.</param>
-    /// <param name="togetherMax">Most changes of one transaction: beyond some the sync is a small part of it.</param>
-    /// <param name="waitingMax">Most changes that wait.</param>
+    /// <summary>Starts the writer thread, which has exclusive use of the connection from now on.</summary>
+    /// <param name="name">The thread name.</param>
+    /// <param name="togetherMax">
+    /// Maximum number of changes per transaction. Larger batches have diminishing returns.
+    /// </param>
+    /// <param name="waitingMax">Maximum number of queued changes.</param>
     protected GroupWriter(SqliteConnection connection, string name, int togetherMax, int waitingMax)
     {
         (_connection, _togetherMax) = (connection, togetherMax);
 
-        // Whoever brings a change wakes the thread himself, also when the pool's are all busy.
+        // Synchronous continuations let the caller wake the writer thread directly, even if the thread pool is busy.
         _changes = Channel.CreateBounded<Change>(
             new BoundedChannelOptions(waitingMax) { SingleReader = true, AllowSynchronousContinuations = true });
         _thread = new Thread(Work) { IsBackground = true, Name = name };
         _thread.Start();
     }
 
-    /// <summary>Why the last transaction failed; null when it did not.</summary>
+    /// <summary>The error of the last transaction, or null if it succeeded.</summary>
     public Exception? Fault => _fault;
 
-    /// <summary>Whether the last transaction waited for the disk.</summary>
+    /// <summary>Whether the last transaction was synced to disk.</summary>
     public bool WasSynced => _isSyncing == true;
 
     /// <summary>
-    /// Makes a change, and waits for room when too many do; returns once it is committed: as safe as it asks to be.
+    /// Queues a change and waits until it is committed with the requested durability. If the queue is full, the method
+    /// first waits for capacity.
     /// </summary>
-    /// <param name="change">What to do.</param>
-    /// <param name="cancellationToken">Abandons the wait; the change may still be made.</param>
-    /// <exception cref="ObjectDisposedException">The writer was closed before.</exception>
+    /// <param name="cancellationToken">Cancels the wait. The change may still be committed.</param>
+    /// <exception cref="ObjectDisposedException">The writer is closed.</exception>
     public async Task<T> DoAsync<T>(Change<T> change, CancellationToken cancellationToken)
     {
         try
@@ -64,7 +65,7 @@ public abstract class GroupWriter : IAsyncDisposable
         return await change.Done.WaitAsync(cancellationToken);
     }
 
-    /// <summary>Takes no more, commits what waits, and ends.</summary>
+    /// <summary>Stops accepting changes, commits the queued changes and ends the writer thread.</summary>
     public async ValueTask DisposeAsync()
     {
         Close();
@@ -72,42 +73,45 @@ public abstract class GroupWriter : IAsyncDisposable
         GC.SuppressFinalize(this);
     }
 
-    /// <summary>Has a change made; false when too many wait.</summary>
+    /// <summary>Queues a change without waiting. Returns false if the queue is full.</summary>
     protected bool TryAdd(Change change)
     {
         ObjectDisposedException.ThrowIf(_isClosed, this);
         return _changes.Writer.TryWrite(change);
     }
 
-    /// <summary>Takes no more, and waits so long until what waits is committed.</summary>
+    /// <summary>Stops accepting changes and waits up to the timeout for the queued changes to be committed.</summary>
     protected void Close(TimeSpan timeout)
     {
         Close();
         _thread.Join(timeout);
     }
 
-    /// <summary>A failure as callers see it.</summary>
-    /// <param name="exception">What SQLite has said.</param>
-    /// <param name="mayBeStored">Whether nobody knows.</param>
+    /// <summary>Translates a SQLite error into the exception that callers receive.</summary>
+    /// <param name="mayBeStored">Whether the error occurred during the commit, so that the outcome is unknown.</param>
     protected abstract Exception Explain(SqliteException exception, bool mayBeStored);
 
-    /// <summary>Before each transaction: may fail changes, and take them out.</summary>
+    /// <summary>Called before each transaction. An override may fail changes and remove them from the batch.</summary>
     protected virtual void Prepare(List<Change> together)
     {
     }
 
-    /// <summary>After each try to commit, before its callers are answered: <see cref="Fault"/> is set.</summary>
+    /// <summary>
+    /// Called after each commit attempt, when <see cref="Fault"/> is up to date but before callers are notified.
+    /// </summary>
     protected virtual void Report()
     {
     }
 
-    /// <summary>On the writer's thread, after the last transaction.</summary>
+    /// <summary>Called on the writer thread after the last transaction.</summary>
     protected virtual void CloseFile()
     {
     }
 
-    /// <summary>Does something in transactions of its own; what it leaves open is rolled back.</summary>
-    /// <returns>Why it could not be done; null when it was.</returns>
+    /// <summary>
+    /// Runs an action that manages its own transactions. On a SQLite error, any open transaction is rolled back.
+    /// </summary>
+    /// <returns>The error, or null on success.</returns>
     protected Exception? Try(Action act) => Try(act, () => false);
 
     private void Close()
@@ -125,19 +129,19 @@ public abstract class GroupWriter : IAsyncDisposable
         }
         catch (SqliteException exception)
         {
-            // SQLite rolls back by itself after some errors.
+            // SQLite rolls back automatically after some errors.
             if (_connection.IsInTransaction()) TryExecute("ROLLBACK");
             return Explain(exception, mayBeStored());
         }
     }
 
-    [SuppressMessage("Design", "CA1031", Justification = "Whatever bug ends the writer, nobody waits for it.")]
+    [SuppressMessage("Design", "CA1031", Justification = "Any exception must fail the callers that are waiting.")]
     private void Work()
     {
         var together = new List<Change>(_togetherMax);
         try
         {
-            // Blocks this thread alone.
+            // Blocking is acceptable because this is a dedicated thread.
             while (_changes.Reader.WaitToReadAsync().AsTask().GetAwaiter().GetResult())
             {
                 while (together.Count < _togetherMax && _changes.Reader.TryRead(out var change)) together.Add(change);
@@ -148,7 +152,7 @@ public abstract class GroupWriter : IAsyncDisposable
         }
         catch (Exception exception)
         {
-            _fault = new IOException($"The writer has ended: {exception.Message}", exception);
+            _fault = new IOException($"The database writer stopped unexpectedly: {exception.Message}", exception);
             Close();
             while (_changes.Reader.TryRead(out var change)) together.Add(change);
             together.ForEach(change => change.Fail(_fault));
@@ -168,8 +172,9 @@ public abstract class GroupWriter : IAsyncDisposable
         }
     }
 
-    // One that the disk has no room for must not keep others out, least of all those that make room. The log holds a
-    // page as often as it was written: moved into the file, it gives most of its room back.
+    // When the disk is full, changes are committed individually so that a large change does not block the others,
+    // especially those that free space. The checkpoint usually frees most of the write-ahead log, which contains every
+    // written version of a page.
     private void CommitApart(List<Change> changes)
     {
         TryExecute("PRAGMA wal_checkpoint(TRUNCATE)");
@@ -204,7 +209,7 @@ public abstract class GroupWriter : IAsyncDisposable
         _isSyncing = isWanted;
     }
 
-    // What it was to repair shows again in the next transaction.
+    // Runs a best-effort recovery statement.
     private void TryExecute(string sql)
     {
         try
@@ -213,7 +218,7 @@ public abstract class GroupWriter : IAsyncDisposable
         }
         catch (SqliteException)
         {
-            // As above.
+            // If recovery failed, the next transaction reports the underlying problem.
         }
     }
 }

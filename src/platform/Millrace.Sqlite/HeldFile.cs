@@ -3,7 +3,9 @@ using Microsoft.Data.Sqlite;
 
 namespace Millrace.Sqlite;
 
-/// <summary>A database file that one process writes, with its lock file; others may read it.</summary>
+/// <summary>
+/// A database file protected by a lock file, so that only one process writes to it. Other processes may read it.
+/// </summary>
 public sealed class HeldFile : IDisposable
 {
     private static readonly TimeSpan BusyTimeout = TimeSpan.FromSeconds(30);
@@ -12,16 +14,15 @@ public sealed class HeldFile : IDisposable
 
     private HeldFile(FileStream held, SqliteConnection connection) => (_lock, Connection) = (held, connection);
 
-    /// <summary>Used by one thread at a time.</summary>
+    /// <summary>The database connection. Not thread-safe.</summary>
     public SqliteConnection Connection { get; }
 
-    /// <summary>Opens or makes a file.</summary>
-    /// <param name="path">The file; its folder is made too.</param>
-    /// <param name="layout">Of its tables.</param>
-    /// <param name="bytesMax">Longer it does not get.</param>
+    /// <summary>Opens or creates a database file.</summary>
+    /// <param name="path">The path of the file. The directory is created if necessary.</param>
+    /// <param name="bytesMax">Maximum file size, in bytes.</param>
     /// <param name="refusal">
-    /// Made and thrown when it is in use, damaged, of a newer build, or not to be read or written: of what to tell the
-    /// operator, and of what led to it.
+    /// Creates the exception to throw, from a message and an inner exception, if the file is in use, corrupted,
+    /// inaccessible or was written by a newer build.
     /// </param>
     public static HeldFile Open(
         string path, FileLayout layout, long bytesMax, Func<string, Exception?, Exception> refusal)
@@ -34,8 +35,8 @@ public sealed class HeldFile : IDisposable
             if (connection.Number("PRAGMA user_version") is var version && version > layout.Version)
             {
                 throw refusal(
-                    $"{path} was written by a newer build: its layout is version {version}, this build knows "
-                    + $"{layout.Version}. Start the newer build, or give this one a folder of its own.", null);
+                    $"{path} was written by a newer build (schema version {version}; this build supports "
+                    + $"{layout.Version}). Run the newer build, or use a different directory.", null);
             }
             Prepare(connection, layout, isNew: version < layout.Version);
             connection.LimitTo(bytesMax);
@@ -50,14 +51,14 @@ public sealed class HeldFile : IDisposable
         }
     }
 
-    /// <summary>What to tell when a file is damaged, or cannot be used.</summary>
+    /// <summary>Returns the operator message for a database that is corrupted or unusable.</summary>
     public static string Describe(string path, SqliteException exception) =>
         exception.SqliteErrorCode is SQLitePCL.raw.SQLITE_CORRUPT or SQLitePCL.raw.SQLITE_NOTADB
-            ? $"{path} is damaged ({exception.Message}). Move it and the files {Path.GetFileName(path)}-wal and "
-                + "-shm beside it elsewhere and start again: the service then begins with an empty one. What can "
-                + "still be read of the old one, 'sqlite3 FILE .recover' prints."
-            : $"{path} cannot be used: {exception.Message}. See that this account may write there and that the disk "
-                + "has room.";
+            ? $"{path} is corrupted ({exception.Message}). Move this file and the {Path.GetFileName(path)}-wal and "
+                + "-shm files to another directory, then restart the service to create an empty database. To salvage "
+                + "data from the old file, run 'sqlite3 FILE .recover'."
+            : $"{path} cannot be used: {exception.Message}. Check that this user has write permission and that the "
+                + "disk has free space.";
 
     public void Dispose()
     {
@@ -87,25 +88,27 @@ public sealed class HeldFile : IDisposable
         catch (UnauthorizedAccessException exception)
         {
             throw refusal(
-                $"{folder} cannot be written: {exception.Message} Give this account the right to.", exception);
+                $"The directory {folder} is not writable: {exception.Message} Grant this user write permission.",
+                exception);
         }
         catch (IOException exception) when (File.Exists(path))
         {
             throw refusal(
-                $"Another process uses {folder}: it holds {path}. Stop it, or give this one a folder of its own.",
+                $"Another process is using {folder} and has locked {path}. Stop it, or use a different directory.",
                 exception);
         }
         catch (IOException exception)
         {
-            throw refusal($"{folder} cannot be used: {exception.Message}", exception);
+            throw refusal($"The directory {folder} cannot be used: {exception.Message}", exception);
         }
     }
 }
 
-/// <summary>The tables of a file.</summary>
-/// <param name="Version">From 1; stands in the file.</param>
-/// <param name="Sql">Makes them in an empty file.</param>
+/// <summary>The schema of a database file.</summary>
+/// <param name="Version">The schema version, starting at 1. It is stored in the file as <c>user_version</c>.</param>
+/// <param name="Sql">The SQL that creates the schema in an empty file.</param>
 /// <param name="Additions">
-/// Run at each start, before the file's limit holds: what earlier builds did not make, and pass over.
+/// SQL that runs at every startup, before the size limit is applied. It adds objects that earlier builds do not create
+/// and can ignore.
 /// </param>
 public sealed record FileLayout(int Version, string Sql, string Additions = "");

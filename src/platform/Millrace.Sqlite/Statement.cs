@@ -3,31 +3,32 @@ using Microsoft.Data.Sqlite;
 
 namespace Millrace.Sqlite;
 
-/// <summary>A statement that is compiled once. Used by one thread at a time.</summary>
+/// <summary>A reusable prepared statement. Not thread-safe.</summary>
 public sealed class Statement : IDisposable
 {
     private readonly SqliteCommand _command;
 
-    /// <param name="connection">Outlives it.</param>
-    /// <param name="sql">A constant of this program: what users send comes by parameters.</param>
-    /// <param name="parameters">Their names, in the order in which values are given.</param>
+    /// <summary>Creates a statement.</summary>
+    /// <param name="connection">The connection, which must outlive the statement.</param>
+    /// <param name="sql">Constant SQL text. User input must be passed as parameters.</param>
+    /// <param name="parameters">The parameter names, in the order in which values are passed.</param>
     public Statement(SqliteConnection connection, string sql, params ReadOnlySpan<string> parameters)
     {
         _command = connection.CreateCommand();
-#pragma warning disable CA2100 // what users send comes by parameters
+#pragma warning disable CA2100 // User input is passed only as parameters.
         _command.CommandText = sql;
 #pragma warning restore CA2100
         foreach (var name in parameters) _command.Parameters.Add(new SqliteParameter(name, null));
     }
 
-    /// <returns>How many rows it has changed.</returns>
+    /// <summary>Executes the statement and returns the number of changed rows.</summary>
     public int Run(params ReadOnlySpan<object?> values)
     {
         Take(values);
         return _command.ExecuteNonQuery();
     }
 
-    /// <summary>The one number that it finds; null when it finds none.</summary>
+    /// <summary>Executes the query and returns its integer result, or null if there is none.</summary>
     public long? Number(params ReadOnlySpan<object?> values)
     {
         Take(values);
@@ -36,7 +37,7 @@ public sealed class Statement : IDisposable
             : null;
     }
 
-    /// <summary>All that it finds.</summary>
+    /// <summary>Executes the query and maps each row.</summary>
     public List<T> Rows<T>(Func<SqliteDataReader, T> read, params ReadOnlySpan<object?> values)
     {
         Take(values);

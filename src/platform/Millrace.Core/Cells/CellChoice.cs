@@ -4,27 +4,28 @@ using System.Text;
 
 namespace Millrace.Core.Cells;
 
-/// <summary>A tenant's two cells.</summary>
-/// <param name="Primary">Where its tickets go.</param>
+/// <summary>The two cells assigned to a tenant.</summary>
+/// <param name="Primary">The cell that normally receives the tenant's tickets.</param>
 /// <param name="Secondary">
-/// Where they go while the primary is unhealthy; the primary itself when there is one cell.
+/// The cell used while the primary is unhealthy. Equal to the primary if there is only one cell.
 /// </param>
 public readonly record struct CellPair(int Primary, int Secondary);
 
 /// <summary>
-/// Rendezvous hashing: every cell draws a number for the tenant, the highest two are its own. Adding a cell moves only
-/// the tenants that the new cell wins. Pure, and equal on every machine and in every build.
+/// Assigns tenants to cells by rendezvous hashing: each cell gets a score for the tenant, and the two highest scores
+/// win. Adding a cell moves only the tenants for which the new cell wins. The result is the same on every machine and
+/// in every build.
 /// </summary>
 public static class CellChoice
 {
-    /// <summary>Most cells of a region.</summary>
+    /// <summary>Maximum number of cells in a region.</summary>
     public const int CellsMax = 256;
 
     private const int TenantBytesMax = 256;
 
-    /// <summary>The tenant's cells.</summary>
-    /// <param name="tenant">At most 64 characters.</param>
-    /// <param name="cells">How many there are, 1 to <see cref="CellsMax"/>.</param>
+    /// <summary>Returns the primary and secondary cell of a tenant.</summary>
+    /// <param name="tenant">The tenant ID, at most 64 characters.</param>
+    /// <param name="cells">The number of cells, from 1 to <see cref="CellsMax"/>.</param>
     public static CellPair Of(string tenant, int cells)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(cells, 1);
@@ -43,9 +44,9 @@ public static class CellChoice
         return new CellPair(first.Cell, second.Cell);
     }
 
-    /// <summary>The cell for the tenant's next ticket.</summary>
-    /// <param name="pair">The tenant's cells.</param>
-    /// <param name="isHealthy">Whether a cell takes tickets.</param>
+    /// <summary>
+    /// Selects the cell for the tenant's next ticket: the primary, unless only the secondary is healthy.
+    /// </summary>
     public static int For(CellPair pair, Func<int, bool> isHealthy) =>
         isHealthy(pair.Primary) || !isHealthy(pair.Secondary) ? pair.Primary : pair.Secondary;
 

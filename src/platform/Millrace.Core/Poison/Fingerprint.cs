@@ -4,35 +4,40 @@ using System.Text;
 namespace Millrace.Core.Poison;
 
 /// <summary>
-/// What a strike is counted against: SHA-256 of an image and a digest of the kernel's build, and for deaths that the
-/// transform may have caused a digest of that too. A new build of the kernel lets old verdicts lapse.
+/// The key that strikes are counted against. It consists of the SHA-256 hash of an image, a digest of the kernel build
+/// and, if the transform may have caused the crash, a digest of the transform. Strikes therefore do not carry over to a
+/// new kernel build.
 /// </summary>
 /// <param name="Text">
-/// <c>sha256/build</c> or <c>sha256/build/transform</c>, hexadecimal, at most 100 characters.
+/// <c>sha256/build</c> or <c>sha256/build/transform</c>, in hexadecimal, at most 100 characters.
 /// </param>
 public readonly record struct Fingerprint(string Text)
 {
-    /// <summary>Longest <see cref="Text"/>.</summary>
+    /// <summary>Maximum length of <see cref="Text"/>.</summary>
     public const int LengthMax = 100;
 
     private const int DigestBytes = 8;
 
-    /// <summary>The image alone: it killed a kernel by a signal, and any transform of it may do so again.</summary>
-    /// <param name="contentHash">SHA-256 of the image, lower-case hexadecimal.</param>
-    /// <param name="build">What the kernel calls itself.</param>
+    /// <summary>
+    /// Creates the fingerprint of an image, regardless of the transform. Used when a kernel is terminated by a signal,
+    /// because any transform of the image may crash a kernel again.
+    /// </summary>
+    /// <param name="contentHash">The SHA-256 hash of the image, in lowercase hexadecimal.</param>
+    /// <param name="build">The build identifier reported by the kernel.</param>
     public static Fingerprint OfImage(string contentHash, string build) => new($"{contentHash}/{Digest(build)}");
 
     /// <summary>
-    /// The image with this transform: it died by deadline or memory, or a watermark had a part in it. Another size may
-    /// be fine, and nobody can have a stranger's picture banned by asking for an absurd transform.
+    /// Creates the fingerprint of an image combined with one transform. Used when the kernel exceeded its time or
+    /// memory limit, or a watermark was involved. Other transforms may still succeed, and an attacker cannot get
+    /// another user's image quarantined by requesting an extreme transform.
     /// </summary>
-    /// <param name="contentHash">SHA-256 of the image, lower-case hexadecimal.</param>
-    /// <param name="build">What the kernel calls itself.</param>
-    /// <param name="transform">Canonical text.</param>
+    /// <param name="contentHash">The SHA-256 hash of the image, in lowercase hexadecimal.</param>
+    /// <param name="build">The build identifier reported by the kernel.</param>
+    /// <param name="transform">The canonical text of the transform.</param>
     public static Fingerprint OfRequest(string contentHash, string build, string transform) =>
         new($"{contentHash}/{Digest(build)}/{Digest(transform)}");
 
-    /// <summary>The image's SHA-256.</summary>
+    /// <summary>The SHA-256 hash of the image.</summary>
     public string ContentHash => Text[..Math.Min(Text.Length, 2 * SHA256.HashSizeInBytes)];
 
     public override string ToString() => Text;

@@ -1,23 +1,23 @@
 namespace Millrace.Core.Poison;
 
 /// <summary>
-/// The first-sight gate: of an image that has never been converted without a death, one request goes out and its
-/// equals wait, so that a pill sent a hundred times at once kills once. Pure but for its own memory; for one thread at
-/// a time.
+/// The state of the first-sight gate. Until an image has been converted once without a crash, only one request for that
+/// image is dispatched at a time and the others wait. A poison image that is submitted 100 times concurrently therefore
+/// crashes only one kernel at a time. Not thread-safe.
 /// </summary>
-/// <param name="seenMax">Images remembered as harmless, about; the oldest are forgotten.</param>
-/// <param name="waitingMax">Requests that wait, of all images together.</param>
+/// <param name="seenMax">Approximate number of images remembered as harmless. The oldest are evicted first.</param>
+/// <param name="waitingMax">Maximum number of waiting requests, across all images.</param>
 public sealed class FirstSight(int seenMax, int waitingMax)
 {
     private readonly FirstSightMemory _seen = new(seenMax);
     private readonly Dictionary<string, LinkedList<Guid>> _waiting = new(StringComparer.Ordinal);
 
-    /// <summary>Requests that wait now.</summary>
+    /// <summary>The number of requests that are currently waiting.</summary>
     public int Waiting { get; private set; }
 
-    /// <summary>A request comes.</summary>
-    /// <param name="contentHash">SHA-256 of its image, hexadecimal.</param>
-    /// <param name="request">Its id, unique among those that wait.</param>
+    /// <summary>Registers a request and decides whether it is dispatched, waits or is rejected.</summary>
+    /// <param name="contentHash">The SHA-256 hash of the image, in hexadecimal.</param>
+    /// <param name="request">The request ID, which must be unique among waiting requests.</param>
     public FirstSightAnswer Arrive(string contentHash, Guid request)
     {
         if (_seen.Contains(contentHash)) return FirstSightAnswer.Free;
@@ -32,12 +32,10 @@ public sealed class FirstSight(int seenMax, int waitingMax)
         return FirstSightAnswer.First;
     }
 
-    /// <summary>The first has ended.</summary>
-    /// <param name="contentHash">SHA-256 of its image.</param>
-    /// <param name="end">How.</param>
+    /// <summary>Records the outcome of the first request for an image.</summary>
     /// <returns>
-    /// Who waits no longer: all of its equals, free, after <see cref="FirstSightEnd.Harmless"/>; otherwise the one
-    /// that is the first now, if there is one.
+    /// The requests that can stop waiting. After <see cref="FirstSightEnd.Harmless"/>, these are all requests for the
+    /// image. Otherwise only the next request in line, if any, is returned, and it becomes the first request.
     /// </returns>
     public IReadOnlyList<Guid> Ended(string contentHash, FirstSightEnd end)
     {
@@ -50,8 +48,8 @@ public sealed class FirstSight(int seenMax, int waitingMax)
         return [next];
     }
 
-    /// <summary>A request that waits gives up.</summary>
-    /// <returns>False when it waits no longer: it was released just now.</returns>
+    /// <summary>Removes a waiting request that was cancelled.</summary>
+    /// <returns>False if the request has already been released from the gate.</returns>
     public bool Leave(string contentHash, Guid request)
     {
         if (!_waiting.TryGetValue(contentHash, out var equals) || !equals.Remove(request)) return false;
@@ -59,7 +57,9 @@ public sealed class FirstSight(int seenMax, int waitingMax)
         return true;
     }
 
-    /// <summary>The image has killed, though it had been harmless before: its equals wait from now on.</summary>
+    /// <summary>
+    /// Records a crash caused by an image that was considered harmless, so that the gate applies to the image again.
+    /// </summary>
     public void Died(string contentHash) => _seen.Remove(contentHash);
 
     private Guid[] Release(string contentHash, LinkedList<Guid> equals)
@@ -70,30 +70,30 @@ public sealed class FirstSight(int seenMax, int waitingMax)
     }
 }
 
-/// <summary>What a request does that has come to the gate.</summary>
+/// <summary>The decision of the first-sight gate for a request.</summary>
 public enum FirstSightAnswer
 {
-    /// <summary>Goes out: its image is known to be harmless.</summary>
+    /// <summary>The request is dispatched because its image is known to be harmless.</summary>
     Free,
 
-    /// <summary>Goes out as the first, and says when it has ended.</summary>
+    /// <summary>The request is dispatched as the first for its image. The caller must report the outcome.</summary>
     First,
 
     Wait,
 
-    /// <summary>Is refused: too many wait.</summary>
+    /// <summary>The request is rejected because too many requests are waiting.</summary>
     Full,
 }
 
-/// <summary>How a first request ended.</summary>
+/// <summary>The outcome of the first request for an image.</summary>
 public enum FirstSightEnd
 {
-    /// <summary>Nobody knows: it never reached a kernel, or its caller went.</summary>
+    /// <summary>The request never reached a kernel, or the client disconnected.</summary>
     Unknown,
 
-    /// <summary>A kernel had it and lived, whatever it said of the image.</summary>
+    /// <summary>A kernel processed the image without crashing, whether or not the conversion succeeded.</summary>
     Harmless,
 
-    /// <summary>A kernel died, or a worker.</summary>
+    /// <summary>A kernel or a worker crashed.</summary>
     Death,
 }

@@ -3,8 +3,9 @@ using System.Globalization;
 namespace Millrace.Core.Poison;
 
 /// <summary>
-/// Remembers hashes in two generations: when the younger is full, the older is forgotten and the younger grows old.
-/// What is asked for is young again. 128 bits of each are kept, so that one costs 16 bytes and no two meet by chance.
+/// A bounded set of image hashes, stored in two generations. When the young generation is full, it replaces the old
+/// one. A lookup moves the hash back to the young generation. Each hash is truncated to 128 bits, which takes 16 bytes
+/// and makes accidental collisions negligible.
 /// </summary>
 internal sealed class FirstSightMemory(int hashesMax)
 {

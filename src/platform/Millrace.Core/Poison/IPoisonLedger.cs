@@ -1,107 +1,103 @@
 namespace Millrace.Core.Poison;
 
 /// <summary>
-/// The fleet's memory of deaths. Every edge and worker holds all of it; what one adds, all learn. Safe for any number
-/// of threads.
+/// The fleet-wide record of crashes caused by images. Every edge and worker holds the complete ledger in memory and
+/// receives the events that the others add. Thread-safe.
 /// </summary>
 public interface IPoisonLedger
 {
-    /// <summary>
-    /// Adds what happened; returns once it is stored for the fleet and counted here, with the new verdict on what it is
-    /// about.
-    /// </summary>
-    /// <param name="happened">Counted once, however often it is told: by its id.</param>
-    /// <param name="cancellationToken">Abandons the wait; it may still be counted.</param>
+    /// <summary>Adds an event and waits until it is stored for the fleet and applied locally.</summary>
+    /// <param name="happened">The event. Duplicates are detected by event ID and counted once.</param>
+    /// <param name="cancellationToken">Cancels the wait. The event may still be stored.</param>
+    /// <returns>The new verdict for the event's fingerprint.</returns>
     Task<PoisonVerdict> AddAsync(PoisonEvent happened, CancellationToken cancellationToken);
 
-    /// <summary>What is known, from memory, without waiting.</summary>
-    /// <param name="image"><see cref="Fingerprint.OfImage"/>.</param>
-    /// <param name="request"><see cref="Fingerprint.OfRequest"/>.</param>
-    /// <param name="tenant">Whose image it is.</param>
-    /// <param name="work">What kind of work it is; null while that is not known.</param>
+    /// <summary>Returns the verdict for a request from the in-memory state, without blocking.</summary>
+    /// <param name="image">The fingerprint from <see cref="Fingerprint.OfImage"/>.</param>
+    /// <param name="request">The fingerprint from <see cref="Fingerprint.OfRequest"/>.</param>
+    /// <param name="work">The kind of work, or null if it is not known yet.</param>
     PoisonVerdict Judge(Fingerprint image, Fingerprint request, string tenant, WorkKind? work);
 
     /// <summary>
-    /// The strikes that a success of this request, alone, would disprove, from memory: see
-    /// <see cref="PoisonEvent.Acquitted"/>. Ask before the try begins.
+    /// Returns the worker-loss strikes that would be lifted if this request succeeded in a quarantine kernel (see
+    /// <see cref="PoisonEvent.Acquitted"/>). Call this method before the attempt starts.
     /// </summary>
-    /// <param name="image"><see cref="Fingerprint.OfImage"/>.</param>
-    /// <param name="request"><see cref="Fingerprint.OfRequest"/>.</param>
+    /// <param name="image">The fingerprint from <see cref="Fingerprint.OfImage"/>.</param>
+    /// <param name="request">The fingerprint from <see cref="Fingerprint.OfRequest"/>.</param>
     IReadOnlyList<Strike> Losses(Fingerprint image, Fingerprint request);
 
-    /// <summary>All fingerprints with strikes that still count, latest first.</summary>
+    /// <summary>Returns all fingerprints that have active strikes, most recent first.</summary>
     IReadOnlyList<PoisonEntry> List();
 
-    /// <summary>Null when all that is stored has been read; otherwise why not: verdicts may be too mild.</summary>
+    /// <summary>
+    /// The reason why this process has not read all stored events, or null if it is up to date. While the process is
+    /// behind, verdicts may be too lenient.
+    /// </summary>
     string? Behind { get; }
 }
 
-/// <summary>How an image may be worked on.</summary>
+/// <summary>Specifies where an image may be processed.</summary>
 public enum PoisonVerdict
 {
-    /// <summary>In any kernel.</summary>
+    /// <summary>The image may be processed in any kernel.</summary>
     Clear,
 
     /// <summary>
-    /// Alone in a fresh quarantine kernel: it has one strike, or its tenant has caused more deaths than its budget by
-    /// this kind of work.
+    /// The image must be processed in a new quarantine kernel. Either the image has one strike, or its tenant has
+    /// exceeded the crash budget for this kind of work.
     /// </summary>
     Suspect,
 
-    /// <summary>Not at all: two strikes.</summary>
+    /// <summary>The image must not be processed because it has two strikes.</summary>
     Quarantined,
 }
 
-/// <summary>What killed a kernel, or the worker with it. The numbers travel.</summary>
+/// <summary>The cause of a kernel or worker crash. The numeric values are serialized and must not change.</summary>
 public enum DeathCause
 {
-    /// <summary>A signal: a crash.</summary>
+    /// <summary>The kernel was terminated by a signal.</summary>
     Signal = 0,
 
-    /// <summary>More processor time than one image may have, or it stood still for as long.</summary>
+    /// <summary>The kernel exceeded the CPU time limit for one image, or stalled for that long.</summary>
     Deadline = 1,
 
-    /// <summary>More memory than one image may have.</summary>
+    /// <summary>The kernel exceeded the memory limit for one image.</summary>
     Memory = 2,
 
-    /// <summary>It broke the frame protocol, or left by itself.</summary>
+    /// <summary>The kernel violated the frame protocol or exited unexpectedly.</summary>
     Protocol = 3,
 
     /// <summary>
-    /// Somebody else may have been why: the worker itself was lost while a kernel of it held this image, as its edge
-    /// saw, or the kernel was killed from outside.
+    /// The edge lost the worker while the image was being processed, or the kernel was killed externally. The image may
+    /// not have been the cause.
     /// </summary>
     Worker = 4,
 }
 
-/// <summary>One death.</summary>
-/// <param name="Id">UUID of this death, so that telling it twice counts once.</param>
-/// <param name="Fingerprint">What it counts against.</param>
-/// <param name="Tenant">Whose image it was.</param>
-/// <param name="Cause">How it died.</param>
-/// <param name="Witness">Name of the worker or edge that saw it.</param>
-/// <param name="At">When, by the witness's clock.</param>
+/// <summary>One crash, counted against a fingerprint.</summary>
+/// <param name="Id">The UUID of the crash, used to detect duplicate reports.</param>
+/// <param name="Witness">The name of the worker or edge that observed the crash.</param>
+/// <param name="At">The time of the crash, according to the observer's clock.</param>
 /// <param name="Request">
-/// Of a worker's loss: <see cref="Poison.Fingerprint.OfRequest"/> of what was being made. Null where no success may
-/// disprove it: of a kernel's own death, and where a watermark had a part, which the request's text does not tell.
+/// For a lost worker, the <see cref="Poison.Fingerprint.OfRequest"/> fingerprint of the request in progress. Null if a
+/// later success must not lift the strike: when the kernel itself crashed, or when a watermark was involved (the
+/// fingerprint does not identify the watermark).
 /// </param>
 /// <param name="Work">
-/// The kind of work whose budget it counts against, or <see cref="WorkKind.None"/>. Null where an older build told it:
-/// then it counts against all work of the tenant.
+/// The kind of work whose crash budget is charged, or <see cref="WorkKind.None"/>. Null if an older build reported the
+/// strike, in which case the strike counts against all of the tenant's work.
 /// </param>
 public sealed record Strike(
     Guid Id, Fingerprint Fingerprint, string Tenant, DeathCause Cause, string Witness, DateTimeOffset At,
     Fingerprint? Request = null, WorkKind? Work = null);
 
-/// <summary>A fingerprint and what is held against it.</summary>
-/// <param name="Fingerprint">What.</param>
-/// <param name="Strikes">Deaths that still count.</param>
-/// <param name="IsQuarantined">Whether nobody works on it any more.</param>
-/// <param name="Tenant">Whose request caused the latest.</param>
-/// <param name="Cause">Of the latest.</param>
-/// <param name="Witness">Of the latest.</param>
-/// <param name="LastAt">When the latest was.</param>
-/// <param name="ExpiresAt">When it will be forgotten.</param>
+/// <summary>A summary of the strikes against one fingerprint.</summary>
+/// <param name="Strikes">The number of active strikes.</param>
+/// <param name="Tenant">The tenant whose request caused the latest strike.</param>
+/// <param name="Cause">The cause of the latest strike.</param>
+/// <param name="Witness">The worker or edge that reported the latest strike.</param>
+/// <param name="LastAt">The time of the latest strike.</param>
+/// <param name="ExpiresAt">The time at which the latest strike expires.</param>
 public sealed record PoisonEntry(
     Fingerprint Fingerprint, int Strikes, bool IsQuarantined, string Tenant, DeathCause Cause, string Witness,
     DateTimeOffset LastAt, DateTimeOffset ExpiresAt);

@@ -4,7 +4,7 @@ using System.Text;
 namespace Millrace.Core.Poison;
 
 /// <summary>
-/// One entry of the fleet's log of deaths: <see cref="Struck"/>, <see cref="Acquitted"/> or <see cref="Released"/>.
+/// An entry in the poison ledger: <see cref="Struck"/>, <see cref="Acquitted"/> or <see cref="Released"/>.
 /// </summary>
 public abstract record PoisonEvent
 {
@@ -12,17 +12,16 @@ public abstract record PoisonEvent
     {
     }
 
-    /// <summary>UUID of what happened: the same event told twice counts once.</summary>
+    /// <summary>The UUID of the event, used to detect duplicates.</summary>
     public abstract Guid EventId { get; }
 
-    /// <summary>What it is about.</summary>
+    /// <summary>The fingerprint that the event applies to.</summary>
     public abstract Fingerprint Subject { get; }
 
-    /// <summary>When it was, by the clock of whoever saw or said it.</summary>
+    /// <summary>The time of the event, according to the clock of the process that reported it.</summary>
     public abstract DateTimeOffset Time { get; }
 
-    /// <summary>A kernel died.</summary>
-    /// <param name="Strike">How.</param>
+    /// <summary>Records a kernel or worker crash.</summary>
     public sealed record Struck(Strike Strike) : PoisonEvent
     {
         public override Guid EventId => Strike.Id;
@@ -33,15 +32,17 @@ public abstract record PoisonEvent
     }
 
     /// <summary>
-    /// The request that a worker was lost with has succeeded alone in a quarantine kernel: that loss counts no longer.
-    /// It names the strike, so that no other is lifted, whatever the clocks say and in whatever order they are read.
+    /// Lifts a worker-loss strike because the same request later succeeded in a quarantine kernel. The event identifies
+    /// the strike by ID, so clock skew and event order cannot cause a different strike to be lifted.
     /// </summary>
-    /// <param name="Id">UUID of this acquittal.</param>
-    /// <param name="StrikeId">Id of the strike.</param>
-    /// <param name="Fingerprint">What the strike counts against.</param>
-    /// <param name="Request">What succeeded; without effect unless it is the strike's own.</param>
-    /// <param name="Witness">Name of the worker that saw it.</param>
-    /// <param name="At">When, and not before the strike: it is kept for as long as that.</param>
+    /// <param name="Fingerprint">The fingerprint that the strike counts against.</param>
+    /// <param name="Request">
+    /// The request that succeeded. The event has no effect unless this matches the strike's request.
+    /// </param>
+    /// <param name="Witness">The name of the worker that observed the success.</param>
+    /// <param name="At">
+    /// The time of the success. Never earlier than the strike, so that the event is retained as long as the strike.
+    /// </param>
     public sealed record Acquitted(
         Guid Id, Guid StrikeId, Fingerprint Fingerprint, Fingerprint Request, string Witness, DateTimeOffset At)
         : PoisonEvent
@@ -53,12 +54,11 @@ public abstract record PoisonEvent
         public override DateTimeOffset Time => At;
 
         /// <summary>
-        /// The acquittal of a loss. Whoever sees the same success, or another one, tells the same: by its id it counts
-        /// once.
+        /// Creates the event that lifts a strike. The event ID is derived from the strike ID, so reports from several
+        /// workers count once.
         /// </summary>
-        /// <param name="loss">One of <see cref="IPoisonLedger.Losses"/>.</param>
-        /// <param name="witness">Name of the worker that saw the success.</param>
-        /// <param name="now">By its clock.</param>
+        /// <param name="loss">A strike returned by <see cref="IPoisonLedger.Losses"/>.</param>
+        /// <param name="witness">The name of the worker that observed the success.</param>
         public static Acquitted Of(Strike loss, string witness, DateTimeOffset now)
         {
             const int idBytes = 16;
@@ -68,11 +68,7 @@ public abstract record PoisonEvent
         }
     }
 
-    /// <summary>An operator had a fingerprint's strikes forgotten.</summary>
-    /// <param name="Id">UUID of this release.</param>
-    /// <param name="Fingerprint">Whose strikes.</param>
-    /// <param name="OperatorName">Who said so.</param>
-    /// <param name="At">When, by the clock of the machine on which it was said.</param>
+    /// <summary>Records that an operator cleared all strikes against a fingerprint.</summary>
     public sealed record Released(Guid Id, Fingerprint Fingerprint, string OperatorName, DateTimeOffset At)
         : PoisonEvent
     {

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace Millrace.Core.Poison;
 
-/// <summary>The fields on the wire. Fields of a newer build are skipped.</summary>
+/// <summary>The JSON representation of a poison ledger event. Unknown fields from newer builds are ignored.</summary>
 internal sealed class PoisonForm
 {
     private const string Strike = "strike";
@@ -32,8 +32,8 @@ internal sealed class PoisonForm
     public string? Request { get; set; }
 
     /// <summary>
-    /// Missing in a strike that an older build told. Such builds pass it over, and count the strike against all work of
-    /// its tenant.
+    /// The kind of work. Older builds neither write nor read this field, and count the strike against all of the
+    /// tenant's work.
     /// </summary>
     [JsonPropertyName("work"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Work { get; set; }
@@ -73,7 +73,7 @@ internal sealed class PoisonForm
         if (V != PoisonText.Version)
         {
             var found = V?.ToString(CultureInfo.InvariantCulture) ?? "missing";
-            return PoisonText.Unread($"Its version is {found}; this build reads {PoisonText.Version}.");
+            return PoisonText.Unread($"The event version is {found}, but this build requires {PoisonText.Version}.");
         }
         if (Missing() is { } missing) return PoisonText.Unread(missing);
         var subject = new Fingerprint(Fingerprint!);
@@ -81,42 +81,41 @@ internal sealed class PoisonForm
         return Kind switch
         {
             Strike when string.IsNullOrEmpty(Tenant) || Cause is null =>
-                PoisonText.Unread("It lacks a tenant or a cause."),
+                PoisonText.Unread("The strike event has no tenant or no cause."),
             Strike => new(new PoisonEvent.Struck(
                 new(Id!.Value, subject, Tenant!, Known(Cause!.Value), By!, at, RequestOf(), WorkOf())), ""),
             Acquittal when StrikeId is null || RequestOf() is null =>
-                PoisonText.Unread("It lacks the strike or the request that it is about."),
+                PoisonText.Unread("The acquittal event has no strike ID or no valid request fingerprint."),
             Acquittal => new(
                 new PoisonEvent.Acquitted(Id!.Value, StrikeId!.Value, subject, RequestOf()!.Value, By!, at), ""),
             Release => new(new PoisonEvent.Released(Id!.Value, subject, By!, at), ""),
-            _ => PoisonText.Unread($"Its kind '{Kind}' is unknown."),
+            _ => PoisonText.Unread($"The event kind '{Kind}' is unknown."),
         };
     }
 
     private string? Missing()
     {
-        if (Id is null || By is null || Kind is null) return "It lacks an id, a kind or who it is by.";
+        if (Id is null || By is null || Kind is null) return "The event is missing the 'id', 'kind' or 'by' field.";
         if (!IsFingerprint(Fingerprint))
-            return "Its fingerprint is missing or too long or short.";
-        // A lifetime is added to times, so those at the end of the calendar are none.
+            return "The event's fingerprint is missing or has an invalid length.";
+        // The strike lifetime is added to the timestamp, so values near the maximum would overflow.
         var atMax = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds() / 2;
-        return AtMs >= 0 && AtMs <= atMax ? null : "Its time is no time.";
+        return AtMs >= 0 && AtMs <= atMax ? null : "The event's timestamp is missing or out of range.";
     }
 
-    // A strike whose request cannot be read counts all the same; nothing disproves it then.
+    // A strike with an invalid request fingerprint still counts, but cannot be lifted by a later success.
     private Fingerprint? RequestOf() => IsFingerprint(Request) ? new Fingerprint(Request!) : null;
 
-    // One that is too long to be a kind counts as though an older build had told the strike.
+    // A value that is too long is treated as missing, like in a strike from an older build.
     private WorkKind? WorkOf() => Work is { Length: <= WorkKind.LengthMax } ? new WorkKind(Work) : null;
 
     private static bool IsFingerprint(string? text) =>
         text is { Length: >= 64 and <= Poison.Fingerprint.LengthMax };
 
-    // A cause that a newer build tells apart is a death all the same, and must count.
+    // An unknown cause from a newer build is still a crash and must be counted.
     private static DeathCause Known(int cause) =>
         Enum.IsDefined((DeathCause)cause) ? (DeathCause)cause : DeathCause.Signal;
 }
 
-/// <summary>Source-generated reading and writing.</summary>
 [JsonSerializable(typeof(PoisonForm))]
 internal sealed partial class PoisonJson : JsonSerializerContext;

@@ -1,23 +1,21 @@
 namespace Millrace.Core.Poison;
 
-/// <summary>Strikes and releases, as a ledger is told of them.</summary>
+/// <summary>Extension methods that add strikes and releases to a poison ledger.</summary>
 public static class PoisonReports
 {
-    /// <summary>Counts a death; returns as <see cref="IPoisonLedger.AddAsync"/>.</summary>
-    /// <param name="ledger">The fleet's.</param>
-    /// <param name="strike">Counted once, however often it is told: by its id.</param>
-    /// <param name="cancellationToken">Abandons the wait; the strike may still be counted.</param>
+    /// <summary>
+    /// Records a strike. See <see cref="IPoisonLedger.AddAsync"/> for the return value and cancellation behavior.
+    /// </summary>
     public static Task<PoisonVerdict> StrikeAsync(
         this IPoisonLedger ledger, Strike strike, CancellationToken cancellationToken) =>
         ledger.AddAsync(new PoisonEvent.Struck(strike), cancellationToken);
 
-    /// <summary>Forgets a fingerprint's strikes, at an operator's request; returns once that is stored.</summary>
-    /// <param name="ledger">The fleet's.</param>
-    /// <param name="fingerprint">As listed.</param>
-    /// <param name="operatorName">Who says so; kept with it.</param>
-    /// <param name="now">By the clock of the machine on which it is said.</param>
-    /// <param name="cancellationToken">Abandons the wait; it may still be released.</param>
-    /// <returns>False when nothing was known of it.</returns>
+    /// <summary>
+    /// Clears the strikes against a fingerprint at an operator's request, and waits until the release is stored.
+    /// </summary>
+    /// <param name="operatorName">The operator's name, which is stored with the event.</param>
+    /// <param name="cancellationToken">Cancels the wait. The release may still be stored.</param>
+    /// <returns>False if the fingerprint has no active strikes.</returns>
     public static async Task<bool> ReleaseAsync(
         this IPoisonLedger ledger, Fingerprint fingerprint, string operatorName, DateTimeOffset now,
         CancellationToken cancellationToken)

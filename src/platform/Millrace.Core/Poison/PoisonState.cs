@@ -3,14 +3,15 @@ using System.Collections.Immutable;
 namespace Millrace.Core.Poison;
 
 /// <summary>
-/// What the log of deaths comes to, folded event by event. Immutable, so any thread may judge while another applies.
-/// Nothing but events and the times given changes it: whoever applies the same log judges the same.
+/// The state that results from applying poison ledger events in order. The state is immutable, so threads can read
+/// verdicts while another thread applies events. It is also deterministic: processes that apply the same events reach
+/// the same verdicts.
 /// </summary>
 public sealed class PoisonState
 {
     private readonly PoisonRules _rules;
 
-    /// <summary>Nothing has died.</summary>
+    /// <summary>Creates an empty state.</summary>
     public PoisonState(PoisonRules rules)
     {
         _rules = rules;
@@ -29,21 +30,23 @@ public sealed class PoisonState
         Events = before.Events;
     }
 
-    /// <summary>Each one's latest strikes by time and id: equal in whatever order they came.</summary>
+    /// <summary>
+    /// The latest strikes per fingerprint, sorted by time and ID so that arrival order is irrelevant.
+    /// </summary>
     private RecentMap<Fingerprint, ImmutableArray<Strike>> Fingerprints { get; init; }
 
-    // By tenant and kind of work; null: deaths of which only the tenant is known.
+    // Crashes by tenant and kind of work. The kind is null for strikes that do not specify one.
     private RecentMap<(string Tenant, WorkKind? Work), DeathsHeld> Tenants { get; init; }
 
-    // Apart from the strikes, which may come after them.
+    // Stored separately from the strikes, because an acquittal can arrive before its strike.
     private RecentMap<(Guid StrikeId, Fingerprint Request), bool> Acquittals { get; init; }
 
     private RecentMap<Guid, bool> Events { get; init; }
 
-    /// <summary>Whether an event with this id has been applied, as far as is remembered.</summary>
+    /// <summary>Returns whether the event ID is among the retained IDs of applied events.</summary>
     public bool HasApplied(Guid eventId) => Events.Has(eventId);
 
-    /// <summary>The next state; this one when the event was applied before.</summary>
+    /// <summary>Returns the state after the event, or this instance if the event is a duplicate.</summary>
     public PoisonState Apply(PoisonEvent happened)
     {
         if (HasApplied(happened.EventId)) return this;
@@ -63,12 +66,14 @@ public sealed class PoisonState
         };
     }
 
-    /// <summary>How an image may be worked on: the worst that its fingerprints and its tenant's deaths say.</summary>
-    /// <param name="image"><see cref="Fingerprint.OfImage"/>.</param>
-    /// <param name="request"><see cref="Fingerprint.OfRequest"/>.</param>
-    /// <param name="tenant">Whose image it is; its budget makes it suspect at most.</param>
-    /// <param name="work">What kind of work it is; null while that is not known.</param>
-    /// <param name="now">Strikes older than their lifetime do not count; those dated ahead of it do.</param>
+    /// <summary>
+    /// Returns the strictest verdict that follows from the two fingerprints and the tenant's crash budget.
+    /// </summary>
+    /// <param name="image">The fingerprint from <see cref="Fingerprint.OfImage"/>.</param>
+    /// <param name="request">The fingerprint from <see cref="Fingerprint.OfRequest"/>.</param>
+    /// <param name="tenant">The tenant. An exceeded budget makes an image suspect but never quarantines it.</param>
+    /// <param name="work">The kind of work, or null if it is not known yet.</param>
+    /// <param name="now">The current time. Expired strikes are ignored; strikes dated in the future count.</param>
     public PoisonVerdict Judge(
         Fingerprint image, Fingerprint request, string tenant, WorkKind? work, DateTimeOffset now)
     {
@@ -77,7 +82,9 @@ public sealed class PoisonState
         return strikes > 0 || IsPastBudget(tenant, work, now) ? PoisonVerdict.Suspect : PoisonVerdict.Clear;
     }
 
-    /// <summary>What is held against what an event is about, and against the tenant of a strike.</summary>
+    /// <summary>
+    /// Returns the verdict for an event's fingerprint. For a strike, the tenant's crash budget is also considered.
+    /// </summary>
     public PoisonVerdict JudgeSubject(PoisonEvent happened, DateTimeOffset now)
     {
         var strike = (happened as PoisonEvent.Struck)?.Strike;
@@ -85,33 +92,31 @@ public sealed class PoisonState
     }
 
     /// <summary>
-    /// Whether a tenant has caused more deaths than its budget by this kind of work, or by work of which the kind was
-    /// not told.
+    /// Returns whether a tenant has exceeded its crash budget, either for the given kind of work or with strikes that
+    /// specify no kind. The budget resets after <see cref="PoisonRules.TenantWindow"/> without a crash.
     /// </summary>
-    /// <param name="tenant">Whose work it is.</param>
-    /// <param name="work">Its kind; null while that is not known.</param>
-    /// <param name="now">Whoever went past it is trusted again after a quiet time.</param>
+    /// <param name="work">The kind of work, or null if it is not known yet.</param>
     public bool IsPastBudget(string tenant, WorkKind? work, DateTimeOffset now) =>
         IsPast((tenant, null), now) || (work is not null && IsPast((tenant, work), now));
 
     /// <summary>
-    /// Strikes that count against a fingerprint, at most <see cref="PoisonRules.StrikesCountedMax"/>.
+    /// Returns the number of active strikes against a fingerprint, at most <see cref="PoisonRules.StrikesCountedMax"/>.
     /// </summary>
     public int StrikesOf(Fingerprint fingerprint, DateTimeOffset now) =>
         Fingerprints.Has(fingerprint) ? Counting(fingerprint, now).Count() : 0;
 
     /// <summary>
-    /// The strikes that a success of this request, alone, would disprove; none when as many are lifted as may be.
+    /// Returns the strikes that would be lifted if this request succeeded in a quarantine kernel. The list is empty
+    /// once <see cref="PoisonRules.AcquittalsMax"/> strikes have been lifted.
     /// </summary>
-    /// <param name="image">What they count against.</param>
-    /// <param name="request"><see cref="Fingerprint.OfRequest"/>.</param>
-    /// <param name="now">Strikes older than their lifetime do not count.</param>
+    /// <param name="image">The fingerprint that the strikes count against.</param>
+    /// <param name="request">The fingerprint from <see cref="Fingerprint.OfRequest"/>.</param>
     public IReadOnlyList<Strike> Losses(Fingerprint image, Fingerprint request, DateTimeOffset now) =>
         Living(image, now).Count(IsAcquitted) >= _rules.AcquittalsMax
             ? []
             : [.. Living(image, now).Where(strike => IsLossOf(strike, request) && !IsAcquitted(strike))];
 
-    /// <summary>Every fingerprint with strikes that count, latest first.</summary>
+    /// <summary>Returns all fingerprints that have active strikes, most recent first.</summary>
     public IReadOnlyList<PoisonEntry> List(DateTimeOffset now) =>
         [.. Fingerprints.Keys.Select(fingerprint => Counting(fingerprint, now).ToList())
             .Where(strikes => strikes.Count > 0)
@@ -119,7 +124,7 @@ public sealed class PoisonState
             .OrderByDescending(entry => entry.LastAt)
             .ThenBy(entry => entry.Fingerprint.Text, StringComparer.Ordinal)];
 
-    // The earliest of those acquitted are lifted, as many as may be: a matter of which there are, not of their order.
+    // Skips the earliest acquitted strikes, up to the limit, so the result does not depend on event arrival order.
     private IEnumerable<Strike> Counting(Fingerprint fingerprint, DateTimeOffset now)
     {
         var left = _rules.AcquittalsMax;
@@ -138,7 +143,7 @@ public sealed class PoisonState
     private bool IsAcquitted(Strike strike) =>
         strike.Request is { } request && IsLossOf(strike, request) && Acquittals.Has((strike.Id, request));
 
-    // A kernel's own death is no loss, whatever request it names.
+    // A crash of the kernel itself is never a worker loss, even if the strike names a request.
     private static bool IsLossOf(Strike strike, Fingerprint request) =>
         strike.Cause == DeathCause.Worker && strike.Request == request;
 
@@ -173,12 +178,14 @@ public sealed class PoisonState
             latest.Cause, latest.Witness, latest.At, latest.At + _rules.StrikeLifetime);
     }
 
-    // Times travel in milliseconds; who struck must judge as those who read of it.
+    // Timestamps are serialized in milliseconds. Truncating them here gives the reporting process the same verdicts as
+    // the processes that read the event.
     private static DateTimeOffset ToMilliseconds(DateTimeOffset time) =>
         DateTimeOffset.FromUnixTimeMilliseconds(time.ToUnixTimeMilliseconds());
 
     /// <summary>
-    /// A tenant's deaths by one kind of work: as many of the last times as its budget needs, in order.
+    /// The most recent crash times for one tenant and kind of work, in ascending order. Only as many are retained as
+    /// the budget check needs.
     /// </summary>
     private sealed record DeathsHeld(ImmutableArray<DateTimeOffset> Times, bool IsPast)
     {

@@ -4,8 +4,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace Millrace.Core.Poison;
 
 /// <summary>
-/// A map that holds so many keys at most and forgets the one that was set longest ago. Immutable: each step gives a new
-/// map, and costs time logarithmic in the number of keys.
+/// An immutable map with a maximum size. When the map is full, the least recently set key is evicted. Each update
+/// returns a new map and takes O(log n) time.
 /// </summary>
 internal sealed class RecentMap<TKey, TValue>
     where TKey : notnull
@@ -15,7 +15,7 @@ internal sealed class RecentMap<TKey, TValue>
     private readonly ImmutableDictionary<TKey, (long Turn, TValue Value)> _values;
     private readonly ImmutableSortedDictionary<long, TKey> _turns;
 
-    /// <summary>An empty map for at most so many keys.</summary>
+    /// <summary>Creates an empty map with the given capacity.</summary>
     public RecentMap(int keysMax)
         : this(keysMax, 0, ImmutableDictionary<TKey, (long, TValue)>.Empty, ImmutableSortedDictionary<long, TKey>.Empty)
     {
@@ -31,7 +31,7 @@ internal sealed class RecentMap<TKey, TValue>
         _turns = turns;
     }
 
-    /// <summary>All keys, in no order.</summary>
+    /// <summary>All keys, in unspecified order.</summary>
     public IEnumerable<TKey> Keys => _values.Keys;
 
     public bool Has(TKey key) => _values.ContainsKey(key);
@@ -43,7 +43,7 @@ internal sealed class RecentMap<TKey, TValue>
         return found;
     }
 
-    /// <summary>Sets a key, which becomes the latest.</summary>
+    /// <summary>Returns a map in which the key has the given value and is the most recently set key.</summary>
     public RecentMap<TKey, TValue> Set(TKey key, TValue value)
     {
         var room = Has(key) ? Without(key) : _values.Count >= _keysMax ? Without(_turns.First().Value) : this;

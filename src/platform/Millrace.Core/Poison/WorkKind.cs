@@ -5,26 +5,25 @@ using Millrace.Imaging.Transforms;
 namespace Millrace.Core.Poison;
 
 /// <summary>
-/// What a tenant's deaths are counted by: the formats that an image is made from and into. There are few of them, so
-/// that a stream of different images that kill is noticed, and the tenant's other work goes on as before.
+/// The combination of source format and output format by which a tenant's crashes are counted. The categories are
+/// coarse enough to detect a series of different poison images, while leaving the tenant's other work unaffected.
 /// </summary>
 /// <param name="Text">
-/// <c>source/result</c>, at most <see cref="LengthMax"/> characters; empty: <see cref="None"/>.
+/// <c>source/result</c>, at most <see cref="LengthMax"/> characters. Empty for <see cref="None"/>.
 /// </param>
 public readonly record struct WorkKind(string Text)
 {
-    /// <summary>Longest <see cref="Text"/>.</summary>
+    /// <summary>Maximum length of <see cref="Text"/>.</summary>
     public const int LengthMax = 40;
 
     /// <summary>
-    /// Of a death that is held against no kind of work: the machine, an operator, or the size of an honest image may
-    /// have been why.
+    /// Marks a crash that is not charged to any budget, because the machine, an operator or a large but legitimate
+    /// image may have caused it.
     /// </summary>
     public static WorkKind None { get; } = new("");
 
-    /// <summary>The kind of one request.</summary>
-    /// <param name="source">Format of the image.</param>
-    /// <param name="transform">Its format is not auto.</param>
+    /// <summary>Returns the kind of work for a request.</summary>
+    /// <param name="transform">The transform. Its output format must already be resolved (not <c>auto</c>).</param>
     public static WorkKind Of(ImageFormat source, Transform transform) =>
         new($"{source.Name()}/{transform.ResultFormat(source).Name()}");
 

@@ -1,29 +1,28 @@
 namespace Millrace.Core.Retries;
 
 /// <summary>
-/// How long to wait between tries: twice as long after each failure, up to a longest wait. <see cref="Jitter"/> spreads
-/// them. For one thread.
+/// Exponential backoff: the delay doubles after each failure, up to a maximum. Use <see cref="Jitter"/> to randomize
+/// the delays. Not thread-safe.
 /// </summary>
-/// <param name="first">After the first failure.</param>
-/// <param name="longest">It gets no longer.</param>
+/// <param name="first">The delay after the first failure.</param>
+/// <param name="longest">The maximum delay.</param>
 public sealed class Backoff(TimeSpan first, TimeSpan longest)
 {
-    // No wait is longer than a tick doubled so often.
+    // One tick doubled this many times exceeds any practical delay.
     private const int DoublingsMax = 62;
 
     private int _failures;
 
-    /// <summary>It failed once more.</summary>
-    /// <returns>How long to wait now.</returns>
+    /// <summary>Records a failure and returns the delay before the next attempt.</summary>
     public TimeSpan Next() => After(first, ++_failures, longest);
 
-    /// <summary>It succeeded: the next failure is a first one.</summary>
+    /// <summary>Resets the failure count after a success.</summary>
     public void Reset() => _failures = 0;
 
-    /// <summary>The wait where somebody else counts the failures.</summary>
-    /// <param name="first">After the first failure.</param>
-    /// <param name="failures">In a row; 0 is as 1.</param>
-    /// <param name="longest">It gets no longer.</param>
+    /// <summary>Computes the delay for callers that count failures themselves.</summary>
+    /// <param name="first">The delay after the first failure.</param>
+    /// <param name="failures">The number of consecutive failures. 0 is treated as 1.</param>
+    /// <param name="longest">The maximum delay.</param>
     public static TimeSpan After(TimeSpan first, int failures, TimeSpan longest)
     {
         var ticks = first.Ticks * Math.Pow(2, Math.Clamp(failures - 1, 0, DoublingsMax));

@@ -1,6 +1,8 @@
 namespace Millrace.Core.Retries;
 
-/// <summary>Ends a call when the other side is silent for too long, or when its caller gives up.</summary>
+/// <summary>
+/// An idle timeout. Cancels an operation when the peer is inactive for too long or the caller cancels.
+/// </summary>
 public sealed class SilenceLimit : IDisposable
 {
     private readonly TimeSpan _limit;
@@ -17,10 +19,10 @@ public sealed class SilenceLimit : IDisposable
 
     public CancellationToken Token => _either.Token;
 
-    /// <summary>Whether it was silence, and not the caller.</summary>
+    /// <summary>Whether the idle timeout elapsed and the caller did not cancel.</summary>
     public bool IsOver => _silence.IsCancellationRequested && !_caller.IsCancellationRequested;
 
-    /// <summary>Something was heard. Without effect once it is over.</summary>
+    /// <summary>Restarts the timeout after activity. Has no effect once the timeout has elapsed.</summary>
     public void Restart()
     {
         if (!_silence.IsCancellationRequested) _silence.CancelAfter(_limit);

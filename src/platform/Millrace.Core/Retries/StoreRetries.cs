@@ -1,40 +1,42 @@
 namespace Millrace.Core.Retries;
 
 /// <summary>
-/// The one layer that tries a store's requests again: what the SDKs would do is off. Each try ends when the store is
-/// silent for too long.
+/// Retries requests to a remote store. This is the only retry layer; retries in the SDKs are disabled. Each attempt has
+/// an idle timeout.
 /// </summary>
-/// <param name="settings">How long and how often.</param>
 /// <param name="judge">
-/// What a failure means, of what was tried and what was thrown; null when it is not the store's: it is thrown on.
+/// Classifies a failure, given the operation description and the exception. Returns null if the exception is not a
+/// store failure, in which case the exception propagates.
 /// </param>
-/// <param name="retried">Called before each further try.</param>
-/// <param name="time">Measures silence and waits.</param>
-/// <param name="jitter">Spreads the waits.</param>
+/// <param name="retried">Called before each retry.</param>
 public sealed class StoreRetries(
     RetrySettings settings, Func<string, Exception, FailedTry?> judge, Action retried, TimeProvider time, Jitter jitter)
 {
-    // Of the shortest wait.
+    // The maximum backoff, as a multiple of the initial delay.
     private const int LongestFactor = 32;
 
-    /// <summary>Tries until it is done, refused, or was tried often enough without getting anywhere.</summary>
-    /// <param name="what">What is tried, for people.</param>
-    /// <param name="tryOnce">One try, and how far it got. Whoever moves bytes restarts the silence.</param>
-    /// <param name="cancellationToken">Abandons it; it may be done in part.</param>
+    /// <summary>
+    /// Retries an operation until it completes, fails permanently, or reaches the limit of consecutive attempts without
+    /// progress.
+    /// </summary>
+    /// <param name="what">A description of the operation, for error messages.</param>
+    /// <param name="tryOnce">
+    /// Performs one attempt and returns its progress. It must restart the idle timeout whenever it transfers data.
+    /// </param>
+    /// <param name="cancellationToken">Cancels the operation, which may be partially complete.</param>
     public Task RunAsync(
         string what, Func<SilenceLimit, Task<Progress>> tryOnce, CancellationToken cancellationToken) =>
         RunAsync(what, (_, silence) => tryOnce(silence), int.MaxValue, cancellationToken);
 
-    /// <summary>Tries a request that is done whole or not.</summary>
+    /// <summary>Retries a request that cannot make partial progress.</summary>
     public Task<T> RunAsync<T>(
         string what, Func<SilenceLimit, Task<T>> tryOnce, CancellationToken cancellationToken) =>
         RunAsync(what, (_, silence) => tryOnce(silence), int.MaxValue, cancellationToken);
 
-    /// <summary>Tries a request that may be made less often than others.</summary>
-    /// <param name="what">What is tried, for people.</param>
-    /// <param name="tryOnce">One try, by its number from 1 on.</param>
-    /// <param name="triesMax">At most this often, and as the settings say.</param>
-    /// <param name="cancellationToken">Abandons it.</param>
+    /// <summary>Retries a request with its own limit on the number of attempts.</summary>
+    /// <param name="what">A description of the operation, for error messages.</param>
+    /// <param name="tryOnce">Performs one attempt. Receives the attempt number, starting at 1.</param>
+    /// <param name="triesMax">Maximum number of attempts. The limit in the settings also applies.</param>
     public async Task<T> RunAsync<T>(
         string what, Func<int, SilenceLimit, Task<T>> tryOnce, int triesMax, CancellationToken cancellationToken)
     {
@@ -72,7 +74,9 @@ public sealed class StoreRetries(
         try
         {
             var progress = await tryOnce(number, silence);
-            return progress == Progress.None ? throw new IOException("it takes nothing for now.") : (progress, default);
+            return progress == Progress.None
+                ? throw new IOException("the store did not accept any data.")
+                : (progress, default);
         }
         catch (Exception exception) when (
             !cancellationToken.IsCancellationRequested && judge(what, exception) is { } failure)
@@ -82,27 +86,29 @@ public sealed class StoreRetries(
     }
 }
 
-/// <summary>How a store's requests are tried.</summary>
-/// <param name="Silence">How long a try may hear nothing.</param>
-/// <param name="Delay">The longest wait after the first failure; it doubles, 32 times as long at most.</param>
-/// <param name="TriesMax">How often in all.</param>
+/// <summary>The retry settings of a store.</summary>
+/// <param name="Silence">The idle timeout of one attempt.</param>
+/// <param name="Delay">
+/// The maximum delay after the first failure. It doubles with each failure, up to 32 times this value.
+/// </param>
+/// <param name="TriesMax">Maximum number of attempts, including the first.</param>
 public readonly record struct RetrySettings(TimeSpan Silence, TimeSpan Delay, int TriesMax);
 
-/// <summary>What the failure of a try means.</summary>
-/// <param name="Exception">As callers see it.</param>
-/// <param name="IsPassing">Whether the same request may succeed later.</param>
-/// <param name="LeastWait">Before the next try, beside the usual wait.</param>
+/// <summary>The classification of a failed attempt.</summary>
+/// <param name="Exception">The exception to throw to the caller.</param>
+/// <param name="IsPassing">Whether the failure is transient, so that a retry may succeed.</param>
+/// <param name="LeastWait">The minimum delay before the next attempt. The backoff is added to this delay.</param>
 public readonly record struct FailedTry(Exception Exception, bool IsPassing, TimeSpan LeastWait = default);
 
-/// <summary>How far a try got.</summary>
+/// <summary>The progress made by one attempt.</summary>
 public enum Progress
 {
-    /// <summary>Nowhere.</summary>
+    /// <summary>The attempt made no progress.</summary>
     None,
 
-    /// <summary>Less is left to do than before.</summary>
+    /// <summary>The attempt completed part of the operation.</summary>
     Some,
 
-    /// <summary>Nothing is left.</summary>
+    /// <summary>The operation is complete.</summary>
     Done,
 }

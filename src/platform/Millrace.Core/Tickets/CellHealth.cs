@@ -1,17 +1,17 @@
 namespace Millrace.Core.Tickets;
 
-/// <summary>What is known of one cell's queues.</summary>
-/// <param name="Cell">From 0.</param>
-/// <param name="IsHealthy">Whether it takes tickets: its queues have leaders and confirm in time.</param>
-/// <param name="Reason">Why it is not healthy; empty when it is.</param>
-/// <param name="Lanes">Each of its lanes.</param>
+/// <summary>The health of one cell's queues.</summary>
+/// <param name="Cell">The zero-based cell index.</param>
+/// <param name="IsHealthy">
+/// Whether the cell accepts tickets: its queues have leaders and confirm writes in time.
+/// </param>
+/// <param name="Reason">The reason why the cell is unhealthy. Empty if it is healthy.</param>
 public sealed record CellHealth(int Cell, bool IsHealthy, string Reason, IReadOnlyList<LaneHealth> Lanes);
 
-/// <summary>What waits in one lane of a cell.</summary>
-/// <param name="Lane">Which.</param>
-/// <param name="Depth">Tickets that wait, those under lease not counted.</param>
+/// <summary>The backlog of one lane in a cell.</summary>
+/// <param name="Depth">The number of waiting tickets, excluding leased tickets.</param>
 /// <param name="OldestAge">
-/// How long the oldest has waited; zero when none waits. Where the engine does not tell, a lower bound: the wait of the
-/// ticket that was handed out last.
+/// The age of the oldest waiting ticket, or zero if the lane is empty. If the queue backend does not report the age,
+/// this is a lower bound: the wait time of the most recently delivered ticket.
 /// </param>
 public readonly record struct LaneHealth(Lane Lane, long Depth, TimeSpan OldestAge);

@@ -1,69 +1,72 @@
 namespace Millrace.Core.Tickets;
 
 /// <summary>
-/// Orders tickets and hands them out under lease: first in, first out within tenant and lane, at least once. Safe for
-/// any number of threads.
+/// A queue that delivers tickets under leases. Delivery is at least once, in FIFO order per tenant and lane.
+/// Thread-safe.
 /// </summary>
 public interface IJobQueue
 {
     /// <summary>
-    /// Adds a ticket to the queue of its cell and lane; returns once it is as safe as its lane demands (in a cluster:
-    /// on a majority's disks), or refused.
+    /// Adds a ticket to the queue for its cell and lane. Returns when the ticket is rejected, or is stored as durably
+    /// as its lane requires (in a cluster, on the disks of a majority of nodes).
     /// </summary>
-    /// <param name="ticket">Its <see cref="Ticket.Cell"/> is one of this queue's.</param>
+    /// <param name="ticket">The ticket. Its <see cref="Ticket.Cell"/> must be a cell of this queue.</param>
     /// <param name="cancellationToken">
-    /// Abandons the wait, and is the only limit on it: without a leader the call waits. The ticket may still be stored;
-    /// enqueueing it again may store it twice, and whoever leases it must bear that.
+    /// Cancels the wait. There is no other timeout, so the call waits for as long as the queue has no leader. A
+    /// cancelled ticket may still be stored, so consumers must tolerate duplicates if the caller retries.
     /// </param>
     Task<EnqueueOutcome> EnqueueAsync(Ticket ticket, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Leases tickets of some lanes as they come, urgent lanes first but none starved. The stream ends when cancelled,
-    /// never by itself: connections that are lost are made again, and what was leased over them is handed out again,
-    /// here or elsewhere.
+    /// Leases tickets from the given lanes as they arrive. Urgent lanes have priority, but no lane is starved. The
+    /// stream ends only when it is cancelled. Lost connections are re-established, and tickets leased over them are
+    /// redelivered to this or another consumer.
     /// </summary>
     /// <param name="lanes">
-    /// At least one: <see cref="Lanes.Images"/> for a worker, whoever sends webhooks takes theirs alone.
+    /// At least one lane. Workers pass <see cref="Lanes.Images"/>, and webhook senders pass only the webhook lane.
     /// </param>
     /// <param name="credit">
-    /// How many leases may be held at once, by <see cref="LaneScheduler.HasRoom"/>; read again before each lease.
+    /// The limit on concurrent leases, as applied by <see cref="LaneScheduler.HasRoom"/>. It is read before each lease.
     /// </param>
     /// <param name="cancellationToken">
-    /// Takes no more; leases that are held stay so until completed or released, or until this queue is disposed.
+    /// Stops leasing. Existing leases remain valid until they are completed or released, or the queue is disposed.
     /// </param>
     IAsyncEnumerable<ILease> LeaseAsync(
         IReadOnlyList<Lane> lanes, LeaseCredit credit, CancellationToken cancellationToken);
 
-    /// <summary>Whether each cell takes and gives tickets, and how much waits in it, as lately seen.</summary>
+    /// <summary>The most recently observed health and backlog of each cell.</summary>
     IReadOnlyList<CellHealth> Health { get; }
 }
 
-/// <summary>How an enqueue ended.</summary>
+/// <summary>The result of enqueueing a ticket.</summary>
 public enum EnqueueOutcome
 {
     Stored,
 
-    /// <summary>Refused: as many tickets wait as may wait. It is not stored.</summary>
+    /// <summary>The ticket was rejected because the queue is full.</summary>
     Full,
 }
 
-/// <summary>A ticket that one worker holds until it completes or releases it; each may be called once.</summary>
+/// <summary>
+/// A ticket that one worker holds exclusively until it completes or releases the lease. Each method may be called only
+/// once.
+/// </summary>
 public interface ILease
 {
-    /// <summary>What to do.</summary>
+    /// <summary>The leased ticket.</summary>
     Ticket Ticket { get; }
 
     /// <summary>
-    /// How many times this ticket has been handed out, this one included. More than 1: whoever had it before released
-    /// it or was lost with it.
+    /// The number of times the ticket has been delivered, including this delivery. A value above 1 means that a
+    /// previous consumer released the ticket or was lost.
     /// </summary>
     int Deliveries { get; }
 
-    /// <summary>Takes the ticket out of the queue for good.</summary>
-    /// <returns>False when the lease was lost before: the ticket will be handed out again.</returns>
+    /// <summary>Removes the ticket from the queue permanently.</summary>
+    /// <returns>False if the lease was already lost, in which case the ticket will be redelivered.</returns>
     ValueTask<bool> CompleteAsync();
 
-    /// <summary>Gives the ticket back, to be handed out again before those behind it.</summary>
-    /// <param name="delay">How long nobody gets it; zero for at once.</param>
+    /// <summary>Returns the ticket to the queue, to be redelivered ahead of newer tickets.</summary>
+    /// <param name="delay">The delay before redelivery. Zero makes the ticket available immediately.</param>
     ValueTask ReleaseAsync(TimeSpan delay);
 }

@@ -1,48 +1,53 @@
 namespace Millrace.Core.Tickets;
 
 /// <summary>
-/// What kind of work a ticket is, so that slow work does not stand before quick work. The numbers travel in tickets.
+/// The class of work that a ticket belongs to. Separate lanes prevent slow work from blocking fast work. The numeric
+/// values are serialized in tickets and must not change.
 /// </summary>
 public enum Lane
 {
-    /// <summary>A caller waits, and the image is quick.</summary>
+    /// <summary>A synchronous request that is fast to convert.</summary>
     Interactive = 0,
 
-    /// <summary>A caller waits, and the image is slow: AVIF out, an animation, or more than 25 MP.</summary>
+    /// <summary>
+    /// A synchronous request that is slow to convert: AVIF output, an animation, or more than 25 megapixels.
+    /// </summary>
     Heavy = 1,
 
-    /// <summary>A durable job: nobody waits on a connection.</summary>
+    /// <summary>A durable job, for which no client is waiting on a connection.</summary>
     Bulk = 2,
 
-    /// <summary>A message to a caller's own server.</summary>
+    /// <summary>A webhook delivery to a tenant's server.</summary>
     Webhook = 3,
 }
 
-/// <summary>What follows from a lane.</summary>
+/// <summary>Lists and extension methods for <see cref="Lane"/>.</summary>
 public static class Lanes
 {
-    /// <summary>All of them, in the order of their urgency.</summary>
+    /// <summary>All lanes, in descending order of priority.</summary>
     public static IReadOnlyList<Lane> All { get; } = Enum.GetValues<Lane>();
 
-    /// <summary>The lanes of images, which workers lease.</summary>
+    /// <summary>The lanes that carry image conversions and are consumed by workers.</summary>
     public static IReadOnlyList<Lane> Images { get; } = [Lane.Interactive, Lane.Heavy, Lane.Bulk];
 
     /// <summary>
-    /// Whether a ticket of this lane outlives its edge. The others end with their caller's connection, so an embedded
-    /// queue keeps them in memory.
+    /// Returns whether tickets in the lane must survive the edge that created them. Tickets in other lanes are useless
+    /// once the client connection closes, so the embedded queue holds them only in memory.
     /// </summary>
     public static bool IsDurable(this Lane lane) => lane is Lane.Bulk or Lane.Webhook;
 
-    /// <summary>Whether its images are slow, so that a worker keeps a place free of them.</summary>
+    /// <summary>
+    /// Returns whether the lane carries slow work. Each worker reserves one slot that slow work cannot use.
+    /// </summary>
     public static bool IsSlow(this Lane lane) => lane is Lane.Heavy or Lane.Bulk;
 
-    /// <summary>The lane's name in queue names, metrics and logs.</summary>
+    /// <summary>Returns the name of the lane as used in queue names, metrics and logs.</summary>
     public static string Name(this Lane lane) => lane switch
     {
         Lane.Interactive => "interactive",
         Lane.Heavy => "heavy",
         Lane.Bulk => "bulk",
         Lane.Webhook => "webhook",
-        _ => throw new ArgumentOutOfRangeException(nameof(lane), lane, "not a lane"),
+        _ => throw new ArgumentOutOfRangeException(nameof(lane), lane, "The value is not a valid lane."),
     };
 }

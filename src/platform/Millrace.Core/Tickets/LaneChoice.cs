@@ -4,23 +4,26 @@ using Millrace.Imaging.Transforms;
 
 namespace Millrace.Core.Tickets;
 
-/// <summary>Which lane an image takes whose caller waits, and how soon an image is done. Pure.</summary>
+/// <summary>Estimates how slow a conversion is, and selects the lane for synchronous requests.</summary>
 public static class LaneChoice
 {
-    /// <summary>Above this many pixels a source is slow whatever becomes of it: about 0.3 s here for a JPEG.</summary>
+    /// <summary>
+    /// A source image with more pixels than this is slow for any transform. A JPEG of this size takes about 0.3
+    /// seconds.
+    /// </summary>
     public const long QuickPixelsMax = 25_000_000;
 
-    /// <summary>Up to this many pixels a source may be brief.</summary>
+    /// <summary>Maximum number of source pixels for a brief conversion.</summary>
     public const long BriefPixelsMax = QuickPixelsMax / 2;
 
-    /// <summary>Up to this many pixels a result may be brief.</summary>
+    /// <summary>Maximum number of output pixels for a brief conversion.</summary>
     public const long BriefResultPixelsMax = 1_000_000;
 
     /// <summary>
-    /// Whether an image is done so soon that quick work may wait for it, even when it is in a slow lane.
+    /// Returns whether a conversion is short enough that interactive work can wait behind it, even if the conversion is
+    /// in a slow lane.
     /// </summary>
-    /// <param name="source">What the source claims to be.</param>
-    /// <param name="transform">Its format is not auto.</param>
+    /// <param name="transform">The transform. Its output format must already be resolved (not <c>auto</c>).</param>
     public static bool IsBrief(ImageHeader source, Transform transform) =>
         Of(source, transform) == Lane.Interactive
         && !source.Format.IsSlow()
@@ -29,9 +32,8 @@ public static class LaneChoice
         && Geometry.ResultSize(transform, source.Width, source.Height).Pixels <= BriefResultPixelsMax
         && Geometry.ResultSize(transform, source.Height, source.Width).Pixels <= BriefResultPixelsMax;
 
-    /// <summary>Interactive or heavy.</summary>
-    /// <param name="source">What the source claims to be.</param>
-    /// <param name="transform">Its format is not auto.</param>
+    /// <summary>Selects the interactive or the heavy lane for a synchronous request.</summary>
+    /// <param name="transform">The transform. Its output format must already be resolved (not <c>auto</c>).</param>
     public static Lane Of(ImageHeader source, Transform transform)
     {
         var frames = Math.Min(source.Frames, transform.FramesUsedMax(source.Format));

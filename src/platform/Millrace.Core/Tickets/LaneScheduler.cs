@@ -1,9 +1,9 @@
 namespace Millrace.Core.Tickets;
 
 /// <summary>
-/// Whose turn it is: interactive before heavy before bulk, with a share for each so that none starves (stride
-/// scheduling), and one place kept free of slow work so that quick work need not wait behind it. Pure: state in, lane
-/// and state out. Webhooks, which are leased apart from images, have a share too, and none is slow.
+/// An immutable stride scheduler that selects the lane to serve next. The weights favor interactive over heavy and
+/// heavy over bulk work, without starving any lane. One slot is reserved so that interactive work never has to wait
+/// behind slow work. The webhook lane is leased separately; it has its own weight and does not count as slow.
 /// </summary>
 public readonly record struct LaneScheduler
 {
@@ -20,11 +20,16 @@ public readonly record struct LaneScheduler
 
     private long Now { get; init; }
 
-    /// <summary>The lane of the next ticket.</summary>
-    /// <param name="waiting">Whether a ticket waits, by lane; lanes left out at its end have none.</param>
-    /// <param name="slowHeld">Tickets of the slow lanes, heavy and bulk, that are being worked on.</param>
-    /// <param name="places">How many may be worked on at once; with 2 or more, one is kept free of slow work.</param>
-    /// <returns>Null when nothing may be taken: nothing waits, or only slow work and its places are full.</returns>
+    /// <summary>Selects the lane of the next ticket.</summary>
+    /// <param name="waiting">
+    /// Whether each lane has a waiting ticket, indexed by lane. Omitted trailing lanes are treated as empty.
+    /// </param>
+    /// <param name="slowHeld">The number of heavy and bulk tickets in progress.</param>
+    /// <param name="places">The number of slots. If there are two or more, one is unavailable to slow work.</param>
+    /// <returns>
+    /// The lane and the next scheduler state. The lane is null if no ticket is waiting, or if only slow work is waiting
+    /// and all slots for slow work are in use.
+    /// </returns>
     public (Lane? Lane, LaneScheduler Next) Choose(ReadOnlySpan<bool> waiting, int slowHeld, int places)
     {
         var slowMax = SlowMax(places);
@@ -38,17 +43,17 @@ public readonly record struct LaneScheduler
         return chosen is { } taken ? (taken, After(taken)) : (null, this);
     }
 
-    /// <summary>How many of so many places slow work may have.</summary>
+    /// <summary>Returns how many of the given slots slow work may use.</summary>
     public static int SlowMax(int places) => Math.Max(1, places - 1);
 
     /// <summary>
-    /// Whether another ticket may be taken. Slow work that began while there were more places does not use up the one
-    /// that is kept for quick work: it may wait for a store that hangs.
+    /// Returns whether another ticket may be leased. Slow work that started before the slot count was reduced does not
+    /// consume the reserved slot, because such work may be blocked on an unresponsive store.
     /// </summary>
     public static bool HasRoom(int held, int slowHeld, int places) =>
         held - Math.Max(0, slowHeld - SlowMax(places)) < places;
 
-    // A lane that did not wait for long has no claim on the time that it missed.
+    // A lane does not accumulate credit while it is idle.
     private long Due(Lane lane) => Math.Max(Now, lane switch
     {
         Lane.Interactive => Interactive,

@@ -1,14 +1,15 @@
 namespace Millrace.Core.Tickets;
 
-/// <summary>How many tickets a worker may hold at once; it changes this itself while it leases.</summary>
-/// <param name="tickets">At least 1.</param>
+/// <summary>
+/// The number of leases that a worker may hold concurrently. The worker adjusts the value at run time.
+/// </summary>
 public sealed class LeaseCredit(int tickets)
 {
     private readonly Lock _lock = new();
     private Action? _changed;
     private int _tickets = Math.Max(1, tickets);
 
-    /// <summary>At least 1. Leases already held are kept when it falls.</summary>
+    /// <summary>The current limit, at least 1. Lowering the limit does not affect existing leases.</summary>
     public int Tickets
     {
         get => Volatile.Read(ref _tickets);
@@ -19,11 +20,9 @@ public sealed class LeaseCredit(int tickets)
         }
     }
 
-    /// <summary>
-    /// Has a queue told of each change, so that a raised credit is used at once and nobody need look again and again.
-    /// </summary>
-    /// <param name="changed">Called after the change, on the thread that made it; must not wait.</param>
-    /// <returns>Dispose it to be told no more.</returns>
+    /// <summary>Subscribes to changes, so that a queue can use a higher limit immediately without polling.</summary>
+    /// <param name="changed">Called after each change, on the thread that made the change. Must not block.</param>
+    /// <returns>A subscription that stops the notifications when it is disposed.</returns>
     public IDisposable Watch(Action changed)
     {
         lock (_lock) _changed += changed;

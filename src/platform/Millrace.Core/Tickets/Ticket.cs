@@ -3,68 +3,74 @@ using System.Text.Json;
 namespace Millrace.Core.Tickets;
 
 /// <summary>
-/// One image to convert, as the queue carries it: everything but the pixels, at most
+/// The queue message for one conversion. It contains everything except the image data, and is serialized as at most
 /// <see cref="TicketText.BytesMax"/> bytes of JSON.
 /// </summary>
 public sealed record Ticket
 {
-    /// <summary>The job's id, UUID version 7: also on every retry and hedge of it.</summary>
+    /// <summary>The job ID, a version 7 UUID. Retries and hedges use the same ID.</summary>
     public required Guid Id { get; init; }
 
-    /// <summary>Whose image it is.</summary>
+    /// <summary>The tenant that submitted the image.</summary>
     public required string Tenant { get; init; }
 
-    /// <summary>What kind of work it is.</summary>
     public required Lane Lane { get; init; }
 
-    /// <summary>The cell whose queue it is in, from 0.</summary>
+    /// <summary>The zero-based index of the cell in which the ticket is enqueued.</summary>
     public required int Cell { get; init; }
 
-    /// <summary>What to do, in canonical form.</summary>
+    /// <summary>The canonical text of the transform.</summary>
     public required string Transform { get; init; }
 
     /// <summary>
-    /// Where the bytes are: the internal address of the edge that holds them, for example
-    /// <c>http://10.0.0.5:9000</c>; <see cref="Here"/> where edge and worker are one process; <see cref="Store"/>.
+    /// The location of the source image. This is the internal URL of the edge that holds the image (for example,
+    /// <c>http://10.0.0.5:9000</c>), <see cref="Here"/> or <see cref="Store"/>.
     /// </summary>
     public required string Source { get; init; }
 
-    /// <summary>SHA-256 of the source, lower-case hexadecimal.</summary>
+    /// <summary>The SHA-256 hash of the source image, in lowercase hexadecimal.</summary>
     public required string ContentHash { get; init; }
 
-    /// <summary>Encoded bytes of the source.</summary>
+    /// <summary>The encoded size of the source image, in bytes.</summary>
     public long SourceBytes { get; init; }
 
-    /// <summary>Pixels of one frame of the source.</summary>
+    /// <summary>The number of pixels in one frame of the source image.</summary>
     public long Pixels { get; init; }
 
-    /// <summary>When its caller stops waiting, by the clock of the edge that wrote it.</summary>
+    /// <summary>
+    /// The time at which the client stops waiting, according to the clock of the edge that created the ticket.
+    /// </summary>
     public DateTimeOffset Deadline { get; init; }
 
-    /// <summary>Time from its writing to <see cref="Deadline"/>, for readers whose clock differs.</summary>
+    /// <summary>
+    /// The time from the creation of the ticket to <see cref="Deadline"/>. Unlike the deadline, this value is
+    /// unaffected by clock skew.
+    /// </summary>
     public TimeSpan Remaining { get; init; }
 
-    /// <summary>How many times it has been enqueued, from 1; a hedge repeats its original's number.</summary>
+    /// <summary>The attempt number, starting at 1. A hedge has the same number as the ticket it duplicates.</summary>
     public int Attempt { get; init; } = 1;
 
-    /// <summary>Deaths that its image had caused when it was written.</summary>
+    /// <summary>The number of strikes against the image when the ticket was created.</summary>
     public int Strikes { get; init; }
 
-    /// <summary>Whether it is a second copy beside one that has been worked on for long.</summary>
+    /// <summary>
+    /// Whether this ticket is a hedge, that is, a duplicate sent because the original is taking too long.
+    /// </summary>
     public bool Hedge { get; init; }
 
-    /// <summary>The caller's <c>traceparent</c> (W3C Trace Context); null when there is none.</summary>
+    /// <summary>The client's <c>traceparent</c> header (W3C Trace Context), or null if there is none.</summary>
     public string? Trace { get; init; }
 
-    /// <summary>Fields of a newer build, carried as they came; null when there are none.</summary>
+    /// <summary>Unknown fields written by a newer build, preserved unchanged. Null if there are none.</summary>
     public IReadOnlyDictionary<string, JsonElement>? Newer { get; init; }
 
-    /// <summary>The <see cref="Source"/> of a ticket whose bytes are in the worker's own process.</summary>
+    /// <summary>The <see cref="Source"/> value used when the edge and the worker run in the same process.</summary>
     public const string Here = "here";
 
     /// <summary>
-    /// The <see cref="Source"/> of a durable job's ticket: its bytes are in the object store, and what is to be done
-    /// stands in the job's record there. The ticket's transform is the first of the record's.
+    /// The <see cref="Source"/> value of a durable job. The source image and the job record are in the object store.
+    /// The record lists all transforms, and the ticket contains only the first.
     /// </summary>
     public const string Store = "store";
 }

@@ -4,7 +4,7 @@ using System.Text.Json.Serialization;
 
 namespace Millrace.Core.Tickets;
 
-/// <summary>The fields on the wire: short names, units in the name.</summary>
+/// <summary>The JSON representation of a ticket. Field names are short and include their unit.</summary>
 internal sealed class TicketForm
 {
     [JsonPropertyName("v")] public int? V { get; set; }
@@ -69,7 +69,7 @@ internal sealed class TicketForm
         if (V != TicketText.Version)
         {
             var found = V?.ToString(CultureInfo.InvariantCulture) ?? "missing";
-            return TicketText.Unread($"Its version is {found}; this build reads {TicketText.Version}.");
+            return TicketText.Unread($"The ticket version is {found}, but this build requires {TicketText.Version}.");
         }
         if (Missing() is { } missing) return TicketText.Unread(missing);
         return new TicketReading(
@@ -98,23 +98,23 @@ internal sealed class TicketForm
     private string? Missing()
     {
         if (Id is null || string.IsNullOrEmpty(Tenant) || Transform is null || string.IsNullOrEmpty(Source))
-            return "It lacks an id, a tenant, a transform or a source.";
-        if (Lane is not { } lane || !Enum.IsDefined((Lane)lane)) return $"Its lane {Lane} is unknown.";
-        if (Cell is not >= 0) return "Its cell is missing or negative.";
+            return "The ticket is missing the 'id', 'tenant', 'transform' or 'source' field.";
+        if (Lane is not { } lane || !Enum.IsDefined((Lane)lane)) return $"The ticket's lane '{Lane}' is unknown.";
+        if (Cell is not >= 0) return "The ticket's cell is missing or negative.";
         if (Sha256 is not { Length: 64 } hash || !hash.All(char.IsAsciiHexDigitLower))
-            return "Its sha256 is not 64 lower-case hexadecimal digits.";
+            return "The ticket's 'sha256' field must be 64 lowercase hexadecimal digits.";
         return MissingNumber();
     }
 
     private string? MissingNumber()
     {
-        if (Bytes < 0 || Pixels < 0 || Attempt < 1 || Strikes < 0) return "A count in it is negative.";
+        if (Bytes < 0 || Pixels < 0 || Attempt < 1 || Strikes < 0)
+            return "The ticket's 'bytes', 'pixels', 'attempt' or 'strikes' field is out of range.";
         var deadlineMax = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
         var isTime = DeadlineMs >= 0 && DeadlineMs <= deadlineMax && RemainingMs >= 0 && RemainingMs <= deadlineMax;
-        return isTime ? null : "Its deadline is no time.";
+        return isTime ? null : "The ticket's deadline is out of range.";
     }
 }
 
-/// <summary>Source-generated reading and writing.</summary>
 [JsonSerializable(typeof(TicketForm))]
 internal sealed partial class TicketJson : JsonSerializerContext;

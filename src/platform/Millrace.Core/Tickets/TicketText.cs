@@ -3,21 +3,24 @@ using System.Text.Json;
 namespace Millrace.Core.Tickets;
 
 /// <summary>
-/// The JSON form of tickets. Its version is the field <c>v</c>: fields may be added within a version and are carried by
-/// those who do not know them; what changes a meaning takes a new version, and is refused by those who do not know it.
+/// Serializes tickets as JSON. The field <c>v</c> holds the format version. Fields can be added within a version, and
+/// readers preserve unknown fields. Changing the meaning of a field requires a new version, which older builds reject.
 /// </summary>
 public static class TicketText
 {
-    /// <summary>The version that this build writes and reads.</summary>
+    /// <summary>The format version that this build writes and reads.</summary>
     public const int Version = 1;
 
-    /// <summary>Longest ticket written or read: 1 KiB of our own, and room for a long transform.</summary>
+    /// <summary>
+    /// Maximum size of a serialized ticket, in bytes. This allows 1 KiB for the fixed fields plus a long transform.
+    /// </summary>
     public const int BytesMax = 16 * 1024;
 
-    /// <summary>Writes a ticket that <see cref="Read"/> reads.</summary>
+    /// <summary>
+    /// Validates and serializes a ticket, so that an invalid ticket fails here instead of being dead-lettered later.
+    /// </summary>
     /// <exception cref="ArgumentException">
-    /// It would be longer than <see cref="BytesMax"/>, or is one that nobody could work on, for example without a
-    /// deadline: better told here than found among the dead letters.
+    /// The ticket exceeds <see cref="BytesMax"/> or is invalid, for example because it has no deadline.
     /// </exception>
     public static byte[] Write(Ticket ticket)
     {
@@ -26,21 +29,21 @@ public static class TicketText
         var bytes = JsonSerializer.SerializeToUtf8Bytes(form, TicketJson.Default.TicketForm);
         return bytes.Length <= BytesMax
             ? bytes
-            : throw new ArgumentException($"The ticket has {bytes.Length} bytes; at most {BytesMax} are allowed.");
+            : throw new ArgumentException($"The ticket is {bytes.Length} bytes long; the limit is {BytesMax}.");
     }
 
-    /// <summary>Reads a ticket, or says why it is none that this build can work on. Never throws.</summary>
+    /// <summary>Deserializes a ticket, or returns the reason why this build cannot process it. Never throws.</summary>
     public static TicketReading Read(ReadOnlySpan<byte> text)
     {
-        if (text.Length > BytesMax) return Unread($"It has {text.Length} bytes; at most {BytesMax} are allowed.");
+        if (text.Length > BytesMax) return Unread($"The ticket is {text.Length} bytes long; the limit is {BytesMax}.");
         try
         {
             var form = JsonSerializer.Deserialize(text, TicketJson.Default.TicketForm);
-            return form is null ? Unread("It is null.") : form.ToTicket();
+            return form is null ? Unread("The ticket is the JSON value null.") : form.ToTicket();
         }
         catch (JsonException exception)
         {
-            return Unread($"It is no ticket: {exception.Message}");
+            return Unread($"The message is not a valid ticket: {exception.Message}");
         }
     }
 
@@ -48,8 +51,8 @@ public static class TicketText
 }
 
 /// <summary>
-/// A ticket, or the reason why there is none; such a message is parked as it came, never thrown away.
+/// The result of deserializing a ticket. An unreadable message is dead-lettered unchanged, never discarded.
 /// </summary>
-/// <param name="Ticket">Null when it could not be read.</param>
-/// <param name="Reason">One sentence for the operator; empty when it was read.</param>
+/// <param name="Ticket">The ticket, or null if the message is unreadable.</param>
+/// <param name="Reason">An error message for the operator. Empty on success.</param>
 public readonly record struct TicketReading(Ticket? Ticket, string Reason);

@@ -5,19 +5,19 @@ using RabbitMQ.Client;
 namespace Millrace.Queue.Rabbit;
 
 /// <summary>
-/// Finds out whether dead letters are deleted when they are looked at often: RabbitMQ 4 gives every quorum queue that
-/// has no limit of deliveries one of 20. No member can ask for a policy, so a letter of the doctor's own is looked at,
-/// in a queue whose name begins as theirs.
+/// Detects whether repeatedly inspecting the dead-letter queue would delete messages. RabbitMQ 4 applies a default
+/// delivery limit of 20 to quorum queues. AMQP clients cannot read policies, so this check repeatedly requeues a test
+/// message in a temporary queue whose name starts with the name of the dead-letter queue.
 /// </summary>
 internal static class DeadLetterLimit
 {
     private const int LooksMax = 25;
 
-    // A letter that was put back may be there a moment later.
+    // A requeued message may take a moment to become available again.
     private const int GlancesMax = 20;
     private static readonly TimeSpan GlanceInterval = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>The command that ends the limit; null when there is none.</summary>
+    /// <summary>Returns the command that removes the delivery limit, or null if there is no limit.</summary>
     public static async Task<string?> MendAsync(
         IConnection connection, RabbitQueueOptions options, TimeProvider time, CancellationToken cancellationToken)
     {
@@ -34,7 +34,7 @@ internal static class DeadLetterLimit
         var confirming = new CreateChannelOptions(
             publisherConfirmationsEnabled: true, publisherConfirmationTrackingEnabled: true);
         await using var channel = await connection.CreateChannelAsync(confirming, cancellationToken);
-        // What an examination that was killed leaves goes by itself.
+        // The queue TTL (x-expires) removes the queue if the check is interrupted.
         var arguments = new Dictionary<string, object?> { ["x-queue-type"] = "quorum", ["x-expires"] = 60_000 };
         await channel.QueueDeclareAsync(
             name, durable: true, exclusive: false, autoDelete: false, arguments, cancellationToken: cancellationToken);
@@ -52,7 +52,7 @@ internal static class DeadLetterLimit
         {
             if (await channel.BasicGetAsync(name, autoAck: false, cancellationToken) is { } letter)
             {
-                // From 4.3 on what is given back by basic.nack does not count.
+                // Uses basic.reject because RabbitMQ 4.3 and later do not count basic.nack toward the delivery limit.
                 await channel.BasicRejectAsync(letter.DeliveryTag, requeue: true, cancellationToken);
                 return true;
             }

@@ -4,23 +4,23 @@ using RabbitMQ.Client.Exceptions;
 namespace Millrace.Queue.Rabbit;
 
 /// <summary>
-/// Finds nodes that their cluster has cut off. Such a node lets members in and goes on with the queues that it has, so
-/// only this tells: it does not know a queue that is made at another node now, nor do they know of its own.
+/// Detects nodes that are partitioned from their cluster. Such a node still accepts connections and serves its existing
+/// queues. The detector therefore declares a temporary queue on each node and checks which of those queues each node
+/// can see.
 /// </summary>
-/// <param name="prefix">Of queue names.</param>
-/// <param name="time">Of waits between looks.</param>
+/// <param name="prefix">The queue name prefix.</param>
 internal sealed class PartitionedNodes(string prefix, TimeProvider time)
 {
-    // A healthy node may hear of a new queue a moment later.
+    // A new queue can take a moment to become visible on a healthy node.
     private const int LooksMax = 10;
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(200);
 
-    // What an examination that was killed leaves goes by itself.
+    // The queue TTL (x-expires) removes the temporary queues if the check is interrupted.
     private static readonly Dictionary<string, object?> Passing = new() { ["x-expires"] = 60_000 };
 
-    /// <summary>Names of the nodes that know at most half of the others' queues.</summary>
-    /// <param name="nodes">Those that let one in, by name.</param>
-    /// <param name="cancellationToken">Ends it; the queues that it has made go within a minute.</param>
+    /// <summary>Returns the names of the nodes that can see at most half of the temporary queues.</summary>
+    /// <param name="nodes">The open connections, by node name.</param>
+    /// <param name="cancellationToken">Cancels the check. The temporary queues expire within a minute.</param>
     public async Task<IReadOnlySet<string>> CutOffAsync(
         IReadOnlyDictionary<string, IConnection> nodes, CancellationToken cancellationToken)
     {
@@ -61,7 +61,7 @@ internal sealed class PartitionedNodes(string prefix, TimeProvider time)
         }
     }
 
-    // A refusal closes the channel; one that does not answer does not know it either.
+    // Each operation uses a new channel, because a channel error closes the channel. A timeout counts as a failure.
     private static async Task<bool> TryAsync(
         IConnection connection, Func<IChannel, Task> act, CancellationToken cancellationToken)
     {

@@ -5,21 +5,20 @@ using RabbitMQ.Client.Exceptions;
 
 namespace Millrace.Queue.Rabbit;
 
-/// <summary>Looks at each node and queue of a region once, as an operator who asks what is wrong.</summary>
-/// <param name="options">Nodes and queues.</param>
+/// <summary>Checks the RabbitMQ nodes and queues of a region for <c>millrace doctor</c>.</summary>
 public sealed class RabbitDiagnostics(IOptions<RabbitQueueOptions> options)
 {
     private const string Purpose = "millrace doctor";
     private static readonly Version Oldest = new(3, 10);
 
-    // Less is cut off now and then though it is healthy, as RabbitMQ's makers say.
+    // According to the RabbitMQ documentation, shorter heartbeat timeouts cause false positives on healthy connections.
     private static readonly TimeSpan HeartbeatLeast = TimeSpan.FromSeconds(5);
 
-    private const string CutOff = "its cluster has cut it off: it does not know what is made at the other nodes. Start "
-        + "it anew before another node is stopped (docs/operations.md)";
+    private const string CutOff = "the node is partitioned from its cluster and cannot see queues declared on other "
+        + "nodes. Restart it before you stop any other node";
 
     /// <summary>
-    /// Looks at every node: whether it lets a member in, what it is, and whether its cluster has cut it off.
+    /// Checks whether each node accepts connections, runs a supported version and is not partitioned.
     /// </summary>
     public async Task<IReadOnlyList<NodeFinding>> NodesAsync(CancellationToken cancellationToken)
     {
@@ -59,10 +58,10 @@ public sealed class RabbitDiagnostics(IOptions<RabbitQueueOptions> options)
     }
 
     /// <summary>
-    /// Declares every queue as members do, at the first node that lets it: one that is there with another type or other
-    /// settings says so, one that is missing is made.
+    /// Declares every queue through the first reachable node, as edges and workers do. Missing queues are created, and
+    /// queues with a different type or different arguments are reported.
     /// </summary>
-    /// <returns>How many are as they should be, and of each other a sentence.</returns>
+    /// <returns>The number of valid queues, and an error message for each invalid queue.</returns>
     public async Task<(int Fit, IReadOnlyList<string> Misfits)> QueuesAsync(CancellationToken cancellationToken)
     {
         foreach (var uri in options.Value.Nodes)
@@ -75,10 +74,10 @@ public sealed class RabbitDiagnostics(IOptions<RabbitQueueOptions> options)
             }
             catch (Exception exception) when (IsNodes(exception, cancellationToken))
             {
-                // The nodes' own finding tells of it; the next one is asked.
+                // The node check reports this failure. Try the next node.
             }
         }
-        return (0, ["No node can be asked."]);
+        return (0, ["No RabbitMQ node is reachable."]);
     }
 
     private async Task<(int Fit, IReadOnlyList<string> Misfits)> DeclareAsync(
@@ -87,7 +86,7 @@ public sealed class RabbitDiagnostics(IOptions<RabbitQueueOptions> options)
         var (fit, misfits) = (0, new List<string>());
         foreach (var queue in new RabbitTopology(options.Value).Queues)
         {
-            // A refusal closes the channel.
+            // A failed declaration closes the channel, so each queue uses a new one.
             await using var channel = await connection.CreateChannelAsync(cancellationToken: cancellationToken);
             try
             {
@@ -100,16 +99,17 @@ public sealed class RabbitDiagnostics(IOptions<RabbitQueueOptions> options)
             }
             catch (OperationInterruptedException exception)
             {
-                misfits.Add($"the queue '{queue.Name}': {exception.ShutdownReason?.ReplyText ?? exception.Message}");
+                var reason = exception.ShutdownReason?.ReplyText ?? exception.Message;
+                misfits.Add($"the queue '{queue.Name}' could not be declared: {reason}");
             }
         }
         return (fit, misfits);
     }
 
     /// <summary>
-    /// Looks whether dead letters stay where they are, however often somebody looks at them.
+    /// Checks that no delivery limit deletes messages from the dead-letter queue when they are inspected repeatedly.
     /// </summary>
-    /// <returns>What to do; null when they stay, or no node can be asked.</returns>
+    /// <returns>Instructions for fixing the problem, or null if there is no limit or no node is reachable.</returns>
     public async Task<string?> DeadLettersAsync(CancellationToken cancellationToken)
     {
         foreach (var uri in options.Value.Nodes)
@@ -120,11 +120,13 @@ public sealed class RabbitDiagnostics(IOptions<RabbitQueueOptions> options)
                     await new NodeAddress(uri, options.Value).ConnectAsync(Purpose, cancellationToken);
                 var mend = await DeadLetterLimit.MendAsync(
                     connection, options.Value, TimeProvider.System, cancellationToken);
-                return mend is null ? null : $"a dead letter that is looked at 20 times is deleted: {mend}";
+                return mend is null
+                    ? null
+                    : $"dead-lettered messages are deleted after 20 deliveries. To remove the limit, run: {mend}";
             }
             catch (Exception exception) when (IsNodes(exception, cancellationToken))
             {
-                // The nodes' own finding tells of it; the next one is asked.
+                // The node check reports this failure. Try the next node.
             }
         }
         return null;
@@ -132,14 +134,15 @@ public sealed class RabbitDiagnostics(IOptions<RabbitQueueOptions> options)
 
     private static string? TooOld(string version) =>
         Version.TryParse(version.Split('-', '+')[0], out var number) && number < Oldest
-            ? $"it is RabbitMQ {version}, and {Oldest} or newer is needed"
+            ? $"the node runs RabbitMQ {version}, but version {Oldest} or later is required"
             : null;
 
-    // The lower of both sides' values.
+    // The negotiated heartbeat is the lower of the client's and the server's value.
     private static string? Advise(TimeSpan heartbeat) => heartbeat == TimeSpan.Zero || heartbeat >= HeartbeatLeast
         ? null
-        : $"connections are given up after {heartbeat.TotalSeconds * 2:0} s of silence, which healthy ones have: set "
-            + "Queue:Rabbit:Heartbeat to 00:00:05 or more, and heartbeat = 60 in rabbitmq.conf";
+        : $"connections are closed after only {heartbeat.TotalSeconds * 2:0} s without traffic, which can affect "
+            + "healthy connections. Set Queue:Rabbit:Heartbeat to 00:00:05 or more, and set heartbeat = 60 in "
+            + "rabbitmq.conf";
 
     private static string Told(IConnection connection, string property) =>
         connection.ServerProperties?.TryGetValue(property, out var value) == true && value is byte[] text
@@ -153,12 +156,12 @@ public sealed class RabbitDiagnostics(IOptions<RabbitQueueOptions> options)
         || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested);
 }
 
-/// <summary>What was seen of a node.</summary>
-/// <param name="Node"><c>host:port</c>.</param>
-/// <param name="Trouble">Why it cannot be used, without secrets; null when it can.</param>
-/// <param name="Server">What it says it is.</param>
+/// <summary>The result of checking one node.</summary>
+/// <param name="Node">The node's <c>host:port</c>.</param>
+/// <param name="Trouble">The reason why the node is unusable, without secrets. Null if it is usable.</param>
+/// <param name="Server">The product name and version reported by the node.</param>
 public sealed record NodeFinding(string Node, string? Trouble, string Server)
 {
-    /// <summary>What of its settings should be another, and how; null when nothing is.</summary>
+    /// <summary>A recommended configuration change, or null if none is needed.</summary>
     public string? Advice { get; init; }
 }

@@ -10,8 +10,9 @@ using Millrace.Queue.Rabbit.Links;
 namespace Millrace.Queue.Rabbit;
 
 /// <summary>
-/// The queue of a region on RabbitMQ: a quorum queue for each cell and lane, which has a ticket on a majority's disks
-/// before it is stored. Without a reachable broker it waits, and says so (<see cref="RabbitBroker.Unavailable"/>).
+/// The regional job queue on RabbitMQ, with one quorum queue per cell and lane. A ticket counts as stored once a
+/// majority of replicas has it on disk. While no node is reachable, calls wait and
+/// <see cref="RabbitBroker.Unavailable"/> reports the reason.
 /// </summary>
 public sealed class RabbitJobQueue : IJobQueue, IAsyncDisposable
 {
@@ -28,13 +29,10 @@ public sealed class RabbitJobQueue : IJobQueue, IAsyncDisposable
     private readonly int _offset;
     private readonly Task _watching;
 
-    /// <summary>Begins to look at the queues; connects through the broker, which is started apart.</summary>
-    /// <param name="options">Nodes and queues.</param>
-    /// <param name="broker">Outlives this queue.</param>
-    /// <param name="metrics">Counts what becomes of tickets; for one queue.</param>
-    /// <param name="time">Of every wait.</param>
-    /// <param name="random">Where this worker begins among nodes and cells.</param>
-    /// <param name="logs">Told of consumers lost, of messages that are no tickets, and of each hand-out.</param>
+    /// <summary>Creates the job queue and starts polling the health of its cells.</summary>
+    /// <param name="broker">The broker client. It is started separately and must outlive this queue.</param>
+    /// <param name="metrics">The queue metrics, which must not be shared with another queue.</param>
+    /// <param name="random">Selects the node and cell at which this worker starts.</param>
     public RabbitJobQueue(
         IOptions<RabbitQueueOptions> options, RabbitBroker broker, QueueMetrics metrics, TimeProvider time,
         Random random, ILoggerFactory logs)
@@ -91,7 +89,7 @@ public sealed class RabbitJobQueue : IJobQueue, IAsyncDisposable
 
     private LaneMonitor Pulse(int cell, Lane lane) => _cells[cell].Of(lane);
 
-    /// <summary>Gives back all that is held, at once: its channels are closed.</summary>
+    /// <summary>Closes the consumer channels, which immediately requeues all leased tickets.</summary>
     public async ValueTask DisposeAsync()
     {
         if (_stop.IsCancellationRequested) return;

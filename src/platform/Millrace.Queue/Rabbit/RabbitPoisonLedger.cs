@@ -7,9 +7,9 @@ using Millrace.Queue.Rabbit.Poison;
 namespace Millrace.Queue.Rabbit;
 
 /// <summary>
-/// The fleet's memory of deaths as a RabbitMQ stream: durable log and broadcast at once. Every member reads all of it
-/// and comes to the same verdicts; what one adds it has itself read back before it says so. While the stream is
-/// away, a member counts its own events and stores them later.
+/// The poison ledger on a RabbitMQ stream, which serves as both a durable log and a broadcast. Every edge and worker
+/// reads the whole stream and reaches the same verdicts. An added event counts as stored only after it has been read
+/// back. While the stream is unavailable, each process applies its own events locally and publishes them later.
 /// </summary>
 public sealed class RabbitPoisonLedger : IPoisonLedger, IAsyncDisposable
 {
@@ -19,12 +19,9 @@ public sealed class RabbitPoisonLedger : IPoisonLedger, IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _following;
 
-    /// <summary>Begins to read the log; connects through the broker, which is started apart.</summary>
-    /// <param name="options">Nodes and queues.</param>
-    /// <param name="broker">Outlives this ledger.</param>
-    /// <param name="rules">What deaths lead to; equal on all members.</param>
-    /// <param name="time">Of every wait, and of what still counts.</param>
-    /// <param name="logger">Told when the log cannot be read.</param>
+    /// <summary>Creates the ledger and starts following the stream.</summary>
+    /// <param name="broker">The broker client. It is started separately and must outlive this ledger.</param>
+    /// <param name="rules">The poison rules, which must be the same on all edges and workers.</param>
     public RabbitPoisonLedger(
         IOptions<RabbitQueueOptions> options, RabbitBroker broker, PoisonRules rules, TimeProvider time,
         ILogger<RabbitPoisonLedger> logger)
@@ -43,7 +40,7 @@ public sealed class RabbitPoisonLedger : IPoisonLedger, IAsyncDisposable
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token);
         ended.Token.ThrowIfCancellationRequested();
         var state = await _replica.AddAsync(happened).WaitAsync(ended.Token);
-        // A member that has just come reads the log to its end first.
+        // A process that has just started must read the whole stream before it returns a verdict.
         await _tail.SettledAsync().WaitAsync(ended.Token);
         return state.JudgeSubject(happened, _time.GetUtcNow());
     }
@@ -56,7 +53,7 @@ public sealed class RabbitPoisonLedger : IPoisonLedger, IAsyncDisposable
 
     public IReadOnlyList<PoisonEntry> List() => _replica.Known.List(_time.GetUtcNow());
 
-    /// <summary>Reads no more. What waits for its strike to be read is given up.</summary>
+    /// <summary>Stops following the stream and cancels calls that are waiting for their event to be stored.</summary>
     public async ValueTask DisposeAsync()
     {
         if (_stop.IsCancellationRequested) return;

@@ -5,125 +5,152 @@ using Millrace.Core.Cells;
 namespace Millrace.Queue.Rabbit;
 
 /// <summary>
-/// The broker's nodes, and what its queues are. Configuration section <c>Queue:Rabbit</c>. All members of a region have
-/// equal <see cref="Cells"/>, <see cref="QueuePrefix"/>, lengths and <see cref="DeliveryLimit"/>.
+/// RabbitMQ connection and queue settings, from the configuration section <c>Queue:Rabbit</c>. All edges and workers in
+/// a region must use the same <see cref="Cells"/>, <see cref="QueuePrefix"/>, queue length limits and
+/// <see cref="DeliveryLimit"/>.
 /// </summary>
 public sealed record RabbitQueueOptions : IValidatableObject
 {
-    /// <summary>The environment variable of the user's name, when <see cref="UserFile"/> is not set.</summary>
+    /// <summary>The environment variable that provides the user name if <see cref="UserFile"/> is not set.</summary>
     public const string UserVariable = "MILLRACE_RABBIT_USER";
 
-    /// <summary>The environment variable of the password, when <see cref="PasswordFile"/> is not set.</summary>
+    /// <summary>The environment variable that provides the password if <see cref="PasswordFile"/> is not set.</summary>
     public const string PasswordVariable = "MILLRACE_RABBIT_PASSWORD";
 
     private const int NodesMax = 16;
 
     /// <summary>
-    /// Every node: <c>amqp://host:5672</c>, or <c>amqps://host:5671</c> for TLS; without user and password. 1 to 16.
+    /// URLs of all RabbitMQ nodes, without credentials: <c>amqp://host:5672</c>, or <c>amqps://host:5671</c> for TLS.
+    /// Specify 1 to 16 nodes.
     /// </summary>
     [MinLength(1), MaxLength(NodesMax)] public IReadOnlyList<Uri> Nodes { get; init; } = [];
 
     /// <summary>
-    /// File with the user's name; null: the variable <c>MILLRACE_RABBIT_USER</c>. Read at each connect.
+    /// Path of a file that contains the user name. The file is read on every connection attempt. If not set, the
+    /// environment variable <c>MILLRACE_RABBIT_USER</c> is used.
     /// </summary>
     public string? UserFile { get; init; }
 
     /// <summary>
-    /// File with the password; null: the variable <c>MILLRACE_RABBIT_PASSWORD</c>. Read at each connect.
+    /// Path of a file that contains the password. The file is read on every connection attempt. If not set, the
+    /// environment variable <c>MILLRACE_RABBIT_PASSWORD</c> is used.
     /// </summary>
     public string? PasswordFile { get; init; }
 
-    /// <summary>The virtual host. Default <c>/</c>.</summary>
+    /// <summary>RabbitMQ virtual host. Default: <c>/</c>.</summary>
     [Required, StringLength(255)] public string VirtualHost { get; init; } = "/";
 
-    /// <summary>PEM file of the authorities that may have signed the nodes' certificates; null: the system's.</summary>
+    /// <summary>
+    /// Path of a PEM file with the CA certificates used to verify the nodes. If not set, the system trust store is
+    /// used.
+    /// </summary>
     public string? CaFile { get; init; }
 
-    /// <summary>PEM file of this client's certificate; null: none.</summary>
+    /// <summary>Path of the client certificate in PEM format. If not set, no client certificate is sent.</summary>
     public string? ClientCertificateFile { get; init; }
 
-    /// <summary>PEM file of its key; required with a certificate.</summary>
+    /// <summary>
+    /// Path of the client certificate's private key in PEM format. Required if a client certificate is set.
+    /// </summary>
     public string? ClientKeyFile { get; init; }
 
-    /// <summary>The name in the nodes' certificates; null: each node's host.</summary>
+    /// <summary>
+    /// Server name expected in the nodes' TLS certificates. If not set, each node's host name is used.
+    /// </summary>
     public string? ServerName { get; init; }
 
-    /// <summary>How many cells the region has. 1 to 256; default 4.</summary>
+    /// <summary>Number of cells in the region. Range: 1 to 256. Default: 4.</summary>
     [Range(1, CellChoice.CellsMax)] public int Cells { get; init; } = 4;
 
-    /// <summary>What queue names begin with, before cell and lane. Default <c>millrace.v1</c>.</summary>
+    /// <summary>Prefix of all queue names. The cell and lane are appended to it. Default: <c>millrace.v1</c>.</summary>
     [Required, RegularExpression("[A-Za-z0-9._-]{1,100}")] public string QueuePrefix { get; init; } = "millrace.v1";
 
-    /// <summary>Tickets that may wait in a cell's interactive lane. 1 to 10,000,000; default 20,000.</summary>
+    /// <summary>Maximum length of each cell's interactive queue. Range: 1 to 10,000,000. Default: 20,000.</summary>
     [Range(1, 10_000_000)] public int InteractiveMax { get; init; } = 20_000;
 
-    /// <summary>Tickets that may wait in a cell's heavy lane. 1 to 10,000,000; default 5,000.</summary>
+    /// <summary>Maximum length of each cell's heavy queue. Range: 1 to 10,000,000. Default: 5,000.</summary>
     [Range(1, 10_000_000)] public int HeavyMax { get; init; } = 5_000;
 
-    /// <summary>Tickets that may wait in a cell's bulk lane. 1 to 10,000,000; default 1,000,000.</summary>
+    /// <summary>Maximum length of each cell's bulk queue. Range: 1 to 10,000,000. Default: 1,000,000.</summary>
     [Range(1, 10_000_000)] public int BulkMax { get; init; } = 1_000_000;
 
-    /// <summary>Tickets that may wait in a cell's webhook lane. 1 to 10,000,000; default 100,000.</summary>
+    /// <summary>Maximum length of each cell's webhook queue. Range: 1 to 10,000,000. Default: 100,000.</summary>
     [Range(1, 10_000_000)] public int WebhookMax { get; init; } = 100_000;
 
-    /// <summary>Messages in the dead-letter queue; more stay where they are. Default 100,000.</summary>
+    /// <summary>
+    /// Maximum length of the dead-letter queue. When it is full, workers requeue messages instead of dead-lettering
+    /// them. Range: 1 to 10,000,000. Default: 100,000.
+    /// </summary>
     [Range(1, 10_000_000)] public int DeadMax { get; init; } = 100_000;
 
     /// <summary>
-    /// Hand-outs after which a worker moves a ticket to the dead-letter queue; the broker does after twice as many. 5
-    /// to 1,000; default 20: a backstop, as poison is counted by the ledger.
+    /// Number of deliveries after which a worker moves a ticket to the dead-letter queue. The broker's own delivery
+    /// limit is set to twice this value. This is only a safety net, because the poison ledger handles poison images.
+    /// Range: 5 to 1,000. Default: 20.
     /// </summary>
     [Range(5, 1_000)] public int DeliveryLimit { get; init; } = 20;
 
-    /// <summary>How long a connect with its handshake may take. 0.5 to 60 s; default 5 s.</summary>
+    /// <summary>
+    /// Timeout for establishing a connection, including the AMQP handshake. Range: 0.5 to 60 seconds. Default: 5
+    /// seconds.
+    /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.500", "00:01:00")]
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Longest wait between two tries to connect to a node. 0.1 s to 5 min; default 2 s.</summary>
+    /// <summary>
+    /// Maximum backoff between attempts to reconnect to a node. Range: 0.1 seconds to 5 minutes. Default: 2 seconds.
+    /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.100", "00:05:00")]
     public TimeSpan ReconnectMax { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// A connection that is silent for twice this is lost. 1 to 60 s; default 5 s: with less RabbitMQ's makers expect
-    /// healthy ones to be lost.
+    /// AMQP heartbeat timeout to request. A connection without traffic for twice this time is considered lost. The
+    /// RabbitMQ documentation warns that values below 5 seconds cause false positives. Range: 1 to 60 seconds. Default:
+    /// 5 seconds.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:01", "00:01:00")]
     public TimeSpan Heartbeat { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// How long a confirm is waited for before the ticket is published again on another node; each further wait is
-    /// twice as long. 0.1 to 30 s; default 1.5 s.
+    /// Time to wait for a publisher confirm before the ticket is republished through another node. The timeout doubles
+    /// with each retry. Range: 0.1 to 30 seconds. Default: 1.5 seconds.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.100", "00:00:30")]
     public TimeSpan ConfirmTimeout { get; init; } = TimeSpan.FromSeconds(1.5);
 
-    /// <summary>How long any other call to a node may take. 0.5 to 60 s; default 5 s.</summary>
+    /// <summary>Timeout for all other AMQP operations. Range: 0.5 to 60 seconds. Default: 5 seconds.</summary>
     [Range(typeof(TimeSpan), "00:00:00.500", "00:01:00")]
     public TimeSpan CallTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Tickets for one queue that are unsent or unconfirmed on one node; more are refused as full. Default 2,048.
+    /// Maximum number of unsent or unconfirmed tickets per queue and node. Further tickets are rejected as if the queue
+    /// were full. Range: 1 to 65,536. Default: 2,048.
     /// </summary>
     [Range(1, 65_536)] public int InFlightMax { get; init; } = 2_048;
 
-    /// <summary>How often depths are read. 0.1 to 60 s; default 1 s.</summary>
+    /// <summary>Interval at which queue depths are polled. Range: 0.1 to 60 seconds. Default: 1 second.</summary>
     [Range(typeof(TimeSpan), "00:00:00.100", "00:01:00")]
     public TimeSpan HealthInterval { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// How long a consumer that nothing comes to stays where it is: a node whose copy of a queue is dead swallows what
-    /// is handed out over it, until the consumer goes. 2 s to 1 h; default 20 s.
+    /// Time without deliveries after which a consumer switches to another node. This recovers messages from a node
+    /// whose queue replica is down, because such a node drops deliveries until the consumer disconnects. Range: 2
+    /// seconds to 1 hour. Default: 20 seconds.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:02", "01:00:00")]
     public TimeSpan SilenceMax { get; init; } = TimeSpan.FromSeconds(20);
 
     /// <summary>
-    /// How long the poison log keeps a strike. 1 h to 30 d; default 25 h: longer than any strike counts.
+    /// Retention time of the poison ledger stream. Range: 1 hour to 30 days. Default: 25 hours, which is longer than
+    /// the lifetime of a strike.
     /// </summary>
     [Range(typeof(TimeSpan), "01:00:00", "30.00:00:00")]
     public TimeSpan PoisonAge { get; init; } = TimeSpan.FromHours(25);
 
-    /// <summary>Bytes that the poison log keeps, oldest thrown away first. Default 64 MiB: 150,000 strikes.</summary>
+    /// <summary>
+    /// Maximum size of the poison ledger stream, in bytes. The oldest entries are discarded first. Range: 1 MiB to 1
+    /// TiB. Default: 64 MiB (about 150,000 strikes).
+    /// </summary>
     [Range(1L << 20, 1L << 40)] public long PoisonBytesMax { get; init; } = 64L << 20;
 
     public IEnumerable<ValidationResult> Validate(ValidationContext validationContext)
@@ -131,17 +158,16 @@ public sealed record RabbitQueueOptions : IValidatableObject
         foreach (var node in Nodes)
         {
             if (!node.IsAbsoluteUri || node.Scheme is not ("amqp" or "amqps") || node.AbsolutePath.Length > 1)
-                yield return new($"Nodes: '{Plain(node)}' is not amqp://host:port or amqps://host:port.");
+                yield return new($"Nodes: '{Plain(node)}' must have the form amqp://host:port or amqps://host:port.");
             else if (node.UserInfo.Length > 0)
-                yield return new($"Nodes: '{Plain(node)}' has a password in it; use a file instead.");
+                yield return new($"Nodes: '{Plain(node)}' contains credentials. Use UserFile and PasswordFile.");
         }
         if (ClientCertificateFile is null != ClientKeyFile is null)
-            yield return new("ClientCertificateFile and ClientKeyFile are set together or not at all.");
+            yield return new("ClientCertificateFile and ClientKeyFile must be set together.");
     }
 
     private static string Plain(Uri node) => node.IsAbsoluteUri ? $"{node.Scheme}://{node.Authority}" : "relative";
 }
 
-/// <summary>Checks what is named on <see cref="RabbitQueueOptions"/>.</summary>
 [OptionsValidator]
 public sealed partial class RabbitQueueOptionsValidator : IValidateOptions<RabbitQueueOptions>;

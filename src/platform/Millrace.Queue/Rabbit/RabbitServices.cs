@@ -9,20 +9,19 @@ using Millrace.Queue.Rabbit.Links;
 
 namespace Millrace.Queue.Rabbit;
 
-/// <summary>Composition of a member of a cluster.</summary>
+/// <summary>Registers the RabbitMQ job queue and poison ledger.</summary>
 public static class RabbitServices
 {
     /// <summary>
-    /// Adds <see cref="IJobQueue"/> and <see cref="IPoisonLedger"/> on RabbitMQ, and <see cref="RabbitBroker"/>, which
-    /// tells readiness; also <see cref="PoisonRules"/>, <see cref="QueueMetrics"/> and <see cref="TimeProvider"/>
-    /// unless they are there. Options come from the section <c>Queue:Rabbit</c>. The host starts at once, broker or
-    /// none. Call it before adding what uses them: hosted services stop in the other order, and its stop returns all
-    /// leases.
+    /// Registers <see cref="IJobQueue"/> and <see cref="IPoisonLedger"/> on RabbitMQ, and <see cref="RabbitBroker"/>
+    /// for readiness checks. <see cref="PoisonRules"/>, <see cref="QueueMetrics"/> and <see cref="TimeProvider"/> are
+    /// added if they are not registered yet. Options are bound to the section <c>Queue:Rabbit</c>. Host startup does
+    /// not wait for the broker. Call this method before registering services that use the queue, because hosted
+    /// services stop in reverse order and stopping the queue requeues all leased tickets.
     /// </summary>
-    /// <param name="services">Where to.</param>
     /// <param name="seed">
-    /// Of the chance in waits and in the order of nodes. Not equal in two processes: members must not wait alike, nor
-    /// all begin with the same node.
+    /// The random seed for jitter and node selection. It must differ between processes, so that they do not retry in
+    /// step or all start with the same node.
     /// </param>
     public static IServiceCollection AddRabbitQueue(this IServiceCollection services, int seed)
     {
@@ -49,7 +48,8 @@ public static class RabbitServices
         return services;
     }
 
-    // Queue and ledger are made with it, so that they look and read before the first ticket comes.
+    // Injecting the queue and the ledger creates them at startup, so that polling and reading begin before the first
+    // ticket arrives.
     private sealed class RabbitStart(RabbitBroker broker, RabbitJobQueue queue, RabbitPoisonLedger ledger)
         : IHostedService
     {
@@ -59,7 +59,7 @@ public static class RabbitServices
             return Task.CompletedTask;
         }
 
-        // Disposed by the container, queue and ledger before the broker.
+        // The container disposes the broker client after the queue and the ledger.
         public Task StopAsync(CancellationToken cancellationToken) =>
             Task.WhenAll(queue.DisposeAsync().AsTask(), ledger.DisposeAsync().AsTask());
     }

@@ -5,8 +5,8 @@ using Millrace.Sqlite;
 namespace Millrace.Queue.Sqlite;
 
 /// <summary>
-/// The log of deaths on disk: only added to, and pruned of what no longer counts. Used by the writer alone, within its
-/// transactions.
+/// The append-only table of poison ledger events, from which expired events are pruned. Only the writer uses this
+/// class, within its transactions.
 /// </summary>
 internal sealed class EventTable : IDisposable
 {
@@ -17,7 +17,8 @@ internal sealed class EventTable : IDisposable
         CREATE INDEX events_by_fingerprint ON events (fingerprint, seq)
         """);
 
-    // A release stays while it has strikes to undo: a witness's clock may be ahead. Beyond the limit the oldest go.
+    // An expired release is retained while earlier strikes for its fingerprint remain, because the clock that dated
+    // those strikes may have been ahead. The last statement deletes the oldest rows beyond the row limit.
     private const string PruneSql = """
         DELETE FROM events WHERE at_ms <= $before AND NOT is_release;
         DELETE FROM events WHERE at_ms <= $before AND is_release AND NOT EXISTS (
@@ -43,16 +44,16 @@ internal sealed class EventTable : IDisposable
         _all = new Statement(connection, "SELECT body FROM events ORDER BY seq");
     }
 
-    /// <summary>Adds an event, unless one with its id is there.</summary>
+    /// <summary>Inserts an event. Returns false if an event with the same ID already exists.</summary>
     public bool Insert(PoisonEvent happened, byte[] body) => _insert.Run(
         happened.EventId.ToByteArray(), happened.Time.ToUnixTimeMilliseconds(), happened.Subject.Text,
         happened is PoisonEvent.Released ? 1 : 0, body) > 0;
 
-    /// <summary>Takes out what no longer counts, and the oldest of what is more than may be kept.</summary>
+    /// <summary>Deletes expired events, and the oldest events beyond the row limit.</summary>
     public void Prune(DateTimeOffset before, int eventsMax) =>
         _prune.Run(before.ToUnixTimeMilliseconds(), eventsMax);
 
-    /// <summary>Every event in order, or the reason why it cannot be read.</summary>
+    /// <summary>Returns the deserialization result of every stored event, in insertion order.</summary>
     public IReadOnlyList<PoisonReading> Load() =>
         _all.Rows(reader => PoisonText.Read(reader.GetFieldValue<byte[]>(0)));
 

@@ -1,10 +1,10 @@
 namespace Millrace.Queue.Sqlite;
 
 /// <summary>
-/// The tickets of one lane that wait: those that come for the first time in the order of their coming, before them
-/// those that were given back, and beside them those that nobody gets yet. Not safe for threads.
+/// The waiting tickets of one lane. Requeued tickets are delivered first, followed by new tickets in FIFO order.
+/// Delayed tickets are held separately until their delay ends. Not thread-safe.
 /// </summary>
-/// <param name="ticketsMax">How many may wait.</param>
+/// <param name="ticketsMax">Maximum number of waiting tickets.</param>
 internal sealed class LaneBuffer(int ticketsMax)
 {
     private readonly Queue<WaitingTicket> _fresh = new();
@@ -12,13 +12,13 @@ internal sealed class LaneBuffer(int ticketsMax)
     private readonly Dictionary<long, WaitingTicket> _delayed = [];
     private int _reserved;
 
-    /// <summary>Tickets that wait, those that nobody gets yet included.</summary>
+    /// <summary>The number of waiting tickets, including delayed tickets.</summary>
     public int Depth => _fresh.Count + _returned.Count + _delayed.Count;
 
-    /// <summary>Whether <see cref="Take"/> has one to give.</summary>
+    /// <summary>Whether a ticket is available for <see cref="Take"/>.</summary>
     public bool HasNext => _fresh.Count > 0 || _returned.Count > 0;
 
-    /// <summary>When the one that has waited longest was enqueued; null when none waits.</summary>
+    /// <summary>The enqueue timestamp of the oldest waiting ticket, or null if the lane is empty.</summary>
     public long? OldestSince
     {
         get
@@ -30,7 +30,7 @@ internal sealed class LaneBuffer(int ticketsMax)
         }
     }
 
-    /// <summary>Keeps a place for a ticket that will be added; false when the lane is full.</summary>
+    /// <summary>Reserves capacity for one ticket. Returns false if the lane is full.</summary>
     public bool TryReserve()
     {
         if (Depth + _reserved >= ticketsMax) return false;
@@ -38,24 +38,24 @@ internal sealed class LaneBuffer(int ticketsMax)
         return true;
     }
 
-    /// <summary>Gives back a place that was kept.</summary>
+    /// <summary>Releases a reservation.</summary>
     public void Unreserve() => _reserved--;
 
-    /// <summary>Adds a new ticket behind all others.</summary>
+    /// <summary>Appends a new ticket.</summary>
     public void Add(WaitingTicket ticket) => _fresh.Enqueue(ticket);
 
-    /// <summary>Adds a ticket that has been handed out, before those behind it.</summary>
+    /// <summary>Requeues a previously delivered ticket at its original position.</summary>
     public void PutBack(WaitingTicket ticket) => _returned.Enqueue(ticket, ticket.Order);
 
-    /// <summary>Adds a ticket that nobody gets yet.</summary>
+    /// <summary>Adds a ticket that cannot be delivered until <see cref="EndHold"/> is called.</summary>
     public void Hold(WaitingTicket ticket) => _delayed.Add(ticket.Order, ticket);
 
-    /// <summary>Has a held ticket be taken from now on.</summary>
+    /// <summary>Makes a delayed ticket available for delivery.</summary>
     public void EndHold(long order)
     {
         if (_delayed.Remove(order, out var ticket)) PutBack(ticket);
     }
 
-    /// <summary>The next ticket; <see cref="HasNext"/>.</summary>
+    /// <summary>Removes and returns the next ticket. <see cref="HasNext"/> must be true.</summary>
     public WaitingTicket Take() => _returned.TryDequeue(out var returned, out _) ? returned : _fresh.Dequeue();
 }

@@ -3,8 +3,8 @@ using Millrace.Core.Tickets;
 namespace Millrace.Queue.Sqlite;
 
 /// <summary>
-/// Brings tickets that wait and streams that ask together; nobody looks twice, each change is looked at once. The
-/// moment at which a ticket is handed out is the one at which this lock is held for it. Safe for threads.
+/// Matches waiting tickets with waiting subscribers. Matching runs once after each change, without polling. Tickets are
+/// assigned under a single lock, which defines the delivery order. Thread-safe.
 /// </summary>
 internal sealed class LeaseDispatcher(SqliteQueueOptions options, TimeProvider time)
 {
@@ -18,7 +18,7 @@ internal sealed class LeaseDispatcher(SqliteQueueOptions options, TimeProvider t
     private long _order;
     private bool _isClosed;
 
-    /// <summary>Adds a ticket that is kept in memory; false when its lane is full.</summary>
+    /// <summary>Adds an in-memory ticket. Returns false if its lane is full.</summary>
     public bool TryAdd(Ticket ticket)
     {
         lock (_lock)
@@ -30,25 +30,29 @@ internal sealed class LeaseDispatcher(SqliteQueueOptions options, TimeProvider t
         return true;
     }
 
-    /// <summary>Keeps a place for a ticket on its way to the disk; false when its lane is full.</summary>
+    /// <summary>
+    /// Reserves capacity for a ticket that is about to be written to disk. Returns false if the lane is full.
+    /// </summary>
     public bool TryReserve(Lane lane)
     {
         lock (_lock) return _lanes[(int)lane].TryReserve();
     }
 
-    /// <summary>The place is not needed.</summary>
+    /// <summary>Releases a reservation after a failed write.</summary>
     public void Unreserve(Lane lane)
     {
         lock (_lock) _lanes[(int)lane].Unreserve();
     }
 
-    /// <summary>The ticket for which a place was kept is on the disk.</summary>
+    /// <summary>Converts a reservation into a waiting ticket after the ticket has been written to disk.</summary>
     public void AddStored(Lane lane, long order)
     {
         lock (_lock) AddReserved(new(order, time.GetTimestamp(), 0, lane, null));
     }
 
-    /// <summary>Adds what was on the disk at the start, in order; as it is there, no limit applies.</summary>
+    /// <summary>
+    /// Adds the tickets found on disk at startup, in order. The lane limits do not apply to these tickets.
+    /// </summary>
     public void Load(IEnumerable<StoredTicket> stored)
     {
         var nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
@@ -65,8 +69,8 @@ internal sealed class LeaseDispatcher(SqliteQueueOptions options, TimeProvider t
         }
     }
 
-    /// <summary>The next ticket for a stream, counted against its credit.</summary>
-    /// <returns>Null once cancelled, or when the queue is closed.</returns>
+    /// <summary>Waits for the next ticket for a subscriber and counts it against the subscriber's credit.</summary>
+    /// <returns>The ticket, or null if the wait is cancelled or the queue is closed.</returns>
     public ValueTask<WaitingTicket?> AskAsync(LeaseSubscriber subscriber, CancellationToken cancellationToken)
     {
         lock (_lock)
@@ -79,7 +83,7 @@ internal sealed class LeaseDispatcher(SqliteQueueOptions options, TimeProvider t
         }
     }
 
-    /// <summary>A stream holds one less; its ticket is gone for good.</summary>
+    /// <summary>Frees the subscriber's credit for a ticket that has been removed from the queue.</summary>
     public void Free(LeaseSubscriber subscriber, Lane lane)
     {
         lock (_lock)
@@ -89,7 +93,7 @@ internal sealed class LeaseDispatcher(SqliteQueueOptions options, TimeProvider t
         }
     }
 
-    /// <summary>A stream gives a ticket back.</summary>
+    /// <summary>Requeues a leased ticket, optionally after a delay.</summary>
     public void Return(LeaseSubscriber subscriber, WaitingTicket ticket, TimeSpan delay)
     {
         lock (_lock)
@@ -101,13 +105,13 @@ internal sealed class LeaseDispatcher(SqliteQueueOptions options, TimeProvider t
         }
     }
 
-    /// <summary>Gives what may be given: a credit has changed.</summary>
+    /// <summary>Assigns tickets to waiting subscribers after a credit has changed.</summary>
     public void Match()
     {
         lock (_lock) MatchAll();
     }
 
-    /// <summary>What waits, by lane.</summary>
+    /// <summary>Returns the backlog of each lane.</summary>
     public IReadOnlyList<LaneHealth> Health()
     {
         var now = time.GetTimestamp();
@@ -119,7 +123,7 @@ internal sealed class LeaseDispatcher(SqliteQueueOptions options, TimeProvider t
         }
     }
 
-    /// <summary>Ends every stream; what they hold is theirs no more.</summary>
+    /// <summary>Ends all lease streams and invalidates their leases.</summary>
     public void Close()
     {
         lock (_lock)
@@ -132,7 +136,7 @@ internal sealed class LeaseDispatcher(SqliteQueueOptions options, TimeProvider t
         }
     }
 
-    /// <summary>Whether leases still hold what they were given.</summary>
+    /// <summary>Whether the dispatcher is closed, in which case all leases are invalid.</summary>
     public bool IsClosed
     {
         get
@@ -182,7 +186,7 @@ internal sealed class LeaseDispatcher(SqliteQueueOptions options, TimeProvider t
         }
     }
 
-    // Those who ask get in turn; who has asked longest is asked first.
+    // Subscribers are served in FIFO order.
     private void MatchAll()
     {
         if (_isClosed) return;

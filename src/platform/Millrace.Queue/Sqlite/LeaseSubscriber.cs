@@ -2,21 +2,21 @@ using Millrace.Core.Tickets;
 
 namespace Millrace.Queue.Sqlite;
 
-/// <summary>One stream of leases: its credit and what it holds. Guarded by the dispatcher's lock.</summary>
-/// <param name="wanted">The lanes that it takes.</param>
-/// <param name="credit">How many it may hold.</param>
+/// <summary>The credit and lease counts of one lease stream. Guarded by the dispatcher's lock.</summary>
+/// <param name="wanted">The lanes to lease from.</param>
+/// <param name="credit">The limit on concurrent leases.</param>
 internal sealed class LeaseSubscriber(IReadOnlyList<Lane> wanted, LeaseCredit credit)
 {
-    // A place is kept free only where there is quick work to take it.
+    // A slot is reserved only if the subscriber leases interactive work.
     private readonly bool _keepsPlace = wanted.Contains(Lane.Interactive);
     private LaneScheduler _turns;
     private int _held;
     private int _slowHeld;
 
-    /// <summary>Set while it waits for a ticket; null is what it gets when it shall get none.</summary>
+    /// <summary>The pending request for a ticket. It completes with null on cancellation or shutdown.</summary>
     public TaskCompletionSource<WaitingTicket?>? Asking { get; set; }
 
-    /// <summary>The next ticket for it, if its credit and what waits allow one.</summary>
+    /// <summary>Takes the next ticket. Returns null if the credit is exhausted or no ticket is eligible.</summary>
     public WaitingTicket? Take(LaneBuffer[] lanes)
     {
         var places = credit.Tickets;
@@ -31,7 +31,7 @@ internal sealed class LeaseSubscriber(IReadOnlyList<Lane> wanted, LeaseCredit cr
         return lanes[(int)taken].Take();
     }
 
-    /// <summary>It holds one less.</summary>
+    /// <summary>Records that a lease has ended.</summary>
     public void Free(Lane lane)
     {
         _held--;

@@ -3,21 +3,21 @@ using Millrace.Sqlite;
 
 namespace Millrace.Queue.Sqlite;
 
-/// <summary>The files in the queue's folder.</summary>
+/// <summary>Opens the database files in the queue directory.</summary>
 internal static class QueueFile
 {
-    /// <summary>Opens or makes one.</summary>
-    /// <param name="options">Folder and size.</param>
-    /// <param name="name">Of the file, without its ending.</param>
-    /// <param name="layout">Of its tables.</param>
+    /// <summary>Opens or creates a database file.</summary>
+    /// <param name="name">The file name, without the extension.</param>
     /// <exception cref="SqliteOpenException">
-    /// In use, damaged, of a newer build, or not to be read or written.
+    /// The file is in use, corrupted, inaccessible or was written by a newer build.
     /// </exception>
     public static HeldFile Open(SqliteQueueOptions options, string name, FileLayout layout) => HeldFile.Open(
         Path.Combine(Path.GetFullPath(options.Folder), name + ".db"), layout, options.FileBytesMax,
         (message, cause) => new SqliteOpenException(message, cause));
 
-    /// <summary>What to tell when one that was open turns out damaged, or is not to be read.</summary>
+    /// <summary>
+    /// Creates the exception for a file that turns out to be corrupted or unreadable after it was opened.
+    /// </summary>
     public static SqliteOpenException Refusal(HeldFile file, SqliteException exception) =>
         new(HeldFile.Describe(file.Connection.DataSource, exception), exception);
 }

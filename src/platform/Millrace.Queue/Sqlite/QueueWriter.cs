@@ -3,15 +3,16 @@ using Millrace.Sqlite;
 
 namespace Millrace.Queue.Sqlite;
 
-/// <summary>Writes the file of the queue, or of the poison ledger.</summary>
+/// <summary>The group-commit writer for the queue database or the poison ledger database.</summary>
 internal sealed class QueueWriter(SqliteConnection connection)
     : GroupWriter(connection, "queue writer", TogetherMax, WaitingMax)
 {
     private const int TogetherMax = 128;
 
-    // Whoever comes then waits for room.
+    // When this many changes are queued, further callers wait.
     private const int WaitingMax = 1024;
 
     protected override Exception Explain(SqliteException exception, bool mayBeStored) => new IOException(
-        $"The disk did not take it ({exception.Message}): it {(mayBeStored ? "may be" : "is not")} stored.", exception);
+        $"The disk write failed ({exception.Message}). The change {(mayBeStored ? "may have been" : "was not")} saved.",
+        exception);
 }

@@ -9,10 +9,11 @@ using Millrace.Sqlite;
 namespace Millrace.Queue.Sqlite;
 
 /// <summary>
-/// The queue of one process: one cell. Interactive and heavy tickets stand in memory, as their callers' connections end
-/// with the process; bulk and webhook tickets on disk, in <c>queue.db</c>. A ticket on disk is handed out after that
-/// was written too, so that <see cref="ILease.Deliveries"/> tells of a process that died with it. What was enqueued
-/// outlives the power; a power cut may undo the last leases and completions, and those tickets are handed out again.
+/// The embedded job queue for a single process, with one cell. Interactive and heavy tickets are held in memory,
+/// because their client connections do not outlive the process. Bulk and webhook tickets are stored in <c>queue.db</c>.
+/// A stored ticket's delivery count is written before the ticket is delivered, so <see cref="ILease.Deliveries"/>
+/// includes deliveries to a process that crashed. Enqueued tickets survive a power failure. The latest leases and
+/// completions may not, in which case those tickets are redelivered.
 /// </summary>
 public sealed partial class SqliteJobQueue : IJobQueue, IHostedService, IAsyncDisposable
 {
@@ -26,7 +27,7 @@ public sealed partial class SqliteJobQueue : IJobQueue, IHostedService, IAsyncDi
     private TicketTable? _table;
     private QueueWriter? _disk;
 
-    /// <summary>A queue that is not open; <see cref="StartAsync"/> opens it.</summary>
+    /// <summary>Creates the queue without opening it. <see cref="StartAsync"/> opens the database.</summary>
     public SqliteJobQueue(
         IOptions<SqliteQueueOptions> options, QueueMetrics metrics, TimeProvider time, ILoggerFactory logs)
     {
@@ -48,11 +49,13 @@ public sealed partial class SqliteJobQueue : IJobQueue, IHostedService, IAsyncDi
         }
     }
 
-    /// <summary>Whether the last transaction waited for the disk.</summary>
+    /// <summary>Whether the last transaction was synced to disk.</summary>
     internal bool WasSynced => Disk().WasSynced;
 
-    /// <summary>Opens the files, or makes them, and has all tickets on disk wait.</summary>
-    /// <exception cref="SqliteOpenException">They cannot be used; the message says what to do.</exception>
+    /// <summary>Opens or creates the database and loads the stored tickets.</summary>
+    /// <exception cref="SqliteOpenException">
+    /// The database cannot be used. The message explains how to fix the problem.
+    /// </exception>
     public Task StartAsync(CancellationToken cancellationToken)
     {
         _file = QueueFile.Open(_options, "queue", TicketTable.Layout);
@@ -73,12 +76,14 @@ public sealed partial class SqliteJobQueue : IJobQueue, IHostedService, IAsyncDi
         return Task.CompletedTask;
     }
 
-    /// <summary>Does nothing: whoever uses the queue stops before it is disposed.</summary>
+    /// <summary>
+    /// Does nothing. The queue stays open until it is disposed, which happens after its users have stopped.
+    /// </summary>
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>
-    /// Ends the streams of leases, writes what waits to be written, and closes the files. What was leased from disk is
-    /// handed out again after the next start.
+    /// Ends all lease streams, commits pending writes and closes the database. Stored tickets that are still leased are
+    /// redelivered after the next startup.
     /// </summary>
     public async ValueTask DisposeAsync()
     {
@@ -89,9 +94,9 @@ public sealed partial class SqliteJobQueue : IJobQueue, IHostedService, IAsyncDi
 
     /// <inheritdoc/>
     /// <exception cref="IOException">
-    /// The disk did not take it; the message says whether it may be stored. Only lanes on disk.
+    /// The write to disk failed (durable lanes only). The message states whether the ticket may have been stored.
     /// </exception>
-    /// <exception cref="ArgumentOutOfRangeException">Its cell is not 0.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The ticket's cell is not 0.</exception>
     public async Task<EnqueueOutcome> EnqueueAsync(Ticket ticket, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(ticket.Cell, 0);
@@ -179,7 +184,7 @@ public sealed partial class SqliteJobQueue : IJobQueue, IHostedService, IAsyncDi
         }
         catch (ObjectDisposedException) when (_dispatcher.IsClosed)
         {
-            // The ticket is on disk, and the stream ends with its next question.
+            // The queue was closed. The ticket remains on disk, and the stream ends at its next request.
         }
         return null;
     }
@@ -217,13 +222,13 @@ public sealed partial class SqliteJobQueue : IJobQueue, IHostedService, IAsyncDi
         _file?.Dispose();
     }
 
-    [LoggerMessage(4000, LogLevel.Information, "The queue {Path} is open; {Count} tickets wait on disk")]
+    [LoggerMessage(4000, LogLevel.Information, "Opened the queue database {Path} with {Count} stored tickets")]
     private partial void LogOpened(string path, int count);
 
-    [LoggerMessage(4001, LogLevel.Error, "A ticket of lane {Lane} was parked: {Reason}")]
+    [LoggerMessage(4001, LogLevel.Error, "An invalid ticket in lane {Lane} was moved to the 'parked' table: {Reason}")]
     private partial void LogParked(Lane lane, string reason);
 
     [LoggerMessage(4002, LogLevel.Error,
-        "A ticket of lane {Lane} could not be marked as {What}; it is handed out again after the retry delay")]
+        "A ticket in lane {Lane} could not be marked as {What}; it will be redelivered after the retry delay")]
     private partial void LogNotWritten(Exception exception, string what, Lane lane);
 }

@@ -2,7 +2,7 @@ using Millrace.Core.Tickets;
 
 namespace Millrace.Queue.Sqlite;
 
-/// <summary>A ticket that a stream holds.</summary>
+/// <summary>A lease on a ticket from the embedded queue.</summary>
 internal sealed class SqliteLease(
     SqliteJobQueue queue, LeaseSubscriber subscriber, WaitingTicket held, Ticket ticket) : ILease
 {
@@ -28,6 +28,6 @@ internal sealed class SqliteLease(
     private void End()
     {
         if (Interlocked.Exchange(ref _ended, 1) != 0)
-            throw new InvalidOperationException("A lease is completed or released once.");
+            throw new InvalidOperationException("The lease has already been completed or released.");
     }
 }

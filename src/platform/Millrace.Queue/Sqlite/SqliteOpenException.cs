@@ -1,11 +1,12 @@
 namespace Millrace.Queue.Sqlite;
 
 /// <summary>
-/// The embedded queue or poison ledger cannot start on its folder; the message says why and what to do.
+/// Thrown when the embedded queue or poison ledger cannot open its database. The message explains the cause and the
+/// fix.
 /// </summary>
 public sealed class SqliteOpenException : Exception
 {
-    /// <summary>With what to tell the operator, and what led to it.</summary>
+    /// <summary>Creates the exception with a message for the operator and an optional inner exception.</summary>
     public SqliteOpenException(string message, Exception? cause = null)
         : base(message, cause)
     {

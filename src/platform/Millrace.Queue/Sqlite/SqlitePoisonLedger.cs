@@ -8,12 +8,12 @@ using Millrace.Sqlite;
 namespace Millrace.Queue.Sqlite;
 
 /// <summary>
-/// The memory of deaths of one process: a log in <c>poison.db</c>, folded into a <see cref="PoisonState"/> at the
-/// start. A verdict comes from memory and waits for nobody.
+/// The embedded poison ledger for a single process. Events are stored in <c>poison.db</c> and replayed into a
+/// <see cref="PoisonState"/> at startup. Verdicts are computed from memory without blocking.
 /// </summary>
 public sealed partial class SqlitePoisonLedger : IPoisonLedger, IHostedService, IAsyncDisposable
 {
-    // The log is pruned after so many events, and holds so many times what the state remembers at most.
+    // The table is pruned every PruneEvery events, to at most KeptPerFingerprint rows per tracked fingerprint.
     private const int PruneEvery = 1_000;
     private const int KeptPerFingerprint = 3;
 
@@ -27,7 +27,7 @@ public sealed partial class SqlitePoisonLedger : IPoisonLedger, IHostedService, 
     private QueueWriter? _disk;
     private int _sincePrune;
 
-    /// <summary>A ledger that is not open; <see cref="StartAsync"/> opens it.</summary>
+    /// <summary>Creates the ledger without opening it. <see cref="StartAsync"/> opens the database.</summary>
     public SqlitePoisonLedger(
         IOptions<SqliteQueueOptions> options, PoisonRules rules, TimeProvider time, ILogger<SqlitePoisonLedger> logger)
     {
@@ -40,8 +40,10 @@ public sealed partial class SqlitePoisonLedger : IPoisonLedger, IHostedService, 
 
     public string? Behind => _disk is null ? "The poison ledger is not open." : null;
 
-    /// <summary>Opens the file, or makes it, and reads all that counts.</summary>
-    /// <exception cref="SqliteOpenException">It cannot be used; the message says what to do.</exception>
+    /// <summary>Opens or creates the database and replays the unexpired events.</summary>
+    /// <exception cref="SqliteOpenException">
+    /// The database cannot be used. The message explains how to fix the problem.
+    /// </exception>
     public Task StartAsync(CancellationToken cancellationToken)
     {
         _file = QueueFile.Open(_options, "poison", EventTable.Layout);
@@ -62,10 +64,12 @@ public sealed partial class SqlitePoisonLedger : IPoisonLedger, IHostedService, 
         return Task.CompletedTask;
     }
 
-    /// <summary>Does nothing: whoever uses the ledger stops before it is disposed.</summary>
+    /// <summary>
+    /// Does nothing. The ledger stays open until it is disposed, which happens after its users have stopped.
+    /// </summary>
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>Writes what waits to be written, and closes the file.</summary>
+    /// <summary>Commits pending writes and closes the database.</summary>
     public async ValueTask DisposeAsync()
     {
         if (_disk is not null) await _disk.DisposeAsync();
@@ -74,9 +78,12 @@ public sealed partial class SqlitePoisonLedger : IPoisonLedger, IHostedService, 
 
     /// <inheritdoc/>
     /// <exception cref="IOException">
-    /// The disk did not take it; the message says whether it may be stored. It is not counted here.
+    /// The write to disk failed, and the event was not applied in memory. The message states whether the event may have
+    /// been stored.
     /// </exception>
-    /// <exception cref="ArgumentException">A name in it is longer than an event may be.</exception>
+    /// <exception cref="ArgumentException">
+    /// The event exceeds the size limit, for example because a name is too long.
+    /// </exception>
     public async Task<PoisonVerdict> AddAsync(PoisonEvent happened, CancellationToken cancellationToken)
     {
         await StoreAsync(happened, cancellationToken);
@@ -100,7 +107,7 @@ public sealed partial class SqlitePoisonLedger : IPoisonLedger, IHostedService, 
         await disk.DoAsync(change, cancellationToken);
     }
 
-    // Only the writer comes here, so the count needs no lock.
+    // Runs only on the writer thread, so the counter needs no lock.
     private bool Insert(PoisonEvent happened, byte[] body)
     {
         if (++_sincePrune >= PruneEvery) Prune();
@@ -125,9 +132,9 @@ public sealed partial class SqlitePoisonLedger : IPoisonLedger, IHostedService, 
         _file?.Dispose();
     }
 
-    [LoggerMessage(4010, LogLevel.Information, "The poison ledger {Path} is open; {Count} fingerprints have strikes")]
+    [LoggerMessage(4010, LogLevel.Information, "Opened the poison ledger {Path}; {Count} fingerprints have strikes")]
     private partial void LogOpened(string path, int count);
 
-    [LoggerMessage(4011, LogLevel.Warning, "An event of the poison ledger was passed over: {Reason}")]
+    [LoggerMessage(4011, LogLevel.Warning, "Skipped an unreadable poison ledger event: {Reason}")]
     private partial void LogUnread(string reason);
 }

@@ -4,41 +4,42 @@ using Microsoft.Extensions.Options;
 namespace Millrace.Queue.Sqlite;
 
 /// <summary>
-/// Where the embedded queue and the embedded poison ledger keep their files, and how much they take. Configuration
-/// section <c>Queue:Sqlite</c>.
+/// Location and size limits of the embedded queue and poison ledger, from the configuration section
+/// <c>Queue:Sqlite</c>.
 /// </summary>
 public sealed record SqliteQueueOptions
 {
     /// <summary>
-    /// Folder of <c>queue.db</c> and <c>poison.db</c>, made if it is missing; one process a folder. Required.
+    /// Directory for <c>queue.db</c> and <c>poison.db</c>. It is created if it does not exist, and only one process can
+    /// use it at a time. Required.
     /// </summary>
     [Required] public string Folder { get; init; } = "";
 
     /// <summary>
-    /// Tickets that may wait in each of the lanes that are kept in memory, interactive and heavy. 1 to 100,000;
-    /// default 256: about two seconds of work for two kernels.
+    /// Maximum number of waiting tickets in each in-memory lane (interactive and heavy). Range: 1 to 100,000. Default:
+    /// 256, which is about two seconds of work for two kernels.
     /// </summary>
     [Range(1, 100_000)] public int MemoryTicketsMax { get; init; } = 256;
 
     /// <summary>
-    /// Tickets that may wait in each of the lanes that are kept on disk, bulk and webhook. 1 to 10,000,000; default
-    /// 1,000,000: about 1 GB on disk and 50 MB of memory.
+    /// Maximum number of waiting tickets in each on-disk lane (bulk and webhook). Range: 1 to 10,000,000. Default:
+    /// 1,000,000, which uses about 1 GB of disk space and 50 MB of memory.
     /// </summary>
     [Range(1, 10_000_000)] public int DiskTicketsMax { get; init; } = 1_000_000;
 
     /// <summary>
-    /// Bytes that each database file may have. 1 MiB to 1 TiB; default 8 GiB: what both lanes need when full, four
-    /// times over. A file never shrinks; its free pages are reused.
+    /// Maximum size of each database file, in bytes. Files never shrink, but free pages are reused. Range: 1 MiB to 1
+    /// TiB. Default: 8 GiB, which is four times the size of both on-disk lanes when full.
     /// </summary>
     [Range(1L << 20, 1L << 40)] public long FileBytesMax { get; init; } = 8L << 30;
 
     /// <summary>
-    /// Redelivery delay of a ticket whose lease or completion could not be written. 10 ms to 1 min; default 1 s.
+    /// Delay before a ticket is redelivered when its lease or completion could not be written to disk. Range: 10 ms to
+    /// 1 minute. Default: 1 second.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.010", "00:01:00")]
     public TimeSpan RetryDelay { get; init; } = TimeSpan.FromSeconds(1);
 }
 
-/// <summary>Checks the ranges named on <see cref="SqliteQueueOptions"/>.</summary>
 [OptionsValidator]
 public sealed partial class SqliteQueueOptionsValidator : IValidateOptions<SqliteQueueOptions>;

@@ -6,14 +6,14 @@ using Millrace.Core.Tickets;
 
 namespace Millrace.Queue.Sqlite;
 
-/// <summary>Composition of the embedded queue and poison ledger.</summary>
+/// <summary>Registers the embedded job queue and poison ledger.</summary>
 public static class SqliteQueueServices
 {
     /// <summary>
-    /// Adds an <see cref="IJobQueue"/> and an <see cref="IPoisonLedger"/> that open with the host; also
-    /// <see cref="PoisonRules"/>, <see cref="QueueMetrics"/> and <see cref="TimeProvider"/> unless they are there.
-    /// Options come from the section <c>Queue:Sqlite</c>. Call it before adding what uses them: hosted services start
-    /// in that order, and stop in the other.
+    /// Registers an <see cref="IJobQueue"/> and an <see cref="IPoisonLedger"/> that are opened at host startup.
+    /// <see cref="PoisonRules"/>, <see cref="QueueMetrics"/> and <see cref="TimeProvider"/> are added if they are not
+    /// registered yet. Options are bound to the section <c>Queue:Sqlite</c>. Call this method before registering
+    /// services that use the queue, because hosted services start in registration order and stop in reverse order.
     /// </summary>
     public static IServiceCollection AddSqliteQueue(this IServiceCollection services)
     {

@@ -5,8 +5,8 @@ using Millrace.Sqlite;
 namespace Millrace.Queue.Sqlite;
 
 /// <summary>
-/// The tickets on disk, and beside them those that could not be read, parked with the reason. Used by the writer alone,
-/// within its transactions.
+/// The table of durable tickets. Unreadable tickets are moved to the <c>parked</c> table together with the reason. Only
+/// the writer uses this class, within its transactions.
 /// </summary>
 internal sealed class TicketTable : IDisposable
 {
@@ -41,12 +41,14 @@ internal sealed class TicketTable : IDisposable
         _park = new Statement(connection, $"{Park} WHERE seq = $seq", "$seq", "$reason");
     }
 
-    /// <summary>All tickets in order; those of a lane that is not kept on disk here are parked first.</summary>
+    /// <summary>
+    /// Returns all tickets in order, after parking any whose lane is not a durable lane in this build.
+    /// </summary>
     public List<StoredTicket> Load()
     {
         using var foreign = new Statement(
             _connection, $"{Park} WHERE lane NOT IN (2, 3); DELETE FROM tickets WHERE lane NOT IN (2, 3)", "$reason");
-        foreign.Run("Its lane is none that this build keeps on disk.");
+        foreign.Run("The ticket's lane is not a durable lane in this build.");
         using var all = new Statement(
             _connection, "SELECT seq, lane, deliveries, enqueued_ms FROM tickets ORDER BY seq");
         var tickets = all.Rows(reader => new StoredTicket(
@@ -55,8 +57,7 @@ internal sealed class TicketTable : IDisposable
         return tickets;
     }
 
-    /// <summary>Adds a ticket behind all others.</summary>
-    /// <returns>Its place in the order.</returns>
+    /// <summary>Appends a ticket and returns its sequence number.</summary>
     public long Insert(Lane lane, long enqueuedMs, byte[] body)
     {
         var order = _next++;
@@ -64,7 +65,9 @@ internal sealed class TicketTable : IDisposable
         return order;
     }
 
-    /// <summary>Counts a hand-out. A ticket that cannot be read is parked instead.</summary>
+    /// <summary>
+    /// Increments a ticket's delivery count and returns the ticket. An unreadable ticket is parked instead.
+    /// </summary>
     public MarkedTicket Mark(long order)
     {
         var marked = _mark.Rows(reader => (Body: reader.GetFieldValue<byte[]>(0), Count: reader.GetInt32(1)), order);
@@ -79,7 +82,6 @@ internal sealed class TicketTable : IDisposable
         return new(reading.Ticket, deliveries, reading.Reason);
     }
 
-    /// <summary>Takes a ticket out for good.</summary>
     public void Delete(long order) => _delete.Run(order);
 
     public void Dispose()
@@ -91,15 +93,14 @@ internal sealed class TicketTable : IDisposable
     }
 }
 
-/// <summary>A ticket on disk without its text.</summary>
-/// <param name="Order">Its place in the order.</param>
-/// <param name="Lane">Bulk or webhook.</param>
-/// <param name="Deliveries">How often it was handed out.</param>
-/// <param name="EnqueuedMs">When it was enqueued, Unix milliseconds.</param>
+/// <summary>The metadata of a stored ticket, without its body.</summary>
+/// <param name="Order">The sequence number.</param>
+/// <param name="Deliveries">The number of deliveries so far.</param>
+/// <param name="EnqueuedMs">The enqueue time, in Unix milliseconds.</param>
 internal readonly record struct StoredTicket(long Order, Lane Lane, int Deliveries, long EnqueuedMs);
 
-/// <summary>A ticket whose hand-out was counted.</summary>
-/// <param name="Ticket">Null when it is not there any more, or could not be read.</param>
-/// <param name="Deliveries">This hand-out included.</param>
-/// <param name="Reason">Why it could not be read; empty when it could, or is not there.</param>
+/// <summary>The result of recording a delivery.</summary>
+/// <param name="Ticket">The ticket, or null if it no longer exists or is unreadable.</param>
+/// <param name="Deliveries">The number of deliveries, including this one.</param>
+/// <param name="Reason">The reason why the ticket is unreadable. Empty if it is readable or no longer exists.</param>
 internal readonly record struct MarkedTicket(Ticket? Ticket, int Deliveries, string Reason);

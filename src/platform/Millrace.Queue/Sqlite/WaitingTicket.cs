@@ -2,10 +2,11 @@ using Millrace.Core.Tickets;
 
 namespace Millrace.Queue.Sqlite;
 
-/// <summary>A ticket that waits or is leased; small, as there may be a million.</summary>
-/// <param name="Order">Its place in its lane: lower comes first.</param>
-/// <param name="Since">When it was enqueued, a timestamp of the queue's clock.</param>
-/// <param name="Deliveries">How often it was handed out.</param>
-/// <param name="Lane">Its lane.</param>
-/// <param name="Ticket">Itself; null when it stands on disk.</param>
+/// <summary>
+/// An entry for a waiting or leased ticket. The struct is kept small because there can be a million entries.
+/// </summary>
+/// <param name="Order">The sequence number within the lane. Lower numbers are delivered first.</param>
+/// <param name="Since">The <see cref="TimeProvider"/> timestamp at which the ticket was enqueued.</param>
+/// <param name="Deliveries">The number of deliveries so far.</param>
+/// <param name="Ticket">The ticket, or null if it is stored on disk.</param>
 internal readonly record struct WaitingTicket(long Order, long Since, int Deliveries, Lane Lane, Ticket? Ticket);

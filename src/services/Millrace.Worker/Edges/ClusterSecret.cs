@@ -1,6 +1,6 @@
 namespace Millrace.Worker.Edges;
 
-/// <summary>The secret that edges and workers share; never printed.</summary>
+/// <summary>The secret shared by edges and workers. <see cref="ToString"/> masks the value.</summary>
 internal sealed class ClusterSecret
 {
     private const int LengthMin = 16;
@@ -10,10 +10,12 @@ internal sealed class ClusterSecret
     /// <summary>The value of the Authorization header.</summary>
     public string Authorization { get; }
 
-    /// <summary>Reads the first line of a file.</summary>
-    /// <exception cref="InvalidDataException">It is too short, or not of printable ASCII without spaces.</exception>
+    /// <summary>Reads the secret from the first line of a file.</summary>
+    /// <exception cref="InvalidDataException">
+    /// The secret is too short, or contains spaces or characters other than printable ASCII.
+    /// </exception>
     /// <exception cref="IOException">The file cannot be read.</exception>
-    /// <exception cref="UnauthorizedAccessException">The file may not be read.</exception>
+    /// <exception cref="UnauthorizedAccessException">Access to the file is denied.</exception>
     public static ClusterSecret Read(string path)
     {
         var secret = File.ReadLines(path).FirstOrDefault("").Trim();
@@ -21,8 +23,8 @@ internal sealed class ClusterSecret
         return isUsable
             ? new ClusterSecret("Bearer " + secret)
             : throw new InvalidDataException(
-                $"The cluster's secret in '{path}' must be {LengthMin} or more printable ASCII characters without "
-                + "spaces; make one with: openssl rand -hex 32");
+                $"The cluster secret in '{path}' must consist of at least {LengthMin} printable ASCII characters "
+                + "without spaces. Generate a secret with: openssl rand -hex 32");
     }
 
     public override string ToString() => "***";

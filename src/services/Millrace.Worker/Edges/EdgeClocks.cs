@@ -3,40 +3,40 @@ using Millrace.Core.Tickets;
 namespace Millrace.Worker.Edges;
 
 /// <summary>
-/// What each edge's clock shows, as lately heard: deadlines are written by it, and a worker's own may differ by a
-/// minute. A clock is believed for <see cref="Trust"/>; then the next ticket asks the edge again, so that an edge whose
-/// clock was set does not have its tickets dropped for long. Safe for any number of threads.
+/// Tracks the time most recently reported by each edge. Ticket deadlines use the edge's clock, which may differ from
+/// the worker's by as much as a minute. A reported time is valid for <see cref="Trust"/>. After that, the worker
+/// contacts the edge again for the next ticket, so a clock adjustment on an edge causes dropped tickets only briefly.
+/// Thread-safe.
 /// </summary>
 public sealed class EdgeClocks(TimeProvider time)
 {
-    /// <summary>How long a clock is believed without being heard of again.</summary>
+    /// <summary>How long a reported time remains valid.</summary>
     public static readonly TimeSpan Trust = TimeSpan.FromSeconds(10);
 
     private const int EdgesMax = 1024;
     private readonly Lock _lock = new();
     private readonly Dictionary<string, (DateTimeOffset Now, long HeardAt)> _heard = new(StringComparer.Ordinal);
 
-    /// <summary>An edge said what time it is.</summary>
-    /// <param name="edge">A <see cref="Ticket.Source"/>.</param>
-    /// <param name="now">By its clock.</param>
+    /// <summary>Records the current time reported by an edge.</summary>
+    /// <param name="edge">The edge's <see cref="Ticket.Source"/>.</param>
     public void Heard(string edge, DateTimeOffset now)
     {
         lock (_lock)
         {
-            // They come back with the next ticket of each.
+            // Clearing is safe, because each entry is restored with the next ticket from its edge.
             if (_heard.Count >= EdgesMax && !_heard.ContainsKey(edge)) _heard.Clear();
             _heard[edge] = (now, time.GetTimestamp());
         }
     }
 
-    /// <summary>The session with an edge has ended: its clock is not known any more.</summary>
+    /// <summary>Removes an edge's clock when the session with that edge ends.</summary>
     public void Forget(string edge)
     {
         lock (_lock) _heard.Remove(edge);
     }
 
-    /// <summary>How long a ticket's caller still waits by its edge's clock.</summary>
-    /// <returns>Zero or less when it waits no more; null when the clock is not known well enough.</returns>
+    /// <summary>Returns the time until a ticket's deadline, according to the clock of its edge.</summary>
+    /// <returns>Zero or less if the deadline has passed. Null if the edge has not reported its time recently.</returns>
     public TimeSpan? Left(Ticket ticket)
     {
         lock (_lock)

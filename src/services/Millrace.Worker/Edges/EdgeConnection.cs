@@ -1,9 +1,9 @@
 namespace Millrace.Worker.Edges;
 
-/// <summary>One edge: its address and, once needed, the session with it. Safe for any number of threads.</summary>
-/// <param name="source">Its address as tickets have it.</param>
-/// <param name="address">The same, read.</param>
-/// <param name="open">Opens a session within a time of its own.</param>
+/// <summary>The address of one edge and the session with that edge, which is opened on demand. Thread-safe.</summary>
+/// <param name="source">The edge's address as it appears in tickets.</param>
+/// <param name="address">The parsed address.</param>
+/// <param name="open">Opens a session, applying its own timeout.</param>
 internal sealed class EdgeConnection(string source, Uri address, Func<EdgeConnection, Task<EdgeSession>> open)
 {
     private readonly Lock _lock = new();
@@ -13,13 +13,15 @@ internal sealed class EdgeConnection(string source, Uri address, Func<EdgeConnec
 
     public Uri Address => address;
 
-    /// <summary>Calls under way; counted by <see cref="EdgeConnections"/> under its lock.</summary>
+    /// <summary>
+    /// The number of calls in flight. <see cref="EdgeConnections"/> updates this value under its lock.
+    /// </summary>
     public int Calls { get; set; }
 
-    /// <summary>Whether nothing is lost by forgetting it.</summary>
+    /// <summary>Whether there are no calls in flight and no open session, so that this entry can be evicted.</summary>
     public bool IsIdle => Calls == 0 && Current is not { IsOpen: true };
 
-    /// <summary>The session, if one was opened; it may have ended.</summary>
+    /// <summary>The most recently opened session, which may have ended. Null if there is none.</summary>
     public EdgeSession? Current
     {
         get
@@ -28,8 +30,8 @@ internal sealed class EdgeConnection(string source, Uri address, Func<EdgeConnec
         }
     }
 
-    /// <summary>The session; all who need one that is not open wait for the same attempt.</summary>
-    /// <exception cref="IOException">It cannot be opened.</exception>
+    /// <summary>Returns the open session, opening one if necessary. Concurrent callers share one attempt.</summary>
+    /// <exception cref="IOException">The session cannot be opened.</exception>
     public async Task<EdgeSession> SessionAsync(CancellationToken cancellationToken)
     {
         Task<EdgeSession> session;
@@ -43,7 +45,7 @@ internal sealed class EdgeConnection(string source, Uri address, Func<EdgeConnec
         return opened;
     }
 
-    /// <summary>The edge does not know a session any more: the next call opens another.</summary>
+    /// <summary>Discards a session that the edge no longer recognizes, so that the next call opens a new one.</summary>
     public async Task LoseAsync(EdgeSession session)
     {
         lock (_lock)

@@ -1,13 +1,15 @@
 namespace Millrace.Worker.Edges;
 
-/// <summary>The edges that are known now, so many and no more. Safe for any number of threads.</summary>
+/// <summary>A bounded collection of edge connections. Thread-safe.</summary>
 internal sealed class EdgeConnections(int edgesMax, Func<EdgeConnection, Task<EdgeSession>> open) : IAsyncDisposable
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<string, EdgeConnection> _lines = new(StringComparer.Ordinal);
 
-    /// <summary>The line of an edge, held until disposed.</summary>
-    /// <exception cref="IOException">As many edges as may be have a session.</exception>
+    /// <summary>
+    /// Acquires the connection to an edge. The connection is not evicted until the result is disposed.
+    /// </summary>
+    /// <exception cref="IOException">The maximum number of edge sessions has been reached.</exception>
     public EdgeCall Use(string source, Uri address)
     {
         lock (_lock)
@@ -22,7 +24,7 @@ internal sealed class EdgeConnections(int edgesMax, Func<EdgeConnection, Task<Ed
         }
     }
 
-    /// <summary>The open session of an edge, if there is one.</summary>
+    /// <summary>Returns the current session with an edge, or null if there is none.</summary>
     public EdgeSession? Session(string source)
     {
         lock (_lock) return _lines.TryGetValue(source, out var line) ? line.Current : null;
@@ -46,11 +48,11 @@ internal sealed class EdgeConnections(int edgesMax, Func<EdgeConnection, Task<Ed
         if (_lines.Count < edgesMax) return;
         foreach (var idle in _lines.Values.Where(line => line.IsIdle).ToList()) _lines.Remove(idle.Source);
         if (_lines.Count >= edgesMax)
-            throw new IOException($"This worker has sessions with {edgesMax} edges already, as many as it may.");
+            throw new IOException($"This worker has reached its limit of {edgesMax} sessions (Worker:Edges:EdgesMax).");
     }
 }
 
-/// <summary>An edge's line, in use until disposed.</summary>
+/// <summary>Marks an edge connection as in use until this value is disposed.</summary>
 internal readonly struct EdgeCall(EdgeConnections lines, EdgeConnection line) : IDisposable
 {
     public EdgeConnection Line => line;

@@ -6,22 +6,24 @@ using Millrace.Core.WorkerProtocol;
 
 namespace Millrace.Worker.Edges;
 
-/// <summary>Connections to edges: HTTP/1.1, with the cluster's secret and, where set, TLS.</summary>
+/// <summary>
+/// Sends HTTP/1.1 requests to edges, authenticated with the cluster secret and using TLS if configured.
+/// </summary>
 internal sealed class EdgeConnector : IDisposable
 {
     private const int HeaderKilobytesMax = 16;
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromMinutes(1);
 
-    // Names of edges are looked up again after that.
+    // Limiting the connection lifetime ensures that DNS changes are picked up.
     private static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(10);
 
     private readonly EdgeLinkOptions _options;
     private readonly LocalWorker _worker;
     private readonly HttpMessageInvoker _calls;
 
-    /// <summary>Reads the secret and the certificates.</summary>
+    /// <summary>Loads the cluster secret and the certificates.</summary>
     /// <exception cref="IOException">A file cannot be read.</exception>
-    /// <exception cref="InvalidDataException">The secret is none.</exception>
+    /// <exception cref="InvalidDataException">The secret is invalid.</exception>
     public EdgeConnector(IOptions<EdgeLinkOptions> options, LocalWorker worker)
     {
         _options = options.Value;
@@ -31,21 +33,27 @@ internal sealed class EdgeConnector : IDisposable
         _calls = new HttpMessageInvoker(Handler(_options.ConnectionsMax));
     }
 
-    /// <summary>For the WebSockets: a session keeps its connection, and must not use up those for bytes.</summary>
+    /// <summary>
+    /// The invoker for WebSocket sessions. It has a separate connection pool, so that long-lived sessions do not use up
+    /// the connections for image transfers.
+    /// </summary>
     public HttpMessageInvoker Sessions { get; }
 
-    /// <summary>What edges ask for.</summary>
+    /// <summary>The secret that authenticates this worker to edges.</summary>
     public ClusterSecret Secret { get; }
 
-    /// <summary>Whether an edge may be called at this address.</summary>
+    /// <summary>
+    /// Parses an edge address. Returns null if it is not an HTTP or HTTPS URL, or if TLS is required and the URL uses
+    /// HTTP.
+    /// </summary>
     public Uri? Address(string source) =>
         Uri.TryCreate(source, UriKind.Absolute, out var address)
         && (address.Scheme == Uri.UriSchemeHttps || (address.Scheme == Uri.UriSchemeHttp && !DemandsTls))
             ? address
             : null;
 
-    /// <summary>Sends a request; returns at its response's headers.</summary>
-    /// <exception cref="HttpRequestException">The edge cannot be reached or broke off.</exception>
+    /// <summary>Sends a request and returns as soon as the response headers arrive.</summary>
+    /// <exception cref="HttpRequestException">The edge is unreachable or closed the connection.</exception>
     public async Task<HttpResponseMessage> SendAsync(
         Uri edge, HttpMethod method, string path, Action<HttpRequestMessage>? prepare,
         CancellationToken cancellationToken)

@@ -3,22 +3,22 @@ using System.Collections.Concurrent;
 namespace Millrace.Worker.Edges;
 
 /// <summary>
-/// How slow this worker is in the eyes of each edge that it has a session with: its time a megapixel as a multiple of
-/// the fleet's median. Safe for any number of threads.
+/// Tracks this worker's relative slowness as reported by each connected edge. The value is the worker's conversion time
+/// per megapixel divided by the fleet median. Thread-safe.
 /// </summary>
 public sealed class EdgePaces
 {
     private readonly ConcurrentDictionary<string, double> _told = new(StringComparer.Ordinal);
 
-    /// <summary>The slowest that a live edge has told; 1 when none has told any.</summary>
+    /// <summary>The highest value reported by a connected edge, or 1 if there are no reports.</summary>
     public double Slowest => _told.Values.DefaultIfEmpty(1).Max();
 
-    /// <summary>An edge told a pace.</summary>
+    /// <summary>Records the value reported by an edge.</summary>
     public void Tell(string edge, double ofMedian)
     {
         if (double.IsFinite(ofMedian) && ofMedian > 0) _told[edge] = ofMedian;
     }
 
-    /// <summary>An edge's session has ended; what it told no longer counts.</summary>
+    /// <summary>Removes an edge's value when the session with that edge ends.</summary>
     public void Forget(string edge) => _told.TryRemove(edge, out _);
 }

@@ -7,8 +7,8 @@ using Millrace.Core.WorkerProtocol;
 namespace Millrace.Worker.Edges;
 
 /// <summary>
-/// One WebSocket to one edge. While it lives the edge takes this worker for alive; it ends when the edge is silent,
-/// closes it, or has no tickets for long. Safe for any number of threads.
+/// A WebSocket session with one edge. The edge considers this worker alive while the session is open. The session ends
+/// when the edge stops responding, closes the socket, or sends no tickets within the idle timeout. Thread-safe.
 /// </summary>
 internal sealed class EdgeSession : IAsyncDisposable
 {
@@ -31,21 +31,20 @@ internal sealed class EdgeSession : IAsyncDisposable
         _end = new CancellationTokenSource(options.IdleTimeout, time);
     }
 
-    /// <summary>Whether it lives, as far as is known here.</summary>
+    /// <summary>Whether the session is open, as far as this worker knows.</summary>
     public bool IsOpen => !_ended;
 
-    /// <summary>The edge's clock at its welcome.</summary>
+    /// <summary>The edge's current time as reported in its welcome message.</summary>
     public DateTimeOffset Welcomed { get; private set; }
 
-    /// <summary>Opens a session: hello, welcome.</summary>
-    /// <param name="edge">Its address.</param>
-    /// <param name="self">Said in the hello.</param>
-    /// <param name="connector">Makes the connection.</param>
-    /// <param name="options">Pings and times.</param>
-    /// <param name="told">Called with each pace that the edge tells, and with null once when the session ends.</param>
-    /// <param name="time">For the times.</param>
-    /// <param name="cancellationToken">Gives up; nothing is left open.</param>
-    /// <exception cref="IOException">The edge cannot be reached, refuses the secret, or says no welcome.</exception>
+    /// <summary>Opens a session by connecting, sending the hello message and waiting for the welcome message.</summary>
+    /// <param name="self">The worker identity sent in the hello message.</param>
+    /// <param name="told">
+    /// Called with each relative slowness value that the edge reports, and once with null when the session ends.
+    /// </param>
+    /// <exception cref="IOException">
+    /// The edge is unreachable, rejects the secret or does not send a welcome message.
+    /// </exception>
     public static async Task<EdgeSession> OpenAsync(
         Uri edge, WorkerIdentity self, EdgeConnector connector, EdgeLinkOptions options, Action<double?> told,
         TimeProvider time, CancellationToken cancellationToken)
@@ -67,15 +66,15 @@ internal sealed class EdgeSession : IAsyncDisposable
         return session;
     }
 
-    /// <summary>A ticket of this edge is in progress: the session is kept.</summary>
+    /// <summary>Restarts the idle timeout because a ticket from this edge is in progress.</summary>
     public void Keep()
     {
         if (!_ended) _end.CancelAfter(_options.IdleTimeout);
     }
 
     /// <summary>
-    /// Sends a message; returns once the system has it, so that it is heard even if this process dies the next moment.
-    /// Does nothing when the session has ended.
+    /// Sends a message and waits until the operating system has accepted it, so that the message is delivered even if
+    /// this process crashes immediately afterwards. Does nothing if the session has ended.
     /// </summary>
     public async ValueTask SendAsync(string message)
     {
@@ -86,12 +85,11 @@ internal sealed class EdgeSession : IAsyncDisposable
         }
         catch (Exception exception) when (IsEnd(exception))
         {
-            // The edge sees the session end, and takes this worker for lost.
+            // The edge will detect the closed session and treat this worker as lost.
             _ended = true;
         }
     }
 
-    /// <summary>Closes it.</summary>
     public async ValueTask DisposeAsync()
     {
         using var timeout = new CancellationTokenSource(CloseTimeout, _time);
@@ -101,7 +99,7 @@ internal sealed class EdgeSession : IAsyncDisposable
         }
         catch (Exception exception) when (IsEnd(exception))
         {
-            // It is closed the other way.
+            // The graceful close failed, so the socket is aborted below.
         }
         await _end.CancelAsync();
         await _listening;
@@ -126,7 +124,7 @@ internal sealed class EdgeSession : IAsyncDisposable
         await SendAsync(SessionText.Hello(self), cancellationToken);
         Welcomed = await ReceiveAsync(cancellationToken) is { } text && SessionText.ReadWelcome(text) is { } now
             ? now
-            : throw new IOException("The edge said no welcome.");
+            : throw new IOException("The edge did not send a valid welcome message.");
     }
 
     private async Task SendAsync(string message, CancellationToken cancellationToken)
@@ -147,7 +145,7 @@ internal sealed class EdgeSession : IAsyncDisposable
     {
         try
         {
-            // Messages of a newer edge are none that this build must understand.
+            // Unknown messages from a newer edge are ignored.
             while (await ReceiveAsync(_end.Token) is { } text)
             {
                 if (SessionText.ReadPace(text) is { } pace) told(pace);
@@ -155,14 +153,16 @@ internal sealed class EdgeSession : IAsyncDisposable
         }
         catch (Exception exception) when (IsEnd(exception))
         {
-            // Lost, or idle for long.
+            // The connection was lost or the idle timeout elapsed.
         }
         _ended = true;
         _socket.Abort();
         told(null);
     }
 
-    /// <returns>Null when the edge closed the session, or sent what no edge sends.</returns>
+    /// <summary>
+    /// Receives one text message. Returns null if the edge closed the session or sent a binary or oversized message.
+    /// </summary>
     private async Task<string?> ReceiveAsync(CancellationToken cancellationToken)
     {
         for (var length = 0; length < _received.Length;)
@@ -175,15 +175,15 @@ internal sealed class EdgeSession : IAsyncDisposable
         return null;
     }
 
-    [SuppressMessage("Performance", "CA1822", Justification = "It reads what the socket collected.")]
+    [SuppressMessage("Performance", "CA1822", Justification = "The method reads the socket's HTTP status code.")]
     private IOException Unopened(Exception exception) => _socket.HttpStatusCode == HttpStatusCode.Unauthorized
         ? new EdgeRefusedSecretException()
-        : new IOException($"The edge opens no session: {exception.Message}", exception);
+        : new IOException($"A session with the edge could not be opened: {exception.Message}", exception);
 
     private static bool IsEnd(Exception exception) =>
         exception is WebSocketException or IOException or OperationCanceledException or ObjectDisposedException
             or InvalidOperationException;
 }
 
-/// <summary>An edge does not take this worker's secret.</summary>
-internal sealed class EdgeRefusedSecretException() : IOException("The edge refuses this worker's secret.");
+/// <summary>Thrown when an edge rejects this worker's cluster secret.</summary>
+internal sealed class EdgeRefusedSecretException() : IOException("The edge rejected this worker's cluster secret.");

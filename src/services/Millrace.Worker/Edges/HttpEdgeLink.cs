@@ -10,8 +10,8 @@ using Millrace.Imaging.Formats;
 namespace Millrace.Worker.Edges;
 
 /// <summary>
-/// Reaches edges on other machines, as <see cref="HandoverWire"/> describes: a session with each whose tickets come,
-/// and a pool of connections for the bytes. Safe for any number of threads.
+/// Communicates with remote edges using the protocol described in <see cref="HandoverWire"/>. It maintains one session
+/// per edge from which tickets arrive, and a connection pool for image transfers. Thread-safe.
 /// </summary>
 internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
 {
@@ -31,7 +31,7 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
     private readonly Lock _lock = new();
     private long? _secretToldAt;
 
-    /// <summary>A link without sessions; each is opened with the first ticket from its edge.</summary>
+    /// <summary>Creates the link. A session is opened when the first ticket from an edge arrives.</summary>
     public HttpEdgeLink(
         EdgeConnector connector, LocalWorker self, EdgeClocks clocks, EdgePaces paces, ImageLimits limits,
         IOptions<EdgeLinkOptions> options, TimeProvider time, ILogger<HttpEdgeLink> logger)
@@ -55,7 +55,7 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
         }
         catch (Exception exception) when (asked && exception is IOException or OperationCanceledException)
         {
-            // The edge may think that this worker has it.
+            // The edge may have granted the claim even though the fetch failed.
             await GiveUpAsync(ticket);
             throw;
         }
@@ -91,22 +91,22 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
         }
         catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException)
         {
-            // As when it answers otherwise.
+            // Handled below in the same way as an error response.
         }
         LogNotGivenUp(ticket.Id, ticket.Source);
 
-        // Its session lives perhaps, and then the edge takes this worker for busy with it until the caller's end.
+        // If the session is still open, the edge would otherwise consider the ticket claimed until its deadline.
         if (_lines.Session(ticket.Source) is { } session) await session.SendAsync(SessionText.Left(ticket.Id));
     }
 
     /// <summary>Closes all sessions.</summary>
     public ValueTask DisposeAsync() => _lines.DisposeAsync();
 
-    /// <summary>Calls an edge within a session; when the edge does not know it, within another, once.</summary>
-    /// <param name="ticket">Whose.</param>
-    /// <param name="address">The edge.</param>
-    /// <param name="call">Null when the edge knows no session of this worker.</param>
-    /// <param name="cancellationToken">Abandons it.</param>
+    /// <summary>
+    /// Calls an edge within a session. If the edge does not recognize the session, the call is retried once with a new
+    /// session.
+    /// </summary>
+    /// <param name="call">Performs the call. Returns null if the edge does not recognize the session.</param>
     private async Task<T> CallAsync<T>(
         Ticket ticket, Uri address, Func<Uri, CancellationToken, Task<T?>> call, CancellationToken cancellationToken)
         where T : class
@@ -125,13 +125,13 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
         }
         catch (HttpRequestException exception)
         {
-            throw new IOException($"The edge broke off: {exception.Message}", exception);
+            throw new IOException($"The connection to the edge failed: {exception.Message}", exception);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new IOException($"The edge did not answer within {_options.RequestTimeout.TotalSeconds:0.###} s.");
+            throw new IOException($"The edge did not respond within {_options.RequestTimeout.TotalSeconds:0.###} s.");
         }
-        throw new IOException("The edge does not know this worker's session, and did not know another.");
+        throw new IOException("The edge did not recognize this worker's session, even after reconnecting.");
     }
 
     private async Task<Fetched?> FetchOnceAsync(Uri edge, Ticket ticket, CancellationToken cancellationToken)
@@ -192,7 +192,7 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            throw new IOException("The edge opened no session in time.");
+            throw new IOException("Opening a session with the edge timed out.");
         }
     }
 
@@ -203,7 +203,7 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
             _paces.Tell(edge, told);
             return;
         }
-        // Whoever answers there next may have been started with another clock.
+        // The next session at this address may be with a restarted edge that has a different clock.
         _clocks.Forget(edge);
         _paces.Forget(edge);
     }
@@ -211,7 +211,7 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
     private IOException Unexpected(string edge, HttpStatusCode status)
     {
         if (status == HttpStatusCode.Unauthorized) TellOfSecret(edge);
-        return new IOException($"The edge answered {(int)status}.");
+        return new IOException($"The edge returned the unexpected HTTP status {(int)status}.");
     }
 
     private void TellOfSecret(string edge)
@@ -224,17 +224,18 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
         LogSecretRefused(edge);
     }
 
-    /// <summary>What came of a delivery.</summary>
+    /// <summary>The result of delivering an outcome to an edge.</summary>
     private sealed record Delivery(bool IsTaken);
 
     [LoggerMessage(2030, LogLevel.Error,
-        "The edge {Edge} refuses this worker's secret: compare the files of both (told once a minute)")]
+        "Edge {Edge} rejected this worker's cluster secret. Check that both use the same secret "
+        + "(logged at most once per minute)")]
     private partial void LogSecretRefused(string edge);
 
-    [LoggerMessage(2031, LogLevel.Warning, "Ticket {Ticket} is dropped: '{Source}' is no address that may be called")]
+    [LoggerMessage(2031, LogLevel.Warning, "Dropped ticket {Ticket}: '{Source}' is not an allowed edge address")]
     private partial void LogNoAddress(Guid ticket, string source);
 
     [LoggerMessage(2032, LogLevel.Debug,
-        "The claim on ticket {Ticket} could not be given up at {Edge}: the session is to say so")]
+        "Could not release the claim on ticket {Ticket} at edge {Edge} over HTTP; using the session instead")]
     private partial void LogNotGivenUp(Guid ticket, string edge);
 }

@@ -5,13 +5,18 @@ using Millrace.Imaging.KernelProtocol;
 
 namespace Millrace.Worker.Edges;
 
-/// <summary>An outcome as a kernel's reply: header, text, image. The image is sent from where it stands.</summary>
+/// <summary>
+/// HTTP content that encodes a conversion outcome in the kernel reply format: header, text and image. The image is sent
+/// without being copied.
+/// </summary>
 internal sealed class ResultContent : HttpContent
 {
     private readonly byte[] _head;
     private readonly ReadOnlyMemory<byte> _image;
 
-    /// <summary>Of an outcome that stays the caller's until it is sent.</summary>
+    /// <summary>
+    /// Creates the content. The caller owns the outcome and must keep it alive until the content has been sent.
+    /// </summary>
     public ResultContent(ConversionOutcome outcome)
     {
         var text = outcome.Image is null ? Text(outcome.Reason) : [];
@@ -37,7 +42,7 @@ internal sealed class ResultContent : HttpContent
         return true;
     }
 
-    // A sequence of 0 would be a hello.
+    // The sequence number is 1 because 0 denotes a hello frame.
     private static KernelReplyHeader Header(ConversionOutcome outcome, int textBytes) => outcome.Image is { } image
         ? new(1, 0, 0, image.Bytes.Length, image.Format, image.Width, image.Height, image.Frames, image.Source)
         {

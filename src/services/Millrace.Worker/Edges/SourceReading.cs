@@ -5,12 +5,15 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Worker.Edges;
 
-/// <summary>Reads the bytes that an edge sends into one rented buffer, exactly as long as its headers say.</summary>
+/// <summary>
+/// Reads the source image and watermark from an edge's response into one pooled buffer, using the lengths in the
+/// response headers.
+/// </summary>
 internal static class SourceReading
 {
-    /// <summary>Reads a granted fetch.</summary>
+    /// <summary>Reads the response to a successful fetch.</summary>
     /// <exception cref="IOException">
-    /// The body ends early, or the headers name no lengths, or longer ones than images may have.
+    /// The body is truncated, or the length headers are missing or exceed the image size limit.
     /// </exception>
     public static async Task<Fetched> ReadAsync(
         HttpResponseMessage response, ImageLimits limits, CancellationToken cancellationToken)
@@ -21,7 +24,7 @@ internal static class SourceReading
         var watermark = total - source;
         var isSound = remaining is not null
             && source >= 0 && source <= limits.BytesMax && watermark >= 0 && watermark <= limits.BytesMax;
-        if (!isSound) throw new IOException("The edge's answer names no lengths that an image may have.");
+        if (!isSound) throw new IOException("The edge's response has missing or out-of-range length or time headers.");
         return await ReadAsync(
             response, (int)source!, (int)watermark!, TimeSpan.FromMilliseconds(remaining!.Value), cancellationToken);
     }

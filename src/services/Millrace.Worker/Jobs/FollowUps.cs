@@ -6,28 +6,26 @@ using Millrace.Worker.Leases;
 
 namespace Millrace.Worker.Jobs;
 
-/// <summary>What follows an attempt at a job: the webhook's ticket, or another attempt later.</summary>
+/// <summary>Schedules the work that follows a job attempt: either the webhook ticket or a retry.</summary>
 internal sealed class FollowUps(IJobQueue queue, Jitter jitter, IOptions<JobOptions> options, TimeProvider time)
 {
     private readonly JobOptions _options = options.Value;
 
-    /// <summary>Puts a job's webhook into its lane; returns once it is stored.</summary>
-    /// <exception cref="TimeoutException">The queue did not take it in time; it may still be stored.</exception>
-    /// <exception cref="IOException">The queue has no room, or cannot be reached.</exception>
+    /// <summary>Enqueues the job's webhook ticket and waits until it is stored.</summary>
+    /// <exception cref="TimeoutException">The enqueue timed out. The ticket may still be stored.</exception>
+    /// <exception cref="IOException">The queue is full or unreachable.</exception>
     public async Task TellAsync(JobRecord record, CancellationToken cancellationToken)
     {
         var ticket = JobTickets.Webhook(record, CellOf(record.Tenant), time.GetUtcNow());
         if (await EnqueueAsync(ticket, cancellationToken) != EnqueueOutcome.Stored)
-            throw new IOException("The queue has no room for the webhook's ticket.");
+            throw new IOException("The webhook ticket could not be enqueued because the queue is full.");
     }
 
     /// <summary>
-    /// How a lease ends whose job is to be tried again. One that was delivered often goes back as a new ticket, as a
-    /// broker parks what it has delivered too often.
+    /// Decides how to end the lease of a job that must be retried. A ticket with many deliveries is replaced by a new
+    /// ticket, so that it does not reach the delivery limit and get dead-lettered.
     /// </summary>
-    /// <param name="lease">As leased.</param>
-    /// <param name="faults">How many faults it has met, this one included.</param>
-    /// <param name="cancellationToken">Abandons the new ticket.</param>
+    /// <param name="faults">The number of failures so far, including this one.</param>
     public async Task<LeaseEnd> AgainAsync(ILease lease, int faults, CancellationToken cancellationToken)
     {
         if (lease.Deliveries >= _options.RenewAfter && await RenewAsync(lease.Ticket, cancellationToken))
@@ -35,8 +33,8 @@ internal sealed class FollowUps(IJobQueue queue, Jitter jitter, IOptions<JobOpti
         return Later(faults);
     }
 
-    /// <summary>How a lease ends whose ticket goes back as it is.</summary>
-    /// <param name="faults">How many faults it has met, this one included.</param>
+    /// <summary>Returns a lease result that requeues the same ticket after a backoff delay.</summary>
+    /// <param name="faults">The number of failures so far, including this one.</param>
     public LeaseEnd Later(int faults) => LeaseEnd.Release(
         LeaseOutcome.Released, jitter.Around(Backoff.After(_options.FirstBackoff, faults, _options.LastBackoff)));
 
@@ -49,7 +47,7 @@ internal sealed class FollowUps(IJobQueue queue, Jitter jitter, IOptions<JobOpti
         }
         catch (Exception exception) when (exception is IOException or TimeoutException or OperationCanceledException)
         {
-            // It may be stored all the same: two tickets of one job make one outcome.
+            // The new ticket may have been stored anyway. That is safe, because duplicate tickets produce one outcome.
             return false;
         }
     }
@@ -64,7 +62,7 @@ internal sealed class FollowUps(IJobQueue queue, Jitter jitter, IOptions<JobOpti
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new TimeoutException("The queue did not take a ticket in time; it may still be stored.");
+            throw new TimeoutException("Enqueueing the ticket timed out. The ticket may still have been stored.");
         }
     }
 

@@ -7,12 +7,12 @@ using Millrace.Worker.Leases;
 
 namespace Millrace.Worker.Jobs;
 
-/// <summary>Images of jobs, from the object store and into it.</summary>
+/// <summary>Reads job source images from the object store and writes job results to it.</summary>
 internal sealed class JobBytes(IObjectStore store, LeaseMetrics metrics, TimeProvider time)
 {
-    /// <summary>Reads stored bytes into a rented array.</summary>
-    /// <returns>Null when they are gone, or are not those that were stored.</returns>
-    /// <exception cref="IOException">The store cannot.</exception>
+    /// <summary>Reads a stored image into a pooled buffer.</summary>
+    /// <returns>Null if the object is missing or its length or hash does not match the job record.</returns>
+    /// <exception cref="IOException">The object store request failed.</exception>
     public async Task<RentedBytes?> ReadAsync(JobSource source, CancellationToken cancellationToken)
     {
         var start = time.GetTimestamp();
@@ -34,16 +34,16 @@ internal sealed class JobBytes(IObjectStore store, LeaseMetrics metrics, TimePro
         return null;
     }
 
-    /// <summary>Stores a result.</summary>
-    /// <param name="key">Of this attempt alone.</param>
-    /// <param name="image">Stays the caller's.</param>
-    /// <param name="cancellationToken">Abandons it; the object may still be stored.</param>
-    /// <exception cref="IOException">The store cannot.</exception>
+    /// <summary>Stores a result image.</summary>
+    /// <param name="key">The object key, which must be unique to this attempt.</param>
+    /// <param name="image">The image. The caller retains ownership.</param>
+    /// <param name="cancellationToken">Cancels the write. The object may still be stored.</param>
+    /// <exception cref="IOException">The object store request failed.</exception>
     public async Task<JobResult> WriteAsync(ObjectKey key, ConvertedImage image, CancellationToken cancellationToken)
     {
         var start = time.GetTimestamp();
 
-        // Exists: an earlier try of this very put, whose answer was lost.
+        // If the object already exists, an earlier attempt of this same write succeeded but its response was lost.
         await store.PutAsync(key, image.Bytes, PutMode.Create, cancellationToken);
         metrics.Delivered(time.GetElapsedTime(start));
         return new JobResult(
@@ -53,7 +53,7 @@ internal sealed class JobBytes(IObjectStore store, LeaseMetrics metrics, TimePro
         };
     }
 
-    /// <summary>Deletes what another outcome made useless.</summary>
+    /// <summary>Deletes the results of an attempt whose outcome is not used.</summary>
     public async Task DeleteAsync(IEnumerable<TransformOutcome> transforms, CancellationToken cancellationToken)
     {
         foreach (var transform in transforms)
@@ -65,7 +65,7 @@ internal sealed class JobBytes(IObjectStore store, LeaseMetrics metrics, TimePro
     private static string HashOf(ReadOnlySpan<byte> bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
 }
 
-/// <summary>Bytes in a rented array, given back when disposed.</summary>
+/// <summary>A pooled buffer that is returned to the pool when it is disposed.</summary>
 internal sealed class RentedBytes(int length) : IDisposable
 {
     private byte[] _array = ArrayPool<byte>.Shared.Rent(length);

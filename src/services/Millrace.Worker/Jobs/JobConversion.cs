@@ -10,20 +10,21 @@ using Millrace.Worker.Leases;
 namespace Millrace.Worker.Jobs;
 
 /// <summary>
-/// Has the transforms of one job made, one after the other, through the same kernels and under the same rules against
-/// poison as images whose callers wait. Results that need the same pixels of the decoder are made together, and all
-/// are stored before the next begin, so that no more than <see cref="SharedDecode.ResultsMax"/> are in memory.
+/// Runs the transforms of one job sequentially, using the same kernels and poison rules as synchronous requests.
+/// Transforms that can share a decode are converted together. Each group is stored before the next starts, so at most
+/// <see cref="SharedDecode.ResultsMax"/> results are in memory.
 /// </summary>
 internal sealed class JobConversion(
     KernelScheduler scheduler, PoisonDetector detector, KernelPlaces places, LocalWorker worker, JobBytes bytes,
     LeaseHealth health)
 {
-    /// <summary>Makes all of them.</summary>
-    /// <param name="job">What to do.</param>
-    /// <param name="place">Held while the job's bytes are here; left when it needs a quarantine kernel.</param>
-    /// <param name="wait">Ends waits; what a kernel holds is finished.</param>
-    /// <exception cref="IOException">The store cannot be read or written.</exception>
-    /// <exception cref="OperationCanceledException">Cancelled while it waited.</exception>
+    /// <summary>Runs all transforms of a job.</summary>
+    /// <param name="place">
+    /// The slot held while the job's source image is in memory. It is released if the job needs a quarantine kernel.
+    /// </param>
+    /// <param name="wait">Cancels waits. A conversion that is already running in a kernel is finished.</param>
+    /// <exception cref="IOException">The object store cannot be read or written.</exception>
+    /// <exception cref="OperationCanceledException">A wait was cancelled.</exception>
     public async Task<Made> ConvertAsync(JobAttempt job, LanePermit place, CancellationToken wait)
     {
         using var first = ImageOf(job, job.Record.Transforms[0], place, wait);
@@ -45,7 +46,7 @@ internal sealed class JobConversion(
         {
             if (made[number] is not null) continue;
 
-            // Disposed before the next one begins: there may be one quarantine kernel's place for all.
+            // Dispose each image before the next one starts, because there may be only one quarantine slot.
             using var image = number == 0 ? first : ImageOf(job, transforms[number], place, wait);
             var with = Together(job, sources.Header, left, number);
             image.FurtherCases = [.. with.Select(other => CaseOf(job, transforms[other]))];
@@ -66,13 +67,17 @@ internal sealed class JobConversion(
         return new Made(made!, null, "");
     }
 
-    /// <returns>Numbers of those that are made with one, of the same decode: nothing is held against them.</returns>
+    /// <summary>
+    /// Returns the indexes of the other transforms that can share this transform's decode and are not suspect.
+    /// </summary>
     private int[] Together(JobAttempt job, ImageHeader source, Transform?[] left, int number) => left[number] is null
         ? []
         : [.. SharedDecode.With(source, left, number)
             .Where(other => detector.Judge(CaseOf(job, job.Record.Transforms[other])) == PoisonVerdict.Clear)];
 
-    /// <summary>Whether a failure says nothing of the image, so that another attempt may succeed.</summary>
+    /// <summary>
+    /// Returns whether a failure was caused by the service rather than the image, so that a retry may succeed.
+    /// </summary>
     private static bool IsOurs(ConversionFailure? failure) => failure?.Kind() == FailureKind.Service;
 
     private async Task<ConversionOutcome?> ConvertAsync(
@@ -82,7 +87,7 @@ internal sealed class JobConversion(
         if (transform is not { Format: not OutputFormat.Auto })
         {
             return ConversionOutcome.Of(
-                ConversionFailure.TransformImpossible, "What is to be done with the image cannot be read.");
+                ConversionFailure.TransformImpossible, "The job's transform could not be parsed.");
         }
         var mark = transform.Watermark is { IsText: false } ? sources.Watermark?.Bytes ?? default : default;
         image.Request = new ConversionRequest(sources.Source.Bytes, transform, mark) { Further = further };
@@ -123,42 +128,41 @@ internal sealed class JobConversion(
     private static Made Gone(JobAttempt job)
     {
         var failure = new JobFailure(
-            ConversionFailure.SourceGone, "The stored image is not there any more, or is not what was stored.");
+            ConversionFailure.SourceGone, "The stored source image is missing or has been modified.");
         return new([.. job.Record.Transforms.Select(each => new TransformOutcome(each.Name, null, failure))], null, "");
     }
 
-    /// <summary>The job's bytes.</summary>
+    /// <summary>The job's source image and optional watermark, loaded into memory.</summary>
     private readonly record struct Sources(RentedBytes Source, ImageHeader Header, RentedBytes? Watermark);
 }
 
-/// <summary>One attempt at a job.</summary>
-/// <param name="Record">The job.</param>
-/// <param name="Ticket">As leased.</param>
-/// <param name="Attempt">Id of the attempt.</param>
-/// <param name="Claim">With the number of this start.</param>
+/// <summary>The state of one attempt to process a job.</summary>
+/// <param name="Attempt">The ID of the attempt.</param>
+/// <param name="Claim">The claim, whose start count includes this attempt.</param>
 /// <param name="Hold">
-/// Ends the work with its time; not with the worker's stop, as what a kernel has made is stored.
+/// Cancelled when the job's time limit elapses. It is not cancelled on worker shutdown, so that finished results are
+/// still stored.
 /// </param>
 internal sealed record JobAttempt(
     JobRecord Record, Ticket Ticket, Guid Attempt, JobClaim Claim, CancellationToken Hold)
 {
-    /// <summary>Stores the claim with its number.</summary>
+    /// <summary>Stores the claim with its updated start count.</summary>
     public required Func<JobClaim, Task> Count { get; init; }
 
-    /// <summary>Whether the claim that is stored has this start's number.</summary>
+    /// <summary>Whether the stored claim's start count includes this attempt.</summary>
     public bool IsCounted { get; set; }
 
-    /// <summary>Whether a kernel has held its image in this attempt.</summary>
+    /// <summary>Whether a kernel has received the job's image during this attempt.</summary>
     public bool Touched { get; set; }
 
-    /// <summary>Processor time that kernels have spent on it in this attempt.</summary>
+    /// <summary>The CPU time that kernels have spent on this attempt.</summary>
     public TimeSpan Processor { get; set; }
 
     /// <summary>
-    /// A kernel gets the image now: if this worker is lost from here on, the image may be why. What a lost worker had
-    /// merely in progress is to be blamed for nothing.
+    /// Counts the attempt just before a kernel receives the image. Only from this point on can the image be the cause
+    /// of a worker crash, so jobs that were merely waiting on a crashed worker do not lose an attempt.
     /// </summary>
-    /// <exception cref="IOException">The store cannot.</exception>
+    /// <exception cref="IOException">The object store request failed.</exception>
     public async Task StartAsync()
     {
         if (IsCounted) return;
@@ -167,10 +171,10 @@ internal sealed record JobAttempt(
     }
 }
 
-/// <summary>What came of an attempt: an outcome for each transform, or a fault of ours.</summary>
-/// <param name="Transforms">Of no use when there was a fault.</param>
-/// <param name="Failure">The fault; null when there was none.</param>
-/// <param name="Reason">One sentence for the caller.</param>
+/// <summary>The result of a job attempt: either an outcome for each transform, or a service failure.</summary>
+/// <param name="Transforms">The outcome of each transform. Empty after a service failure.</param>
+/// <param name="Failure">The service failure, or null if there was none.</param>
+/// <param name="Reason">An error message for the client.</param>
 internal sealed record Made(IReadOnlyList<TransformOutcome> Transforms, ConversionFailure? Failure, string Reason)
 {
     public static Made Fault(ConversionFailure failure, string reason = "") => new([], failure, reason);

@@ -10,9 +10,9 @@ using Millrace.Worker.Leases;
 namespace Millrace.Worker.Jobs;
 
 /// <summary>
-/// Takes one lease of a durable job from hand to its end: reads what is to be done from the object store, claims it,
-/// has it converted, and stores the one outcome. The ticket leaves the queue only when the outcome is stored and the
-/// webhook's ticket too. Safe for any number of threads.
+/// Processes the lease of a durable job: reads the job record from the object store, claims the job, converts the image
+/// and stores the single outcome. The ticket is completed only after both the outcome and the webhook ticket are
+/// stored. Thread-safe.
 /// </summary>
 internal sealed partial class JobHandler(
     JobObjects objects, JobBytes bytes, JobConversion conversion, KernelPlaces places,
@@ -20,21 +20,21 @@ internal sealed partial class JobHandler(
     Func<Guid> newId, ILogger<JobHandler> logger) : IDurableWork
 {
     private static readonly JobFailure Expired = new(
-        ConversionFailure.NotWorkedOn, "It expired before a worker had ended it.");
+        ConversionFailure.NotWorkedOn, "The job expired before a worker could finish it.");
 
     private static readonly TimeSpan ExcuseTimeout = TimeSpan.FromSeconds(5);
 
-    // Who used a processor for less of the time that a worker may hold a job had to wait for others.
+    // A timed-out job that used the CPU for less than this fraction of HoldTimeout was delayed by other work.
     private const double OwnShareMin = 0.75;
 
     private readonly JobOptions _options = options.Value;
 
-    // One of a limiter's places is kept free of slow work, and jobs are slow work.
+    // The limiter reserves one slot that slow work cannot use. Jobs are slow work, so one slot is added.
     private readonly LaneLimiter _held = new(options.Value.HeldMax + 1);
 
-    /// <summary>Works on a lease.</summary>
-    /// <param name="lease">Of the lane bulk.</param>
-    /// <param name="stopping">Gives it back unless a kernel holds its image.</param>
+    /// <summary>Processes a lease and returns how it should end.</summary>
+    /// <param name="lease">A lease from the bulk lane.</param>
+    /// <param name="stopping">Requeues the job, unless a kernel is already converting its image.</param>
     public async Task<LeaseEnd> EndAsync(ILease lease, CancellationToken stopping)
     {
         using var timeout = new CancellationTokenSource(_options.HoldTimeout, time);
@@ -52,7 +52,7 @@ internal sealed partial class JobHandler(
         catch (Exception exception) when (IsExpected(exception))
         {
             LogAgain(lease.Ticket.Id, lease.Deliveries, exception);
-            // What cannot be read is not made new again and again: a broker parks it.
+            // A corrupted job keeps its ticket instead of getting a new one, so that it is eventually dead-lettered.
             var again = exception is ObjectStoreException { Fault: ObjectStoreFault.Broken }
                 ? followUps.Later(lease.Deliveries)
                 : await followUps.AgainAsync(lease, lease.Deliveries, stopping);
@@ -60,7 +60,7 @@ internal sealed partial class JobHandler(
         }
     }
 
-    // What waits for the store needs no ordinary kernel: another ticket may be leased meanwhile.
+    // A job that is waiting for the object store does not need a kernel, so another ticket can be leased meanwhile.
     private async Task<LeaseEnd> CountedAsync(
         ILease lease, LanePermit place, CancellationToken hold, CancellationToken wait)
     {
@@ -82,12 +82,13 @@ internal sealed partial class JobHandler(
         if (await objects.RecordAsync(tenant, id, wait) is not { } record) return Unaccepted(id);
         var (claim, isFirst) = await ClaimAsync(record, wait);
 
-        // One that nobody had begun may have been given up by a sweep at most, which its end finds.
+        // On the first claim, only a cleanup sweep can have stored an outcome. That case is detected when this attempt
+        // stores its own outcome.
         if (!isFirst && await objects.OutcomeAsync(tenant, id, wait) is { } known)
             return await CloseAsync(record, known, LeaseOutcome.Taken, hold);
         if (claim.By == JobClaimant.Caller) return await CancelAsync(record, hold);
 
-        // Nobody could fetch what were made of it.
+        // The job has expired, so the client could no longer download its results.
         if (record.IsOver(time.GetUtcNow()))
             return await GiveUpAsync(record, claim with { Starts = claim.Starts - 1 }, Expired, hold);
         if (claim.Starts > _options.StartsMax) return await GiveUpAsync(record, claim, NeverEnded(claim), hold);
@@ -110,27 +111,29 @@ internal sealed partial class JobHandler(
         }
     }
 
-    // A job that nobody could end within the time is tried no more often than one that kills its workers.
+    // A job that uses up its time limit by itself consumes an attempt, just like a job that crashes its worker.
     private bool IsTooLong(JobAttempt job) =>
         job.Hold.IsCancellationRequested && job.Processor >= OwnShareMin * _options.HoldTimeout;
 
     /// <summary>
-    /// Claims a job. One that was begun before is another start of it, which is stored when a kernel gets its image.
+    /// Claims a job. If the job was claimed before, the incremented start count is stored only when a kernel receives
+    /// the image.
     /// </summary>
-    /// <returns>The claim with this start, and whether it is the first that was ever made.</returns>
+    /// <returns>The claim including this start, and whether it is the job's first claim.</returns>
     private async Task<(JobClaim Claim, bool IsFirst)> ClaimAsync(JobRecord record, CancellationToken wait)
     {
         var mine = new JobClaim(record.Id, JobClaimant.Worker, self.Name, time.GetUtcNow(), 1);
         var held = await objects.ClaimAsync(record.Tenant, mine, wait);
 
-        // One that was there before may be this put's own, whose answer was lost: it is equal then, to the tick.
+        // An existing claim may come from this same write if the response was lost. The claims are then identical,
+        // including the timestamp.
         if (held == mine) return (mine, true);
         return (held.By == JobClaimant.Caller ? held : mine with { Starts = held.Starts + 1 }, false);
     }
 
     /// <summary>
-    /// Takes back the count of a start that ended by no fault of the job's: a machine that is too busy, a store that is
-    /// away and a worker that stops use up none of its tries. Counted remains where nobody lived to say so.
+    /// Reverts the start count after a failure that the job did not cause. An overloaded machine, an unavailable store
+    /// or a worker shutdown therefore does not consume an attempt. If the worker crashes, the attempt remains counted.
     /// </summary>
     private async Task ExcuseAsync(JobAttempt job)
     {
@@ -172,7 +175,8 @@ internal sealed partial class JobHandler(
         return await CloseAsync(job.Record, held, LeaseOutcome.Taken, job.Hold);
     }
 
-    // The job has lost nothing but time: what ends it if this goes on is a sweep, after Edge:Jobs:OrphanAge.
+    // A service failure only delays the job. If the failures persist, the cleanup sweep ends the job after
+    // Edge:Jobs:OrphanAge.
     private async Task<LeaseEnd> FaultAsync(
         ILease lease, JobAttempt job, ConversionFailure failure, CancellationToken wait)
     {
@@ -203,14 +207,15 @@ internal sealed partial class JobHandler(
     }
 
     /// <summary>
-    /// The outcome is stored, by whomever. Whoever finds it so sees to usage and webhook: the one who stored it may
-    /// have died before. A second record, and a second ticket, have the same id, and are told apart by that.
+    /// Records usage and enqueues the webhook for a job whose outcome is stored. Every worker that finds the outcome
+    /// does this, because the worker that stored it may have crashed. Duplicate usage records and webhook tickets are
+    /// recognized by their IDs.
     /// </summary>
     private async Task<LeaseEnd> CloseAsync(
         JobRecord record, JobOutcome held, LeaseOutcome outcome, CancellationToken hold)
     {
         if (!usage.Record(UsageOfJob.Of(record, held)))
-            throw new IOException("The job's usage cannot be written down.");
+            throw new IOException("The job's usage could not be recorded.");
         if (record.Webhook is not null) await followUps.TellAsync(record, hold);
         return LeaseEnd.Complete(outcome);
     }
@@ -226,7 +231,7 @@ internal sealed partial class JobHandler(
 
     private static JobFailure NeverEnded(JobClaim claim) => new(
         ConversionFailure.NotWorkedOn,
-        FormattableString.Invariant($"Workers began it {claim.Starts - 1} times, and none ended it."));
+        FormattableString.Invariant($"The job was started {claim.Starts - 1} times but never finished."));
 
     private static LeaseOutcome EndOf(IReadOnlyList<TransformOutcome> transforms)
     {
@@ -237,27 +242,27 @@ internal sealed partial class JobHandler(
     }
 
     [LoggerMessage(2050, LogLevel.Warning,
-        "Job {Job} cannot be worked on now and is given back, delivery {Deliveries}: the store or the queue failed")]
+        "Requeued job {Job} on delivery {Deliveries} because the object store or the queue failed")]
     private partial void LogAgain(Guid job, int deliveries, Exception exception);
 
-    [LoggerMessage(2051, LogLevel.Debug, "Job {Job} had an outcome before; this attempt's results are deleted")]
+    [LoggerMessage(2051, LogLevel.Debug, "Job {Job} already has an outcome; deleting the results of this attempt")]
     private partial void LogSecond(Guid job);
 
     [LoggerMessage(2052, LogLevel.Warning,
-        "Job {Job} met a fault of ours, {Failure}, in delivery {Deliveries}: it comes again, and no try is used up")]
+        "Job {Job} hit the service failure {Failure} on delivery {Deliveries}; retrying without counting the attempt")]
     private partial void LogFault(Guid job, ConversionFailure failure, int deliveries);
 
     [LoggerMessage(2055, LogLevel.Warning,
-        "The store did not take back start {Start} of job {Job}, which a fault of ours ended: it counts as a try")]
+        "Could not revert the start count {Start} of job {Job} after a service failure; the attempt is counted")]
     private partial void LogNotExcused(Guid job, int start, Exception exception);
 
-    [LoggerMessage(2053, LogLevel.Error, "Job {Job} is given up after {Starts} starts: {Failure}")]
+    [LoggerMessage(2053, LogLevel.Error, "Job {Job} failed permanently after {Starts} attempts: {Failure}")]
     private partial void LogGivenUp(Guid job, int starts, ConversionFailure failure);
 
-    [LoggerMessage(2056, LogLevel.Information, "Job {Job} has expired before a worker had ended it")]
+    [LoggerMessage(2056, LogLevel.Information, "Job {Job} expired before a worker could finish it")]
     private partial void LogExpired(Guid job);
 
     [LoggerMessage(2054, LogLevel.Information,
-        "The ticket of job {Job} has no job: it was never accepted, or is swept")]
+        "Dropped the ticket for job {Job} because the job was never accepted or has been deleted")]
     private partial void LogUnaccepted(Guid job);
 }

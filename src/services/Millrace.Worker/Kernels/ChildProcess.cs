@@ -5,12 +5,12 @@ using System.Text;
 
 namespace Millrace.Worker.Kernels;
 
-/// <summary>How a child ended.</summary>
-/// <param name="Signal">The signal that killed it; 0 when it exited by itself.</param>
-/// <param name="Code">Its exit code; 0 when a signal killed it.</param>
+/// <summary>The exit status of a child process.</summary>
+/// <param name="Signal">The signal that terminated the process, or 0 if it exited normally.</param>
+/// <param name="Code">The exit code, or 0 if a signal terminated the process.</param>
 internal readonly record struct ChildExit(int Signal, int Code)
 {
-    /// <summary>From waitpid's status word.</summary>
+    /// <summary>Decodes the status returned by <c>waitpid</c>.</summary>
     public static ChildExit FromStatus(int status) =>
         (status & 0x7F) == 0 ? new ChildExit(0, (status >> 8) & 0xFF) : new ChildExit(status & 0x7F, 0);
 
@@ -18,16 +18,16 @@ internal readonly record struct ChildExit(int Signal, int Code)
 }
 
 /// <summary>
-/// A child with exactly three descriptors: a socket as stdin, nothing as stdout, a socket as stderr. Its environment is
-/// the one given and nothing else.
+/// A child process with exactly three file descriptors: stdin and stderr are sockets, and stdout is <c>/dev/null</c>.
+/// The process receives only the specified environment variables.
 /// </summary>
 internal sealed class ChildProcess
 {
     private const int WriteOnly = 1;
 
     /// <summary>
-    /// Asked for; the system gives twice its net.core.wmem_max at most. A whole photograph then goes over at once, and
-    /// the kernel need not wait for this process between its pieces.
+    /// The requested send buffer size. Linux grants at most twice <c>net.core.wmem_max</c>. A large buffer lets a
+    /// typical photo be sent in one write, so the kernel does not wait for the worker between chunks.
     /// </summary>
     private const int SendBufferBytes = 1024 * 1024;
 
@@ -43,18 +43,16 @@ internal sealed class ChildProcess
 
     public int ProcessId { get; }
 
-    /// <summary>Our end of the socket that is its stdin.</summary>
+    /// <summary>The parent's end of the child's stdin socket.</summary>
     public Socket Frames { get; }
 
     /// <summary>
-    /// Our end of the socket that is its stderr: a socket and not a pipe, as a pipe's read would hold a thread.
+    /// The parent's end of the child's stderr socket. A pipe is not used because reading from one would block a thread.
     /// </summary>
     public Socket Errors { get; }
 
     /// <summary>Starts a program.</summary>
-    /// <exception cref="Win32Exception">
-    /// The system cannot start it; nothing was started and nothing is left open.
-    /// </exception>
+    /// <exception cref="Win32Exception">The program cannot be started. No descriptors are left open.</exception>
     public static ChildProcess Start(string path, IReadOnlyList<string> arguments, IReadOnlyList<string> environment)
     {
         var frames = Pair();
@@ -80,7 +78,7 @@ internal sealed class ChildProcess
     }
 
     /// <summary>
-    /// Sends SIGKILL; does nothing once it was reaped, as its number may be another process's by then.
+    /// Sends SIGKILL. Does nothing after the process has been reaped, because its process ID may have been reused.
     /// </summary>
     public void Kill()
     {
@@ -90,7 +88,7 @@ internal sealed class ChildProcess
         }
     }
 
-    /// <summary>Its exit, once it is dead; null while it lives.</summary>
+    /// <summary>Reaps the process and returns its exit status, or returns null if it is still running.</summary>
     public ChildExit? TryReap()
     {
         lock (_lock)
@@ -114,8 +112,8 @@ internal sealed class ChildProcess
         var environmentBlock = Block(environment);
         try
         {
-            // .NET ignores SIGPIPE and blocks nothing, but a child inherits whatever was ignored or blocked.
-            // Its own process group, or Ctrl-C at a terminal would kill it before the service has drained.
+            // Reset signal dispositions and the signal mask, which a child would inherit (.NET ignores SIGPIPE). Use a
+            // new process group, so that Ctrl+C in a terminal does not kill the child before the service has drained.
             _ = Posix.posix_spawnattr_setflags(
                 attributes, Posix.SpawnSetGroup | Posix.SpawnSetSignalDefault | Posix.SpawnSetSignalMask);
             _ = Posix.sigfillset(signals);

@@ -5,11 +5,12 @@ using RabbitMQ.Client.Exceptions;
 
 namespace Millrace.Queue.Rabbit.Health;
 
-/// <summary>Looks at one cell's queues again and again, each time within a limit, and tells what it saw last.</summary>
+/// <summary>Polls the queues of one cell, with a timeout on each poll, and reports their latest state.</summary>
 internal sealed class CellMonitor(int cell, RabbitBroker broker, RabbitQueueOptions options, TimeProvider time)
     : IAsyncDisposable
 {
-    // Looks that fail one after the other before the cell counts as unhealthy: one may meet a node that dies.
+    // Number of consecutive failed polls after which the cell is unhealthy. A single failure may only mean that one
+    // node went down.
     private const int FailuresMax = 2;
 
     private readonly LaneMonitor[] _lanes =
@@ -19,22 +20,23 @@ internal sealed class CellMonitor(int cell, RabbitBroker broker, RabbitQueueOpti
     private int _turn;
     private IChannel? _channel;
 
-    /// <summary>What is known of one of its queues, and told what publishing and leasing see of it.</summary>
+    /// <summary>Returns the monitor for a lane's queue. Publishers and consumers also report to this monitor.</summary>
     public LaneMonitor Of(Lane lane) => _lanes[(int)lane];
 
-    /// <summary>As lately seen.</summary>
+    /// <summary>Returns the most recently observed health of the cell.</summary>
     public CellHealth Health()
     {
         var reason = broker.Unavailable
-            ?? (Array.Exists(_lanes, lane => lane.IsLate) ? "Its queues confirm too late; they may have no leader."
-                : _failures >= FailuresMax ? "Its queues do not answer in time; they may have no leader."
+            ?? (Array.Exists(_lanes, lane => lane.IsLate)
+                ? "Publisher confirms from the cell's queues are timing out. The queues may have no leader."
+                : _failures >= FailuresMax ? "The cell's queues are not responding. They may have no leader."
                 : "");
         return new CellHealth(
             cell, reason.Length == 0, reason,
             [.. Lanes.All.Select(lane => new LaneHealth(lane, Of(lane).Depth, Of(lane).Waited))]);
     }
 
-    /// <summary>Looks until cancelled.</summary>
+    /// <summary>Polls the queues until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         while (!cancellationToken.IsCancellationRequested)
@@ -46,12 +48,11 @@ internal sealed class CellMonitor(int cell, RabbitBroker broker, RabbitQueueOpti
             }
             catch (OperationCanceledException)
             {
-                // The queue is being closed.
+                // The job queue is shutting down.
             }
         }
     }
 
-    /// <summary>Closes its channel.</summary>
     public ValueTask DisposeAsync() => DropChannelAsync();
 
     private async Task LookAsync(CancellationToken cancellationToken)
@@ -70,7 +71,7 @@ internal sealed class CellMonitor(int cell, RabbitBroker broker, RabbitQueueOpti
             or ObjectDisposedException or InvalidOperationException or QueueDiffersException)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            // An answer that comes later would be taken for that to the next question: not this channel again.
+            // Discard the channel, because a late reply would be mistaken for the reply to the next request.
             _failures++;
             _turn++;
             await DropChannelAsync();
@@ -85,7 +86,7 @@ internal sealed class CellMonitor(int cell, RabbitBroker broker, RabbitQueueOpti
         }
         catch (OperationInterruptedException exception) when (QueueDeclaration.IsMissing(exception))
         {
-            // Edges avoid an unhealthy cell, so no publish would declare it.
+            // Edges do not publish to an unhealthy cell, so no publisher would redeclare the queue.
             var node = await broker.ToConsumeAsync(cell + _turn, cancellationToken);
             await broker.DeclareAgainAsync(queue, node, cancellationToken);
             throw;
@@ -103,7 +104,7 @@ internal sealed class CellMonitor(int cell, RabbitBroker broker, RabbitQueueOpti
         }
         catch (Exception exception) when (exception is TimeoutException or RabbitMQClientException or IOException)
         {
-            // It ends with its connection.
+            // The channel will be closed together with its connection.
         }
     }
 }

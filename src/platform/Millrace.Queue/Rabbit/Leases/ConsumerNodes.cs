@@ -1,22 +1,23 @@
 namespace Millrace.Queue.Rabbit.Leases;
 
 /// <summary>
-/// Which node a queue's consumer goes to: on to the next after each loss, and past those that seem to swallow what
-/// they should hand out. A node does when its own copy of the queue is dead: the leader leaves the sending to it. Safe
-/// for any number of threads.
+/// Selects the node that a queue's consumer connects to. The consumer moves to the next node after each failure and
+/// skips nodes that appear to drop deliveries. A node drops deliveries when its local replica of the quorum queue is
+/// down, because the leader delegates delivery to that replica. Thread-safe.
 /// </summary>
-/// <typeparam name="T">Stands for one connect to a node: a node that has reconnected is trusted again.</typeparam>
-/// <param name="first">Where to begin, at least 0.</param>
-/// <param name="time">Of doubts.</param>
+/// <typeparam name="T">
+/// Identifies one connection to a node, so that a node is trusted again after a reconnect.
+/// </typeparam>
+/// <param name="first">The zero-based index of the first node to try.</param>
 internal sealed class ConsumerNodes<T>(int first, TimeProvider time)
     where T : class
 {
-    /// <summary>How long a node is skipped. Then its copy may have been repaired.</summary>
+    /// <summary>How long a suspect node is skipped. Its replica may have recovered after this time.</summary>
     public static readonly TimeSpan DoubtFor = TimeSpan.FromMinutes(10);
 
     /// <summary>
-    /// What was swallowed is handed out again when the consumer's channel is closed; for so long a ticket that comes as
-    /// such is taken for it.
+    /// Closing a consumer's channel requeues any dropped deliveries. A redelivery that arrives within this time after
+    /// switching nodes is taken as evidence that the previous node dropped it.
     /// </summary>
     public static readonly TimeSpan ReturnLimit = TimeSpan.FromSeconds(2);
 
@@ -25,7 +26,7 @@ internal sealed class ConsumerNodes<T>(int first, TimeProvider time)
     private int _turn = first;
     private (T Node, long At)? _left;
 
-    /// <summary>Where to begin looking for a node.</summary>
+    /// <summary>The index at which the search for a node starts.</summary>
     public int Turn
     {
         get
@@ -34,7 +35,7 @@ internal sealed class ConsumerNodes<T>(int first, TimeProvider time)
         }
     }
 
-    /// <summary>Whether a node is to be passed over while there is another.</summary>
+    /// <summary>Returns whether a node should be skipped as long as another node is available.</summary>
     public bool IsDoubted(T node)
     {
         lock (_lock)
@@ -44,15 +45,16 @@ internal sealed class ConsumerNodes<T>(int first, TimeProvider time)
         }
     }
 
-    /// <summary>The consumer was lost, or could not be made.</summary>
+    /// <summary>Advances to the next node after the consumer was lost or could not subscribe.</summary>
     public void Lose()
     {
         lock (_lock) _turn++;
     }
 
-    /// <summary>The consumer goes, as nothing comes from a node.</summary>
-    /// <param name="node">Which.</param>
-    /// <param name="isProven">Whether tickets waited all the time, so that it should have handed out some.</param>
+    /// <summary>Advances to the next node because the given node has stopped delivering messages.</summary>
+    /// <param name="isProven">
+    /// Whether the queue had ready messages the whole time, which proves that the node should have delivered some.
+    /// </param>
     public void Leave(T node, bool isProven)
     {
         lock (_lock)
@@ -63,9 +65,8 @@ internal sealed class ConsumerNodes<T>(int first, TimeProvider time)
         }
     }
 
-    /// <summary>A ticket came from a node.</summary>
-    /// <param name="node">Which.</param>
-    /// <param name="isAgain">Whether it had been handed out before.</param>
+    /// <summary>Records a delivery from a node.</summary>
+    /// <param name="isAgain">Whether the message is a redelivery.</param>
     public void Came(T node, bool isAgain)
     {
         lock (_lock)

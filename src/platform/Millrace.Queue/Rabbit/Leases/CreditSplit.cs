@@ -1,18 +1,16 @@
 namespace Millrace.Queue.Rabbit.Leases;
 
 /// <summary>
-/// How a worker's credit for a lane is spread over the cells: those in which tickets waited lately share it, each of
-/// the
-/// others gets 1, so that it can give what comes. Pure.
+/// Divides a worker's lease credit for one lane into prefetch counts per cell. Cells with a recent backlog share the
+/// credit. Every other cell gets a prefetch count of 1, so that new messages are still delivered.
 /// </summary>
 internal static class CreditSplit
 {
-    /// <summary>The prefetch of a cell's consumer, at least 1.</summary>
-    /// <param name="credit">For the lane, at least 1.</param>
-    /// <param name="isBusy">By cell, whether tickets waited in it lately. When in none, all share.</param>
-    /// <param name="cell">Whose.</param>
+    /// <summary>Returns the prefetch count for a cell's consumer, at least 1.</summary>
+    /// <param name="credit">The credit for the lane, at least 1.</param>
+    /// <param name="isBusy">Whether each cell had a recent backlog. If no cell did, all cells share the credit.</param>
     /// <param name="offset">
-    /// At least 0; differs from worker to worker, so that what does not divide is not always the first's.
+    /// A non-negative value that differs between workers, so that the remainder does not always go to the first cell.
     /// </param>
     public static ushort Of(int credit, ReadOnlySpan<bool> isBusy, int cell, int offset)
     {

@@ -4,30 +4,31 @@ using Millrace.Queue.Rabbit.Links;
 namespace Millrace.Queue.Rabbit.Leases;
 
 /// <summary>
-/// Keeps a subscription to one queue: made again on another node after every loss, and made again when the prefetch
-/// should be another. Workers begin on different nodes: one that hangs takes not all consumers of a queue with it. One
-/// that nothing comes to goes on to another node, too: what it was given there and never got is handed out again.
+/// Maintains a consumer on one queue. It resubscribes on another node after each failure, and resubscribes when the
+/// prefetch count must change. Workers start on different nodes, so that one unresponsive node does not stall all
+/// consumers of a queue. A consumer that receives no deliveries also switches nodes, which requeues any messages that
+/// were assigned to the consumer but never arrived.
 /// </summary>
 internal sealed partial class LaneConsumer(
     string queue, int firstNode, RabbitBroker broker, RabbitQueueOptions options, LeaseDispatcher dispatcher,
     OpenSubscriptions open, Func<ushort> prefetch, LaneMonitor monitor,
     Func<LaneSubscription, LaneDelivery, Task> arrived, TimeProvider time, ILogger logger)
 {
-    /// <summary>How often the prefetch is compared with what it should be.</summary>
+    /// <summary>The interval at which the prefetch count is compared with its target.</summary>
     public static readonly TimeSpan Look = TimeSpan.FromMilliseconds(250);
 
     /// <summary>
-    /// How long a consumer that may have more gets nothing, while tickets wait at every look, until its node is taken
-    /// for one that swallows them.
+    /// A node is considered stalled if it delivers nothing for this long although the consumer has prefetch capacity
+    /// and every poll finds ready messages.
     /// </summary>
     public static readonly TimeSpan DeafAfter = TimeSpan.FromSeconds(3);
 
     private readonly ConsumerNodes<NodeSession> _nodes = new(firstNode, time);
 
-    // A queue whose leader hangs lets a subscriber wait for longer than the next leader needs.
+    // If the queue leader hangs, basic.consume can block for longer than the election of a new leader takes.
     private TimeSpan SubscribeLimit => options.ConfirmTimeout * 2;
 
-    /// <summary>Consumes until cancelled; what was not handed out then goes back.</summary>
+    /// <summary>Consumes until cancelled, then requeues the deliveries that were not leased.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         while (!cancellationToken.IsCancellationRequested)
@@ -65,7 +66,7 @@ internal sealed partial class LaneConsumer(
     private bool IsSilent(LaneSubscription subscription) =>
         subscription.Silence > options.SilenceMax || IsDeaf(subscription);
 
-    // A broker hands out what waits to whoever may have more.
+    // A healthy broker always delivers ready messages to a consumer that has prefetch capacity.
     private bool IsDeaf(LaneSubscription subscription) =>
         subscription.Silence > DeafAfter && monitor.HasTicketsFor > DeafAfter;
 
@@ -112,7 +113,8 @@ internal sealed partial class LaneConsumer(
         }
     }
 
-    // What waits at the dispatcher goes back where others are nearer to it; where more may come, it stays.
+    // Buffered deliveries are requeued when the consumer switches nodes, stops or lowers its prefetch count, because
+    // other workers can process them sooner. They stay buffered when the prefetch count increases.
     private async Task RetireAsync(LaneSubscription subscription, ushort had, bool isOver)
     {
         var leaves = !isOver && IsSilent(subscription);
@@ -134,18 +136,19 @@ internal sealed partial class LaneConsumer(
         }
         catch (OperationCanceledException)
         {
-            // The caller looks at its token.
+            // The caller checks the cancellation token.
         }
     }
 
-    [LoggerMessage(4110, LogLevel.Information, "The consumer of {Queue} was lost: {Reason}; going to another node")]
+    [LoggerMessage(4110, LogLevel.Information,
+        "The consumer on queue {Queue} was lost: {Reason}; switching to another node")]
     private partial void LogLost(string queue, string reason);
 
     [LoggerMessage(4113, LogLevel.Warning,
-        "Node {Node} hands out nothing of {Queue}, in which {Depth} tickets wait: its copy of the queue may be dead "
-        + "(rabbitmqctl list_queues name online members). Consuming over another node")]
+        "Node {Node} is not delivering from queue {Queue}, which has {Depth} ready messages. The node's replica may "
+        + "be down (check with 'rabbitmqctl list_queues name online members'). Switching to another node")]
     private partial void LogDeaf(string queue, string node, long depth);
 
-    [LoggerMessage(4111, LogLevel.Information, "The consumer of {Queue} could not subscribe: {Reason}; trying on")]
+    [LoggerMessage(4111, LogLevel.Information, "Could not subscribe to queue {Queue}: {Reason}; retrying")]
     private partial void LogFailed(string queue, string reason);
 }

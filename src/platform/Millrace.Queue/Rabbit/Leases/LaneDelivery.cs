@@ -2,17 +2,17 @@ using RabbitMQ.Client;
 
 namespace Millrace.Queue.Rabbit.Leases;
 
-/// <summary>What a broker handed out, still to be read.</summary>
-/// <param name="Number">Its delivery tag on its channel.</param>
-/// <param name="Deliveries">How many times it has been handed out, this one included.</param>
-/// <param name="Id">The message's id; null when it has none.</param>
-/// <param name="Body">Valid while it is being handled.</param>
+/// <summary>A message delivered by the broker that has not been deserialized yet.</summary>
+/// <param name="Number">The delivery tag, which is scoped to the channel.</param>
+/// <param name="Deliveries">The number of times the message has been delivered, including this delivery.</param>
+/// <param name="Id">The message ID, or null if there is none.</param>
+/// <param name="Body">The message body. Valid only until the delivery handler returns.</param>
 internal readonly record struct LaneDelivery(ulong Number, int Deliveries, string? Id, ReadOnlyMemory<byte> Body)
 {
-    // From RabbitMQ 4.3 on a message that was given back counts in the second alone.
+    // In RabbitMQ 4.3 and later, a message requeued with basic.nack increments only x-acquired-count.
     private static readonly string[] CountHeaders = ["x-delivery-count", "x-acquired-count"];
 
-    /// <summary>From what the client gives.</summary>
+    /// <summary>Creates a delivery from the arguments of the client library's delivery callback.</summary>
     public static LaneDelivery Of(
         ulong number, bool isRedelivered, IReadOnlyBasicProperties properties, ReadOnlyMemory<byte> body)
     {

@@ -5,8 +5,8 @@ using RabbitMQ.Client.Exceptions;
 namespace Millrace.Queue.Rabbit.Leases;
 
 /// <summary>
-/// One consumer on a channel of its own, with a prefetch that never changes: another prefetch is another subscription,
-/// and the one before it lives until what it handed out is settled.
+/// One consumer on a dedicated channel, with a fixed prefetch count. Changing the prefetch count requires a new
+/// subscription. The old subscription stays open until all its deliveries are acknowledged or requeued.
 /// </summary>
 internal sealed class LaneSubscription : IAsyncDisposable
 {
@@ -34,26 +34,26 @@ internal sealed class LaneSubscription : IAsyncDisposable
         channel.ChannelShutdownAsync += (_, shutdown) => LoseAsync(shutdown.ReplyText);
     }
 
-    /// <summary>Ends with the reason when the broker took the consumer or the channel away.</summary>
+    /// <summary>Completes with the reason when the broker cancels the consumer or the channel closes.</summary>
     public Task<string> Lost => _lost.Task;
 
-    /// <summary>Over which node it goes.</summary>
+    /// <summary>The node that the consumer is connected to.</summary>
     public NodeSession Node { get; }
 
-    /// <summary>Whether it has all that it may have, so that more may wait behind.</summary>
+    /// <summary>
+    /// Whether the unacknowledged deliveries have reached the prefetch count, so more messages may be waiting in the
+    /// queue.
+    /// </summary>
     public bool IsFull => Volatile.Read(ref _unsettled) >= _prefetch;
 
-    /// <summary>How long nothing has come although it may have more; zero while it has all that it may have.</summary>
+    /// <summary>
+    /// The time since the last delivery or acknowledgement. Zero while the prefetch limit is reached.
+    /// </summary>
     public TimeSpan Silence => IsFull ? TimeSpan.Zero : _time.GetElapsedTime(Volatile.Read(ref _lastMove));
 
-    /// <summary>Subscribes.</summary>
-    /// <param name="node">Where.</param>
-    /// <param name="queue">To what.</param>
-    /// <param name="prefetch">Unsettled deliveries that it may have.</param>
-    /// <param name="arrived">Handles a delivery; the next waits for it.</param>
-    /// <param name="options">Limits.</param>
-    /// <param name="time">Of waits.</param>
-    /// <param name="cancellationToken">Ends the try.</param>
+    /// <summary>Opens a channel and starts consuming from a queue.</summary>
+    /// <param name="prefetch">Maximum number of unacknowledged deliveries.</param>
+    /// <param name="arrived">The delivery handler. Deliveries are handled one at a time.</param>
     public static async Task<LaneSubscription> OpenAsync(
         NodeSession node, string queue, ushort prefetch, Func<LaneSubscription, LaneDelivery, Task> arrived,
         RabbitQueueOptions options, TimeProvider time, CancellationToken cancellationToken)
@@ -74,16 +74,20 @@ internal sealed class LaneSubscription : IAsyncDisposable
         }
     }
 
-    /// <summary>Takes a message out of its queue; false when its channel is lost.</summary>
+    /// <summary>Acknowledges a delivery (basic.ack). Returns false if the channel was lost.</summary>
     public ValueTask<bool> TakeOutAsync(ulong number) =>
         SettleAsync(stop => _channel.BasicAckAsync(number, multiple: false, stop));
 
-    /// <summary>Gives a message back; false when the broker has done so already.</summary>
+    /// <summary>
+    /// Requeues a delivery (basic.nack). Returns false if the channel was lost, in which case the broker requeues the
+    /// message itself.
+    /// </summary>
     public ValueTask<bool> GiveBackAsync(ulong number) =>
         SettleAsync(stop => _channel.BasicNackAsync(number, multiple: false, requeue: true, stop));
 
     /// <summary>
-    /// Takes no more; when this returns, all that came has been handled. What is unsettled may be settled still.
+    /// Cancels the consumer and waits until all received deliveries have been handled. Outstanding deliveries can still
+    /// be acknowledged or requeued afterwards.
     /// </summary>
     public async Task RetireAsync()
     {
@@ -92,7 +96,8 @@ internal sealed class LaneSubscription : IAsyncDisposable
         {
             using var limit = new CancellationTokenSource(_callLimit, _time);
             await _channel.BasicCancelAsync(_tag, noWait: false, limit.Token);
-            // The answer overtakes deliveries that still wait for their handler; this comes after them.
+            // BasicCancelAsync can return while deliveries are still queued for the handler. The cancel-ok callback
+            // runs after those deliveries.
             await Task.WhenAny(_cancelled.Task, _lost.Task).WaitAsync(limit.Token);
         }
         catch (Exception exception) when (IsLoss(exception))
@@ -102,10 +107,12 @@ internal sealed class LaneSubscription : IAsyncDisposable
         if (Volatile.Read(ref _unsettled) == 0) _idle.TrySetResult();
     }
 
-    /// <summary>Ends when a retired subscription has nothing unsettled, or is lost.</summary>
+    /// <summary>
+    /// Completes when the subscription is lost, or is cancelled and has no unacknowledged deliveries.
+    /// </summary>
     public Task WhenIdleAsync() => Task.WhenAny(_idle.Task, _lost.Task);
 
-    /// <summary>Closes the channel: what is unsettled is handed out again.</summary>
+    /// <summary>Closes the channel, which requeues all unacknowledged deliveries.</summary>
     public async ValueTask DisposeAsync()
     {
         await LoseAsync("closed");
@@ -117,7 +124,7 @@ internal sealed class LaneSubscription : IAsyncDisposable
         }
         catch (Exception exception) when (IsLoss(exception))
         {
-            // The broker gives back what was over it when it notices.
+            // The broker requeues the unacknowledged deliveries when it detects the lost channel.
         }
     }
 
@@ -173,7 +180,7 @@ internal sealed class LaneSubscription : IAsyncDisposable
             return Task.CompletedTask;
         }
 
-        // The broker cancels when the queue is deleted or its leader is lost.
+        // The broker cancels the consumer when the queue is deleted or loses its leader.
         public override Task HandleBasicCancelAsync(string consumerTag, CancellationToken cancellationToken) =>
             subscription.LoseAsync("the broker cancelled the consumer");
     }

@@ -3,16 +3,16 @@ using Millrace.Core.Tickets;
 namespace Millrace.Queue.Rabbit.Leases;
 
 /// <summary>
-/// Where what the broker handed out waits until the worker takes it: lanes in their turns, the cells of a lane one
-/// after the other, within the worker's credit.
+/// Buffers prefetched deliveries until the worker leases them, within the worker's credit. Lanes are selected by
+/// <see cref="LaneScheduler"/>, and the cells of a lane are served round-robin.
 /// </summary>
-/// <param name="cells">How many there are.</param>
-/// <param name="keepsPlace">Whether one place is kept free of slow work.</param>
-/// <param name="time">Of waits.</param>
+/// <param name="cells">The number of cells.</param>
+/// <param name="keepsPlace">Whether one slot is reserved for interactive work.</param>
 internal sealed class LeaseDispatcher(int cells, bool keepsPlace, TimeProvider time)
 {
-    // So long slow work is not begun in the place of a quick ticket on its way: twice what the way took lately, within
-    // these. A worker that waits in vain has lost no more.
+    // Bounds of the grace period during which slow work is held back because an interactive ticket may be in transit
+    // from the broker. The period is about twice the recent delivery latency. If no ticket arrives, the worker loses at
+    // most this much time.
     private static readonly TimeSpan GraceMin = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan GraceMax = TimeSpan.FromMilliseconds(50);
 
@@ -27,7 +27,7 @@ internal sealed class LeaseDispatcher(int cells, bool keepsPlace, TimeProvider t
     private long? _lastOfFull;
     private bool _isOnItsWay;
 
-    /// <summary>Lays down what came.</summary>
+    /// <summary>Adds a delivery to the buffer.</summary>
     public void Add(int cell, RabbitLease lease)
     {
         lock (_lock)
@@ -38,8 +38,8 @@ internal sealed class LeaseDispatcher(int cells, bool keepsPlace, TimeProvider t
         }
     }
 
-    /// <summary>The next ticket for the worker; null when it holds enough or nothing may be taken.</summary>
-    /// <param name="places">Its credit.</param>
+    /// <summary>Takes the next lease. Returns null if the credit is exhausted or no ticket is eligible.</summary>
+    /// <param name="places">The worker's current credit.</param>
     public RabbitLease? TryTake(int places)
     {
         lock (_lock)
@@ -56,7 +56,10 @@ internal sealed class LeaseDispatcher(int cells, bool keepsPlace, TimeProvider t
         }
     }
 
-    /// <summary>Ends at the next change; ask for it before looking.</summary>
+    /// <summary>
+    /// Returns a task that completes at the next state change. Call this method before <see cref="TryTake"/> so that no
+    /// change is missed.
+    /// </summary>
     public Task WakeAsync()
     {
         lock (_lock)
@@ -68,15 +71,16 @@ internal sealed class LeaseDispatcher(int cells, bool keepsPlace, TimeProvider t
         }
     }
 
-    /// <summary>Has whoever waits look again.</summary>
+    /// <summary>Wakes the waiting caller so that it checks for leases again.</summary>
     public void Stir()
     {
         lock (_lock) Wake();
     }
 
-    /// <summary>The worker holds one less.</summary>
-    /// <param name="lane">Of which lane.</param>
-    /// <param name="wasFull">Whether its subscription had all it may have, so that the next may be on its way.</param>
+    /// <summary>Records that the worker completed or released a lease.</summary>
+    /// <param name="wasFull">
+    /// Whether the subscription was at its prefetch limit, in which case the broker may now send another delivery.
+    /// </param>
     public void Settled(Lane lane, bool wasFull)
     {
         lock (_lock)
@@ -87,7 +91,7 @@ internal sealed class LeaseDispatcher(int cells, bool keepsPlace, TimeProvider t
         }
     }
 
-    /// <summary>Keeps a release that waits for its time, until it is done.</summary>
+    /// <summary>Retains the task of a delayed release until the task completes.</summary>
     public void Hold(Task release)
     {
         lock (_lock)
@@ -97,7 +101,7 @@ internal sealed class LeaseDispatcher(int cells, bool keepsPlace, TimeProvider t
         }
     }
 
-    /// <summary>Takes away what waits of a subscription, in order.</summary>
+    /// <summary>Removes and returns the buffered deliveries of a subscription, in order.</summary>
     public IReadOnlyList<RabbitLease> Remove(LaneSubscription subscription)
     {
         var removed = new List<RabbitLease>();
@@ -124,7 +128,7 @@ internal sealed class LeaseDispatcher(int cells, bool keepsPlace, TimeProvider t
         return lease;
     }
 
-    // A way longer than the longest grace was no way: there was nothing to send.
+    // A gap longer than the maximum grace period means that the queue was empty, so it is not a latency sample.
     private void LearnGrace()
     {
         if (!_isOnItsWay) return;
@@ -135,7 +139,7 @@ internal sealed class LeaseDispatcher(int cells, bool keepsPlace, TimeProvider t
         _grace = learnt < GraceMin ? GraceMin : learnt < GraceMax ? learnt : GraceMax;
     }
 
-    // How much longer a quick ticket may be on its way.
+    // Returns the remaining time during which an interactive ticket may still be in transit.
     private TimeSpan Expected() =>
         _lastOfFull is { } last ? _grace - time.GetElapsedTime(last) : TimeSpan.Zero;
 

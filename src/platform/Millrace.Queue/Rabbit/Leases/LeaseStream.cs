@@ -5,7 +5,9 @@ using Millrace.Queue.Rabbit.Links;
 
 namespace Millrace.Queue.Rabbit.Leases;
 
-/// <summary>One stream of leases: a consumer for each cell and wanted lane, and a dispatcher where they meet.</summary>
+/// <summary>
+/// A stream of leases that merges one consumer per cell and requested lane through a shared dispatcher.
+/// </summary>
 internal sealed class LeaseStream
 {
     private readonly RabbitQueueOptions _options;
@@ -44,7 +46,7 @@ internal sealed class LeaseStream
         ];
     }
 
-    /// <summary>The leases, until cancelled.</summary>
+    /// <summary>Yields leases until cancelled.</summary>
     public async IAsyncEnumerable<RabbitLease> RunAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -67,7 +69,7 @@ internal sealed class LeaseStream
         }
     }
 
-    // Where a place is kept for quick work, slow lanes never get the last, so no more of them is asked for.
+    // Slow lanes cannot use the slot reserved for interactive work, so they prefetch one message fewer.
     private ushort Prefetch(int cell, Lane lane)
     {
         var credit = _keepsPlace && lane.IsSlow() ? Math.Max(1, _credit.Tickets - 1) : _credit.Tickets;

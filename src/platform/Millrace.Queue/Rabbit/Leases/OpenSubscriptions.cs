@@ -1,13 +1,16 @@
 namespace Millrace.Queue.Rabbit.Leases;
 
-/// <summary>Every subscription with something unsettled on it; closing them gives all of it back.</summary>
+/// <summary>
+/// Tracks the subscriptions that may have unacknowledged deliveries. Disposing this object closes their channels, which
+/// requeues the deliveries.
+/// </summary>
 internal sealed class OpenSubscriptions : IAsyncDisposable
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<LaneSubscription, Task> _open = [];
     private bool _isClosed;
 
-    /// <summary>Adds one; false, and it is lost, when all is closed.</summary>
+    /// <summary>Adds a subscription. Returns false if this object has already been disposed.</summary>
     public bool TryAdd(LaneSubscription subscription)
     {
         lock (_lock)
@@ -17,14 +20,14 @@ internal sealed class OpenSubscriptions : IAsyncDisposable
         }
     }
 
-    /// <summary>Closes one now.</summary>
+    /// <summary>Closes a subscription immediately.</summary>
     public async Task CloseAsync(LaneSubscription subscription)
     {
         lock (_lock) _open.Remove(subscription);
         await subscription.DisposeAsync();
     }
 
-    /// <summary>Closes a retired one when all is settled that came over it.</summary>
+    /// <summary>Closes a cancelled subscription once all its deliveries are acknowledged or requeued.</summary>
     public void CloseWhenIdle(LaneSubscription subscription)
     {
         lock (_lock)
@@ -33,7 +36,6 @@ internal sealed class OpenSubscriptions : IAsyncDisposable
         }
     }
 
-    /// <summary>Closes all.</summary>
     public async ValueTask DisposeAsync()
     {
         KeyValuePair<LaneSubscription, Task>[] left;

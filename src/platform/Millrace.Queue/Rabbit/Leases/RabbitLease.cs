@@ -2,15 +2,15 @@ using Millrace.Core.Tickets;
 
 namespace Millrace.Queue.Rabbit.Leases;
 
-/// <summary>A ticket that came over a subscription.</summary>
+/// <summary>A lease backed by an unacknowledged RabbitMQ delivery.</summary>
 internal sealed class RabbitLease(
     LaneSubscription subscription, LaneDelivery delivery, Ticket ticket, LeaseDispatcher dispatcher,
     QueueMetrics metrics, TimeProvider time) : ILease
 {
-    // A broker takes a channel away whose deliveries are unsettled for 30 minutes.
+    // The broker closes a channel if a delivery stays unacknowledged for 30 minutes (consumer_timeout).
     private static readonly TimeSpan HoldMax = TimeSpan.FromMinutes(10);
 
-    // Not the delivery: its body is the client's.
+    // Only the delivery tag is retained, because the client library owns the body buffer.
     private readonly ulong _number = delivery.Number;
     private int _isSettled;
 
@@ -35,7 +35,7 @@ internal sealed class RabbitLease(
         else await Subscription.GiveBackAsync(_number);
     }
 
-    /// <summary>Gives it back unseen; it was never handed out here.</summary>
+    /// <summary>Requeues a prefetched delivery that was never leased to the worker.</summary>
     internal ValueTask<bool> GiveBackUnseenAsync() => Subscription.GiveBackAsync(_number);
 
     private bool TrySettle()

@@ -5,14 +5,14 @@ using Millrace.Queue.Rabbit.Links;
 namespace Millrace.Queue.Rabbit.Leases;
 
 /// <summary>
-/// Reads what the broker handed out; what is no ticket, or was handed out too often, is moved to the dead-letter queue
-/// with its reason, and out of its own queue only when it is stored there.
+/// Deserializes deliveries. A message that is not a valid ticket or exceeds the delivery limit is published to the
+/// dead-letter queue with the reason. The original is acknowledged only after that publish is confirmed.
 /// </summary>
 internal sealed partial class TicketReader(
     RabbitBroker broker, RabbitPublisher publisher, RabbitQueueOptions options, TicketTrace trace, TimeProvider time,
     ILogger logger)
 {
-    /// <summary>The ticket; null when it is not to be worked on, and has been dealt with.</summary>
+    /// <summary>Returns the ticket, or null if the message was dead-lettered or requeued instead.</summary>
     public async Task<Ticket?> ReadAsync(int cell, Lane lane, LaneSubscription subscription, LaneDelivery delivery)
     {
         var reading = TicketText.Read(delivery.Body.Span);
@@ -36,9 +36,9 @@ internal sealed partial class TicketReader(
     private string? Objection(Ticket ticket, int cell, Lane lane, LaneDelivery delivery)
     {
         if (ticket.Cell != cell || ticket.Lane != lane)
-            return $"It is for cell {ticket.Cell}, lane {ticket.Lane}, and was in another queue.";
+            return $"The ticket belongs to cell {ticket.Cell}, lane {ticket.Lane}, but was found in another queue.";
         return delivery.Deliveries > options.DeliveryLimit
-            ? $"It was handed out {options.DeliveryLimit} times, as often as may be, and completed by none."
+            ? $"The ticket reached the limit of {options.DeliveryLimit} deliveries without being completed."
             : null;
     }
 
@@ -46,7 +46,8 @@ internal sealed partial class TicketReader(
         int cell, Lane lane, string reason, LaneSubscription subscription, LaneDelivery delivery)
     {
         var queue = broker.Topology.Name(cell, lane);
-        // The client takes the body back when its handler is done; a late try may still hold it.
+        // The body is copied because the client library reuses the buffer after the handler returns, when a late
+        // publish attempt may still need it.
         var home = RabbitTopology.Home(cell, lane);
         var parked = new Publication(broker.Topology.Dead, home, delivery.Id ?? queue, delivery.Body.ToArray())
         {
@@ -60,14 +61,15 @@ internal sealed partial class TicketReader(
         }
         catch (OperationCanceledException)
         {
-            // It stays in its queue, and comes again.
+            // The message is requeued below and will be redelivered.
         }
         if (isStored) await subscription.TakeOutAsync(delivery.Number);
         else await subscription.GiveBackAsync(delivery.Number);
         if (isStored) broker.Metrics.Parked();
-        LogParked(queue, isStored ? "parked in the dead letters" : "put back, as it could not be parked", reason);
+        LogParked(
+            queue, isStored ? "moved to the dead-letter queue" : "requeued because dead-lettering failed", reason);
     }
 
-    [LoggerMessage(4112, LogLevel.Warning, "A message in {Queue} was {Fate}: {Reason}")]
+    [LoggerMessage(4112, LogLevel.Warning, "A message in queue {Queue} was {Fate}: {Reason}")]
     private partial void LogParked(string queue, string fate, string reason);
 }

@@ -5,7 +5,7 @@ using RabbitMQ.Client.Exceptions;
 namespace Millrace.Queue.Rabbit.Links;
 
 /// <summary>
-/// One node of the broker: connected again after each loss, for ever, with growing waits and chance in them.
+/// Maintains the connection to one RabbitMQ node. Reconnects indefinitely, using exponential backoff with jitter.
 /// </summary>
 internal sealed partial class BrokerNode(
     NodeAddress address, RabbitQueueOptions options, RabbitMetrics metrics, TimeProvider time, Random random,
@@ -13,23 +13,26 @@ internal sealed partial class BrokerNode(
 {
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(100);
 
-    // Of a moving mean over the last ten or so confirms.
+    // Smoothing divisor of the exponential moving average, which covers roughly the last ten publisher confirms.
     private const int PaceShare = 8;
 
     private readonly int _seed = random.Next();
     private long _paceTicks;
     private volatile NodeSession? _session;
-    private volatile string _status = "it has not been reached yet";
+    private volatile string _status = "no connection has been established yet";
 
-    /// <summary>Null while it is not connected.</summary>
+    /// <summary>The current session, or null while the node is disconnected.</summary>
     public NodeSession? Session => _session;
 
-    /// <summary>Null when it is connected and takes messages; otherwise why not.</summary>
+    /// <summary>The reason why the node cannot accept messages, or null if it is connected and not blocked.</summary>
     public string? Unavailable => _session is not { } session ? $"{address.Name}: {_status}"
-        : session.IsBlocked ? $"{address.Name}: it takes no messages for lack of memory or disk"
+        : session.IsBlocked ? $"{address.Name}: publishing is blocked by a memory or disk alarm"
         : null;
 
-    /// <summary>How long its confirms take; of the queue, at least the age of the oldest that it owes.</summary>
+    /// <summary>
+    /// Returns the node's average publisher confirm latency, or the age of the queue's oldest unconfirmed message if
+    /// that is greater.
+    /// </summary>
     public TimeSpan Pace(string queue)
     {
         var usual = TimeSpan.FromTicks(Interlocked.Read(ref _paceTicks));
@@ -37,7 +40,7 @@ internal sealed partial class BrokerNode(
         return oldest > usual ? oldest : usual;
     }
 
-    /// <summary>Keeps it connected until cancelled.</summary>
+    /// <summary>Keeps the node connected until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         var jitter = new Jitter(new Random(_seed));
@@ -49,7 +52,7 @@ internal sealed partial class BrokerNode(
         }
     }
 
-    // Whether it was up.
+    // Connects and waits until the session ends. Returns whether a connection was established.
     private async Task<bool> ServeAsync(CancellationToken cancellationToken)
     {
         var session = await TryConnectAsync(cancellationToken);
@@ -63,7 +66,7 @@ internal sealed partial class BrokerNode(
         }
         catch (OperationCanceledException)
         {
-            // The broker is being left.
+            // The process is disconnecting from the broker.
         }
         _session = null;
         changed();
@@ -92,7 +95,7 @@ internal sealed partial class BrokerNode(
         }
     }
 
-    // The client may not heed its token everywhere; what it opens too late is closed.
+    // The client library may ignore cancellation, so a connection that opens after the timeout is closed here.
     private async Task<NodeSession> OpenAsync(CancellationToken cancellationToken)
     {
         var opening = NodeSession.OpenAsync(address, options, time, changed, Confirmed, cancellationToken);
@@ -113,7 +116,7 @@ internal sealed partial class BrokerNode(
 
     private void SetStatus(string status)
     {
-        // Told once and not at every try.
+        // Log only status changes, not every failed attempt.
         if (_status == status) return;
         _status = status;
         LogDown(address.Name, status);
@@ -128,7 +131,7 @@ internal sealed partial class BrokerNode(
         }
         catch (OperationCanceledException)
         {
-            // The broker is being left.
+            // The process is disconnecting from the broker.
         }
     }
 
@@ -139,15 +142,15 @@ internal sealed partial class BrokerNode(
         Interlocked.Exchange(ref _paceTicks, pace + ((age.Ticks - pace) / PaceShare));
     }
 
-    /// <summary>Whether it is a failure of a node, or of the way to it.</summary>
+    /// <summary>Returns whether an exception indicates a node failure or a network failure.</summary>
     public static bool IsExpected(Exception exception) => exception
         is RabbitMQClientException or QueueDiffersException or IOException or TimeoutException
         or OperationCanceledException or System.Net.Sockets.SocketException or UnauthorizedAccessException
         or System.Security.Cryptography.CryptographicException or InvalidOperationException;
 
-    [LoggerMessage(4100, LogLevel.Information, "Broker node {Node} is connected")]
+    [LoggerMessage(4100, LogLevel.Information, "Connected to RabbitMQ node {Node}")]
     private partial void LogUp(string node);
 
-    [LoggerMessage(4101, LogLevel.Warning, "Broker node {Node} cannot be used: {Reason}; trying on")]
+    [LoggerMessage(4101, LogLevel.Warning, "RabbitMQ node {Node} is unavailable: {Reason}; retrying")]
     private partial void LogDown(string node, string reason);
 }

@@ -5,9 +5,10 @@ using RabbitMQ.Client.Exceptions;
 namespace Millrace.Queue.Rabbit.Links;
 
 /// <summary>
-/// A channel that publishes into one queue and keeps account of confirms itself: one writer, so that numbers follow the
-/// order of writing, and one inbox, so that what nobody waits for any more is never written to a node that hung. One
-/// queue a channel, as a broker stops all that comes over a channel while one of its queues has no leader.
+/// A channel that publishes to one queue and tracks publisher confirms. A single writer ensures that sequence numbers
+/// match the publish order. Messages are buffered first, so that abandoned messages can be skipped after a node hangs.
+/// Each queue has its own channel, because RabbitMQ blocks the whole channel while one of its target queues has no
+/// leader.
 /// </summary>
 internal sealed class ConfirmChannel : IAsyncDisposable
 {
@@ -25,11 +26,11 @@ internal sealed class ConfirmChannel : IAsyncDisposable
     private ulong _next = 1;
     private ulong _oldest = 1;
 
-    /// <summary>Begins to open one.</summary>
-    /// <param name="connection">Publishes only: a broker that blocks it stops all that is on it.</param>
-    /// <param name="options">Limits.</param>
-    /// <param name="time">Of waits and latencies.</param>
-    /// <param name="confirmed">Told the time of each confirm.</param>
+    /// <summary>Starts opening the channel in the background.</summary>
+    /// <param name="connection">
+    /// A connection used only for publishing, because the broker blocks all traffic on a blocked connection.
+    /// </param>
+    /// <param name="confirmed">Called with the latency of each publisher confirm.</param>
     public ConfirmChannel(
         IConnection connection, RabbitQueueOptions options, TimeProvider time, Action<TimeSpan> confirmed)
     {
@@ -42,11 +43,12 @@ internal sealed class ConfirmChannel : IAsyncDisposable
         _writing = RunAsync();
     }
 
-    /// <summary>Ends with the reason when the channel is lost.</summary>
+    /// <summary>Completes with the reason when the channel is lost.</summary>
     public Task<string> Lost => _lost.Task;
 
     /// <summary>
-    /// Takes a try for writing; false when as many wait as may. On a channel that is lost the try ends unsent.
+    /// Buffers a publish attempt. Returns false if the in-flight limit is reached. If the channel is lost, the attempt
+    /// completes as <see cref="PublishEnd.Unsent"/>.
     /// </summary>
     public bool TryWrite(PublishTry next)
     {
@@ -60,7 +62,7 @@ internal sealed class ConfirmChannel : IAsyncDisposable
         return true;
     }
 
-    /// <summary>How long the oldest unconfirmed try has waited; zero when there is none.</summary>
+    /// <summary>Returns the age of the oldest unconfirmed message, or zero if there is none.</summary>
     public TimeSpan OldestAge()
     {
         lock (_lock)
@@ -72,7 +74,7 @@ internal sealed class ConfirmChannel : IAsyncDisposable
         }
     }
 
-    /// <summary>Ends it; what is unconfirmed stays unknown.</summary>
+    /// <summary>Stops publishing. Unconfirmed attempts complete as <see cref="PublishEnd.Unknown"/>.</summary>
     public async ValueTask DisposeAsync()
     {
         await Lose("closed");
@@ -93,7 +95,8 @@ internal sealed class ConfirmChannel : IAsyncDisposable
         }
         catch (Exception exception) when (IsLoss(exception))
         {
-            // After a write that failed or hung, numbers and broker may differ: the channel is not used again.
+            // After a failed or timed-out publish, the sequence numbers may no longer match the broker's, so the
+            // channel cannot be reused.
             await Lose(exception.Message);
         }
     }
@@ -148,7 +151,7 @@ internal sealed class ConfirmChannel : IAsyncDisposable
         confirmed.Finish(confirmed.IsReturned ? PublishEnd.Unrouted : end);
     }
 
-    // A return comes before its confirm, and says which message it was but not which number it had.
+    // basic.return arrives before the confirm and carries the message ID but not the sequence number.
     private Task Return(string? id)
     {
         lock (_lock)

@@ -1,11 +1,10 @@
 namespace Millrace.Queue.Rabbit.Links;
 
 /// <summary>
-/// What is known of one queue from its depth and from its own tickets' confirms. A late confirm makes it unhealthy
-/// until one comes, or for a while: then tickets go there again and find out.
+/// Tracks the state of one queue from its depth and its publisher confirms. A confirm timeout marks the queue as
+/// unhealthy until the next confirm arrives or 5 seconds pass, after which new tickets test the queue again.
 /// </summary>
-/// <param name="lengthMax">Tickets that may wait in it.</param>
-/// <param name="time">Of confirms.</param>
+/// <param name="lengthMax">The queue length limit.</param>
 internal sealed class LaneMonitor(long lengthMax, TimeProvider time)
 {
     private static readonly TimeSpan Lately = TimeSpan.FromSeconds(5);
@@ -18,7 +17,7 @@ internal sealed class LaneMonitor(long lengthMax, TimeProvider time)
     private long _waited;
     private long _waitTicks;
 
-    /// <summary>Tickets that waited when it was looked at last.</summary>
+    /// <summary>The number of ready messages at the last poll.</summary>
     public long Depth
     {
         get => Interlocked.Read(ref _depth);
@@ -33,7 +32,7 @@ internal sealed class LaneMonitor(long lengthMax, TimeProvider time)
         }
     }
 
-    /// <summary>Whether tickets waited in it within the last 5 s.</summary>
+    /// <summary>Whether the queue had ready messages within the last 5 seconds.</summary>
     public bool HasWaited
     {
         get
@@ -44,8 +43,8 @@ internal sealed class LaneMonitor(long lengthMax, TimeProvider time)
     }
 
     /// <summary>
-    /// For how long tickets have waited in it at every look, by the last look; zero when none wait, or when it has not
-    /// been looked at lately: a queue without a leader is not seen.
+    /// How long every poll has found ready messages, up to the last poll. Zero if the queue is empty or no recent poll
+    /// succeeded, which happens when the queue has no leader.
     /// </summary>
     public TimeSpan HasTicketsFor
     {
@@ -58,7 +57,7 @@ internal sealed class LaneMonitor(long lengthMax, TimeProvider time)
         }
     }
 
-    /// <summary>How long the ticket has waited that was handed out last; zero when none waits.</summary>
+    /// <summary>The wait time of the most recently delivered ticket, or zero if the queue is empty.</summary>
     public TimeSpan Waited
     {
         get => Depth > 0 ? TimeSpan.FromTicks(Interlocked.Read(ref _waitTicks)) : TimeSpan.Zero;
@@ -66,12 +65,12 @@ internal sealed class LaneMonitor(long lengthMax, TimeProvider time)
     }
 
     /// <summary>
-    /// Whether a refusal means that it is full. A node that meets a queue without a leader for the first time refuses
-    /// too; a full one is refused until a fifth of it is free.
+    /// Whether a negative confirm should be interpreted as "queue full". A node also sends one on its first publish to
+    /// a queue that has no leader. A full queue keeps rejecting messages until 20% of its capacity is free.
     /// </summary>
     public bool IsFull => Depth >= lengthMax - (lengthMax / 4);
 
-    /// <summary>Whether the last that is known is a late confirm.</summary>
+    /// <summary>Whether a publisher confirm timed out recently and no confirm has arrived since.</summary>
     public bool IsLate
     {
         get
@@ -81,9 +80,9 @@ internal sealed class LaneMonitor(long lengthMax, TimeProvider time)
         }
     }
 
-    /// <summary>A confirm did not come in time.</summary>
+    /// <summary>Records that a publisher confirm timed out.</summary>
     public void Late() => Interlocked.Exchange(ref _late, time.GetTimestamp());
 
-    /// <summary>A confirm came.</summary>
+    /// <summary>Records that a publisher confirm arrived.</summary>
     public void Confirmed() => Interlocked.Exchange(ref _confirmed, time.GetTimestamp());
 }

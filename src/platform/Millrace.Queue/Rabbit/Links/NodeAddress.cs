@@ -5,7 +5,7 @@ using RabbitMQ.Client;
 
 namespace Millrace.Queue.Rabbit.Links;
 
-/// <summary>Where one node is, and how to get in.</summary>
+/// <summary>The address, credentials and TLS settings of one RabbitMQ node.</summary>
 internal sealed class NodeAddress(Uri node, RabbitQueueOptions options)
 {
     private const int PlainPort = 5672;
@@ -13,14 +13,14 @@ internal sealed class NodeAddress(Uri node, RabbitQueueOptions options)
 
     private bool IsTls => node.Scheme == "amqps";
 
-    /// <summary><c>host:port</c>, for logs, metrics and status.</summary>
+    /// <summary>The node's <c>host:port</c>, used in logs, metrics and status messages.</summary>
     public string Name { get; } = $"{node.Host}:{PortOf(node)}";
 
     /// <summary>
-    /// A connection that does not repair itself: what is lost is told, and whoever had it goes to another node.
+    /// Opens a connection with automatic recovery disabled. Callers handle a lost connection by switching to another
+    /// node.
     /// </summary>
-    /// <param name="purpose">What the broker's own list calls it.</param>
-    /// <param name="cancellationToken">Ends the try.</param>
+    /// <param name="purpose">The client-provided connection name, shown in the broker's connection list.</param>
     public Task<IConnection> ConnectAsync(string purpose, CancellationToken cancellationToken)
     {
         var factory = new ConnectionFactory
@@ -52,7 +52,8 @@ internal sealed class NodeAddress(Uri node, RabbitQueueOptions options)
     {
         if (file is not null) return File.ReadAllText(file).Trim();
         return Environment.GetEnvironmentVariable(variable)
-            ?? throw new IOException($"Neither a file nor the environment variable {variable} is set.");
+            ?? throw new IOException(
+                $"RabbitMQ credentials are missing. Configure a credentials file or set the variable {variable}.");
     }
 
     private SslOption Tls()
@@ -64,7 +65,8 @@ internal sealed class NodeAddress(Uri node, RabbitQueueOptions options)
         return tls;
     }
 
-    // The name is checked by the framework; only the chain is built again, to our own authorities.
+    // .NET has already verified the host name. Only the chain is rebuilt, against the configured certificate
+    // authorities.
     private static RemoteCertificateValidationCallback Trusting(string authorities)
     {
         var trusted = new X509Certificate2Collection();
@@ -83,16 +85,17 @@ internal sealed class NodeAddress(Uri node, RabbitQueueOptions options)
         };
     }
 
-    /// <summary>One sentence for the operator on why a node cannot be used; never a secret.</summary>
+    /// <summary>Describes a connection failure for the operator. The text never contains secrets.</summary>
     public static string Describe(Exception exception)
     {
         for (var cause = exception; cause is not null; cause = cause.InnerException)
         {
             if (cause is RabbitMQ.Client.Exceptions.PossibleAuthenticationFailureException)
-                return "it refuses the user or the password";
-            if (cause is System.Security.Authentication.AuthenticationException) return $"TLS fails: {cause.Message}";
+                return "the node rejected the user name or password";
+            if (cause is System.Security.Authentication.AuthenticationException)
+                return $"the TLS handshake failed: {cause.Message}";
             if (cause is CryptographicException) return $"a certificate file cannot be read: {cause.Message}";
-            if (cause is OperationCanceledException or TimeoutException) return "it does not answer in time";
+            if (cause is OperationCanceledException or TimeoutException) return "the node did not respond in time";
             if (cause.InnerException is null && cause is not AggregateException) return cause.Message;
             if (cause is AggregateException { InnerExceptions: [var first, ..] }) return Describe(first);
         }

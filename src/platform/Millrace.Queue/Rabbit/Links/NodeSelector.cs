@@ -1,30 +1,34 @@
 namespace Millrace.Queue.Rabbit.Links;
 
-/// <summary>What is known of a node when one is chosen to publish on.</summary>
-/// <param name="IsUsable">Connected, not blocked by its broker, and not to be passed over this time.</param>
-/// <param name="Pace">How long its confirms take; at least the age of the oldest that it owes.</param>
+/// <summary>The state of a node that is used to select a node for publishing.</summary>
+/// <param name="IsUsable">Whether the node is connected, not blocked, and not excluded from this attempt.</param>
+/// <param name="Pace">
+/// The publisher confirm latency, which is at least the age of the oldest unconfirmed message.
+/// </param>
 internal readonly record struct NodePace(bool IsUsable, TimeSpan Pace);
 
 /// <summary>
-/// Which node gets the next ticket: its queue's home or, where that cannot be used or is slow against its siblings, the
-/// next one. Every so often another node begins, slow or not, so that what is known of all stays fresh, and so that
-/// each has met the queue before it must take all: a first meeting needs the queue's leader. Pure. A queue whose
-/// tickets come over one node has them in larger batches: 10 to 15 % more a second than each node in turn.
+/// Selects the node for the next publish. The queue's preferred node is used unless it is unavailable or much slower
+/// than the other nodes. Publishing through one node produces larger batches and 10 to 15% more throughput than
+/// round-robin. An occasional message probes another node, even a slow one. Probing keeps the latency estimates current
+/// and ensures that each node has used the queue before a failover, because a node's first publish to a queue requires
+/// a leader.
 /// </summary>
 internal static class NodeSelector
 {
-    /// <summary>One ticket in so many begins elsewhere; a prime, so that no rhythm of cells hides any.</summary>
+    /// <summary>
+    /// One in this many messages is a probe. The value is prime so that it does not align with the rotation of cells.
+    /// </summary>
     public const int StrayTurn = 17;
 
-    /// <summary>Differences below this say nothing.</summary>
+    /// <summary>Latency differences below this value are ignored.</summary>
     public static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(20);
 
     private const int SlowFactor = 3;
 
-    /// <summary>The index of the node, or -1 when none is usable.</summary>
-    /// <param name="nodes">All nodes.</param>
-    /// <param name="home">Where to begin, at least 0: equal for all tickets of a queue.</param>
-    /// <param name="turn">Counted up by the caller.</param>
+    /// <summary>Returns the index of the selected node, or -1 if no node is usable.</summary>
+    /// <param name="home">The non-negative index of the queue's preferred node.</param>
+    /// <param name="turn">A counter that the caller increments for each publish.</param>
     public static int Choose(ReadOnlySpan<NodePace> nodes, int home, uint turn)
     {
         var best = TimeSpan.MaxValue;

@@ -4,8 +4,8 @@ using RabbitMQ.Client;
 namespace Millrace.Queue.Rabbit.Links;
 
 /// <summary>
-/// What one connect to a node gave: a connection that publishes and one that all else goes over, as a broker that
-/// blocks publishers stops reading all that comes over their connection, acknowledgements too.
+/// A pair of connections to one node: one for publishing and one for everything else. They are separate because, during
+/// a resource alarm, RabbitMQ stops reading from publishing connections, which would also block acknowledgements.
 /// </summary>
 internal sealed class NodeSession : IAsyncDisposable
 {
@@ -40,16 +40,16 @@ internal sealed class NodeSession : IAsyncDisposable
 
     public string Name => Address.Name;
 
-    /// <summary>Ends with the reason when anything of it is lost.</summary>
+    /// <summary>Completes with the reason when either connection or a publishing channel is lost.</summary>
     public Task<string> Lost => _lost.Task;
 
-    /// <summary>Cancelled at the same time.</summary>
+    /// <summary>A token that is cancelled when <see cref="Lost"/> completes.</summary>
     public CancellationToken Ended { get; }
 
-    /// <summary>Whether the broker takes no messages now: it lacks memory or disk.</summary>
+    /// <summary>Whether the broker has blocked publishing because of a memory or disk alarm.</summary>
     public bool IsBlocked => _isBlocked;
 
-    /// <summary>Connects twice.</summary>
+    /// <summary>Opens both connections.</summary>
     public static async Task<NodeSession> OpenAsync(
         NodeAddress address, RabbitQueueOptions options, TimeProvider time, Action changed,
         Action<TimeSpan> confirmed, CancellationToken cancellationToken)
@@ -69,19 +69,19 @@ internal sealed class NodeSession : IAsyncDisposable
         }
     }
 
-    /// <summary>A channel for all but publishing.</summary>
+    /// <summary>Opens a channel on the connection that is not used for publishing.</summary>
     public Task<IChannel> OpenChannelAsync(CancellationToken cancellationToken) =>
         _consuming.CreateChannelAsync(cancellationToken: cancellationToken);
 
-    /// <summary>Takes a try for writing; false when as many wait for its queue as may.</summary>
+    /// <summary>Buffers a publish attempt. Returns false if the in-flight limit for its queue is reached.</summary>
     public bool TryWrite(PublishTry next) =>
         _publishers.GetOrAdd(next.Publication.Queue, _ => new Lazy<ConfirmChannel>(OpenPublisher)).Value.TryWrite(next);
 
-    /// <summary>How long the oldest unconfirmed try for a queue has waited.</summary>
+    /// <summary>Returns the age of the oldest unconfirmed message for a queue.</summary>
     public TimeSpan OldestAge(string queue) =>
         _publishers.TryGetValue(queue, out var publisher) ? publisher.Value.OldestAge() : TimeSpan.Zero;
 
-    /// <summary>Closes both connections: what was held over them is handed out again.</summary>
+    /// <summary>Closes both connections, which requeues all unacknowledged deliveries.</summary>
     public async ValueTask DisposeAsync()
     {
         await LoseAsync("closed");
@@ -96,7 +96,7 @@ internal sealed class NodeSession : IAsyncDisposable
         return publisher;
     }
 
-    // Nobody awaits it: it ends with the channel, and does nothing that fails.
+    // This task is not awaited. It completes when the channel is lost and cannot fail.
     private async Task LoseWithAsync(ConfirmChannel publisher) => await LoseAsync(await publisher.Lost);
 
     private void Watch(Action changed)
@@ -114,7 +114,9 @@ internal sealed class NodeSession : IAsyncDisposable
 
     private Task LoseAsync(string reason) => _lost.TrySetResult(reason) ? _ended.CancelAsync() : Task.CompletedTask;
 
-    /// <summary>Closes a connection. A node that hangs answers no close: the socket is closed all the same.</summary>
+    /// <summary>
+    /// Closes a connection. The socket is closed even if the node does not respond to connection.close.
+    /// </summary>
     public static async Task CloseAsync(IConnection connection, TimeProvider time)
     {
         try
@@ -125,7 +127,7 @@ internal sealed class NodeSession : IAsyncDisposable
         }
         catch (Exception exception) when (exception is TimeoutException or OperationCanceledException or IOException)
         {
-            // What counts is that nobody uses it any more.
+            // The connection is no longer used, so a failure to close it is harmless.
         }
     }
 }

@@ -2,60 +2,64 @@ using RabbitMQ.Client;
 
 namespace Millrace.Queue.Rabbit.Links;
 
-/// <summary>How one try to publish ended.</summary>
+/// <summary>The outcome of one publish attempt.</summary>
 internal enum PublishEnd
 {
-    /// <summary>A majority has it on disk.</summary>
+    /// <summary>The broker confirmed the message, so a majority of replicas has it on disk.</summary>
     Stored,
 
-    /// <summary>The broker refused it: the queue is full, or has no leader. It is not stored.</summary>
+    /// <summary>
+    /// The broker sent a negative confirm because the queue is full or has no leader. The message is not stored.
+    /// </summary>
     Refused,
 
     /// <summary>
-    /// As many wait on the node's channels as may, or every node is short of memory or disk. It is not stored.
+    /// The in-flight limit is reached, or every node is blocked by a resource alarm. The message is not stored.
     /// </summary>
     Crowded,
 
-    /// <summary>There is no such queue. It is not stored.</summary>
+    /// <summary>The broker returned the message as unroutable because the queue does not exist.</summary>
     Unrouted,
 
-    /// <summary>It was not written to the node. It is not stored.</summary>
+    /// <summary>The message was never sent to the node.</summary>
     Unsent,
 
-    /// <summary>The channel was lost with it, or the confirm is late: it may be stored or not.</summary>
+    /// <summary>The channel was lost or the confirm timed out. The message may or may not be stored.</summary>
     Unknown,
 }
 
-/// <summary>A message on its way into a queue, over as many tries as it takes.</summary>
+/// <summary>A message being published, together with the state shared by all its attempts.</summary>
 internal sealed class Publication(string queue, int home, string id, ReadOnlyMemory<byte> body)
 {
     private volatile bool _isOver;
     private volatile PublishTry? _stored;
     private PublishTry? _current;
 
-    /// <summary>The queue's name.</summary>
+    /// <summary>The name of the target queue.</summary>
     public string Queue { get; } = queue;
 
-    /// <summary>The node to begin with, by its index; equal for all of a queue.</summary>
+    /// <summary>The index of the preferred node, which is the same for all messages to a queue.</summary>
     public int Home { get; } = home;
 
-    /// <summary>What a return is known by.</summary>
+    /// <summary>The message ID, used to match a basic.return to this message.</summary>
     public string Id { get; } = id;
 
-    /// <summary>The message.</summary>
     public ReadOnlyMemory<byte> Body { get; } = body;
 
-    /// <summary>Whether nobody waits any more: a try that was not written yet is left out.</summary>
+    /// <summary>
+    /// Whether the caller has stopped waiting. Attempts that have not been sent yet are then skipped.
+    /// </summary>
     public bool IsOver => _isOver;
 
-    /// <summary>Why a message is parked; null for all others.</summary>
+    /// <summary>The reason for dead-lettering the message, or null for a normal message.</summary>
     public string? Reason { get; init; }
 
-    /// <summary>Tries so far.</summary>
+    /// <summary>The number of attempts so far.</summary>
     public int Tries { get; private set; }
 
     /// <summary>
-    /// Fresh for each try, as the client writes into them. The header table is there so that the client makes none.
+    /// Creates the message properties. Each attempt needs a new instance because the client library modifies it. The
+    /// header table is supplied so that the library does not create its own.
     /// </summary>
     public BasicProperties Properties()
     {
@@ -64,7 +68,7 @@ internal sealed class Publication(string queue, int home, string id, ReadOnlyMem
         return new BasicProperties { Persistent = true, MessageId = Id, Headers = headers };
     }
 
-    /// <summary>The next try; an earlier one may still store it.</summary>
+    /// <summary>Starts a new attempt. An earlier attempt may still be confirmed.</summary>
     public PublishTry Next()
     {
         Tries++;
@@ -74,10 +78,10 @@ internal sealed class Publication(string queue, int home, string id, ReadOnlyMem
         return next;
     }
 
-    /// <summary>Nobody waits any more.</summary>
+    /// <summary>Records that the caller has stopped waiting.</summary>
     public void Over() => _isOver = true;
 
-    // Whichever try stores it ends the wait for the current one.
+    // A confirm for any attempt also completes the current attempt.
     internal void Ended(PublishTry ended, PublishEnd end)
     {
         if (end != PublishEnd.Stored) return;
@@ -86,23 +90,23 @@ internal sealed class Publication(string queue, int home, string id, ReadOnlyMem
     }
 }
 
-/// <summary>One try to publish on one node.</summary>
+/// <summary>One attempt to publish a message through one node.</summary>
 internal sealed class PublishTry(Publication publication)
 {
     private readonly TaskCompletionSource<PublishEnd> _end = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public Publication Publication { get; } = publication;
 
-    /// <summary>How it ended.</summary>
+    /// <summary>Completes with the outcome of the attempt.</summary>
     public Task<PublishEnd> End => _end.Task;
 
-    /// <summary>When it was written, in the time's own ticks.</summary>
+    /// <summary>The <see cref="TimeProvider"/> timestamp at which the message was sent.</summary>
     public long WrittenAt { get; set; }
 
-    /// <summary>Whether the node sent it back: there is no such queue.</summary>
+    /// <summary>Whether the broker returned the message as unroutable because the queue does not exist.</summary>
     public bool IsReturned { get; set; }
 
-    /// <summary>Ends the try; the first end counts.</summary>
+    /// <summary>Completes the attempt. Only the first outcome is used.</summary>
     public void Finish(PublishEnd end)
     {
         Settle(end);

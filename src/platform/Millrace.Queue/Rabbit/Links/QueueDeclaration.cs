@@ -3,22 +3,24 @@ using RabbitMQ.Client.Exceptions;
 
 namespace Millrace.Queue.Rabbit.Links;
 
-/// <summary>A durable queue that must be there, as it is described here and not otherwise.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="Arguments">Its x-arguments, all of them.</param>
+/// <summary>A durable queue that must exist with exactly the given arguments.</summary>
+/// <param name="Arguments">All optional queue arguments (x-arguments).</param>
 internal sealed record QueueDeclaration(string Name, IReadOnlyDictionary<string, object?> Arguments)
 {
     private const int PreconditionFailed = 406;
 
     /// <summary>
-    /// Whether the broker says that a queue does not exist. A queue without a leader gets the same code and other text.
+    /// Returns whether the broker reported that a queue does not exist. The reply text is checked because a queue
+    /// without a leader produces the same reply code.
     /// </summary>
     public static bool IsMissing(OperationInterruptedException exception) =>
         exception.ShutdownReason is { ReplyCode: Constants.NotFound } reason
         && reason.ReplyText.Contains("no queue '", StringComparison.Ordinal);
 
-    /// <summary>Makes the queue, or finds it as it should be.</summary>
-    /// <exception cref="QueueDiffersException">It is there and is another; the channel is lost.</exception>
+    /// <summary>Declares the queue, which creates it or verifies that the existing queue is equivalent.</summary>
+    /// <exception cref="QueueDiffersException">
+    /// The queue exists with different properties. The broker closes the channel.
+    /// </exception>
     public async Task DeclareAsync(IChannel channel, CancellationToken cancellationToken)
     {
         try
@@ -35,7 +37,8 @@ internal sealed record QueueDeclaration(string Name, IReadOnlyDictionary<string,
     }
 }
 
-/// <summary>A queue with the name of one of ours is there, and is of another type or has other arguments.</summary>
+/// <summary>Thrown when a queue already exists with a different type or different arguments.</summary>
 internal sealed class QueueDiffersException(string queue, string found) : Exception(
-    $"the queue '{queue}' exists and is another ({found}): let all members have equal settings, or drain and delete "
-    + $"it (rabbitmqctl delete_queue {queue}), or set another QueuePrefix or VirtualHost");
+    $"the queue '{queue}' already exists with a different type or arguments ({found}). Use the same queue settings "
+    + $"on all edges and workers, drain and delete the queue (rabbitmqctl delete_queue {queue}), or set a different "
+    + "QueuePrefix or VirtualHost");

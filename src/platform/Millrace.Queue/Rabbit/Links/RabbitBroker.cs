@@ -5,8 +5,8 @@ using Microsoft.Extensions.Options;
 namespace Millrace.Queue.Rabbit.Links;
 
 /// <summary>
-/// The broker as this process sees it: connections to every node, and what can be said of them. Queue and ledger share
-/// it.
+/// Manages this process's connections to all nodes of the RabbitMQ cluster. The job queue and the poison ledger share
+/// one instance.
 /// </summary>
 public sealed partial class RabbitBroker : IAsyncDisposable
 {
@@ -23,12 +23,8 @@ public sealed partial class RabbitBroker : IAsyncDisposable
     private int _started;
     private int _turn;
 
-    /// <summary>A broker that nobody has spoken to yet; <see cref="Start"/> begins.</summary>
-    /// <param name="options">Nodes and queues.</param>
-    /// <param name="metrics">Counts what the nodes do.</param>
-    /// <param name="time">Of every wait.</param>
-    /// <param name="random">Chance in waits and in the order of nodes.</param>
-    /// <param name="logger">Told when a node comes and goes.</param>
+    /// <summary>Creates the broker client without connecting. Call <see cref="Start"/> to connect.</summary>
+    /// <param name="random">Randomizes reconnect delays and the order of nodes.</param>
     public RabbitBroker(
         IOptions<RabbitQueueOptions> options, RabbitMetrics metrics, TimeProvider time, Random random,
         ILogger<RabbitBroker> logger)
@@ -43,21 +39,19 @@ public sealed partial class RabbitBroker : IAsyncDisposable
             new NodeAddress(node, _options), _options, metrics, time, random, DeclareAsync, Changed, logger))];
     }
 
-    /// <summary>
-    /// Null when at least one node takes and gives tickets; otherwise every node with the reason, for the operator.
-    /// </summary>
+    /// <summary>A message that lists why each node is unavailable, or null if at least one node is available.</summary>
     public string? Unavailable => _nodes.Any(node => node.Unavailable is null)
         ? null
-        : "No broker node can be used. " + string.Join("; ", _nodes.Select(node => node.Unavailable)) + ".";
+        : "No RabbitMQ node is available. " + string.Join("; ", _nodes.Select(node => node.Unavailable)) + ".";
 
     internal RabbitMetrics Metrics { get; }
 
     internal RabbitTopology Topology => _topology;
 
-    /// <summary>How many nodes it has, connected or not.</summary>
+    /// <summary>The number of configured nodes, whether or not they are connected.</summary>
     internal int NodeCount => _nodes.Length;
 
-    /// <summary>Whether every node that is connected takes no messages, and there is one.</summary>
+    /// <summary>Whether at least one node is connected and every connected node has blocked publishing.</summary>
     internal bool IsBlocked
     {
         get
@@ -67,14 +61,14 @@ public sealed partial class RabbitBroker : IAsyncDisposable
         }
     }
 
-    /// <summary>Begins to connect; once.</summary>
+    /// <summary>Starts connecting to the nodes. Further calls have no effect.</summary>
     public void Start()
     {
         if (Interlocked.Exchange(ref _started, 1) == 0)
             _running = Task.WhenAll(_nodes.Select(node => node.RunAsync(_stop.Token)));
     }
 
-    /// <summary>Closes every connection: what is held is handed out again.</summary>
+    /// <summary>Closes all connections, which requeues all unacknowledged deliveries.</summary>
     public async ValueTask DisposeAsync()
     {
         if (_stop.IsCancellationRequested) return;
@@ -83,16 +77,17 @@ public sealed partial class RabbitBroker : IAsyncDisposable
         _declaring.Dispose();
     }
 
-    /// <summary>A node to publish on; null when none can be used.</summary>
-    /// <param name="queue">The queue's name.</param>
-    /// <param name="home">Equal for all messages of a queue.</param>
-    /// <param name="not">The node that was tried before; taken again only when there is no other.</param>
+    /// <summary>Selects a node for publishing, or returns null if no node is available.</summary>
+    /// <param name="home">The index of the queue's preferred node.</param>
+    /// <param name="not">
+    /// The node used for the previous attempt. It is selected again only if there is no alternative.
+    /// </param>
     internal NodeSession? ToPublish(string queue, int home, NodeSession? not)
     {
         var turn = (uint)Interlocked.Increment(ref _turn);
         var sessions = Array.ConvertAll(_nodes, node => node.Session is { IsBlocked: false } session ? session : null);
         var paces = Array.ConvertAll(_nodes, node => node.Pace(queue));
-        // One that owes a confirm for so long tells by that one when it is well again; it need not be tried.
+        // A node with an overdue confirm does not need to be probed, because that confirm will signal its recovery.
         return Choose(session => session != not, pace => pace < _options.ConfirmTimeout)
             ?? Choose(session => session != not, _ => true)
             ?? Choose(_ => true, _ => true);
@@ -107,13 +102,14 @@ public sealed partial class RabbitBroker : IAsyncDisposable
         }
     }
 
-    /// <summary>Whether any node owes this queue no late confirm, so that publishing again may help.</summary>
+    /// <summary>Returns whether any node has no overdue confirm for the queue, so that republishing may help.</summary>
     internal bool HasPromptNode(string queue) => Array.Exists(
         _nodes, node => node.Session is { IsBlocked: false } && node.Pace(queue) < _options.ConfirmTimeout);
 
-    /// <summary>A node to consume from, blocked or not; waits until there is one.</summary>
-    /// <param name="turn">Where to begin, at least 0: a queue's home, and one further for each loss.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <summary>Waits for a connected node to consume from. Nodes that block publishing are eligible.</summary>
+    /// <param name="turn">
+    /// The non-negative index at which the search starts: the queue's preferred node, plus one for each failure.
+    /// </param>
     internal async Task<NodeSession> ToConsumeAsync(int turn, CancellationToken cancellationToken)
     {
         while (true)
@@ -128,7 +124,7 @@ public sealed partial class RabbitBroker : IAsyncDisposable
         }
     }
 
-    /// <summary>Ends at the next change of any node, or after a while.</summary>
+    /// <summary>Waits until the state of any node changes or the timeout elapses.</summary>
     internal async Task WaitForChangeAsync(TimeSpan limit, CancellationToken cancellationToken)
     {
         try
@@ -137,18 +133,18 @@ public sealed partial class RabbitBroker : IAsyncDisposable
         }
         catch (TimeoutException)
         {
-            // As good as a change: the caller looks again.
+            // The caller checks the nodes again after a timeout, too.
         }
     }
 
-    /// <summary>Makes a queue again that was found missing.</summary>
+    /// <summary>Redeclares a queue that was found to be missing.</summary>
     internal async Task DeclareAgainAsync(string queue, NodeSession session, CancellationToken cancellationToken)
     {
         if (_declared.TryRemove(queue, out _)) LogMissing(queue);
         await DeclareAsync(session, cancellationToken);
     }
 
-    // One node at a time, and what one has declared is there for all.
+    // Queues are cluster-wide, so declarations are serialized and each queue is declared through only one node.
     private async Task DeclareAsync(NodeSession session, CancellationToken cancellationToken)
     {
         await _declaring.WaitAsync(cancellationToken);
@@ -178,6 +174,6 @@ public sealed partial class RabbitBroker : IAsyncDisposable
     }
 
     [LoggerMessage(4102, LogLevel.Error,
-        "The queue {Queue} was deleted from the broker, with all that it held; it is declared again, empty")]
+        "Queue {Queue} was deleted from the broker and its messages are lost; redeclaring it as an empty queue")]
     private partial void LogMissing(string queue);
 }

@@ -4,7 +4,7 @@ using Millrace.Core.Telemetry;
 
 namespace Millrace.Queue.Rabbit.Links;
 
-/// <summary>What the broker's nodes do to us, for operators: meter <c>Millrace.Queue</c>.</summary>
+/// <summary>RabbitMQ-specific metrics of the <c>Millrace.Queue</c> meter.</summary>
 public sealed class RabbitMetrics
 {
     private readonly Meter _meter;
@@ -13,20 +13,21 @@ public sealed class RabbitMetrics
     private readonly Counter<long> _connects;
     private readonly Counter<long> _parked;
 
-    /// <summary>Makes the instruments.</summary>
     public RabbitMetrics(IMeterFactory factory, IOptions<RabbitQueueOptions> options)
     {
         _meter = factory.Create("Millrace.Queue");
         _confirm = _meter.CreateHistogram<double>(
-            "millrace.queue.rabbit.confirm", "s", "Time from writing a ticket to a node to its confirm, by node.");
+            "millrace.queue.rabbit.confirm", "s", "Time from publishing a ticket to its publisher confirm, by node.");
         _republished = _meter.CreateCounter<long>(
-            "millrace.queue.rabbit.republished", "{ticket}", "Tickets published again, as a confirm was late or lost.")
+            "millrace.queue.rabbit.republished", "{ticket}",
+            "Number of tickets republished because a publisher confirm timed out or was lost.")
             .FromZero();
         _connects = _meter.CreateCounter<long>(
-            "millrace.queue.rabbit.connects", "{connect}", "Connects to a node, by node and outcome.")
+            "millrace.queue.rabbit.connects", "{connect}", "Number of connection attempts, by node and outcome.")
             .FromZero(("node", "outcome"), Connects(options.Value));
         _parked = _meter.CreateCounter<long>(
-            "millrace.queue.rabbit.parked", "{message}", "Messages that were no tickets, moved to the dead letters.")
+            "millrace.queue.rabbit.parked", "{message}",
+            "Number of invalid or repeatedly redelivered messages moved to the dead-letter queue.")
             .FromZero();
     }
 
@@ -46,7 +47,7 @@ public sealed class RabbitMetrics
 
     internal void ObservePoisonLog(Func<bool> isBehind) => _meter.CreateObservableGauge(
         "millrace.queue.rabbit.poison.behind", () => isBehind() ? 1 : 0,
-        description: "1 while this member does not follow the poison ledger's stream.");
+        description: "1 while this process is not up to date with the poison ledger stream, otherwise 0.");
 
     internal void Parked() => _parked.Add(1);
 }

@@ -3,22 +3,26 @@ using RabbitMQ.Client.Exceptions;
 namespace Millrace.Queue.Rabbit.Links;
 
 /// <summary>
-/// Brings a message into a queue: on one node, and on another when the confirm is late or the node is lost. The same
-/// message may so be stored twice.
+/// Publishes a message and waits for its publisher confirm. If the confirm times out or the node is lost, the message
+/// is republished through another node, so duplicates are possible.
 /// </summary>
 internal sealed class RabbitPublisher(RabbitBroker broker, RabbitQueueOptions options, TimeProvider time)
 {
-    // Each further wait for a confirm is twice as long, up to this: a long outage does not fill queues with copies.
+    // The confirm timeout doubles up to this limit, so that a long outage does not fill the queues with duplicates.
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>True once it is stored; false, and not stored, when queue or broker is full.</summary>
-    /// <param name="publication">The message.</param>
+    /// <summary>
+    /// Publishes a message. Returns true when it is confirmed, or false if it was not stored because the queue or the
+    /// broker is full.
+    /// </summary>
     /// <param name="lane">
-    /// Its queue: told when a confirm did not come in time, and asked whether a refusal means that it is full. Null: no
-    /// lane's queue, and every refusal counts.
+    /// The monitor of the target queue, which records confirm timeouts and decides whether a negative confirm means
+    /// that the queue is full. Null for other queues, where every negative confirm is final.
     /// </param>
-    /// <param name="cancellationToken">Ends the wait, as its only limit; it may be stored all the same.</param>
+    /// <param name="cancellationToken">
+    /// Cancels the wait; there is no other overall timeout. The message may still be stored.
+    /// </param>
     public async Task<bool> PublishAsync(
         Publication publication, LaneMonitor? lane, CancellationToken cancellationToken)
     {
@@ -51,7 +55,8 @@ internal sealed class RabbitPublisher(RabbitBroker broker, RabbitQueueOptions op
         }
     }
 
-    // A refusal is told only while no earlier try may still store it: who is refused must be able to rely on that.
+    // A rejection guarantees that the message is not stored, so it is reported only if no earlier attempt can still
+    // succeed.
     private static bool? Verdict(PublishEnd end, bool mayBeStored, LaneMonitor? lane) => end switch
     {
         PublishEnd.Stored => true,
@@ -73,8 +78,8 @@ internal sealed class RabbitPublisher(RabbitBroker broker, RabbitQueueOptions op
         }
         catch (TimeoutException) when (!broker.HasPromptNode(publication.Queue))
         {
-            // Not this node is late but the queue: what was written is stored when it has a leader, and each further
-            // copy would be too.
+            // All nodes are slow, so the queue probably has no leader. Keep waiting instead of republishing, because
+            // every copy would be stored once a leader is elected.
             lane?.Late();
             return await EndAsync(next, wait * 2, cancellationToken);
         }
@@ -98,7 +103,7 @@ internal sealed class RabbitPublisher(RabbitBroker broker, RabbitQueueOptions op
         }
     }
 
-    // An earlier try may have stored it meanwhile.
+    // An earlier attempt may have been confirmed in the meantime.
     private static PublishEnd Unless(PublishTry next, PublishEnd end) =>
         next.End.IsCompleted ? PublishEnd.Stored : end;
 
@@ -111,7 +116,7 @@ internal sealed class RabbitPublisher(RabbitBroker broker, RabbitQueueOptions op
         catch (Exception exception) when (exception
             is RabbitMQClientException or QueueDiffersException or TimeoutException or IOException)
         {
-            // The next try says whether it matters.
+            // The next attempt shows whether the queue is still missing.
         }
     }
 }

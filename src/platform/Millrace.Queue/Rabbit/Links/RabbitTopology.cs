@@ -2,13 +2,15 @@ using Millrace.Core.Tickets;
 
 namespace Millrace.Queue.Rabbit.Links;
 
-/// <summary>The queues of a region: one a cell and lane, one for dead letters, one log of poison.</summary>
+/// <summary>
+/// The queues of a region: one quorum queue per cell and lane, a dead-letter queue, and the poison ledger stream.
+/// </summary>
 internal sealed class RabbitTopology
 {
-    // Nodes that hold a copy: a majority of three survives one.
+    // With three replicas, a majority remains after one node fails.
     private const int Copies = 3;
 
-    // Age and size are looked at when a segment is full, so segments are small.
+    // Stream retention is evaluated only when a segment fills up, so segments are kept small.
     private const int SegmentBytes = 1 << 20;
 
     private readonly RabbitQueueOptions _options;
@@ -26,28 +28,33 @@ internal sealed class RabbitTopology
         ];
     }
 
-    /// <summary>Where messages go that are no tickets, and tickets that were handed out too often.</summary>
+    /// <summary>
+    /// The name of the dead-letter queue, which receives invalid messages and tickets that exceeded the delivery limit.
+    /// </summary>
     public string Dead { get; }
 
-    /// <summary>The log of poison.</summary>
+    /// <summary>The name of the poison ledger stream.</summary>
     public string Poison { get; }
 
-    /// <summary>All of them.</summary>
+    /// <summary>The declarations of all queues and the stream.</summary>
     public IReadOnlyList<QueueDeclaration> Queues { get; }
 
-    /// <summary>The queue of a lane in a cell.</summary>
+    /// <summary>Returns the name of the queue for a cell and lane.</summary>
     public string Name(int cell, Lane lane) =>
         FormattableString.Invariant($"{_options.QueuePrefix}.{cell}.{lane.Name()}");
 
-    /// <summary>The home of a lane's queue: neighbours on different nodes.</summary>
+    /// <summary>
+    /// Returns the index of the queue's preferred node. Adjacent cells and lanes use different nodes.
+    /// </summary>
     public static int Home(int cell, Lane lane) => cell + (int)lane;
 
     private QueueDeclaration LaneQueue(int cell, Lane lane) => new(
         Name(cell, lane),
         new Dictionary<string, object?>(QuorumArguments(LengthMax(lane)))
         {
-            // Workers park what was handed out too often; the broker's own limit is for what they cannot park. Not its
-            // strategy at-least-once: workers of that, when they die, leave every queue of a node without a leader.
+            // Workers dead-letter tickets that exceed the delivery limit, so the broker's limit is only a fallback. The
+            // at-least-once dead-letter strategy is not used, because a crash of its worker processes in the broker can
+            // leave every queue on a node without a leader.
             ["x-delivery-limit"] = _options.DeliveryLimit * 2,
             ["x-dead-letter-exchange"] = "",
             ["x-dead-letter-routing-key"] = Dead,
@@ -70,7 +77,7 @@ internal sealed class RabbitTopology
         ["x-stream-max-segment-size-bytes"] = SegmentBytes,
     };
 
-    /// <summary>Tickets that may wait in a lane's queue.</summary>
+    /// <summary>Returns the length limit (x-max-length) of a lane's queue.</summary>
     public int LengthMax(Lane lane) => lane switch
     {
         Lane.Interactive => _options.InteractiveMax,

@@ -5,8 +5,8 @@ using RabbitMQ.Client;
 namespace Millrace.Queue.Rabbit.Poison;
 
 /// <summary>
-/// One channel to the poison log, for reading and writing. An entry is stored once it is read back: a stream delivers
-/// only what a majority of its nodes has.
+/// A channel that reads from and publishes to the poison ledger stream. An entry counts as stored once it has been read
+/// back, because a stream delivers only messages that a majority of replicas has.
 /// </summary>
 internal sealed partial class PoisonChannel(
     IConnection connection, IChannel channel, string stream, TimeSpan timeout, TimeProvider time, ILogger logger)
@@ -20,12 +20,12 @@ internal sealed partial class PoisonChannel(
     private readonly TaskCompletionSource<string> _lost = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _entriesRead;
 
-    /// <summary>Opens it; it ends with its connection.</summary>
+    /// <summary>Opens the channel. It is closed together with its connection.</summary>
     public static async Task<PoisonChannel> OpenAsync(
         IConnection connection, string stream, TimeSpan timeout, TimeProvider time, ILogger logger,
         CancellationToken cancellationToken)
     {
-        // With confirms on, the node sends an entry again when the stream's leader changes.
+        // With publisher confirms enabled, the node resends an entry when the stream leader changes.
         var settings = new CreateChannelOptions(
             publisherConfirmationsEnabled: true, publisherConfirmationTrackingEnabled: false);
         var channel = await connection.CreateChannelAsync(settings, cancellationToken);
@@ -33,7 +33,8 @@ internal sealed partial class PoisonChannel(
     }
 
     /// <summary>
-    /// Subscribes, and returns once all that was stored before has been read: it writes a mark and waits for it.
+    /// Subscribes to the stream and waits until all existing entries have been read. To detect the end of the stream,
+    /// the method publishes a marker and waits to receive it.
     /// </summary>
     public async Task CatchUpAsync(Action<PoisonEvent> apply, CancellationToken cancellationToken)
     {
@@ -47,12 +48,12 @@ internal sealed partial class PoisonChannel(
         await WriteAsync([new Entry(_mark, [0], _markRead.Task)], cancellationToken);
     }
 
-    /// <summary>Writes events, and returns once they are read back.</summary>
+    /// <summary>Publishes events and waits until they have been read back.</summary>
     public Task StoreAsync(IReadOnlyList<PendingEvent> events, CancellationToken cancellationToken) => WriteAsync(
         [.. events.Select(one => new Entry($"{one.Event.EventId:N}", PoisonText.Write(one.Event), one.Stored.Task))],
         cancellationToken);
 
-    /// <summary>Waits for a task.</summary>
+    /// <summary>Waits for a task, but fails if the channel is lost first.</summary>
     /// <exception cref="IOException">The channel or its consumer was lost.</exception>
     public async Task WhileOpenAsync(Task awaited, CancellationToken cancellationToken)
     {
@@ -76,8 +77,9 @@ internal sealed partial class PoisonChannel(
         }
     }
 
-    // After a partition, RabbitMQ 3.10's record of the stream can name a dead leader for good. Only the first message
-    // of a channel reaches the real one then: the node sends it again when it learns who leads.
+    // After a network partition, RabbitMQ 3.10 can permanently record a dead leader for the stream. Only the first
+    // message on a channel then reaches the real leader, because the node resends that message when it discovers the
+    // leader. Each resend therefore uses a new channel.
     private async Task ResendAsync(Entry entry, CancellationToken cancellationToken)
     {
         var settings = new CreateChannelOptions(
@@ -86,7 +88,7 @@ internal sealed partial class PoisonChannel(
         await PublishAsync(fresh, entry, cancellationToken);
     }
 
-    // A long log takes as long as it takes: only a reader that makes no progress times out.
+    // Reading a long stream can take any amount of time, so the timeout applies only when there is no progress.
     private async Task ReadBackAsync(Task reading, CancellationToken cancellationToken)
     {
         while (true)
@@ -99,7 +101,7 @@ internal sealed partial class PoisonChannel(
             }
             catch (TimeoutException) when (Volatile.Read(ref _entriesRead) != before)
             {
-                // Still reading.
+                // The consumer is still making progress.
             }
         }
     }
@@ -120,7 +122,7 @@ internal sealed partial class PoisonChannel(
         else LogUnread(offset, reading.Reason);
     }
 
-    [LoggerMessage(4121, LogLevel.Warning, "An entry of the log of poison at {Offset} is passed over: {Reason}")]
+    [LoggerMessage(4121, LogLevel.Warning, "Skipped the poison ledger entry at stream offset {Offset}: {Reason}")]
     private partial void LogUnread(long offset, string reason);
 
     private sealed record Entry(string Id, byte[] Body, Task ReadBack);

@@ -6,25 +6,28 @@ using RabbitMQ.Client.Exceptions;
 namespace Millrace.Queue.Rabbit.Poison;
 
 /// <summary>
-/// Keeps a replica and the poison log in step over whatever node is there. It has a connection of its own: RabbitMQ
-/// closes any connection that touches a damaged stream, and tickets must not go down with it.
+/// Synchronizes the local replica with the poison ledger stream through any available node. It uses a dedicated
+/// connection, because RabbitMQ closes any connection that accesses a corrupted stream, and ticket traffic must not be
+/// affected.
 /// </summary>
 internal sealed partial class PoisonLogFollower(
     RabbitBroker broker, PoisonReplica replica, RabbitQueueOptions options, TimeProvider time, ILogger logger)
 {
-    private const string NotRead = "the log of poison has not been read yet";
+    private const string NotRead = "the poison ledger has not been read yet";
 
     private readonly Backoff _backoff = new(TimeSpan.FromMilliseconds(100), options.ReconnectMax);
     private readonly TaskCompletionSource _settled = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile string? _behind = NotRead;
 
-    /// <summary>Null when all that was stored at the last connect has been read, and the connection holds.</summary>
+    /// <summary>
+    /// The reason why the replica may be out of date, or null if it has caught up and is still connected.
+    /// </summary>
     public string? Behind => _behind;
 
-    /// <summary>Ends when the log has been read to its end for the first time.</summary>
+    /// <summary>Completes when the stream has been read to its end for the first time.</summary>
     public Task SettledAsync() => _settled.Task;
 
-    /// <summary>Follows the log until cancelled.</summary>
+    /// <summary>Follows the stream until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         for (var turn = 0; !cancellationToken.IsCancellationRequested; turn++)
@@ -76,11 +79,11 @@ internal sealed partial class PoisonLogFollower(
     private void FallBehind(string reason)
     {
         if (_behind is null or NotRead) LogBehind(reason);
-        _behind = $"the log of poison is not being read: {reason}";
+        _behind = $"the poison ledger stream cannot be read: {reason}";
     }
 
     [LoggerMessage(4120, LogLevel.Warning,
-        "The log of poison is not being read: {Reason}. Until it is, this member counts deaths by itself. If that "
-        + "lasts while the brokers are up, see MillracePoisonLedgerBehind in the runbook")]
+        "The poison ledger stream cannot be read: {Reason}. Until it recovers, this process counts crashes locally. "
+        + "If the problem persists while RabbitMQ is up, see MillracePoisonLedgerBehind in the runbook")]
     private partial void LogBehind(string reason);
 }

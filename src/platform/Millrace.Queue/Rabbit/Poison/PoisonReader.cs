@@ -3,10 +3,10 @@ using RabbitMQ.Client;
 
 namespace Millrace.Queue.Rabbit.Poison;
 
-/// <summary>An entry of the log: where it stands, its message's id, and its text, valid during the call.</summary>
+/// <summary>Receives a stream entry with its offset and message ID. The body is valid only during the call.</summary>
 internal delegate void PoisonEntryRead(long offset, string? id, ReadOnlySpan<byte> body);
 
-/// <summary>A consumer of the log, a RabbitMQ stream: reading takes nothing out of it.</summary>
+/// <summary>A consumer of the poison ledger stream. Reading from a RabbitMQ stream does not remove messages.</summary>
 internal sealed class PoisonReader(
     IChannel channel, PoisonEntryRead read, TaskCompletionSource<string> lost) : AsyncDefaultBasicConsumer(channel)
 {
@@ -14,13 +14,12 @@ internal sealed class PoisonReader(
     private const ushort Prefetch = 256;
 
     /// <summary>
-    /// Begins to read, always from the start: a stream that was deleted or lost its end uses its offsets again.
+    /// Starts consuming from the first offset. Consumption never resumes from a saved offset, because a deleted or
+    /// truncated stream reuses offsets.
     /// </summary>
-    /// <param name="channel">Its own.</param>
-    /// <param name="stream">The log's name.</param>
-    /// <param name="read">Given each entry, one after the other.</param>
-    /// <param name="lost">Ended when the broker takes the consumer away.</param>
-    /// <param name="cancellationToken">Ends the try.</param>
+    /// <param name="channel">The channel, which must have no other consumers.</param>
+    /// <param name="read">Called for each entry, in order.</param>
+    /// <param name="lost">Completed when the broker cancels the consumer.</param>
     public static async Task SubscribeAsync(
         IChannel channel, string stream, PoisonEntryRead read, TaskCompletionSource<string> lost,
         CancellationToken cancellationToken)
@@ -38,7 +37,8 @@ internal sealed class PoisonReader(
     {
         if (properties.Headers?.TryGetValue(OffsetHeader, out var offset) == true)
             read(Convert.ToInt64(offset, CultureInfo.InvariantCulture), properties.MessageId, body.Span);
-        // Only a request for more; but one that is left out for 30 min (consumer_timeout) costs the channel.
+        // On a stream, an acknowledgement only grants credit for more messages. The broker still closes the channel if
+        // a delivery is unacknowledged for 30 minutes (consumer_timeout).
         await Channel.BasicAckAsync(deliveryTag, multiple: true, cancellationToken);
     }
 

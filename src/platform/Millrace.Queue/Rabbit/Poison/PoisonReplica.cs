@@ -3,12 +3,13 @@ using Millrace.Core.Poison;
 namespace Millrace.Queue.Rabbit.Poison;
 
 /// <summary>
-/// This member's copy of the poison log. Its own events count from the moment they are added, stored or not, and what
-/// it has read counts until the log has been read whole again. Safe for any number of threads.
+/// This process's in-memory replica of the poison ledger. Local events take effect as soon as they are added, even
+/// before they are stored. After a reconnect, the previous state stays in effect until the stream has been read again
+/// completely. Thread-safe.
 /// </summary>
 internal sealed class PoisonReplica(PoisonRules rules)
 {
-    /// <summary>Own events that may wait for the log.</summary>
+    /// <summary>Maximum number of local events waiting to be stored in the stream.</summary>
     public const int PendingMax = 10_000;
 
     private readonly Lock _lock = new();
@@ -19,13 +20,17 @@ internal sealed class PoisonReplica(PoisonRules rules)
     private bool _isCaughtUp;
     private int _reading;
 
-    /// <summary>What images are judged by.</summary>
+    /// <summary>The state from which verdicts are computed, including pending local events.</summary>
     public PoisonState Known => _known;
 
-    /// <summary>Counts an event of this member, and keeps it until it is read from the log.</summary>
-    /// <returns>The first state of the log that has it.</returns>
-    /// <exception cref="IOException">Too many wait; it counts here until the log is back.</exception>
-    /// <exception cref="ArgumentException">It could never be read back, and would hold up all behind it.</exception>
+    /// <summary>Applies a local event and keeps it pending until it is read back from the stream.</summary>
+    /// <returns>The first stored state that includes the event.</returns>
+    /// <exception cref="IOException">
+    /// Too many events are pending. The event applies only locally, until the stream is available again.
+    /// </exception>
+    /// <exception cref="ArgumentException">
+    /// The event is invalid. It could never be read back and would block all later events.
+    /// </exception>
     public Task<PoisonState> AddAsync(PoisonEvent happened)
     {
         if (PoisonText.Read(PoisonText.Write(happened)) is { Event: null } unread)
@@ -36,7 +41,7 @@ internal sealed class PoisonReplica(PoisonRules rules)
             if (_pending.TryGetValue(happened.EventId, out var pending)) return pending.Stored.Task;
             _known = _known.Apply(happened);
             if (_pending.Count >= PendingMax)
-                throw new IOException($"{PendingMax} events wait for the poison log already.");
+                throw new IOException($"{PendingMax} events are already waiting to be written to the poison ledger.");
             pending = new PendingEvent(happened, new(TaskCreationOptions.RunContinuationsAsynchronously));
             _pending.Add(happened.EventId, pending);
             _added.TrySetResult();
@@ -44,7 +49,9 @@ internal sealed class PoisonReplica(PoisonRules rules)
         }
     }
 
-    /// <summary>What has yet to be stored, oldest first, and a task that ends when there is more.</summary>
+    /// <summary>
+    /// Returns the pending events, oldest first, and a task that completes when another event is added.
+    /// </summary>
     public (IReadOnlyList<PendingEvent> Events, Task More) Pending()
     {
         lock (_lock)
@@ -54,8 +61,10 @@ internal sealed class PoisonReplica(PoisonRules rules)
         }
     }
 
-    /// <summary>Begins to read the log from its start; what earlier readers still deliver is ignored.</summary>
-    /// <returns>Takes the log's events in order.</returns>
+    /// <summary>
+    /// Starts reading the stream from the beginning. Events from earlier readers are ignored from now on.
+    /// </summary>
+    /// <returns>A callback that must be called with each event of the stream, in order.</returns>
     public Action<PoisonEvent> BeginReading()
     {
         lock (_lock)
@@ -66,7 +75,9 @@ internal sealed class PoisonReplica(PoisonRules rules)
         }
     }
 
-    /// <summary>The log has been read to its end: what it no longer has is forgotten.</summary>
+    /// <summary>
+    /// Records that the stream has been read to its end, and discards events that are no longer in the stream.
+    /// </summary>
     public void CaughtUp()
     {
         lock (_lock)
@@ -83,12 +94,12 @@ internal sealed class PoisonReplica(PoisonRules rules)
             if (reading != _reading) return;
             _stored = _stored.Apply(happened);
             _pending.Remove(happened.EventId, out var pending);
-            // Own events were applied early. The log's order replaces that, so that all members agree.
+            // Local events were applied ahead of the stream. Switch to the stream's order so that all processes agree.
             _known = _isCaughtUp && _pending.Count == 0 ? _stored : _known.Apply(happened);
             pending?.Stored.SetResult(_stored);
         }
     }
 }
 
-/// <summary>An event of this member that has not been read back from the log.</summary>
+/// <summary>A local event that has not been read back from the stream yet.</summary>
 internal sealed record PendingEvent(PoisonEvent Event, TaskCompletionSource<PoisonState> Stored);
