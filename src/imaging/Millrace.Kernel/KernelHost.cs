@@ -10,35 +10,39 @@ using Millrace.Kernel.Sandbox;
 namespace Millrace.Kernel;
 
 /// <summary>
-/// One kernel's life: limits, warm-up, sandbox, hello, then one image at a time until the socket closes.
+/// Runs the kernel process: sets resource limits, warms up, enables the sandbox, sends the hello frame, and then
+/// converts one image at a time until the socket closes.
 /// </summary>
 public static class KernelHost
 {
     /// <summary>
-    /// Tests set this variable for their own build of the kernel; a production build refuses to run with it.
+    /// The environment variable that enables fault injection in the test build of the kernel. A production build exits
+    /// if it is set.
     /// </summary>
     public const string FaultSwitch = "MILLRACE_KERNEL_FAULTS";
 
-    /// <summary>Exit code when the command line or the environment is not a kernel's (sysexits' EX_USAGE).</summary>
+    /// <summary>The exit code for an invalid command line or environment (EX_USAGE in sysexits.h).</summary>
     public const int ExitUsage = 64;
 
-    /// <summary>Exit code when the worker broke the frame protocol (sysexits' EX_PROTOCOL).</summary>
+    /// <summary>The exit code for a frame protocol violation by the worker (EX_PROTOCOL in sysexits.h).</summary>
     public const int ExitProtocol = 76;
 
-    // Longer than a busy kernel waits for its next image, which others may get before.
+    // Longer than the normal gap between requests under load, when other kernels may get the next images first.
     private static readonly TimeSpan IdleBeforeTrim = TimeSpan.FromSeconds(1);
 
-    /// <summary>Runs a kernel on the socket that is file descriptor 0, until the worker closes it.</summary>
-    /// <param name="arguments">As <see cref="KernelSettings.ToArguments"/> writes them.</param>
-    /// <param name="onImage">Test builds only: sees each source before it is converted. Null in production.</param>
-    /// <returns>0 when the worker closed the socket; otherwise an exit code with one line on stderr.</returns>
+    /// <summary>Runs a kernel on the socket at file descriptor 0 until the worker closes it.</summary>
+    /// <param name="arguments">The output of <see cref="KernelSettings.ToArguments"/>.</param>
+    /// <param name="onImage">
+    /// A test hook that is called with each source image before conversion. Null in production.
+    /// </param>
+    /// <returns>0 if the worker closed the socket; otherwise an error exit code.</returns>
     public static int Run(string[] arguments, Action<ReadOnlyMemory<byte>>? onImage)
     {
         var settings = KernelSettings.Parse(arguments);
         if (settings is null)
-            return Refuse("a kernel is started by millrace itself: limits as arguments, a socket as stdin.");
+            return Refuse("invalid arguments. This program is started by millrace and cannot be run directly.");
         if (onImage is null && Environment.GetEnvironmentVariable(FaultSwitch) is not null)
-            return Refuse($"this is a production kernel and refuses the fault switch {FaultSwitch}; unset it.");
+            return Refuse($"fault injection is not available in a production kernel. Unset {FaultSwitch}.");
 
         var missing = KernelSandbox.Limit(settings);
         var channel = new FrameChannel();
@@ -70,7 +74,8 @@ public static class KernelHost
                 }
             }
             if (isLarge) ConverterMemory.Trim();
-            // Pages stay while images keep coming: faulting them in takes as long as decoding an AVIF.
+            // Retain memory while requests keep arriving, because faulting the pages back in takes as long as decoding
+            // an AVIF.
             if (!StandardInput.HasMore(IdleBeforeTrim)) ConverterMemory.Release();
         }
     }

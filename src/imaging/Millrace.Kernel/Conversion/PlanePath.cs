@@ -9,20 +9,24 @@ using NetVips;
 namespace Millrace.Kernel.Conversion;
 
 /// <summary>
-/// The short way for what is most of all traffic: an ordinary JPEG, made smaller. Its planes are scaled without ever
-/// being RGB. What is out of the ordinary, damaged or too large goes the long way, through libvips, which judges it.
+/// The fast path for the most common request: downscaling a standard JPEG. The YCbCr planes are scaled without
+/// conversion to RGB. Unsupported, corrupt or oversized images fall back to libvips.
 /// </summary>
 internal sealed class PlanePath(ImageLimits limits)
 {
-    /// <summary>Keeps the planes of a result, and of what it is made of, below 80 MB together.</summary>
+    /// <summary>
+    /// The maximum number of output pixels. This keeps the input and output planes below 80 MB in total.
+    /// </summary>
     private const long ResultPixelsMax = 4_000_000;
 
-    /// <summary>What a pixel of a result takes at most with its encoder; see <see cref="ConverterMemory"/>.</summary>
+    /// <summary>
+    /// The maximum bytes per output pixel, including encoder memory. See <see cref="ConverterMemory"/>.
+    /// </summary>
     private const int PixelBytesMax = 28;
 
     /// <summary>
-    /// Whether a transform can go this way: nothing is asked for but another size, a box that it covers, and how it is
-    /// encoded. What somebody adds to transforms later goes the long way by itself.
+    /// Returns whether the fast path supports a transform, which may only resize, crop to cover a box, and set encoding
+    /// options. The check is an allowlist, so new transform options fall back to libvips automatically.
     /// </summary>
     public static bool Takes(Transform transform, ImageFormat source) =>
         source == ImageFormat.Jpeg && transform.Gravity.Kind != GravityKind.Smart && Transform.None == transform with
@@ -45,11 +49,11 @@ internal sealed class PlanePath(ImageLimits limits)
             Palette = PaletteUse.Auto,
         };
 
-    /// <summary>Converts an image that can go this way; null where it has to go the long one.</summary>
+    /// <summary>Converts an image on the fast path. Returns null if the image needs the libvips pipeline.</summary>
     /// <param name="bytes">The encoded image.</param>
-    /// <param name="header">What the probe found in it.</param>
-    /// <param name="transform">What to do.</param>
-    /// <param name="shared">For all results of these bytes; null when there is one.</param>
+    /// <param name="shared">
+    /// The decode cache shared by all results of this source image, or null for a single result.
+    /// </param>
     public ConvertedImage? Convert(byte[] bytes, ImageHeader header, Transform transform, SharedPixels? shared)
     {
         if (!Takes(transform, header.Format)) return null;
@@ -72,7 +76,7 @@ internal sealed class PlanePath(ImageLimits limits)
             ? picture.ToJpeg(plan, place, QualityOf(transform), coding == JpegCoding.Optimised)
             : Encode(picture, plan, place, transform, format);
 
-    // A profile of other channels is ignored, as libvips' pictures have it.
+    // A profile that does not match the image's channels is ignored, as in the libvips pipeline.
     private static bool IsSrgb(JpegPicture picture)
     {
         const int spaceAt = 16;
@@ -92,7 +96,7 @@ internal sealed class PlanePath(ImageLimits limits)
             && bytes <= limits.MemoryBytesMax;
     }
 
-    // Null where libvips' encoder is needed.
+    // Returns the coding mode for the built-in encoder, or null if the libvips encoder is required.
     private static JpegCoding? ToJpeg(Transform transform, ImageFormat format)
     {
         if (format != ImageFormat.Jpeg || transform is not { Progressive: false, BytesMax: null, AutoQuality: null })
@@ -104,7 +108,8 @@ internal sealed class PlanePath(ImageLimits limits)
     private static int QualityOf(Transform transform) =>
         transform.Quality ?? EncodingDefaults.Abilities(ImageFormat.Jpeg).Quality!.Value;
 
-    // As libvips' encoders decide it. A quality that is looked for may come to be a high one.
+    // Mirrors the chroma subsampling rules of the libvips encoders. Automatic quality is excluded because it may select
+    // a quality that disables subsampling.
     private static bool HalvesColors(Transform transform, ImageFormat format)
     {
         if (transform.Lossless || transform.AutoQuality is not null) return false;

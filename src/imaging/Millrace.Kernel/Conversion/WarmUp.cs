@@ -14,8 +14,8 @@ using NetVips;
 namespace Millrace.Kernel.Conversion;
 
 /// <summary>
-/// Runs every path once before the sandbox closes: an ordinary .NET process loads its assemblies and compiles its
-/// methods when first used, libvips makes its types and tables, and none of that can open a file afterwards.
+/// Runs every code path once before the sandbox is enabled. The .NET runtime and libvips load assemblies, types and
+/// tables on first use, which is impossible once the sandbox blocks file access.
 /// </summary>
 internal static class WarmUp
 {
@@ -37,7 +37,7 @@ internal static class WarmUp
 
     public static void Run(Converter converter)
     {
-        // Before drawings use theirs: it settles the resolution, and another closes all fonts.
+        // Load fonts before rendering any SVG. This sets the resolution, and a later change would unload all fonts.
         Fonts.Load();
         ForeignFormats.Load();
         var samples = ImageFormats.Written.Where(ForeignFormats.CanWrite).ToDictionary(format => format, Sample);
@@ -45,7 +45,7 @@ internal static class WarmUp
         foreach (var (format, sample) in samples)
         {
             if (ForeignFormats.CanRead(format)) Convert(converter, sample, mark, "width=20&format=jpeg");
-            // The encoders that are not libvips' have run for the sample, and load nothing else.
+            // The encoders outside libvips already ran when the sample was created and need no further warm-up.
             if (format <= ImageFormat.Tiff)
                 Convert(converter, samples[ImageFormat.Jpeg], mark, "width=20&format=" + format.Name());
             Fail(converter, sample[..(sample.Length / 2)]);
@@ -54,7 +54,8 @@ internal static class WarmUp
         {
             Convert(converter, samples[ImageFormat.Jpeg], mark, text);
         }
-        if (CopyrightNotices.OfXmp(Notice) is null) throw new InvalidOperationException("Warm-up notice is none.");
+        if (CopyrightNotices.OfXmp(Notice) is null)
+            throw new InvalidOperationException("Warm-up failed: the sample XMP copyright notice was not recognized.");
         Convert(converter, mark, mark, ImageInspector.Everything);
         LoadReferences();
         Fail(converter, []);
@@ -69,12 +70,13 @@ internal static class WarmUp
             throw new InvalidOperationException($"Warm-up '{text}' failed: {failure}: {outcome.Reason}");
     }
 
-    // What a failure costs must be paid here too: exceptions load more of the runtime than anything else.
+    // Error paths need warm-up too, because exception handling loads a large part of the runtime.
     private static void Fail(Converter converter, byte[] bytes) =>
         _ = converter.Convert(new ConversionRequest(bytes, Parse("width=20")));
 
-    // Whatever a rare path needs, though no conversion above took it. Native AOT has all of itself from the start.
-    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "Runs only where nothing was trimmed.")]
+    // Loads all referenced assemblies for rare code paths that the warm-up does not cover. Native AOT does not need
+    // this.
+    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "Runs only in untrimmed builds.")]
     private static void LoadReferences()
     {
         if (!RuntimeFeature.IsDynamicCodeCompiled) return;
@@ -90,7 +92,7 @@ internal static class WarmUp
     }
 
     private static Transform Parse(string text) => TransformText.Read(text).Transform
-        ?? throw new InvalidOperationException($"Warm-up transform '{text}' does not parse.");
+        ?? throw new InvalidOperationException($"The warm-up transform '{text}' is invalid.");
 
     private static byte[] Sample(ImageFormat format)
     {

@@ -5,8 +5,8 @@ using Sdcb.SimdCodecs.Png;
 namespace Millrace.Kernel.Decode;
 
 /// <summary>
-/// Reads and writes animated PNG, of which libvips sees the first frame alone. Frames come as they are shown, each on
-/// the whole canvas.
+/// Decodes and encodes animated PNG, of which libvips reads only the first frame. Frames are fully composited onto the
+/// canvas.
 /// </summary>
 internal static class AnimatedPng
 {
@@ -15,9 +15,8 @@ internal static class AnimatedPng
     private const string Loops = "loop";
     private const string PageHeight = "page-height";
 
-    /// <summary>Decodes its first frames as a lossless WebP.</summary>
-    /// <param name="bytes">The encoded image.</param>
-    /// <param name="framesMax">At least 2.</param>
+    /// <summary>Decodes the first frames and returns them as a lossless animated WebP.</summary>
+    /// <param name="framesMax">The maximum number of frames to decode, at least 2.</param>
     public static byte[] Decode(byte[] bytes, int framesMax)
     {
         try
@@ -28,7 +27,7 @@ internal static class AnimatedPng
             if (canvas * frames > Array.MaxLength)
             {
                 throw UnreadableException.Unsupported(
-                    "An animated PNG of this size is not read; ask for its first frame.");
+                    "The animated PNG is too large to decode. Request only its first frame.");
             }
             var (pixels, delays) = (new byte[canvas * frames], new int[frames]);
             for (var i = 0; i < frames; i++)
@@ -53,10 +52,9 @@ internal static class AnimatedPng
         }
     }
 
-    /// <summary>Encodes an animation.</summary>
-    /// <param name="image">Its frames, one below the other, of 8 bits in sRGB or grey.</param>
-    /// <param name="frames">How many those are.</param>
-    /// <param name="effort">0 to 9, from fastest to smallest.</param>
+    /// <summary>Encodes an animation as APNG.</summary>
+    /// <param name="image">The vertically stacked frames, in 8-bit sRGB or grayscale.</param>
+    /// <param name="effort">The compression effort, from 0 (fastest) to 9 (smallest).</param>
     public static byte[] Encode(Image image, int frames, int effort)
     {
         using var colors = image.Bands < 3 ? image.Colourspace(Enums.Interpretation.Srgb) : image.Copy();

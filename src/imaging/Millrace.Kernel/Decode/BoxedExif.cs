@@ -2,15 +2,19 @@ using System.Buffers.Binary;
 
 namespace Millrace.Kernel.Decode;
 
-/// <summary>EXIF as boxes have it, of pictures that a decoder has turned upright already.</summary>
+/// <summary>
+/// Reads Exif data from the container box of an image whose decoder has already applied the orientation.
+/// </summary>
 internal static class BoxedExif
 {
     private const int Offset = 4;
     private const ushort Orientation = 0x0112;
     private const int EntryBytes = 12;
 
-    /// <summary>From its TIFF header on, and with the orientation upright; null when there is none.</summary>
-    /// <param name="box">Begins with how many bytes stand in front of that header.</param>
+    /// <summary>
+    /// Returns the Exif data starting at its TIFF header, with the orientation reset to 1, or null if there is none.
+    /// </summary>
+    /// <param name="box">The box content, which starts with the offset of the TIFF header.</param>
     public static byte[]? Read(byte[]? box)
     {
         if (box is not { Length: > Offset }) return null;
@@ -21,8 +25,8 @@ internal static class BoxedExif
         return exif;
     }
 
-    /// <summary>Has it say that the picture is upright.</summary>
-    /// <param name="exif">From its TIFF header on; changed where it is.</param>
+    /// <summary>Sets the orientation tag to 1 in place.</summary>
+    /// <param name="exif">The Exif data starting at its TIFF header.</param>
     public static void Straighten(Span<byte> exif)
     {
         if (exif.Length < 8) return;

@@ -6,8 +6,8 @@ using static Millrace.Kernel.Decode.PdfLibrary;
 namespace Millrace.Kernel.Decode;
 
 /// <summary>
-/// Draws SVG and PDF. Neither has pixels of its own, so it is drawn at once in the size that the transform scales it
-/// to, larger than it says it is too.
+/// Renders SVG and PDF. Vector images are rendered directly at the target size of the transform, even if that is larger
+/// than their declared size.
 /// </summary>
 internal static unsafe class Drawings
 {
@@ -15,12 +15,10 @@ internal static unsafe class Drawings
     private const int Rgb = 3;
 
     /// <summary>
-    /// Draws an SVG as a PNG. librsvg runs no scripts, and without an address of its own a drawing may refer to nothing
-    /// outside itself.
+    /// Renders an SVG to an uncompressed PNG. librsvg does not run scripts, and it cannot load external resources
+    /// because the document has no base URL.
     /// </summary>
-    /// <param name="bytes">The drawing.</param>
-    /// <param name="transform">What is made of it.</param>
-    /// <param name="pixelsMax">It is not drawn larger.</param>
+    /// <param name="pixelsMax">The maximum number of pixels to render.</param>
     public static byte[] DrawSvg(byte[] bytes, Transform transform, long pixelsMax)
     {
         double scale;
@@ -32,11 +30,9 @@ internal static unsafe class Drawings
         return scaled.PngsaveBuffer(compression: 0, keep: Enums.ForeignKeep.None);
     }
 
-    /// <summary>Draws a page of a PDF on white, as a PNG that is not compressed.</summary>
-    /// <param name="bytes">The document.</param>
-    /// <param name="number">Which page, from 0.</param>
-    /// <param name="transform">What is made of it.</param>
-    /// <param name="pixelsMax">It is not drawn larger.</param>
+    /// <summary>Renders a PDF page on a white background to an uncompressed PNG.</summary>
+    /// <param name="number">The zero-based page number.</param>
+    /// <param name="pixelsMax">The maximum number of pixels to render.</param>
     public static byte[] DrawPdf(byte[] bytes, int number, Transform transform, long pixelsMax)
     {
         fixed (byte* start = bytes)
@@ -45,7 +41,7 @@ internal static unsafe class Drawings
             if (document == 0)
             {
                 throw FPDF_GetLastError() == ErrorPassword
-                    ? UnreadableException.Unsupported("The PDF has a password; save it without one.")
+                    ? UnreadableException.Unsupported("The PDF is password-protected. Save it without a password.")
                     : UnreadableException.Damaged("PDF");
             }
             try
@@ -66,7 +62,7 @@ internal static unsafe class Drawings
         {
             throw new UnreadableException(
                 ConversionFailure.TransformImpossible,
-                $"There is no page {number}: the PDF has {count}, counted from 0.");
+                $"Page {number} does not exist. The PDF has {count} page(s), numbered from 0.");
         }
         if (FPDF_GetPageSizeByIndexF(document, number, out var size) == 0 || !(size.Width * size.Height > 0))
             throw UnreadableException.Damaged("PDF");
@@ -102,8 +98,8 @@ internal static unsafe class Drawings
     }
 
     /// <summary>
-    /// By what both sides are multiplied. What a transform says in pixels or shares of the source, as a crop or a zoom,
-    /// means the size that the drawing says it has.
+    /// Returns the rendering scale. Transforms with a trim, crop or zoom refer to the declared size, so they are
+    /// rendered at that size.
     /// </summary>
     private static double Scale(Transform transform, int width, int height, long pixelsMax)
     {

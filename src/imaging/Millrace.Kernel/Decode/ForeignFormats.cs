@@ -12,19 +12,19 @@ using Sdcb.SimdCodecs.Png;
 namespace Millrace.Kernel.Decode;
 
 /// <summary>
-/// The formats that libvips does not read: each is decoded, by a library of its own, into a file that libvips does,
-/// with its profile and metadata. All that follows needs to know no more of it.
+/// Handles the formats that the libvips pipeline does not load directly. Each is decoded by a separate library into an
+/// intermediate file with the same profile and metadata, so later steps need no special cases.
 /// </summary>
 internal static class ForeignFormats
 {
-    // Letters of the usual fonts, which stay open once they were drawn.
+    // An SVG that uses the common fonts. Rendering it loads them, and they stay loaded.
     private static readonly byte[] Letters = Encoding.UTF8.GetBytes(
         "<svg xmlns='http://www.w3.org/2000/svg' width='9' height='9'>" + string.Concat(
             from family in (string[])["sans-serif", "serif", "monospace"]
             from style in (string[])["", " font-weight='bold'", " font-style='italic'"]
             select $"<text y='9' font-family='{family}'{style}>a</text>") + "</svg>");
 
-    /// <summary>Loads all libraries that are installed, and opens the fonts. Before the sandbox shuts.</summary>
+    /// <summary>Loads the installed libraries and the fonts. Must be called before the sandbox is enabled.</summary>
     public static void Load()
     {
         HeifLibrary.Load();
@@ -33,17 +33,17 @@ internal static class ForeignFormats
         using var drawing = Image.SvgloadBuffer(Letters);
         _ = drawing.Avg();
 
-        // The runtime's own library for it is loaded by the first.
+        // Writing a PNG makes the .NET runtime load its native compression library.
         using var png = new PlainPng(1, 1, 1, 8, PictureNotes.None);
         png.Add([0]);
         png.Finish();
     }
 
-    /// <summary>What decoders consist of that are not native.</summary>
+    /// <summary>The assemblies of the managed decoders.</summary>
     public static Assembly[] Assemblies { get; } =
         [typeof(BmpDecoder).Assembly, typeof(IcoDecoder).Assembly, typeof(PngAnimationDecoder).Assembly];
 
-    /// <summary>The decoders that not every machine has, for a kernel's <see cref="KernelHello.Build"/>.</summary>
+    /// <summary>Describes the installed optional codecs for <see cref="KernelHello.Build"/>.</summary>
     public static string Build() =>
         (HeifLibrary.CanDecode ? $"; libheif {HeifLibrary.Version}" : "")
         + (JxlLibrary.IsInstalled ? $"; libjxl {JxlLibrary.Version}" : "")
@@ -52,7 +52,7 @@ internal static class ForeignFormats
             where CanWrite(format)
             select "; " + KernelBuild.WritesPart(format));
 
-    /// <summary>Whether a file of this format can be decoded.</summary>
+    /// <summary>Returns whether a decoder for the format is available.</summary>
     public static bool CanRead(ImageFormat format) => format switch
     {
         ImageFormat.Heic => HeifLibrary.CanDecode,
@@ -60,7 +60,7 @@ internal static class ForeignFormats
         _ => true,
     };
 
-    /// <summary>Whether a result can have this format.</summary>
+    /// <summary>Returns whether an encoder for the format is available.</summary>
     public static bool CanWrite(ImageFormat format) => format switch
     {
         ImageFormat.Heic => HeifLibrary.CanEncode,
@@ -68,12 +68,9 @@ internal static class ForeignFormats
         _ => true,
     };
 
-    /// <summary>The image as a file that libvips reads: itself, or what a decoder made of it.</summary>
-    /// <param name="bytes">The encoded image.</param>
-    /// <param name="header">What the probe found in it.</param>
-    /// <param name="transform">What is made of it.</param>
-    /// <param name="framesUsed">Frames that the transform works on at most.</param>
-    /// <exception cref="UnreadableException">There is no picture, for a reason that it tells.</exception>
+    /// <summary>Returns a file that libvips can load: either the original or an intermediate file.</summary>
+    /// <param name="framesUsed">The maximum number of frames that the transform uses.</param>
+    /// <exception cref="UnreadableException">The image cannot be decoded.</exception>
     public static (byte[] Bytes, ImageHeader Header) Open(
         byte[] bytes, ImageHeader header, Transform transform, int framesUsed)
     {
@@ -89,13 +86,13 @@ internal static class ForeignFormats
         catch (Exception exception) when (exception is InvalidDataException or ArgumentException or OverflowException
             or IndexOutOfRangeException or NotSupportedException)
         {
-            // What managed decoders throw at bytes that nobody foresaw.
+            // Managed decoders throw these exceptions on malformed input.
             throw UnreadableException.Damaged(header.Format.Title());
         }
         catch (OutOfMemoryException)
         {
             throw new UnreadableException(
-                ConversionFailure.KernelOutOfMemory, "The image needs more memory than one image may have.");
+                ConversionFailure.KernelOutOfMemory, "The conversion exceeded the memory limit for one image.");
         }
     }
 
@@ -111,6 +108,6 @@ internal static class ForeignFormats
         _ => throw new ArgumentOutOfRangeException(nameof(header), header.Format, null),
     };
 
-    // As many as a result has by default: what is drawn larger was asked for by nobody.
+    // The maximum number of pixels to render for a vector image.
     private const long DrawnPixelsMax = 50_000_000;
 }

@@ -7,28 +7,26 @@ using static Millrace.Kernel.Decode.HeifLibrary;
 namespace Millrace.Kernel.Decode;
 
 /// <summary>
-/// Decodes the primary image of a HEIC through libheif: its tiles joined, with the alpha that stands beside it,
-/// cropped, turned and mirrored as the file says. Thumbnails, depth and gain maps are not touched.
+/// Decodes the primary image of a HEIC with libheif, which joins the tiles, merges the alpha channel, and applies the
+/// declared crop, rotation and mirroring. Thumbnails, depth maps and gain maps are ignored.
 /// </summary>
 internal static unsafe class HeicDecoder
 {
-    // struct heif_decoding_options: its version, and what came with version 3.
+    // The version of heif_decoding_options that added strict_decoding, and the offset of that field.
     private const int StrictSince = 3;
     private const int StrictAt = 41;
     private const int MetadataBytesMax = 4 * 1024 * 1024;
     private const int Unspecified = 2;
 
-    /// <summary>Decodes it as a PNG that is not compressed.</summary>
-    /// <param name="bytes">The encoded image.</param>
-    /// <param name="pixelsMax">More are not decoded, whatever the header claimed.</param>
+    /// <summary>Decodes a HEIC to an uncompressed PNG.</summary>
+    /// <param name="pixelsMax">The maximum number of pixels to decode, regardless of what the header declares.</param>
     public static byte[] Decode(byte[] bytes, long pixelsMax)
     {
         if (!CanDecode)
         {
             throw UnreadableException.Unsupported(
-                "HEIC is not read on this machine until its operator has installed libheif 1.15 or later with a "
-                + "decoder: "
-                + KernelBuild.Install(ImageFormat.Heic) + ".");
+                "HEIC input is not available on this server. The operator must install libheif 1.15 or later with "
+                + "an HEVC decoder: " + KernelBuild.Install(ImageFormat.Heic) + ".");
         }
         var context = heif_context_alloc();
         nint handle = 0;
@@ -74,7 +72,7 @@ internal static unsafe class HeicDecoder
         }
     }
 
-    // An old libheif gives whatever is coded.
+    // Older libheif versions return the encoded size even if it differs from the declared size.
     private static bool IsAsStated(nint image, nint handle) =>
         heif_image_get_width(image, ChannelInterleaved) == heif_image_handle_get_width(handle)
         && heif_image_get_height(image, ChannelInterleaved) == heif_image_handle_get_height(handle);
@@ -95,7 +93,7 @@ internal static unsafe class HeicDecoder
         return png.Finish();
     }
 
-    // Numbers of 10 or 12 bits stand in the lower ones of two bytes.
+    // Scales 10-bit or 12-bit samples, which are stored in the low bits, to the full 16-bit range.
     private static void Widen(Span<byte> row, int bits)
     {
         if (bits is < 9 or > 15) return;
@@ -130,7 +128,7 @@ internal static unsafe class HeicDecoder
         }
     }
 
-    // Where no box says it, the coded picture may.
+    // If the container has no color information, use the information in the HEVC bitstream.
     private static (byte Primaries, byte Transfer)? Coding(nint handle, nint image)
     {
         NclxProfile* found = null;
@@ -162,7 +160,7 @@ internal static unsafe class HeicDecoder
         throw outcome.Code is UnsupportedFiletype or UnsupportedFeature or PluginLoading
             ? new UnreadableException(
                 ConversionFailure.UnsupportedFormat,
-                "This kind of HEIC is not read; save it as JPEG, or as HEIC of HEVC.")
+                "This HEIC variant is not supported. Save the image as JPEG or as HEVC-encoded HEIC.")
             : UnreadableException.Damaged("HEIC");
     }
 }

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Millrace.Kernel.Decode;
 
-/// <summary>What is used of libheif 1.15 and later, as the distribution has it (heif.h).</summary>
+/// <summary>Bindings for the system's libheif, version 1.15 or later (heif.h).</summary>
 internal static unsafe partial class HeifLibrary
 {
     public const int ColorspaceRgb = 1;
@@ -12,15 +12,13 @@ internal static unsafe partial class HeifLibrary
     public const int DeepRgb = 12;
     public const int DeepRgba = 13;
 
-    /// <summary>
-    /// Code of an error: the file needs a decoder that is not installed, or is of no kind that is read.
-    /// </summary>
+    /// <summary>The error code for an unsupported file type.</summary>
     public const int UnsupportedFiletype = 3;
 
-    /// <summary>The same.</summary>
+    /// <summary>The error code for an unsupported feature or a missing decoder.</summary>
     public const int UnsupportedFeature = 4;
 
-    /// <summary>The same, since 1.17: the plugin cannot be loaded.</summary>
+    /// <summary>The error code for a plugin that cannot be loaded (libheif 1.17 and later).</summary>
     public const int PluginLoading = 11;
 
     public const string Library = "libheif.so.1";
@@ -28,16 +26,18 @@ internal static unsafe partial class HeifLibrary
     /// <summary>heif_compression_HEVC.</summary>
     public const int Hevc = 1;
 
-    /// <summary>Whether HEVC can be decoded; found out by <see cref="Load"/>.</summary>
+    /// <summary>Whether an HEVC decoder is available. Set by <see cref="Load"/>.</summary>
     public static bool CanDecode { get; private set; }
 
-    /// <summary>Whether HEVC can be encoded; found out by <see cref="Load"/>.</summary>
+    /// <summary>Whether an HEVC encoder is available. Set by <see cref="Load"/>.</summary>
     public static bool CanEncode { get; private set; }
 
-    /// <summary>As in 1.15.1.</summary>
+    /// <summary>The library version, such as "1.15.1".</summary>
     public static string? Version => Marshal.PtrToStringUTF8(heif_get_version());
 
-    /// <summary>Loads the library, its decoders and what they depend on. Before the sandbox shuts.</summary>
+    /// <summary>
+    /// Loads libheif, its plugins and their dependencies. Must be called before the sandbox is enabled.
+    /// </summary>
     public static void Load()
     {
         if (!NativeLibrary.TryLoad(Library, out _)) return;
@@ -46,7 +46,7 @@ internal static unsafe partial class HeifLibrary
         CanEncode = heif_have_encoder_for_format(Hevc) != 0;
     }
 
-    /// <summary>What every call answers.</summary>
+    /// <summary>The heif_error struct that libheif functions return.</summary>
     [StructLayout(LayoutKind.Sequential)]
     public readonly struct Outcome(nint message)
     {
@@ -148,7 +148,7 @@ internal static unsafe partial class HeifLibrary
     [LibraryImport(Library)]
     public static partial byte* heif_image_get_plane_readonly(nint image, int channel, out int stride);
 
-    /// <summary>The beginning of struct heif_color_profile_nclx.</summary>
+    /// <summary>The leading fields of struct heif_color_profile_nclx.</summary>
     [StructLayout(LayoutKind.Sequential)]
     public readonly struct NclxProfile
     {

@@ -3,12 +3,12 @@ using Sdcb.SimdCodecs.Ico;
 
 namespace Millrace.Kernel.Decode;
 
-/// <summary>Reads BMP, and the largest image of an icon or cursor.</summary>
+/// <summary>Decodes BMP files and the largest image of an icon or cursor.</summary>
 internal static class IconDecoder
 {
     private const int Rgba = 4;
 
-    /// <summary>Decodes a BMP as a PNG that is not compressed.</summary>
+    /// <summary>Decodes a BMP to an uncompressed PNG.</summary>
     public static byte[] DecodeBmp(byte[] bytes)
     {
         try
@@ -22,7 +22,7 @@ internal static class IconDecoder
         }
     }
 
-    /// <summary>Decodes an icon as a PNG that is not compressed.</summary>
+    /// <summary>Decodes an icon to an uncompressed PNG.</summary>
     public static byte[] DecodeIco(byte[] bytes)
     {
         try

@@ -5,20 +5,21 @@ using static Millrace.Kernel.Decode.JxlLibrary;
 
 namespace Millrace.Kernel.Decode;
 
-/// <summary>Decodes a JPEG XL through libjxl, upright; of an animation the first frame.</summary>
+/// <summary>
+/// Decodes JPEG XL with libjxl and applies the orientation. Only the first frame of an animation is decoded.
+/// </summary>
 internal static unsafe class JxlDecoder
 {
     private const int ProfileBytesMax = 4 * 1024 * 1024;
 
-    /// <summary>Decodes it as a PNG that is not compressed.</summary>
-    /// <param name="bytes">The encoded image.</param>
-    /// <param name="pixelsMax">More are not decoded, whatever the header claimed.</param>
+    /// <summary>Decodes a JPEG XL image to an uncompressed PNG.</summary>
+    /// <param name="pixelsMax">The maximum number of pixels to decode, regardless of what the header declares.</param>
     public static byte[] Decode(byte[] bytes, long pixelsMax)
     {
         if (!IsInstalled)
         {
             throw UnreadableException.Unsupported(
-                "JPEG XL is not read on this machine until its operator has installed libjxl 0.7 or later: "
+                "JPEG XL input is not available on this server. The operator must install libjxl 0.7 or later: "
                 + KernelBuild.Install(ImageFormat.Jxl) + ".");
         }
         var decoder = JxlDecoderCreate(0);

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace Millrace.Kernel.Decode;
 
-/// <summary>What is used of libjxl 0.7 and later, as the distribution has it (jxl/decode.h).</summary>
+/// <summary>Bindings for the system's libjxl, version 0.7 or later (jxl/decode.h).</summary>
 internal static unsafe partial class JxlLibrary
 {
     public const int Success = 0;
@@ -13,7 +13,7 @@ internal static unsafe partial class JxlLibrary
     public const int FullImage = 0x1000;
     public const int ProfileOfPixels = 1;
 
-    // Fields of struct JxlBasicInfo, four bytes each, and more than any version has.
+    // The size and field indices of JxlBasicInfo, in four-byte units. The size is larger than in any libjxl version.
     public const int InfoFields = 128;
     public const int Width = 1;
     public const int Height = 2;
@@ -25,7 +25,7 @@ internal static unsafe partial class JxlLibrary
 
     public const string Library = "libjxl";
 
-    // Came with 0.7.
+    // A function that was added in libjxl 0.7, used to detect encoder support.
     private const string EncoderCall = "JxlEncoderSetFrameDistance";
     private const int Older = 7;
     private const int Newer = 20;
@@ -37,13 +37,13 @@ internal static unsafe partial class JxlLibrary
 
     private static nint Loaded;
 
-    /// <summary>Whether it is installed; found out by <see cref="Load"/>.</summary>
+    /// <summary>Whether libjxl is installed. Set by <see cref="Load"/>.</summary>
     public static bool IsInstalled => Loaded != 0;
 
-    /// <summary>Whether it can encode.</summary>
+    /// <summary>Whether the installed version supports encoding.</summary>
     public static bool CanEncode => IsInstalled && NativeLibrary.TryGetExport(Loaded, EncoderCall, out _);
 
-    /// <summary>As in 0.7.0.</summary>
+    /// <summary>The library version, such as "0.7.0".</summary>
     public static string Version
     {
         get
@@ -53,7 +53,7 @@ internal static unsafe partial class JxlLibrary
         }
     }
 
-    /// <summary>Loads the newest one that there is. Before the sandbox shuts.</summary>
+    /// <summary>Loads the newest installed version. Must be called before the sandbox is enabled.</summary>
     public static void Load()
     {
         if (IsInstalled) return;
@@ -65,7 +65,9 @@ internal static unsafe partial class JxlLibrary
             Assembly.GetExecutingAssembly(), (name, _, _) => name == Library ? Loaded : 0);
     }
 
-    /// <summary>The ICC profile of the pixels; 0.9 dropped a parameter that nobody used.</summary>
+    /// <summary>
+    /// Returns the ICC profile of the decoded pixels. libjxl 0.9 removed an unused parameter from these functions.
+    /// </summary>
     public static byte[]? Profile(nint decoder, int bytesMax)
     {
         var isNewer = JxlDecoderVersion() >= ProfileWithoutFormat;
@@ -85,8 +87,8 @@ internal static unsafe partial class JxlLibrary
     }
 
     /// <summary>
-    /// What the pixels of HDR are, as code points of ITU-T H.273: a profile says it in a way that each reader takes for
-    /// something else. Null for all others.
+    /// Returns the ITU-T H.273 code points of an HDR image, or null for other images. ICC profiles are not used for HDR
+    /// because readers interpret them inconsistently.
     /// </summary>
     public static (byte Primaries, byte Transfer)? Coding(nint decoder)
     {
@@ -95,7 +97,7 @@ internal static unsafe partial class JxlLibrary
             ? JxlDecoderGetColorAsEncodedProfile(decoder, ProfileOfPixels, &colors)
             : JxlDecoderGetColorAsEncodedProfileBefore9(decoder, 0, ProfileOfPixels, &colors);
         if (status != Success || colors.Transfer is not (Pq or Hlg)) return null;
-        // The code of P3 has the white of cinemas; with that of screens it is the next.
+        // Code 11 is DCI-P3 with the cinema white point. With the D65 white point, the code is 12 (Display P3).
         var isScreenP3 = colors is { Primaries: P3, White: ScreenWhite };
         return ((byte)(isScreenP3 ? P3 + 1 : colors.Primaries), (byte)colors.Transfer);
     }
@@ -151,7 +153,7 @@ internal static unsafe partial class JxlLibrary
     private static partial int JxlDecoderGetColorAsEncodedProfileBefore9(
         nint decoder, nint format, int target, Colors* colors);
 
-    /// <summary>What is used of JxlColorEncoding, which has further numbers between.</summary>
+    /// <summary>The fields of JxlColorEncoding that are used.</summary>
     [StructLayout(LayoutKind.Explicit, Size = 256)]
     private struct Colors
     {

@@ -2,21 +2,21 @@ using System.Runtime.InteropServices;
 
 namespace Millrace.Kernel.Decode;
 
-/// <summary>What is used of PDFium (fpdfview.h), built without scripts and forms.</summary>
+/// <summary>Bindings for PDFium (fpdfview.h), built without JavaScript and form support.</summary>
 internal static unsafe partial class PdfLibrary
 {
     public const int ErrorPassword = 4;
     public const int FormatBgr = 2;
 
-    /// <summary>Draws annotations; red comes before blue.</summary>
+    /// <summary>Rendering flags that include annotations and select RGB byte order.</summary>
     public const int AnnotatedRgb = 0x01 | 0x10;
 
     private const string Library = "pdfium";
 
-    /// <summary>Starts it. Before the sandbox shuts: it may look for nothing later.</summary>
+    /// <summary>Initializes PDFium. Must be called before the sandbox blocks file access.</summary>
     public static void Load()
     {
-        // No folder of fonts: what a file does not embed is drawn in those that PDFium has in itself.
+        // No font directories are configured, so fonts that a PDF does not embed fall back to PDFium's built-in fonts.
         nint none = 0;
         var settings = new Settings { Version = 2, FontFolders = &none };
         FPDF_InitLibraryWithConfig(in settings);
@@ -67,7 +67,7 @@ internal static unsafe partial class PdfLibrary
         public readonly float Height;
     }
 
-    /// <summary>The beginning of FPDF_LIBRARY_CONFIG, as version 2 has it.</summary>
+    /// <summary>The leading fields of FPDF_LIBRARY_CONFIG, version 2.</summary>
     [StructLayout(LayoutKind.Sequential)]
     private struct Settings
     {

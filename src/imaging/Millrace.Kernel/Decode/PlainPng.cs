@@ -5,32 +5,29 @@ using System.IO.Hashing;
 namespace Millrace.Kernel.Decode;
 
 /// <summary>
-/// Writes decoded rows as a PNG that is not compressed: the form in which libvips takes pixels together with their
-/// profile and metadata.
+/// Writes decoded rows as an uncompressed PNG, which passes pixels to libvips together with their profile and metadata.
 /// </summary>
 internal sealed class PlainPng : IDisposable
 {
     private const int ChunkHeader = 8;
     private const int BlockBytes = 4096;
 
-    // Colour types of 1 to 4 channels.
+    // The PNG color types for 1 to 4 channels.
     private static ReadOnlySpan<byte> ColorTypes => [0, 4, 2, 6];
 
     private readonly MemoryStream _file;
     private readonly ZLibStream _rows;
     private readonly long _pixelsAt;
 
-    /// <param name="width">Pixels.</param>
-    /// <param name="height">Pixels.</param>
-    /// <param name="channels">1 or 3, and one more for transparency that is not multiplied into the others.</param>
-    /// <param name="bits">Of a channel, 8 or 16; 16 with the higher byte first.</param>
-    /// <param name="notes">What is known of it.</param>
+    /// <param name="channels">1 or 3, plus one for straight (not premultiplied) alpha.</param>
+    /// <param name="bits">The bits per channel, 8 or 16. 16-bit samples are big-endian.</param>
+    /// <param name="notes">The metadata to embed.</param>
     public PlainPng(int width, int height, int channels, int bits, PictureNotes notes)
     {
         RowBytes = width * channels * (bits / 8);
         var pixels = (RowBytes + 1L) * height;
         var size = pixels + (pixels / BlockBytes * 6) + notes.Bytes + (2 * BlockBytes);
-        if (size > Array.MaxLength) throw UnreadableException.Unsupported("An image of this size is not read.");
+        if (size > Array.MaxLength) throw UnreadableException.Unsupported("The image is too large to decode.");
         _file = new MemoryStream((int)size);
         _file.Write([0x89, .. "PNG\r\n"u8, 0x1A, (byte)'\n']);
         Span<byte> header = stackalloc byte[13];
@@ -43,17 +40,17 @@ internal sealed class PlainPng : IDisposable
         _rows = new ZLibStream(_file, CompressionLevel.NoCompression, leaveOpen: true);
     }
 
-    /// <summary>Length of a row.</summary>
+    /// <summary>The length of a row in bytes.</summary>
     public int RowBytes { get; }
 
-    /// <summary>Adds the next row, from the top.</summary>
+    /// <summary>Appends the next row, from top to bottom.</summary>
     public void Add(ReadOnlySpan<byte> row)
     {
         _rows.WriteByte(0);
         _rows.Write(row[..RowBytes]);
     }
 
-    /// <summary>The file, once all rows are there; zeros may follow its end.</summary>
+    /// <summary>Completes the file after the last row and returns it. The array may have trailing zeros.</summary>
     public byte[] Finish()
     {
         _rows.Dispose();
@@ -109,18 +106,18 @@ internal sealed class PlainPng : IDisposable
     }
 }
 
-/// <summary>What a file says of its picture beside the pixels; null: nothing.</summary>
+/// <summary>The metadata embedded in an image file. Missing items are null.</summary>
 internal sealed record PictureNotes
 {
     public static PictureNotes None { get; } = new();
 
-    /// <summary>ICC profile.</summary>
+    /// <summary>The ICC profile.</summary>
     public byte[]? Profile { get; init; }
 
-    /// <summary>What the colours are, where no profile says it: code points of ITU-T H.273.</summary>
+    /// <summary>The ITU-T H.273 color code points, used if there is no ICC profile.</summary>
     public (byte Primaries, byte Transfer)? Coding { get; init; }
 
-    /// <summary>EXIF, from its TIFF header on.</summary>
+    /// <summary>The Exif data, starting at its TIFF header.</summary>
     public byte[]? Exif { get; init; }
 
     public byte[]? Xmp { get; init; }

@@ -3,7 +3,8 @@ using NetVips;
 namespace Millrace.Kernel.Decode;
 
 /// <summary>
-/// Reads the flat picture that Photoshop stores beside the layers: grey, indexed, RGB and CMYK, of 1, 8 or 16 bits.
+/// Decodes the flattened image that Photoshop stores in addition to the layers. Supports grayscale, indexed, RGB and
+/// CMYK images with 1, 8 or 16 bits per channel.
 /// </summary>
 internal static class PsdDecoder
 {
@@ -11,7 +12,7 @@ internal static class PsdDecoder
     private const int PaletteColors = 256;
     private const string ProfileField = "icc-profile-data";
 
-    /// <summary>Decodes it as a PNG that is not compressed, or as a TIFF where it has inks.</summary>
+    /// <summary>Decodes a PSD to an uncompressed PNG, or to a TIFF if the image is CMYK.</summary>
     public static byte[] Decode(byte[] bytes)
     {
         var file = new PsdFile(bytes);
@@ -23,7 +24,7 @@ internal static class PsdDecoder
             PsdColors.Rgb when file.Bits is 8 or 16 => 3,
             PsdColors.Cmyk when file.Bits == 8 => Inks,
             _ => throw UnreadableException.Unsupported(
-                "PSD of these colours or depth is not read; save it as RGB with 8 or 16 bits a channel."),
+                "The PSD color mode or bit depth is not supported. Save it as RGB with 8 or 16 bits per channel."),
         };
         if (file.Channels < colors) throw UnreadableException.Damaged("PSD");
         return colors == Inks ? Printed(file) : Shown(file, colors);
@@ -70,7 +71,7 @@ internal static class PsdDecoder
                 file.Read(i, y, channel);
                 Weave(channel, row, i, Inks, 1);
             }
-            // Photoshop counts paper, everybody else ink.
+            // Photoshop stores CMYK inverted, with 255 meaning no ink.
             for (var i = 0; i < row.Length; i++) row[i] = (byte)~row[i];
         }
         using var image = Image.NewFromMemory(pixels, file.Width, file.Height, Inks, Enums.BandFormat.Uchar);
@@ -90,7 +91,7 @@ internal static class PsdDecoder
         }
     }
 
-    // A bit that is set is black.
+    // Expands 1-bit pixels to bytes. A set bit is black.
     private static void Spread(ReadOnlySpan<byte> bits, Span<byte> row)
     {
         for (var x = 0; x < row.Length; x++) row[x] = (byte)((bits[x / 8] >> (7 - (x % 8)) & 1) == 1 ? 0 : 255);
@@ -104,7 +105,7 @@ internal static class PsdDecoder
         }
     }
 
-    // What is transparent stands on white.
+    // Photoshop blends translucent pixels with white. This method reverses the blending.
     private static void Unmatte(Span<byte> row, int channels)
     {
         for (var at = 0; at < row.Length; at += channels)

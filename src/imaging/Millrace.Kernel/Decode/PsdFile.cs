@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace Millrace.Kernel.Decode;
 
-/// <summary>How the colours of a Photoshop document are stored.</summary>
+/// <summary>The color mode of a Photoshop document.</summary>
 internal enum PsdColors
 {
     Bitmap = 0,
@@ -14,8 +14,8 @@ internal enum PsdColors
 }
 
 /// <summary>
-/// The sections of a Photoshop document (Adobe Photoshop File Formats Specification), as far as its flat picture needs
-/// them, and that picture's rows.
+/// Parses the sections of a Photoshop document that are needed to read its flattened image. See the Adobe Photoshop
+/// File Formats Specification.
 /// </summary>
 internal sealed class PsdFile
 {
@@ -28,7 +28,7 @@ internal sealed class PsdFile
     private readonly int _pixelsAt;
     private readonly int[]? _packedAt;
 
-    /// <exception cref="UnreadableException">It ends early.</exception>
+    /// <exception cref="UnreadableException">The file is truncated or uses an unsupported compression.</exception>
     public PsdFile(byte[] bytes)
     {
         _bytes = bytes;
@@ -47,13 +47,13 @@ internal sealed class PsdFile
         }
         var layers = After(resources, isWide: false);
         Profile = Resource(resources + 4, layers);
-        // A number of layers below zero says that the first further channel is the picture's transparency.
+        // A negative layer count means that the first extra channel is the alpha channel of the flattened image.
         var sizeBytes = _isLarge ? 8 : 4;
         HasAlpha = Size(layers, _isLarge) > sizeBytes + 2 && (short)UInt16(layers + (2 * sizeBytes)) < 0;
         _pixelsAt = After(layers, _isLarge) + 2;
         RowBytes = (int)(((long)Width * Bits + 7) / 8);
         var packing = UInt16(_pixelsAt - 2);
-        if (packing > 1) throw UnreadableException.Unsupported("PSD with a compressed flat picture is not read.");
+        if (packing > 1) throw UnreadableException.Unsupported("ZIP-compressed PSD image data is not supported.");
         if (packing == 1) _packedAt = PackedRows();
     }
 
@@ -63,7 +63,7 @@ internal sealed class PsdFile
 
     public int Channels { get; }
 
-    /// <summary>Bits of a channel: 1, 8, 16 or 32.</summary>
+    /// <summary>The bits per channel: 1, 8, 16 or 32.</summary>
     public int Bits { get; }
 
     public PsdColors Colors { get; }
@@ -72,16 +72,18 @@ internal sealed class PsdFile
 
     public byte[]? Profile { get; }
 
-    /// <summary>256 reds, then greens, then blues of an indexed picture; else empty.</summary>
+    /// <summary>
+    /// The palette of an indexed image: 256 red values, then green, then blue. Empty for other color modes.
+    /// </summary>
     public byte[] Palette { get; } = [];
 
-    /// <summary>Bytes of one channel's row.</summary>
+    /// <summary>The length of one row of one channel in bytes.</summary>
     public int RowBytes { get; }
 
     /// <summary>Reads one row of one channel.</summary>
-    /// <param name="channel">From 0.</param>
-    /// <param name="y">From the top.</param>
-    /// <param name="row">As long as <see cref="RowBytes"/>.</param>
+    /// <param name="channel">The zero-based channel index.</param>
+    /// <param name="y">The zero-based row index, from the top.</param>
+    /// <param name="row">The destination, with a length of <see cref="RowBytes"/>.</param>
     public void Read(int channel, int y, Span<byte> row)
     {
         var number = (channel * Height) + y;
@@ -91,7 +93,7 @@ internal sealed class PsdFile
         else throw UnreadableException.Damaged("PSD");
     }
 
-    // PackBits: a count of bytes that follow, or of times that one is repeated.
+    // Decodes PackBits, in which each count introduces either literal bytes or a repeated byte.
     private void Unpack(int at, int end, Span<byte> row)
     {
         var filled = 0;
@@ -109,7 +111,7 @@ internal sealed class PsdFile
         if (filled < row.Length) throw UnreadableException.Damaged("PSD");
     }
 
-    // Where each row of each channel begins, and the last one ends: their lengths stand before them.
+    // Converts the table of compressed row lengths to start offsets, followed by the end offset of the last row.
     private int[] PackedRows()
     {
         var (rows, width) = ((long)Channels * Height, _isLarge ? 4 : 2);
@@ -140,7 +142,7 @@ internal sealed class PsdFile
         return null;
     }
 
-    // The position after a section that begins with its length.
+    // Returns the position after a length-prefixed section.
     private int After(int at, bool isWide)
     {
         var size = Size(at, isWide);

@@ -6,17 +6,15 @@ using NetVips;
 
 namespace Millrace.Kernel.Decode;
 
-/// <summary>Opens what is chosen of a source that holds several pictures: pages, frames, or its thumbnail.</summary>
+/// <summary>Opens the selected pages, frames or thumbnail of a source file that contains several images.</summary>
 internal static class SourcePart
 {
-    // What tells libvips, and its encoders, that an image is several frames below one another.
+    // The metadata fields that mark a libvips image as vertically stacked frames.
     private static readonly string[] FrameFields = ["page-height", "n-pages", "delay", "loop"];
 
-    /// <summary>The pixels of the part, in any order; null: none is chosen.</summary>
-    /// <param name="source">The encoded image.</param>
-    /// <param name="header">What the probe found in it.</param>
-    /// <param name="transform">Chooses; the first page that it names is there.</param>
-    /// <param name="options">What the loader is told anyway.</param>
+    /// <summary>Opens the selection for random access. Returns null if the transform selects nothing.</summary>
+    /// <param name="transform">The transform. The first page that it selects must exist.</param>
+    /// <param name="options">The base options for the libvips loader.</param>
     public static Image? Open(Preparation source, ImageHeader header, Transform transform, string options)
     {
         if (transform.PagesUsed(header) is (var first, var count))
@@ -30,7 +28,7 @@ internal static class SourcePart
             : null;
     }
 
-    // Pages may have sizes of their own, which libvips would refuse to load at once.
+    // Load the pages one by one, because libvips cannot load pages of different sizes together.
     private static Image Stack(Preparation source, int first, int count, string options)
     {
         var pages = new List<Picture>(count);

@@ -3,22 +3,23 @@ using NetVips;
 namespace Millrace.Kernel.Decode;
 
 /// <summary>
-/// Tells libtiff's warnings apart, which libvips cannot: most are of tags that are out of order, unknown or not ended,
-/// and harm no pixel. A kernel works on one image at a time, so what comes is of that.
+/// Detects the libtiff warnings that indicate corrupt pixels, which libvips cannot distinguish from harmless warnings
+/// about unsorted, unknown or unterminated tags. A kernel processes one image at a time, so every warning belongs to
+/// the current image.
 /// </summary>
 internal static class TiffWarnings
 {
-    // How those begin that its decoders give of pixels (jerror.h of libjpeg, tif_fax3.h, tif_packbits.c).
+    // Prefixes of the warnings about pixel data, from jerror.h (libjpeg), tif_fax3.h and tif_packbits.c.
     private static readonly string[] OfPixels =
         ["Corrupt JPEG data", "Premature ", "Line length mismatch", "Discarding ", "Terminating PackBitsDecode"];
 
-    // Kept, as libvips calls it as long as the process lives.
+    // Stored in a static field so that the delegate is not garbage-collected while libvips can call it.
     private static readonly Log.LogDelegate Listener = (_, _, message) =>
         HaveDamage |= OfPixels.Any(start => message.StartsWith(start, StringComparison.Ordinal));
 
-    /// <summary>Whether one told of missing or broken pixels since this was set to false.</summary>
+    /// <summary>Whether a warning has reported missing or corrupt pixels since this property was last reset.</summary>
     public static bool HaveDamage { get; set; }
 
-    /// <summary>Listens from now on.</summary>
+    /// <summary>Installs the warning handler.</summary>
     public static void Listen() => Log.SetLogHandler("VIPS", Enums.LogLevelFlags.Warning, Listener);
 }

@@ -3,12 +3,12 @@ using Millrace.Imaging.Formats;
 namespace Millrace.Kernel.Decode;
 
 /// <summary>
-/// How much light the numbers of an image stand for, 0 to 1 each. That of HDR is brought into what an ordinary screen
-/// has: shadows and middle tones stay, highlights are pressed together (EETF of ITU-R BT.2390).
+/// Converts encoded sample values to linear light, both in the range 0 to 1. HDR is tone-mapped to SDR with the ITU-R
+/// BT.2390 EETF, which preserves shadows and midtones and compresses highlights.
 /// </summary>
 internal static class ToneCurves
 {
-    // In cd/m²: the brightest that a picture is made for, and the white of a page in it (ITU-R BT.2408).
+    // The assumed mastering peak luminance and the HDR reference white (ITU-R BT.2408), in cd/m².
     private const double Peak = 1_000;
     private const double White = 203;
     private const double PqFull = 10_000;

@@ -4,20 +4,20 @@ using NetVips;
 namespace Millrace.Kernel.Decode;
 
 /// <summary>
-/// A decoder gives no picture, for a reason that the caller shall read. It is one of libvips' own exceptions, as
-/// whoever opens a source expects those.
+/// A decoding failure with an error message for the client. Derives from the libvips exception type because code that
+/// opens a source image already handles that type.
 /// </summary>
 internal sealed class UnreadableException(ConversionFailure failure, string reason) : VipsException(reason)
 {
     public ConversionFailure Failure { get; } = failure;
 
-    /// <summary>For the caller; the message may have more, of libvips.</summary>
+    /// <summary>The error message for the client. The exception message may also contain libvips details.</summary>
     public string Reason { get; } = reason;
 
-    /// <summary>The pixels are missing or broken.</summary>
+    /// <summary>Creates an exception for missing or corrupt pixel data.</summary>
     public static UnreadableException Damaged(string format) =>
-        new(ConversionFailure.Damaged, $"The {format} is damaged: its pixels end early or do not decode.");
+        new(ConversionFailure.Damaged, $"The {format} file is damaged: its data is truncated or cannot be decoded.");
 
-    /// <summary>The file is sound, and of a kind that is not read.</summary>
+    /// <summary>Creates an exception for a valid file that is not supported.</summary>
     public static UnreadableException Unsupported(string reason) => new(ConversionFailure.UnsupportedFormat, reason);
 }

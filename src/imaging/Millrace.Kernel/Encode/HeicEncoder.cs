@@ -6,36 +6,34 @@ using static Millrace.Kernel.Decode.HeifLibrary;
 
 namespace Millrace.Kernel.Encode;
 
-/// <summary>
-/// Encodes a HEIC in one thread, through libheif 1.15 and later, as the distribution has it (heif.h).
-/// </summary>
+/// <summary>Encodes HEIC on a single thread with the system's libheif, version 1.15 or later (heif.h).</summary>
 internal static unsafe partial class HeicEncoder
 {
     private const int Bits = 8;
 
-    // Code points of ITU-T H.273: sRGB, and brightness with two differences, or the colours as they are.
+    // ITU-T H.273 code points: the sRGB primaries and transfer function, and the YCbCr and identity (RGB) matrices.
     private const int SrgbPrimaries = 1;
     private const int SrgbTransfer = 13;
     private const int Differences = 6;
     private const int Identity = 0;
 
-    // By effort.
+    // The x265 presets, indexed by effort.
     private static readonly string[] Presets =
     [
         "ultrafast", "superfast", "veryfast", "faster", "fast", "medium", "slow", "slower", "veryslow", "placebo",
     ];
 
-    // Said by a profile: of code points alone some versions of macOS open nothing, so libheif does not write them.
+    // sRGB is declared with an ICC profile. libheif omits the code points because some macOS versions cannot open files
+    // that rely on them alone.
     private static readonly byte[] Srgb = Image.ProfileLoad("srgb");
 
-    // libheif takes no answer without a text.
+    // libheif requires a non-null message in every heif_error, even on success.
     private static readonly nint NoMessage = Marshal.StringToCoTaskMemUTF8("");
 
-    /// <summary>Encodes it.</summary>
-    /// <param name="picture">RGB, or RGBA.</param>
-    /// <param name="quality">1 to 100; null: every pixel stays.</param>
-    /// <param name="hasAllColors">Whether colours are stored at full sides.</param>
-    /// <param name="effort">0 to 9.</param>
+    /// <summary>Encodes an RGB or RGBA image.</summary>
+    /// <param name="quality">The quality from 1 to 100, or null for lossless.</param>
+    /// <param name="hasAllColors">Whether to store chroma at full resolution (4:4:4).</param>
+    /// <param name="effort">The compression effort, 0 to 9.</param>
     public static byte[] Encode(RawPicture picture, int? quality, bool hasAllColors, int effort)
     {
         var coding = heif_nclx_color_profile_alloc();
@@ -123,16 +121,16 @@ internal static unsafe partial class HeicEncoder
         return new Outcome(NoMessage);
     }
 
-    // What an encoder does not know, it does without.
+    // Errors are ignored because not every encoder supports every parameter.
     private static void Tell(nint encoder, string name, string value) =>
         _ = heif_encoder_set_parameter_string(encoder, name, value);
 
-    // Nothing is left that can be wrong but memory.
+    // The input has already been validated, so any failure is treated as running out of memory.
     private static void Check(Outcome outcome)
     {
         if (outcome.Code == 0) return;
         throw new UnreadableException(
-            ConversionFailure.KernelOutOfMemory, "The HEIC needs more memory than one image may have.");
+            ConversionFailure.KernelOutOfMemory, "HEIC encoding exceeded the memory limit for one image.");
     }
 
     [LibraryImport(Library)]
@@ -191,7 +189,7 @@ internal static unsafe partial class HeicEncoder
     [LibraryImport(Library)]
     private static partial Outcome heif_context_write(nint context, Writer* writer, nint file);
 
-    /// <summary>The beginning of struct heif_color_profile_nclx.</summary>
+    /// <summary>The leading fields of struct heif_color_profile_nclx.</summary>
     [StructLayout(LayoutKind.Sequential)]
     private struct Coding
     {
@@ -202,7 +200,7 @@ internal static unsafe partial class HeicEncoder
         public byte IsFullRange;
     }
 
-    /// <summary>The beginning of struct heif_encoding_options, as version 4 has it.</summary>
+    /// <summary>The leading fields of struct heif_encoding_options, version 4.</summary>
     [StructLayout(LayoutKind.Sequential)]
     private struct Options
     {

@@ -5,9 +5,7 @@ using static Millrace.Kernel.Decode.JxlLibrary;
 
 namespace Millrace.Kernel.Encode;
 
-/// <summary>
-/// Encodes a JPEG XL in one thread, through libjxl 0.7 and later, as the distribution has it (jxl/encode.h).
-/// </summary>
+/// <summary>Encodes JPEG XL on a single thread with the system's libjxl, version 0.7 or later (jxl/encode.h).</summary>
 internal static unsafe partial class JxlEncoder
 {
     private const int NeedOutput = 2;
@@ -15,13 +13,12 @@ internal static unsafe partial class JxlEncoder
     private const int BitsOfChannel = 8;
     private const int OutputBytes = 64 * 1024;
 
-    // Of struct JxlColorEncoding, in eight bytes each, and more than any version has.
+    // The buffer size for JxlColorEncoding in eight-byte units, larger than the struct in any libjxl version.
     private const int ColorFields = 64;
 
-    /// <summary>Encodes it.</summary>
-    /// <param name="picture">Grey or RGB, with or without transparency.</param>
-    /// <param name="distance">How far it may be from the picture, 0 to 25; 0: every pixel stays.</param>
-    /// <param name="effort">1 to 9.</param>
+    /// <summary>Encodes a grayscale or RGB image, with or without alpha.</summary>
+    /// <param name="distance">The Butteraugli distance from 0 to 25, where 0 is lossless.</param>
+    /// <param name="effort">The compression effort, 1 to 9.</param>
     public static byte[] Encode(RawPicture picture, double distance, int effort)
     {
         var encoder = JxlEncoderCreate(0);
@@ -74,7 +71,7 @@ internal static unsafe partial class JxlEncoder
     {
         if (notes is { Exif: null, Xmp: null }) return;
         Check(JxlEncoderUseBoxes(encoder));
-        // How many bytes stand before the TIFF header comes first: none.
+        // The Exif box starts with the offset of the TIFF header, which is zero.
         if (notes.Exif is { } exif) Add(encoder, "Exif"u8, [0, 0, 0, 0, .. exif]);
         if (notes.Xmp is { } xmp) Add(encoder, "xml "u8, xmp);
     }
@@ -106,12 +103,12 @@ internal static unsafe partial class JxlEncoder
         return file.ToArray();
     }
 
-    // Nothing is left that can be wrong but memory.
+    // The input has already been validated, so any failure is treated as running out of memory.
     private static void Check(int status)
     {
         if (status == Success) return;
         throw new UnreadableException(
-            ConversionFailure.KernelOutOfMemory, "The JPEG XL needs more memory than one image may have.");
+            ConversionFailure.KernelOutOfMemory, "JPEG XL encoding exceeded the memory limit for one image.");
     }
 
     [LibraryImport(Library)]

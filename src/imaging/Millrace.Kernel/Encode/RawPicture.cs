@@ -4,12 +4,12 @@ using NetVips;
 
 namespace Millrace.Kernel.Encode;
 
-/// <summary>What an encoder is given that is not libvips'.</summary>
-/// <param name="Pixels">Row by row, a byte a channel; transparency is not multiplied into the others.</param>
-/// <param name="Width">Pixels.</param>
-/// <param name="Height">Pixels.</param>
-/// <param name="Channels">1 or 3, and one more for transparency.</param>
-/// <param name="Notes">What the file shall say of it; without a profile the picture is in sRGB.</param>
+/// <summary>Uncompressed input for an encoder outside libvips.</summary>
+/// <param name="Pixels">The 8-bit samples in row-major order, with straight (not premultiplied) alpha.</param>
+/// <param name="Width">The width in pixels.</param>
+/// <param name="Height">The height in pixels.</param>
+/// <param name="Channels">1 or 3, plus one for alpha.</param>
+/// <param name="Notes">The metadata to embed. Without a profile, the pixels are sRGB.</param>
 internal sealed record RawPicture(byte[] Pixels, int Width, int Height, int Channels, PictureNotes Notes)
 {
     private const string Profile = "icc-profile-data";
@@ -20,12 +20,12 @@ internal sealed record RawPicture(byte[] Pixels, int Width, int Height, int Chan
     private const int ChunkHeader = 8;
     private const int ChunkSum = 4;
 
-    /// <summary>Whether a channel tells of transparency.</summary>
+    /// <summary>Whether the image has an alpha channel.</summary>
     public bool HasAlpha => Channels is 2 or 4;
 
-    /// <summary>Reads an image of 8 bits a channel.</summary>
-    /// <param name="image">Its pixels are read once.</param>
-    /// <param name="keep">What of its metadata stays.</param>
+    /// <summary>Copies the pixels and metadata of an 8-bit libvips image.</summary>
+    /// <param name="image">The image. Its pixels are read once.</param>
+    /// <param name="keep">The categories of metadata to retain.</param>
     public static RawPicture Of(Image image, Enums.ForeignKeep keep)
     {
         var notes = new PictureNotes
@@ -40,7 +40,8 @@ internal sealed record RawPicture(byte[] Pixels, int Width, int Height, int Chan
     private static byte[]? Block(Image image, string field) =>
         image.Contains(field) ? image.Get(field) as byte[] : null;
 
-    // libvips makes the block of its fields only when it writes a file: so a black one is written, of the same sides.
+    // libvips builds the Exif block only when it saves a file, so save a black PNG of the same size and extract the
+    // block from it.
     private static byte[]? ExifOf(Image image)
     {
         var fields = image.GetFields().Where(field => field.StartsWith(ExifFields, StringComparison.Ordinal)).ToList();
@@ -55,7 +56,7 @@ internal sealed record RawPicture(byte[] Pixels, int Width, int Height, int Chan
             }
         });
         var exif = Chunk(noted.PngsaveBuffer(compression: 1, bitdepth: 1, keep: Enums.ForeignKeep.Exif), "eXIf"u8);
-        // These formats are shown as their pixels lie, whatever EXIF says.
+        // HEIC and JPEG XL viewers ignore the Exif orientation, so reset it to match.
         BoxedExif.Straighten(exif);
         return exif;
     }

@@ -6,13 +6,15 @@ using Millrace.Imaging.Transforms;
 
 namespace Millrace.Kernel.Frames;
 
-/// <summary>What came over the socket: a request, or the reason why there is none.</summary>
-/// <param name="Request">Null when the socket closed or the frame was malformed.</param>
-/// <param name="Sequence">The request's number.</param>
-/// <param name="Closed">Whether the worker closed the socket between two frames.</param>
+/// <summary>The result of reading a request from the socket.</summary>
+/// <param name="Request">The request, or null if the socket was closed or the frame was malformed.</param>
+/// <param name="Sequence">The sequence number of the request.</param>
+/// <param name="Closed">Whether the worker closed the socket.</param>
 internal readonly record struct Received(ConversionRequest? Request, ulong Sequence, bool Closed);
 
-/// <summary>The kernel's end of the frames. Blocking: a kernel does one thing at a time.</summary>
+/// <summary>
+/// The kernel's side of the frame protocol. All calls block because a kernel handles one request at a time.
+/// </summary>
 internal sealed class FrameChannel
 {
     private readonly byte[] _requestHeader = new byte[KernelFrames.RequestHeaderBytes];

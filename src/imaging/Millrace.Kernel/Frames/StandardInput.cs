@@ -5,8 +5,8 @@ using Millrace.Kernel.Sandbox;
 namespace Millrace.Kernel.Frames;
 
 /// <summary>
-/// File descriptor 0 as the socket that it is: blocking reads and writes and nothing else. The runtime's own streams
-/// and sockets would open files, threads and event queues of their own, which the sandbox forbids.
+/// Blocking reads and writes on the socket at file descriptor 0. The .NET stream and socket classes are avoided because
+/// they create files, threads and event queues, which the sandbox forbids.
 /// </summary>
 internal static partial class StandardInput
 {
@@ -14,15 +14,17 @@ internal static partial class StandardInput
     private const int Interrupted = 4;
     private const int SignalNoPipe = 0x4000;
 
-    /// <summary>Whether something comes within a time, or the other end closes.</summary>
+    /// <summary>
+    /// Waits for input. Returns true if data arrives or the peer closes the socket before the timeout.
+    /// </summary>
     public static bool HasMore(TimeSpan time)
     {
         var input = new Posix.PollDescriptor { Descriptor = Descriptor, Events = Posix.PollIn };
         return Posix.poll(ref input, 1, (int)time.TotalMilliseconds) != 0;
     }
 
-    /// <summary>Fills the target.</summary>
-    /// <returns>False when the other end was closed before it was full.</returns>
+    /// <summary>Reads until the buffer is full.</summary>
+    /// <returns>False if the peer closed the socket first.</returns>
     public static unsafe bool Fill(Span<byte> target)
     {
         while (target.Length > 0)
@@ -36,7 +38,9 @@ internal static partial class StandardInput
         return true;
     }
 
-    /// <summary>Writes all of both, in one call where the socket takes them: the other end wakes up once.</summary>
+    /// <summary>
+    /// Writes both buffers, in a single system call if possible, so that the peer wakes up only once.
+    /// </summary>
     public static unsafe void Write(ReadOnlySpan<byte> head, ReadOnlySpan<byte> body)
     {
         var parts = stackalloc Part[2];
@@ -64,7 +68,7 @@ internal static partial class StandardInput
     private static void RequireInterrupted()
     {
         var error = Marshal.GetLastPInvokeError();
-        if (error != Interrupted) throw new Win32Exception(error, "The socket to the worker broke.");
+        if (error != Interrupted) throw new Win32Exception(error, "The connection to the worker failed.");
     }
 
     [LibraryImport("libc", SetLastError = true)]

@@ -4,13 +4,13 @@ using NetVips;
 
 namespace Millrace.Kernel.Operations;
 
-/// <summary>What <see cref="Tones"/> ask for, on pixels that can be read in any order.</summary>
+/// <summary>Applies the color adjustments in <see cref="Tones"/>. The image must support random access.</summary>
 internal static class Toning
 {
     private const double Middle = 128;
     private const double Full = byte.MaxValue;
 
-    // What red, green and blue have in the brightness of a colour (ITU-R BT.709).
+    // The luma coefficients of red, green and blue (ITU-R BT.709).
     private static readonly double[] Weights = [0.2126, 0.7152, 0.0722];
 
     public static void Apply(Picture picture, Tones tones)
@@ -67,7 +67,8 @@ internal static class Toning
         return Mix(colors, shaded, (double)tone.Intensity);
     }
 
-    // As bright as the colour is, a pixel has the colour; darker ones are on the way to black, others to white.
+    // Pixels with the same luma as the tint get the tint color. Darker pixels blend toward black, and lighter pixels
+    // toward white.
     private static Image Shade(Image colors, Monochrome tone)
     {
         var color = Colors.Bands(tone.Color, 3);
@@ -115,7 +116,7 @@ internal static class Toning
     {
         using var way = Fading.Along(image.Width, image.Height, gradient.Fade);
         using var steep = way.Linear([Full], [0]);
-        // Bytes have the bounds that the gradient has.
+        // Converting to bytes clamps the gradient to its valid range.
         using var bounded = Colors.ToBytes(steep);
         using var faded = bounded.Linear([(double)gradient.Opacity], [0]);
         using var alpha = Colors.ToBytes(faded);

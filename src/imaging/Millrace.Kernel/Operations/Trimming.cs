@@ -5,19 +5,19 @@ using NetVips;
 namespace Millrace.Kernel.Operations;
 
 /// <summary>
-/// Finds the border that trim cuts: rows and columns in which every pixel of every frame is like the first frame's top
-/// left one. Transparent pixels are all alike, whatever colour they hide. No median filter is laid over it: that would
-/// overlook lines of one pixel, and takes ten times as long.
+/// Finds the border to trim: the outer rows and columns in which every pixel of every frame matches the top-left pixel
+/// of the first frame. All transparent pixels are considered equal. No median filter is applied, because it would erase
+/// one-pixel lines and take ten times as long.
 /// </summary>
 internal static class Trimming
 {
-    /// <returns>What is left; null when nothing is to be cut, or nothing would be left.</returns>
+    /// <returns>The region to keep, or null if trimming does not apply or would remove the whole image.</returns>
     public static PixelRectangle? Find(Picture picture, Transform transform)
     {
         if (picture.Frames > 1 && !transform.TrimAnimations) return null;
         if (transform.TrimColor is { } color) picture.Apply(image => Colors.Holding(image, color));
         using var seen = Seen(picture.Image);
-        // Only what has alpha can be transparent.
+        // An image without alpha has no transparent border.
         if (transform.TrimColor is { Alpha: 0 } && !seen.HasAlpha()) return null;
         var corner = transform.TrimColor is { } named ? Colors.Bands(named, seen.Bands) : seen.Getpoint(0, 0);
         var found = Find(picture, seen, transform.Trim!.Value, corner);
@@ -35,7 +35,7 @@ internal static class Trimming
         return found;
     }
 
-    // Each side loses as much as the one that can lose less.
+    // Trims opposite sides equally, using the smaller of the two borders.
     private static PixelRectangle Balanced(PixelRectangle region, TrimAxes axes, int width, int height)
     {
         var left = Math.Min(region.X, width - region.X - region.Width);

@@ -6,18 +6,17 @@ using Source = Millrace.Kernel.Decode.Source;
 
 namespace Millrace.Kernel.Operations;
 
-/// <summary>Lays a watermark over every frame.</summary>
+/// <summary>Composites a watermark onto every frame.</summary>
 internal static class WatermarkLayer
 {
-    // Beyond so many sigmas a blur is less than a shade.
+    // The shadow radius in multiples of sigma. Beyond this distance, the blur is invisible.
     private const double ShadowReach = 3;
 
-    /// <summary>Decodes the watermark upright, in sRGB, as it is seen on the picture.</summary>
-    /// <param name="picture">What it is laid on.</param>
-    /// <param name="watermark">What was asked for.</param>
-    /// <param name="bytes">The encoded image; none for a text.</param>
-    /// <param name="header">What the probe found in it; null for a text.</param>
-    /// <exception cref="VipsException">It does not decode, or the text cannot be drawn.</exception>
+    /// <summary>Decodes or renders the watermark in sRGB, with its final orientation, size and position.</summary>
+    /// <param name="picture">The image that receives the watermark.</param>
+    /// <param name="bytes">The encoded watermark image. Empty for a text watermark.</param>
+    /// <param name="header">The header of the watermark image. Null for a text watermark.</param>
+    /// <exception cref="VipsException">The image cannot be decoded or the text cannot be rendered.</exception>
     public static WatermarkOverlay Load(Picture picture, Watermark watermark, byte[] bytes, ImageHeader? header)
     {
         using var source = header is null ? null : Source.Open(bytes, header, Transform.None, framesUsed: 1);
@@ -82,7 +81,7 @@ internal static class WatermarkLayer
         return (region.X, region.Y);
     }
 
-    // What reaches past the picture is never made.
+    // Clips the overlay before evaluating it, so that pixels outside the image are never computed.
     private static WatermarkOverlay Seen(Picture picture, Picture overlay, int x, int y)
     {
         var (left, top) = (Math.Max(0, x), Math.Max(0, y));
@@ -116,7 +115,7 @@ internal static class WatermarkLayer
         return Colors.ToBytes(faded);
     }
 
-    // One stands in the middle, with half of each gap around it.
+    // Centers one tile in the image. Each tile is surrounded by half of the gap on every side.
     private static Image Tile(Image image, MarkGaps gaps, Picture picture)
     {
         var density = picture.Plan?.Density ?? 1;
@@ -141,10 +140,10 @@ internal static class WatermarkLayer
     }
 }
 
-/// <summary>A watermark ready to be laid.</summary>
-/// <param name="picture">With alpha, and within the picture that it is for.</param>
-/// <param name="x">From the left of that.</param>
-/// <param name="y">From its top.</param>
+/// <summary>A watermark that is ready to be composited.</summary>
+/// <param name="picture">The watermark with an alpha channel, clipped to the target image.</param>
+/// <param name="x">The offset from the left edge of the target image.</param>
+/// <param name="y">The offset from the top edge of the target image.</param>
 internal sealed class WatermarkOverlay(Picture picture, int x, int y) : IDisposable
 {
     public Picture Picture => picture;

@@ -3,23 +3,27 @@ using NetVips;
 namespace Millrace.Kernel.Pixels;
 
 /// <summary>
-/// Recognises ICC profiles that are sRGB already, by what they make of some hundred colours, not by their names:
-/// converting those costs time and changes nothing. The last ones are remembered, as most images have one of a few.
+/// Detects ICC profiles that are equivalent to sRGB, so that a costly conversion without visible effect can be skipped.
+/// Profiles are tested by converting a few hundred colors, not by name. Recent results are cached because most images
+/// use one of a few profiles.
 /// </summary>
 internal static class SrgbProfiles
 {
     private const int RememberedMax = 8;
 
-    // Levels of 255. Small copies of sRGB, as services make them, are that near.
+    // The tolerance in 8-bit levels. It covers the compact sRGB profiles that web services embed.
     private const int DifferenceMax = 3;
 
     private const int Step = 51;
     private const int GrayStep = 5;
     private static readonly List<Judged> Remembered = [];
 
-    /// <summary>Whether it changes nothing that is seen; a broken one does not either, as it is ignored.</summary>
-    /// <param name="profile">Of RGB or grey.</param>
-    /// <param name="isGray">Which of them.</param>
+    /// <summary>
+    /// Returns whether converting from a profile to sRGB has no visible effect. This includes invalid profiles, which
+    /// are ignored.
+    /// </summary>
+    /// <param name="profile">An RGB or grayscale profile.</param>
+    /// <param name="isGray">Whether the profile is a grayscale profile.</param>
     public static bool Contain(byte[] profile, bool isGray)
     {
         var at = Remembered.FindIndex(one => one.IsGray == isGray && one.Profile.AsSpan().SequenceEqual(profile));

@@ -3,9 +3,7 @@ using NetVips;
 
 namespace Millrace.Kernel.Pixels;
 
-/// <summary>
-/// libvips as a kernel uses it: one thread, no operation cache, and only the loaders that Millrace names.
-/// </summary>
+/// <summary>Configures libvips for the kernel: one thread, no operation cache, and an allowlist of loaders.</summary>
 internal static class Vips
 {
     private static readonly string[] AllowedLoaders =

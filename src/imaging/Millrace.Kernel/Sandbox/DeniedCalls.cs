@@ -1,45 +1,46 @@
 namespace Millrace.Kernel.Sandbox;
 
 /// <summary>
-/// The system calls that a kernel may not make once it is warm. A decoder needs memory, threads, a clock and the two
-/// descriptors that it has; so nothing here is missed, by an ordinary .NET process nor by Native AOT.
+/// The system calls that are blocked after warm-up. Decoding needs only memory, threads, a clock and the two open
+/// descriptors, so neither the JIT build nor the Native AOT build depends on these calls.
 /// </summary>
 internal static class DeniedCalls
 {
     /// <summary>
-    /// Answered with "no such call", so that the C library falls back to clone, whose flags a filter can see.
+    /// Fails with ENOSYS so that the C library falls back to clone, whose flags the filter can inspect.
     /// </summary>
     public const string CloneWithStructure = "clone3";
 
-    /// <summary>Denied whatever the arguments.</summary>
+    /// <summary>System calls that are blocked regardless of their arguments.</summary>
     public static string[] Always { get; } =
     [
-        // files
+        // File system
         "open", "openat", "creat", "open_by_handle_at", "name_to_handle_at", "memfd_create",
         "rename", "renameat", "renameat2", "unlink", "unlinkat", "link", "linkat", "symlink", "symlinkat",
         "mkdir", "mkdirat", "rmdir", "mknod", "mknodat", "truncate",
         "chmod", "fchmod", "fchmodat", "chown", "fchown", "lchown", "fchownat", "setxattr", "lsetxattr", "fsetxattr",
         "utime", "utimes", "utimensat", "futimesat", "readlink", "readlinkat",
         "inotify_init", "inotify_init1", "fanotify_init",
-        // network
+        // Network
         "socket", "socketpair", "connect", "bind", "listen", "accept", "accept4", "setsockopt",
-        // processes
+        // Processes and privileges
         "execve", "execveat", "fork", "vfork", "ptrace", "process_vm_readv", "process_vm_writev", "kcmp",
         "tkill", "rt_sigqueueinfo", "rt_tgsigqueueinfo", "setpriority", "ioprio_set", "migrate_pages", "move_pages",
         "setuid", "setgid", "setreuid", "setregid", "setresuid", "setresgid", "setgroups", "setfsuid", "setfsgid",
         "capset", "setsid", "setpgid", "personality",
-        // the machine
+        // System administration
         "mount", "umount2", "pivot_root", "chroot", "chdir", "fchdir", "setns", "unshare", "bpf",
         "perf_event_open", "userfaultfd",
         "init_module", "finit_module", "delete_module", "kexec_load", "kexec_file_load", "reboot", "swapon", "swapoff",
         "add_key", "request_key", "keyctl", "acct", "quotactl", "syslog", "iopl", "ioperm", "vhangup",
         "settimeofday", "clock_settime", "clock_adjtime", "adjtimex", "sethostname", "setdomainname",
-        // shared memory and queues
+        // Shared memory and message queues
         "shmget", "shmat", "msgget", "semget", "mq_open", "mq_unlink",
     ];
 
     /// <summary>
-    /// Denied whatever the arguments; younger than some libseccomp, so with the number all machines share.
+    /// Blocked system calls that older libseccomp versions do not know by name. Their numbers are the same on all
+    /// architectures.
     /// </summary>
     public static (string Name, int Number)[] Newer { get; } =
     [
@@ -52,7 +53,8 @@ internal static class DeniedCalls
     ];
 
     /// <summary>
-    /// Denied unless the argument names the caller itself: by 0, or by its own process id where 0 means a group.
+    /// System calls that are allowed only if the target is the calling process. The target must be 0, or the process's
+    /// own ID for calls where 0 means the process group.
     /// </summary>
     public static (string Name, uint Argument, bool SelfIsZero)[] OnOtherProcesses { get; } =
     [

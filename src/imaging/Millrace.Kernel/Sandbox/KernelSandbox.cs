@@ -4,18 +4,22 @@ using Millrace.Imaging.KernelProtocol;
 namespace Millrace.Kernel.Sandbox;
 
 /// <summary>
-/// Shuts a kernel in: limits before warm-up, privileges and system calls after it, all before the first image.
+/// Sandboxes the kernel before it receives its first image. Resource limits are set before warm-up; privileges and
+/// system calls are restricted after it.
 /// </summary>
 internal static class KernelSandbox
 {
     private const uint Nobody = 65_534;
     private const string LossFile = "/proc/self/oom_score_adj";
 
-    /// <summary>Of a thousand parts of the memory: as browsers do it for their pages.</summary>
+    /// <summary>
+    /// The OOM score increase, in thousandths of total memory. Browsers use the same value for their renderer
+    /// processes.
+    /// </summary>
     private const int LossParts = 300;
 
-    /// <summary>Resource limits and no_new_privs.</summary>
-    /// <returns>What is missing.</returns>
+    /// <summary>Sets the resource limits and no_new_privs.</summary>
+    /// <returns>A description of each mechanism that could not be enabled.</returns>
     public static List<string> Limit(KernelSettings settings)
     {
         List<string> missing = [.. ResourceLimits.Set(settings.DataBytesMax)];
@@ -24,7 +28,7 @@ internal static class KernelSandbox
         return missing;
     }
 
-    // Where memory runs out the system is to end a kernel, which is replaced, and not the server.
+    // Makes the OOM killer prefer a kernel, which is replaced automatically, over the server process.
     private static void GoFirst()
     {
         try
@@ -34,23 +38,24 @@ internal static class KernelSandbox
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            // No part of the sandbox: the system then chooses by size alone.
+            // This is not part of the sandbox. Without it, the OOM killer chooses by memory size alone.
         }
     }
 
     /// <summary>
-    /// Gives up root where it is held, then closes the system calls on every thread. Not to be undone.
+    /// Drops root privileges and then installs the seccomp filter on all threads. This cannot be undone.
     /// </summary>
-    /// <returns>What is missing.</returns>
+    /// <returns>A description of each mechanism that could not be enabled.</returns>
     public static IEnumerable<string> Close()
     {
         if (Posix.geteuid() == 0 && HasPrivileges() && !DropRoot())
-            yield return "root cannot be given up: run as another user, or add the capabilities SETUID and SETGID";
-        if (Posix.prctl(Posix.PrSetDumpable, 0, 0, 0, 0) != 0) yield return "the process stays dumpable";
+            yield return "root privileges cannot be dropped: run as another user, or add the SETUID and SETGID "
+                + "capabilities";
+        if (Posix.prctl(Posix.PrSetDumpable, 0, 0, 0, 0) != 0) yield return "the dumpable flag cannot be cleared";
         if (Seccomp.Load() is { } reason) yield return reason;
     }
 
-    // Root that has no capabilities, as in a container without any, is a user like others.
+    // Root without any capabilities, as in a restricted container, is equivalent to an unprivileged user.
     private static bool HasPrivileges() => !File.ReadLines("/proc/self/status").Contains("CapPrm:\t0000000000000000");
 
     private static bool DropRoot() =>

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Millrace.Kernel.Sandbox;
 
-/// <summary>The C library calls that a kernel needs to shut itself in.</summary>
+/// <summary>The libc functions that the kernel uses for sandboxing.</summary>
 internal static partial class Posix
 {
     public const int ResourceCpu = 0;

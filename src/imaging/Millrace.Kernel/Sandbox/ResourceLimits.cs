@@ -1,12 +1,14 @@
 namespace Millrace.Kernel.Sandbox;
 
-/// <summary>Limits that the operating system holds a kernel to, even when the worker is stopped or gone.</summary>
+/// <summary>Resource limits that the operating system enforces even if the worker is suspended or has exited.</summary>
 internal static class ResourceLimits
 {
     private const ulong Unlimited = ulong.MaxValue;
 
-    /// <summary>Caps data segments and forbids core dumps, which would hold a customer's picture.</summary>
-    /// <returns>What could not be set.</returns>
+    /// <summary>
+    /// Limits the data segment and CPU time, and disables core dumps, which would contain customer images.
+    /// </summary>
+    /// <returns>A description of each limit that could not be set.</returns>
     public static IEnumerable<string> Set(long dataBytesMax)
     {
         var data = (ulong)dataBytesMax;
@@ -16,7 +18,7 @@ internal static class ResourceLimits
     }
 
     /// <summary>
-    /// Moves the CPU limit ahead of what this process has used, so that each image has the same allowance.
+    /// Sets the CPU limit relative to the CPU time used so far, so that each image gets the same allowance.
     /// </summary>
     public static bool AllowCpuSeconds(int seconds)
     {

@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 namespace Millrace.Kernel.Sandbox;
 
 /// <summary>
-/// The system call filter, through libseccomp (on every Debian and Ubuntu, as apt needs it): all is allowed but what
-/// <see cref="DeniedCalls"/> names, on all threads, those that run already and those to come.
+/// Installs the system call filter with libseccomp, which is present on Debian and Ubuntu because apt depends on it.
+/// The filter allows everything except <see cref="DeniedCalls"/> and applies to all current and future threads.
 /// </summary>
 internal static partial class Seccomp
 {
@@ -22,13 +22,13 @@ internal static partial class Seccomp
     }
 
     /// <summary>Loads the filter.</summary>
-    /// <returns>Null, or why it is not on.</returns>
+    /// <returns>Null on success; otherwise the reason for the failure.</returns>
     public static string? Load()
     {
         try
         {
             var filter = seccomp_init(Allow);
-            if (filter == 0) return "seccomp: no filter could be made";
+            if (filter == 0) return "seccomp: the filter could not be created";
             try
             {
                 return Fill(filter);
@@ -40,14 +40,14 @@ internal static partial class Seccomp
         }
         catch (DllNotFoundException)
         {
-            return "seccomp: libseccomp.so.2 is missing; apt-get install libseccomp2";
+            return "seccomp: libseccomp.so.2 is missing; run apt-get install libseccomp2";
         }
     }
 
     private static string? Fill(nint filter)
     {
         if (seccomp_attr_set(filter, AttributeAllThreads, 1) != 0)
-            return "seccomp: this libseccomp cannot reach all threads";
+            return "seccomp: this libseccomp version cannot apply a filter to all threads";
         foreach (var name in DeniedCalls.Always)
         {
             if (!Deny(filter, seccomp_syscall_resolve_name(name), ErrnoPermission, [])) return Failed(name);
@@ -58,7 +58,7 @@ internal static partial class Seccomp
             var action = name == DeniedCalls.CloneWithStructure ? ErrnoUnknownCall : ErrnoPermission;
             if (!Deny(filter, resolved == UnknownName ? number : resolved, action, [])) return Failed(name);
         }
-        return DenyOthers(filter) ?? (seccomp_load(filter) == 0 ? null : "seccomp: the system refuses the filter");
+        return DenyOthers(filter) ?? (seccomp_load(filter) == 0 ? null : "seccomp: the system rejected the filter");
     }
 
     private static string? DenyOthers(nint filter)
@@ -79,7 +79,7 @@ internal static partial class Seccomp
         number == UnknownName
         || seccomp_rule_add_array(filter, action, number, (uint)comparisons.Length, comparisons) == 0;
 
-    private static string Failed(string name) => $"seccomp: no rule could be made for {name}";
+    private static string Failed(string name) => $"seccomp: the rule for {name} could not be added";
 
     [StructLayout(LayoutKind.Sequential)]
     private readonly struct Comparison(uint argument, Compare compare, ulong first, ulong second)
