@@ -137,8 +137,10 @@ internal sealed class Converter
         {
             var check = SourceCheck.Check(request.Watermark.Span, framesUsedMax: 1, _limits);
             if (check.Header is null || check.Failure is not null)
+            {
                 return ConversionOutcome.Of(
                     ConversionFailure.WatermarkUnreadable, "Invalid watermark. " + check.Reason);
+            }
             header = check.Header;
         }
         try
