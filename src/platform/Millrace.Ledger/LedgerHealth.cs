@@ -1,11 +1,11 @@
 namespace Millrace.Ledger;
 
-/// <summary>Whether the ledger has been found fit for use.</summary>
+/// <summary>Readiness state of the usage ledger.</summary>
 public sealed class LedgerHealth
 {
     private volatile string? _unready;
 
-    /// <summary>Why it cannot be used yet, as a sentence for operators; null when it can.</summary>
+    /// <summary>The reason why the ledger is unavailable, or null if it is ready.</summary>
     public string? Unready
     {
         get => _unready;

@@ -3,32 +3,28 @@ using Millrace.Core.Telemetry;
 
 namespace Millrace.Ledger;
 
-/// <summary>
-/// What the usage ledger is asked to do and how that ends, for operators: meter <c>Millrace.Ledger</c>.
-/// </summary>
+/// <summary>Operational metrics of the <c>Millrace.Ledger</c> meter.</summary>
 public sealed class LedgerMetrics
 {
     private readonly Histogram<double> _duration;
     private readonly Counter<long> _rows;
     private readonly Counter<long> _retries;
 
-    /// <summary>Makes the instruments.</summary>
     public LedgerMetrics(IMeterFactory factory)
     {
         var meter = factory.Create("Millrace.Ledger");
         _duration = meter.CreateHistogram<double>(
-            "millrace.ledger.duration", "s", "How long a put took, its tries together, by operation and outcome.");
+            "millrace.ledger.duration", "s", "Duration of ledger writes including retries, by operation and outcome.");
         _rows = meter.CreateCounter<long>("millrace.ledger.rows", "{row}", "Rows stored, by operation.")
             .FromZero("operation", "batch", "epoch");
-        _retries = meter.CreateCounter<long>("millrace.ledger.retries", "{try}", "Further tries of requests.")
+        _retries = meter.CreateCounter<long>("millrace.ledger.retries", "{try}", "Number of retried ledger requests.")
             .FromZero();
     }
 
-    /// <summary>A put has ended.</summary>
-    /// <param name="operation">batch or epoch.</param>
-    /// <param name="outcome">done, failed or abandoned.</param>
-    /// <param name="rows">Rows that it has, or would have, stored.</param>
-    /// <param name="elapsed">How long it took.</param>
+    /// <summary>Records a finished write.</summary>
+    /// <param name="operation">Either <c>batch</c> or <c>epoch</c>.</param>
+    /// <param name="outcome">One of <c>done</c>, <c>failed</c> or <c>abandoned</c>.</param>
+    /// <param name="rows">Number of rows in the write. Counted only if the write succeeded.</param>
     internal void Ended(string operation, string outcome, int rows, TimeSpan elapsed)
     {
         var tag = new KeyValuePair<string, object?>("operation", operation);
@@ -36,6 +32,5 @@ public sealed class LedgerMetrics
         if (outcome == "done") _rows.Add(rows, tag);
     }
 
-    /// <summary>A request is made again.</summary>
     internal void Retried() => _retries.Add(1);
 }

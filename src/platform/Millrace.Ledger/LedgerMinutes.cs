@@ -2,23 +2,23 @@ using Millrace.Core.Usage;
 
 namespace Millrace.Ledger;
 
-/// <summary>Minutes as numbers: whole minutes since 1970, UTC.</summary>
-/// <param name="From">The first.</param>
-/// <param name="Until">The first that is not wanted.</param>
+/// <summary>A range of minutes, each expressed as whole minutes since the Unix epoch.</summary>
+/// <param name="From">The first minute (inclusive).</param>
+/// <param name="Until">End of the range (exclusive).</param>
 internal readonly record struct LedgerMinutes(long From, long Until)
 {
-    // Of the first part of a reading whose beginning alone may be wanted.
+    // Length of the first subrange, in minutes, when the caller may stop reading early.
     private const long FirstPart = 15;
 
     public const int Day = 24 * 60;
 
-    /// <summary>Most days of one reading.</summary>
+    /// <summary>Maximum length of a range, in days.</summary>
     public const int DaysMax = 400;
 
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
 
-    /// <summary>The minutes that begin in a time.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">It is longer than 400 days.</exception>
+    /// <summary>Returns the minutes that start within a time range.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The range is longer than 400 days.</exception>
     public static LedgerMinutes Between(DateTimeOffset from, DateTimeOffset until)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(until - from, TimeSpan.FromDays(DaysMax), nameof(until));
@@ -26,21 +26,21 @@ internal readonly record struct LedgerMinutes(long From, long Until)
             Of(UsagePeriods.Ceiling(from, Minute)), Of(UsagePeriods.Ceiling(until, Minute)));
     }
 
-    /// <summary>The number of the minute in which a time is.</summary>
+    /// <summary>Returns the number of the minute that contains the specified time.</summary>
     public static long Of(DateTimeOffset at) => Of(At(at).ToUnixTimeSeconds());
 
-    /// <summary>The beginning of the minute in which a time is.</summary>
+    /// <summary>Rounds a time down to the start of its minute.</summary>
     public static DateTimeOffset At(DateTimeOffset at) => UsagePeriods.Floor(at, Minute);
 
-    /// <summary>The beginning of a minute.</summary>
+    /// <summary>Returns the start time of a minute number.</summary>
     public static DateTimeOffset At(long minute) => DateTimeOffset.FromUnixTimeSeconds(minute * 60);
 
-    /// <summary>The parts that are within one day each, in their order.</summary>
+    /// <summary>Splits the range at day boundaries.</summary>
     public IEnumerable<LedgerMinutes> Days() => Parts(Day);
 
     /// <summary>
-    /// The same in parts that grow from a quarter of an hour to a day: whoever reads no further than he wants has read
-    /// at most about twice as much.
+    /// Splits the range into subranges that double in length from 15 minutes to one day. A caller that stops early has
+    /// then read at most about twice the data it needed.
     /// </summary>
     public IEnumerable<LedgerMinutes> GrowingParts() => Parts(FirstPart);
 

@@ -4,7 +4,7 @@ using Millrace.Core.Usage;
 
 namespace Millrace.Ledger;
 
-/// <summary>What both ledgers need beside them.</summary>
+/// <summary>Registers the services that the SQLite and DynamoDB ledgers share.</summary>
 internal static class LedgerParts
 {
     public static void AddLedgerParts<TLedger>(this IServiceCollection services)

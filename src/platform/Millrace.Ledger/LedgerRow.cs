@@ -6,21 +6,21 @@ using Millrace.Core.Usage;
 namespace Millrace.Ledger;
 
 /// <summary>
-/// A row as both ledgers keep it: tenant, minute and key name it, and whoever stores it again stores the same over it.
+/// A usage row as stored by both ledgers. Tenant, minute and key identify the row, and storing it again overwrites it
+/// with identical values.
 /// </summary>
-/// <param name="Key">Of whoever told it; see <see cref="LedgerRows"/>.</param>
-/// <param name="Sum">What was used.</param>
+/// <param name="Key">Identifies the batch or job that the row came from. See <see cref="LedgerRows"/>.</param>
 internal readonly record struct LedgerRow(string Key, UsageSum Sum)
 {
     private const int IdBytes = 16;
 
     /// <summary>
-    /// Of a job with results of several classes: how many are of which. The sum then has them all; null: they are of
-    /// its class.
+    /// The per-class result counts of a job with several result classes, whose total covers all classes. Null if all
+    /// results belong to the total's class.
     /// </summary>
     public ResultCounts? Counts { get; init; }
 
-    /// <summary>The rows that readers see of it: one, or one for each class.</summary>
+    /// <summary>Splits the row into one row per result class, as returned to readers.</summary>
     public IEnumerable<LedgerRow> Parts()
     {
         if (Counts is not { } counts) return [this];
@@ -29,7 +29,7 @@ internal readonly record struct LedgerRow(string Key, UsageSum Sum)
             sum.Class == own ? key : string.Create(CultureInfo.InvariantCulture, $"{key}#{(int)sum.Class}"), sum));
     }
 
-    /// <summary>As those see it who sum elsewhere.</summary>
+    /// <summary>Converts the row to an export row with a stable ID.</summary>
     public UsageRow ToRow()
     {
         var name = string.Create(
@@ -39,21 +39,24 @@ internal readonly record struct LedgerRow(string Key, UsageSum Sum)
     }
 }
 
-/// <summary>What becomes of a batch. Pure.</summary>
+/// <summary>Converts usage batches to ledger rows.</summary>
 internal static class LedgerRows
 {
     /// <summary>
-    /// The rows of a batch, each once: its sums, and each job. A job's key is <c>j#id</c>, whoever tells it.
+    /// Returns one row for each total and each distinct job in a batch. A job's key is <c>j#id</c>, regardless of which
+    /// recorder reported the job.
     /// </summary>
-    /// <exception cref="ArgumentException">It has two sums of one tenant, minute, lane and class.</exception>
+    /// <exception cref="ArgumentException">
+    /// The batch has two totals for the same tenant, minute, lane and class.
+    /// </exception>
     public static IReadOnlyCollection<LedgerRow> Of(UsageBatch batch) =>
         [.. OfSums(batch, batch.Sums), .. batch.Jobs.DistinctBy(job => job.Id).Select(Of)];
 
     /// <summary>
-    /// Rows of sums that a batch tells. Their key is <c>s#recorder#epoch#first sequence#lane#class</c>, which no other
-    /// batch has.
+    /// Returns the rows for a batch's totals. The key, <c>s#recorder#epoch#first sequence#lane#class</c>, is unique to
+    /// the batch.
     /// </summary>
-    /// <exception cref="ArgumentException">Two are of one tenant, minute, lane and class.</exception>
+    /// <exception cref="ArgumentException">Two totals have the same tenant, minute, lane and class.</exception>
     public static IReadOnlyCollection<LedgerRow> OfSums(UsageBatch batch, IEnumerable<UsageSum> sums)
     {
         var rows = new Dictionary<(string, long, string), LedgerRow>();
@@ -61,12 +64,12 @@ internal static class LedgerRows
         {
             var row = new LedgerRow(KeyOf(batch, sum), sum with { Minute = LedgerMinutes.At(sum.Minute) });
             if (!rows.TryAdd((sum.Tenant, LedgerMinutes.Of(sum.Minute), row.Key), row))
-                throw new ArgumentException($"The batch has two sums of {sum.Tenant}, {row.Key}.", nameof(batch));
+                throw new ArgumentException($"Duplicate total for tenant {sum.Tenant}, key {row.Key}.", nameof(batch));
         }
         return rows.Values;
     }
 
-    /// <summary>Key of a durable job that has a row of its own.</summary>
+    /// <summary>Returns the row key of a durable job.</summary>
     public static string KeyOf(UsageRecord job) => $"j#{job.Id:N}";
 
     private static string KeyOf(UsageBatch batch, UsageSum sum) => string.Create(

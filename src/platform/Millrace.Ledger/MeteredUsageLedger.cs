@@ -2,7 +2,7 @@ using Millrace.Core.Usage;
 
 namespace Millrace.Ledger;
 
-/// <summary>A ledger that tells how its puts end.</summary>
+/// <summary>A ledger decorator that records the duration and outcome of writes.</summary>
 internal sealed class MeteredUsageLedger(IUsageLedger ledger, LedgerMetrics metrics, TimeProvider time) : IUsageLedger
 {
     public Task PutAsync(UsageBatch batch, CancellationToken cancellationToken) => TimedAsync(

@@ -5,8 +5,8 @@ using Millrace.Metering.Journal;
 namespace Millrace.Metering;
 
 /// <summary>
-/// How usage is written down and shipped, for operators: meter <c>Millrace.Metering</c>. No tenant; bills are made of
-/// the records, never of these.
+/// Operational metrics of the <c>Millrace.Metering</c> meter. The metrics contain no tenant names and are never used
+/// for billing.
 /// </summary>
 public sealed class MeteringMetrics
 {
@@ -18,41 +18,42 @@ public sealed class MeteringMetrics
     private readonly Histogram<double> _shipments;
     private double _clockOffset;
 
-    /// <summary>Makes the instruments.</summary>
     public MeteringMetrics(IMeterFactory factory)
     {
         _meter = factory.Create("Millrace.Metering");
         _failures = _meter.CreateCounter<long>(
-            "millrace.metering.failures", "{failure}", "What the disk or a store did not do, by act.")
+            "millrace.metering.failures", "{failure}", "Failed disk and store operations, by operation.")
             .FromZero("act", "make room", "flush", "take a record", "ledger", "raw");
         _shipped = _meter.CreateCounter<long>(
-            "millrace.metering.shipped", "{record}", "Records that a store has confirmed, by store.")
+            "millrace.metering.shipped", "{record}", "Usage records acknowledged by a store, by store.")
             .FromZero("store", "ledger", "raw");
         _lost = _meter.CreateCounter<long>(
-            "millrace.metering.lost", "{record}", "Records that are missing in the journal.").FromZero();
+            "millrace.metering.lost", "{record}", "Usage records that could not be read from the journal.").FromZero();
         _spared = _meter.CreateCounter<long>(
             "millrace.metering.spared", "{record}",
-            "Records that a store goes without, as it was away for too long, by store.").FromZero("store", "ledger");
+            "Usage records dropped for a store that was unavailable for too long, by store.")
+            .FromZero("store", "ledger");
         _shipments = _meter.CreateHistogram<double>(
-            "millrace.metering.shipment.duration", "s", "Time that a shipment took, by store.");
+            "millrace.metering.shipment.duration", "s", "Duration of usage shipments, by store.");
         _meter.CreateObservableGauge("millrace.metering.clock.offset", () => Volatile.Read(ref _clockOffset), "s",
-            "How far the object store's clock is ahead of this one.");
+            "How far the object store's clock is ahead of the local clock.");
     }
 
     internal void Observe(UsageJournal journal)
     {
         _meter.CreateObservableCounter(
-            "millrace.metering.records", () => journal.Written, "{record}", "Records written down since the start.");
+            "millrace.metering.records", () => journal.Written, "{record}", "Usage records written since startup.");
         _meter.CreateObservableGauge(
-            "millrace.metering.journal.bytes", () => journal.Bytes, "By", "Bytes of journal files.");
+            "millrace.metering.journal.bytes", () => journal.Bytes, "By", "Total size of the usage journal files.");
         _meter.CreateObservableGauge(
-            "millrace.metering.held", () => journal.Held, "{record}", "Records that wait in memory for the disk.");
+            "millrace.metering.held", () => journal.Held, "{record}",
+            "Usage records buffered in memory because the disk is failing.");
     }
 
     internal void ObserveAge(string store, Func<TimeSpan> age) => _meter.CreateObservableGauge(
         "millrace.metering.unshipped.age",
         () => new Measurement<double>(age().TotalSeconds, new KeyValuePair<string, object?>("store", store)), "s",
-        "Age of the oldest record that a store has not confirmed, by store.");
+        "Age of the oldest usage record that a store has not acknowledged, by store.");
 
     internal void Failed(string act) => _failures.Add(1, new KeyValuePair<string, object?>("act", act));
 

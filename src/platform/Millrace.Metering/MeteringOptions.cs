@@ -3,113 +3,130 @@ using Microsoft.Extensions.Options;
 
 namespace Millrace.Metering;
 
-/// <summary>How usage is recorded and shipped. Configuration section <c>Metering</c>.</summary>
+/// <summary>Settings for recording and shipping usage. Configuration section: <c>Metering</c>.</summary>
 public sealed record MeteringOptions
 {
     /// <summary>
-    /// Folder of the journals, on a disk that survives this process: records are there until both stores have them.
-    /// Several processes may share it, each has a folder of its recorder's name in it. <c>serve</c> uses
-    /// <c>DIR/usage</c>.
+    /// Directory for the usage journals. Must be on persistent storage, because records remain there until the usage
+    /// ledger and the object store have both received them. Several processes can share the directory; each uses a
+    /// subdirectory named after its recorder. <c>serve</c> uses <c>DIR/usage</c>.
     /// </summary>
-    [Required(ErrorMessage = "Metering:Folder is missing: name a folder on a local disk, where usage is written down "
-        + "before it is answered.")]
+    [Required(ErrorMessage = "Metering:Folder is required. Set it to a directory on a persistent local disk for the "
+        + "usage journal.")]
     public string? Folder { get; init; }
 
     /// <summary>
-    /// Who records: 1 to 64 of a-z 0-9 -, another one for each process of a region. Keep it across restarts. Default:
-    /// the role with <c>--name</c>, or with the machine's name.
+    /// Name under which this process records usage: 1 to 64 lowercase letters, digits or hyphens. Must be unique within
+    /// the region and stable across restarts. Default: the role name followed by <c>--name</c> or the host name.
     /// </summary>
     [Required]
-    [RegularExpression("^[a-z0-9-]{1,64}$", ErrorMessage = "Metering:Recorder must be 1 to 64 of a-z, 0-9 and '-'.")]
+    [RegularExpression("^[a-z0-9-]{1,64}$",
+        ErrorMessage = "Metering:Recorder must consist of 1 to 64 lowercase letters, digits or hyphens.")]
     public string? Recorder { get; init; }
 
-    /// <summary>Under which region raw segments stand: 1 to 32 of a-z 0-9 -. Default <c>local</c>.</summary>
+    /// <summary>
+    /// Region name used in the object keys of raw segments: 1 to 32 lowercase letters, digits or hyphens. Default:
+    /// <c>local</c>.
+    /// </summary>
     [Required]
-    [RegularExpression("^[a-z0-9-]{1,32}$", ErrorMessage = "Metering:Region must be 1 to 32 of a-z, 0-9 and '-'.")]
+    [RegularExpression("^[a-z0-9-]{1,32}$",
+        ErrorMessage = "Metering:Region must consist of 1 to 32 lowercase letters, digits or hyphens.")]
     public string Region { get; init; } = "local";
 
     /// <summary>
-    /// How often what was recorded is put on the disk: what a power cut may cost. 10 ms to 1 s; default 500 ms.
+    /// How often the journal is flushed to disk. A power failure can lose the records of one interval. Range: 10 ms to
+    /// 1 second. Default: 500 ms.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.010", "00:00:01")]
     public TimeSpan FlushInterval { get; init; } = TimeSpan.FromMilliseconds(500);
 
     /// <summary>
-    /// How long the disk may keep a write or a flush waiting until new work is refused. 1 s to 10 min; default 30 s.
+    /// How long records can remain unflushed before new work is rejected. Range: 1 second to 10 minutes. Default: 30
+    /// seconds.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:01", "00:10:00")]
     public TimeSpan FlushAgeMax { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// Records kept in memory while the disk fails; from half of it on new work is refused. 100 to 1,000,000; default
-    /// 50,000, about 20 MB.
+    /// Maximum number of records buffered in memory while the disk is failing. New work is rejected when the buffer is
+    /// more than half full. Range: 100 to 1,000,000. Default: 50,000 (about 20 MB).
     /// </summary>
     [Range(100, 1_000_000)] public int HeldMax { get; init; } = 50_000;
 
     /// <summary>
-    /// Bytes of one file of the journal; the room of two is taken at the start. 16 KiB to 1 GiB; default 16 MiB.
+    /// Size of each journal file, in bytes. Two files are preallocated at startup. Range: 16 KiB to 1 GiB. Default: 16
+    /// MiB.
     /// </summary>
     [Range(16 * 1024, 1024 * 1024 * 1024)] public int FileBytes { get; init; } = 16 * 1024 * 1024;
 
     /// <summary>
-    /// Bytes of all journal files at which new work is refused. 64 KiB to 1 TiB; default 8 GiB: 110 million records, or
-    /// six hours without an object store at 5,000 a second. When only the ledger is down, half of this is kept for it;
-    /// then its oldest records are dropped (event 8033).
+    /// Total journal size, in bytes, above which new work is rejected. If only the usage ledger is down, its backlog
+    /// can use half of this space before its oldest records are dropped (log event 8033). Range: 64 KiB to 1 TiB.
+    /// Default: 8 GiB, which is 110 million records, or a six-hour object store outage at 5,000 requests per second.
     /// </summary>
     [Range(64L * 1024, 1L << 40)] public long JournalBytesMax { get; init; } = 8L * 1024 * 1024 * 1024;
 
-    /// <summary>How often a batch goes to the ledger. 100 ms to 10 min; default 10 s.</summary>
+    /// <summary>
+    /// How often a batch is sent to the usage ledger. Range: 100 ms to 10 minutes. Default: 10 seconds.
+    /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.100", "00:10:00")]
     public TimeSpan BatchInterval { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>Records of a batch, which then goes at once. 1 to 1,000,000; default 50,000.</summary>
+    /// <summary>
+    /// Maximum number of records per ledger batch. A full batch is sent immediately. Range: 1 to 1,000,000. Default:
+    /// 50,000.
+    /// </summary>
     [Range(1, 1_000_000)] public int BatchRecordsMax { get; init; } = 50_000;
 
     /// <summary>
-    /// How often a raw segment goes to the object store: how far billing may lag, and how small a quiet recorder's
-    /// files are. 100 ms to 1 h; default 5 min, twelve files an hour.
+    /// How often a raw segment is uploaded to the object store. A shorter interval reduces billing lag but produces
+    /// more, smaller files. Range: 100 ms to 1 hour. Default: 5 minutes.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.100", "01:00:00")]
     public TimeSpan SegmentInterval { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>
-    /// Records of a segment, which then goes at once: about 4 MB, and 100 MB of memory while it is made. 1 to
-    /// 1,000,000; default 250,000.
+    /// Maximum number of records per segment. A full segment is uploaded immediately. Range: 1 to 1,000,000. Default:
+    /// 250,000, which produces a file of about 4 MB and needs about 100 MB of memory to encode.
     /// </summary>
     [Range(1, 1_000_000)] public int SegmentRecordsMax { get; init; } = 250_000;
 
-    /// <summary>How often it is looked whether a shipment is full, where that is not due by time.</summary>
+    /// <summary>How often to check for a full batch or segment between scheduled shipments.</summary>
     internal TimeSpan Look { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long a store may take for one shipment. 1 s to 10 min; default 1 min.</summary>
+    /// <summary>
+    /// Timeout for one shipment to the usage ledger or object store. Range: 1 second to 10 minutes. Default: 1 minute.
+    /// </summary>
     [Range(typeof(TimeSpan), "00:00:01", "00:10:00")]
     public TimeSpan StoreTimeout { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>
-    /// Wait after a shipment that failed; twice as long after each further one, with ±50 % jitter. 10 ms to 1 min;
-    /// default 1 s.
+    /// Delay before the first retry of a failed shipment. The delay doubles after each failure and has ±50% jitter.
+    /// Range: 10 ms to 1 minute. Default: 1 second.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.010", "00:01:00")]
     public TimeSpan FirstBackoff { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>The longest of those waits. 10 ms to 10 min; default 1 min.</summary>
+    /// <summary>
+    /// Maximum delay between retries of a failed shipment. Range: 10 ms to 10 minutes. Default: 1 minute.
+    /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.010", "00:10:00")]
     public TimeSpan LastBackoff { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>
-    /// How long the last shipments may take when the process stops; what is left goes after the next start. 0 to 5
-    /// min; default 5 s.
+    /// Timeout for the final shipments at shutdown. Any remaining records are shipped after the next startup. Range: 0
+    /// to 5 minutes. Default: 5 seconds.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00", "00:05:00")]
     public TimeSpan StopTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Difference to the object store's clock above which event 8020 is logged. 1 s to 1 h; default 30 s.
+    /// Maximum difference between the local clock and the object store's clock before a warning is logged (event 8020).
+    /// Range: 1 second to 1 hour. Default: 30 seconds.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:01", "01:00:00")]
     public TimeSpan ClockTolerance { get; init; } = TimeSpan.FromSeconds(30);
 }
 
-/// <summary>Checks <see cref="MeteringOptions"/> before the host serves.</summary>
 [OptionsValidator]
 public sealed partial class MeteringOptionsValidator : IValidateOptions<MeteringOptions>;

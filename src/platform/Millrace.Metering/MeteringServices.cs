@@ -8,16 +8,15 @@ using Millrace.Core.Usage;
 
 namespace Millrace.Metering;
 
-/// <summary>Composition of metering, in a process that answers or works.</summary>
+/// <summary>Registers usage metering for an edge or worker.</summary>
 public static class MeteringServices
 {
     /// <summary>
-    /// Adds the <see cref="IUsageRecorder"/> and what ships its records to the <c>IUsageLedger</c> and the
-    /// <c>IObjectStore</c> that are there. Called before what records is added: it must stop after that. Options come
-    /// from the section <c>Metering</c>.
+    /// Registers <see cref="IUsageRecorder"/> and the service that ships its records to the <c>IUsageLedger</c> and
+    /// <c>IObjectStore</c>, if those are registered. Binds the <c>Metering</c> configuration section. Call this method
+    /// before registering services that record usage, so that metering stops after them.
     /// </summary>
-    /// <param name="services">Of the host.</param>
-    /// <param name="seed">Of all chance in it.</param>
+    /// <param name="seed">The seed for the retry jitter.</param>
     public static IServiceCollection AddMetering(this IServiceCollection services, int seed)
     {
         services.AddMetrics();
@@ -35,16 +34,16 @@ public static class MeteringServices
     }
 }
 
-/// <summary>Ships while the host runs, and a last time when it stops.</summary>
+/// <summary>Ships usage while the host is running, and once more at shutdown.</summary>
 internal sealed class RecordingHost(Recording recording, TimeProvider time) : BackgroundService
 {
-    // When it takes longer, readiness says why.
+    // If registration takes longer than this, startup continues and the readiness check reports the reason.
     private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(2);
 
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
         await base.StartAsync(cancellationToken);
-        // What is served next is recorded, and nothing is before a store knows of this boot.
+        // Usage cannot be recorded until the epoch is registered in a store, so wait for that before serving requests.
         await Task.WhenAny(recording.Journal.Known, Task.Delay(TimeLimit, time, cancellationToken));
     }
 

@@ -4,7 +4,7 @@ using Millrace.Metering.Journal;
 
 namespace Millrace.Metering;
 
-/// <summary>The folder of one recorder's epochs, held by one process at a time.</summary>
+/// <summary>The directory that contains one recorder's epochs. Locked by one process at a time.</summary>
 internal sealed class RecorderFolder : IDisposable
 {
     private const string LockName = "lock";
@@ -14,10 +14,8 @@ internal sealed class RecorderFolder : IDisposable
 
     private RecorderFolder(string path, FileStream held) => (_path, _lock) = (path, held);
 
-    /// <summary>Makes the folder if need be, and holds it until disposed.</summary>
-    /// <exception cref="IOException">
-    /// It cannot be written, or another process holds it; the message says which.
-    /// </exception>
+    /// <summary>Creates the directory if necessary and locks it until the instance is disposed.</summary>
+    /// <exception cref="IOException">The directory is not writable or is locked by another process.</exception>
     public static RecorderFolder Open(string folder, string recorder)
     {
         var path = Path.GetFullPath(Path.Combine(folder, recorder));
@@ -31,21 +29,22 @@ internal sealed class RecorderFolder : IDisposable
         catch (IOException exception) when (File.Exists(lockPath))
         {
             throw new IOException(
-                $"Metering:Folder: '{path}' is in use by another process; give each a Metering:Recorder of its own.",
+                $"Metering:Folder: '{path}' is in use by another process. Give each process its own Metering:Recorder.",
                 exception);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            throw new IOException($"Metering:Folder: '{path}' cannot be written: {exception.Message}", exception);
+            throw new IOException($"Metering:Folder: '{path}' is not writable: {exception.Message}", exception);
         }
     }
 
-    /// <summary>The epochs that are here, the oldest first.</summary>
+    /// <summary>Lists the recorder's epochs, oldest first.</summary>
     public IReadOnlyList<EpochFolder> Epochs() => EpochFolder.All(_path);
 
-    /// <summary>Makes the folder of a new epoch, above every earlier one.</summary>
-    /// <param name="recorder">Who.</param>
-    /// <param name="now">By its clock.</param>
+    /// <summary>
+    /// Creates the directory of a new epoch. The epoch number is greater than all earlier ones, even if the clock was
+    /// set back.
+    /// </summary>
     public EpochFolder Begin(string recorder, DateTimeOffset now)
     {
         var latest = Epochs().Select(epoch => epoch.Name.Epoch).Append(ReadLatest()).Max();
@@ -63,6 +62,8 @@ internal sealed class RecorderFolder : IDisposable
         if (!File.Exists(path)) return 0;
         return long.TryParse(File.ReadAllText(path), CultureInfo.InvariantCulture, out var latest)
             ? latest
-            : throw new InvalidDataException($"'{path}' is no number: move it away, if the clock is right.");
+            : throw new InvalidDataException(
+                $"'{path}' does not contain an epoch number. Verify that the system clock is correct, then remove "
+                + "the file.");
     }
 }

@@ -9,8 +9,8 @@ using Millrace.Metering.Shipping;
 namespace Millrace.Metering;
 
 /// <summary>
-/// All of one process's metering: holds the folder, recovers what earlier boots left, records, and ships. It is ready
-/// to record when it is made.
+/// The metering pipeline of one process. Locks the journal directory, recovers earlier epochs, records usage and ships
+/// it. The journal is open as soon as the instance is constructed.
 /// </summary>
 public sealed partial class Recording : IDisposable
 {
@@ -25,15 +25,11 @@ public sealed partial class Recording : IDisposable
     private readonly int _earlier;
     private readonly ILogger<Recording> _logger;
 
-    /// <summary>Opens the folder and begins an epoch.</summary>
-    /// <param name="options">How.</param>
-    /// <param name="ledger">Where sums go; null where there is none.</param>
-    /// <param name="store">Where records go; null where there is none.</param>
-    /// <param name="metrics">For operators.</param>
-    /// <param name="chance">Of waits.</param>
-    /// <param name="time">The recorder's clock.</param>
-    /// <param name="loggers">For operators.</param>
-    /// <exception cref="IOException">The folder cannot be used; the message says why.</exception>
+    /// <summary>Opens the journal directory and starts a new epoch.</summary>
+    /// <param name="ledger">The destination for usage totals, or null if there is none.</param>
+    /// <param name="store">The destination for raw records, or null if there is none.</param>
+    /// <param name="chance">The source of randomness for the retry jitter.</param>
+    /// <exception cref="IOException">The directory is not writable or is locked by another process.</exception>
     public Recording(
         IOptions<MeteringOptions> options, IUsageLedger? ledger, IObjectStore? store, MeteringMetrics metrics,
         Random chance, TimeProvider time, ILoggerFactory loggers)
@@ -74,10 +70,10 @@ public sealed partial class Recording : IDisposable
         _earlier = earlier.Count;
     }
 
-    /// <summary>Where records are written down.</summary>
+    /// <summary>The journal of the current epoch.</summary>
     public UsageJournal Journal { get; }
 
-    /// <summary>What is wrong, in sentences for operators; empty when nothing is.</summary>
+    /// <summary>Messages for operators about current journal and shipping errors. Empty if there are none.</summary>
     public IReadOnlyList<string> Troubles =>
     [
         .. _loops.Select(loop => loop.Trouble).Prepend(Journal.Refusing ?? Journal.Trouble).OfType<string>(),
@@ -85,7 +81,7 @@ public sealed partial class Recording : IDisposable
 
     internal IReadOnlyList<ShippingLoop> Loops => _loops;
 
-    /// <summary>Ships until told to stop.</summary>
+    /// <summary>Ships usage until cancellation is requested.</summary>
     public Task RunAsync(CancellationToken stopping)
     {
         LogBegan(_options.Recorder!, Journal.Epoch.Name.Epoch, _earlier);
@@ -93,10 +89,9 @@ public sealed partial class Recording : IDisposable
     }
 
     /// <summary>
-    /// Takes no further record, and ships what there is within <see cref="MeteringOptions.StopTimeout"/>; what is left
-    /// goes after the next start.
+    /// Closes the journal and ships the remaining records within <see cref="MeteringOptions.StopTimeout"/>. Records
+    /// that are not shipped in time are shipped after the next startup.
     /// </summary>
-    /// <param name="cancellationToken">Ends it sooner.</param>
     public async Task EndAsync(CancellationToken cancellationToken)
     {
         Journal.Close();
@@ -114,7 +109,7 @@ public sealed partial class Recording : IDisposable
         }
         catch (OperationCanceledException) when (linked.IsCancellationRequested)
         {
-            // Told below.
+            // The incomplete shipment is logged below.
         }
         LogLeft(Journal.Written);
     }
@@ -122,7 +117,8 @@ public sealed partial class Recording : IDisposable
     public void Dispose()
     {
         Journal.Close();
-        // Whoever hangs at the disk would go on in memory that is no longer there: it is left to the process's end.
+        // If a thread is blocked on the disk, it would access unmapped memory when it resumes. In that case, leave the
+        // cleanup to process exit.
         if (!_thread.End()) return;
         Journal.Dispose();
         _folder.Dispose();
@@ -135,7 +131,8 @@ public sealed partial class Recording : IDisposable
         return last;
     }
 
-    // Of each epoch, what every store has confirmed; and all of it when every store knows its end.
+    // Deletes the journal files that every store has acknowledged. An epoch's directory is deleted when every store has
+    // received its final checkpoint.
     private void RemoveShipped()
     {
         lock (_removing)
@@ -151,15 +148,16 @@ public sealed partial class Recording : IDisposable
         }
     }
 
-    // Bills are made of what the object store has. The ledger, which is for looking at, may cost half of the journal's
-    // room and never work: beyond that its oldest records go, some at a time.
+    // Invoices are based on the object store, so a ledger outage must not cause work to be rejected. When the journal
+    // is more than half full, the oldest records are dropped from the ledger's backlog, one batch at a time.
     private long? Spared(EpochJournal epoch)
     {
         if (Journal.Bytes <= _options.JournalBytesMax / 2 || _views.Count < 2) return null;
         var raw = _views[^1].Single(other => other.Name == epoch.Name).Progress.Done;
         var (done, cut) = (epoch.Progress.Done, epoch.Progress.Cut?.Last ?? 0);
 
-        // The ledger may have the batch that is on its way: with other bounds it would count a part of it twice.
+        // Never split the in-flight batch. The ledger may already have stored it and would count part of it twice if it
+        // were sent again with different bounds.
         return raw < cut ? null : Math.Min(raw, Math.Max(cut, done + _options.BatchRecordsMax));
     }
 
@@ -170,18 +168,19 @@ public sealed partial class Recording : IDisposable
     }
 
     [LoggerMessage(8040, LogLevel.Information,
-        "Usage is recorded as {Recorder}, epoch {Epoch}; {Earlier} earlier epochs are still to be shipped")]
+        "Recording usage as {Recorder}, epoch {Epoch}; {Earlier} earlier epochs remain to be shipped")]
     private partial void LogBegan(string recorder, long epoch, int earlier);
 
     [LoggerMessage(8041, LogLevel.Warning,
-        "The usage journal in {Folder} ended within a record; {Bytes} bytes that nobody was told of are cut off")]
+        "The usage journal in {Folder} ended with an incomplete record; truncated {Bytes} unacknowledged bytes")]
     private partial void LogCut(string folder, long bytes);
 
     [LoggerMessage(8043, LogLevel.Critical,
-        "Usage: the disk hangs as this process stops; the {Held} records that wait in memory are lost with it")]
+        "The usage journal's disk is not responding at shutdown; {Held} records buffered in memory will be lost")]
     private partial void LogHangs(int held);
 
     [LoggerMessage(8042, LogLevel.Warning,
-        "Usage of this boot, {Written} records, is not shipped to its end; the rest goes after the next start")]
+        "Not all usage was shipped before shutdown ({Written} records in this epoch); shipping resumes at the next "
+        + "startup")]
     private partial void LogLeft(long written);
 }

@@ -1,12 +1,13 @@
 namespace Millrace.Billing;
 
-/// <summary>Whether the role does its work.</summary>
+/// <summary>Readiness state of the <c>bill</c> role.</summary>
 public sealed class BillingHealth
 {
-    private volatile string? _unready = "No round of sealing has ended yet.";
+    private volatile string? _unready = "The first sealing run has not finished yet.";
 
     /// <summary>
-    /// Null while the last round could do its work; otherwise why not. Hours that wait are no fault of it.
+    /// The reason why the role is not ready, or null if the last sealing run succeeded. Hours that are still waiting
+    /// for usage data do not affect readiness.
     /// </summary>
     public string? Unready
     {

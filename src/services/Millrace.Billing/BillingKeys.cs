@@ -3,34 +3,34 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Billing;
 
-/// <summary>Where billing keeps what it has decided, in the object store. Everything here is created once.</summary>
+/// <summary>Object store keys for billing data. All of these objects are written once and never modified.</summary>
 internal static class BillingKeys
 {
     public const string Seals = "billing/seals/";
     public const string Lost = "billing/lost/";
     public const string Periods = "billing/periods/";
 
-    /// <summary>An entry of the log of seals, from 1.</summary>
+    /// <summary>Returns the key of a seal log entry. Entries are numbered from 1.</summary>
     public static ObjectKey Seal(long number) => Key($"{Seals}{number:D12}.json");
 
-    /// <summary>What an entry was made of.</summary>
+    /// <summary>Returns the key of the object that lists a seal's inputs.</summary>
     public static ObjectKey Inputs(string hash) => Key($"billing/inputs/{hash}.json");
 
-    /// <summary>What came out of it.</summary>
+    /// <summary>Returns the key of the Parquet file that contains a seal's usage totals.</summary>
     public static ObjectKey Sums(string hash) => Key($"billing/sums/{hash}.parquet");
 
-    /// <summary>A loss that an operator has declared.</summary>
+    /// <summary>Returns the key of an operator's loss declaration.</summary>
     public static ObjectKey Loss(string recorder, long epoch, long number) =>
         Key($"{Lost}{recorder}.{epoch}/{number:D4}.json");
 
-    /// <summary>How the keys of an epoch's losses begin.</summary>
+    /// <summary>Returns the key prefix of an epoch's loss declarations.</summary>
     public static string Losses(string recorder, long epoch) =>
         string.Create(CultureInfo.InvariantCulture, $"{Lost}{recorder}.{epoch}/");
 
-    /// <summary>What a month is billed from, frozen.</summary>
+    /// <summary>Returns the key of a month's frozen billing inputs.</summary>
     public static ObjectKey Freeze(Period period) => Key($"{Periods}{period}/inputs.json");
 
-    /// <summary>That a month is billed, and all its invoices.</summary>
+    /// <summary>Returns the key of the record that marks a month as billed and lists its invoices.</summary>
     public static ObjectKey Close(Period period) => Key($"{Periods}{period}/close.json");
 
     public static ObjectKey Invoice(Period period, string number, string form) =>

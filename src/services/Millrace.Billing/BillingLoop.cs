@@ -7,8 +7,9 @@ using Millrace.Core.Usage;
 namespace Millrace.Billing;
 
 /// <summary>
-/// The role <c>bill</c>: seals in every round, and archives once a day where there is a cold store. Months are billed
-/// by an operator's command: somebody should look before invoices are made.
+/// Background service of the <c>bill</c> role. Seals hours periodically and, if a cold store is configured, archives
+/// once a day. Months are billed only by an operator command, so that the usage can be reviewed before invoices are
+/// issued.
 /// </summary>
 internal sealed partial class BillingLoop(
     BillingService billing, IEnumerable<ColdStore> cold, BillingHealth health, BillingMetrics metrics,
@@ -21,7 +22,7 @@ internal sealed partial class BillingLoop(
     {
         try
         {
-            // Summing keeps its thread: the host starts on another one.
+            // Aggregation blocks its thread, so yield first to avoid delaying host startup.
             await Task.Yield();
             while (true)
             {
@@ -32,7 +33,7 @@ internal sealed partial class BillingLoop(
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
         {
-            // What was begun goes on after the next start.
+            // The host is stopping. Interrupted work resumes after the next startup.
         }
     }
 
@@ -63,12 +64,12 @@ internal sealed partial class BillingLoop(
         }
     }
 
-    [LoggerMessage(9000, LogLevel.Information, "Billing, {Act}: {Result}")]
+    [LoggerMessage(9000, LogLevel.Information, "Billing operation '{Act}' finished: {Result}")]
     private partial void LogEnded(string act, string result);
 
-    [LoggerMessage(9001, LogLevel.Warning, "Billing, {Act}: {Reason}")]
+    [LoggerMessage(9001, LogLevel.Warning, "Billing operation '{Act}' is incomplete: {Reason}")]
     private partial void LogOpen(string act, string reason);
 
-    [LoggerMessage(9002, LogLevel.Error, "Billing could not {Act}; it is tried again")]
+    [LoggerMessage(9002, LogLevel.Error, "Billing operation '{Act}' failed and will be retried")]
     private partial void LogFailed(string act, Exception exception);
 }

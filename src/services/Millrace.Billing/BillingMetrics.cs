@@ -3,7 +3,9 @@ using Millrace.Core.Telemetry;
 
 namespace Millrace.Billing;
 
-/// <summary>How billing goes, for operators: meter <c>Millrace.Billing</c>. No tenant, and no money.</summary>
+/// <summary>
+/// Operational metrics of the <c>Millrace.Billing</c> meter. Contains no tenant names or monetary amounts.
+/// </summary>
 public sealed class BillingMetrics
 {
     private readonly TimeProvider _time;
@@ -15,24 +17,24 @@ public sealed class BillingMetrics
     private int _complaints;
     private int _daysLeft;
 
-    /// <summary>Makes the instruments.</summary>
     public BillingMetrics(IMeterFactory factory, TimeProvider time)
     {
         _time = time;
-        // Until a first round has ended nothing is known: it counts from now on, so that one that never ends is seen.
+        // The next due time is unknown until the first run finishes. Measure the age from startup so that a first run
+        // that hangs is still visible.
         _sealing = new(0, 0, time.GetUtcNow());
         var meter = factory.Create("Millrace.Billing");
         _rounds = meter.CreateCounter<long>(
-            "millrace.billing.rounds", "{round}", "Rounds of sealing and archiving, by act and outcome.")
+            "millrace.billing.rounds", "{round}", "Number of sealing and archiving runs, by operation and outcome.")
             .FromZero(
                 ("act", "outcome"),
                 [("seal", "done"), ("seal", "failed"), ("archive", "done"), ("archive", "failed")]);
         _duration = meter.CreateHistogram<double>(
-            "millrace.billing.round.duration", "s", "Time that a round took, by act.");
-        _hours = meter.CreateCounter<long>("millrace.billing.hours", "{hour}", "Hours that this process sealed.")
+            "millrace.billing.round.duration", "s", "Duration of sealing and archiving runs, by operation.");
+        _hours = meter.CreateCounter<long>("millrace.billing.hours", "{hour}", "Hours sealed by this process.")
             .FromZero();
         _answers = meter.CreateCounter<long>(
-            "millrace.billing.answers", "{answer}", "Answers in the hours that this process sealed.").FromZero();
+            "millrace.billing.answers", "{answer}", "Responses in the hours sealed by this process.").FromZero();
         Observe(meter);
     }
 
@@ -59,14 +61,14 @@ public sealed class BillingMetrics
     private void Observe(Meter meter)
     {
         meter.CreateObservableGauge("millrace.billing.unsealed.age", UnsealedAge, "s",
-            "How long the next hour could have been sealed already; 0 when it is not due.");
+            "Time since the next unsealed hour became due for sealing, or 0 if no hour is due.");
         meter.CreateObservableGauge("millrace.billing.complaints", () => Volatile.Read(ref _complaints), "{complaint}",
-            "What keeps hours from being sealed, as of the last round: reasons, not hours.");
+            "Number of distinct problems that prevented hours from being sealed in the last run.");
         meter.CreateObservableGauge("millrace.billing.archive.left", () => Volatile.Read(ref _daysLeft), "{day}",
-            "Days that are old enough for the archive and could not be packed, as of the last round.");
+            "Number of days that were due for archiving but were skipped in the last run.");
     }
 
-    // By the clock and not by the last round: it grows while rounds fail too.
+    // Computed from the current time so that the age also increases while sealing runs are failing.
     private double UnsealedAge()
     {
         var due = Volatile.Read(ref _sealing).NextDue;

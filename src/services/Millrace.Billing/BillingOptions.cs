@@ -3,58 +3,59 @@ using Microsoft.Extensions.Options;
 
 namespace Millrace.Billing;
 
-/// <summary>How usage is sealed, billed and kept. Configuration section <c>Billing</c>.</summary>
+/// <summary>Settings for sealing and billing usage. Configuration section: <c>Billing</c>.</summary>
 public sealed record BillingOptions
 {
     /// <summary>
-    /// Folder on a local disk for segments while they are summed, and for what DuckDB puts out of memory: about the
-    /// segments of the largest hour, twice. It may be lost at any time. Required.
+    /// Local directory for segments that are being aggregated and for DuckDB spill files. Needs free space of about
+    /// twice the size of the largest hour's segments. The contents are temporary and need no backup. Required.
     /// </summary>
-    [Required(ErrorMessage = "Billing:WorkFolder is missing: name a folder on a local disk with room for an hour of "
-        + "segments.")]
+    [Required(ErrorMessage = "Billing:WorkFolder is required. Set it to a local directory with enough free space for "
+        + "one hour of usage segments.")]
     public string? WorkFolder { get; init; }
 
-    /// <summary>Memory that DuckDB may take, in MiB. 128 to 1,048,576; default 1,024.</summary>
+    /// <summary>Memory limit for DuckDB, in MiB. Range: 128 to 1,048,576. Default: 1,024.</summary>
     [Range(128, 1 << 20)] public int MemoryMebibytes { get; init; } = 1024;
 
-    /// <summary>Threads that sum. 0 to 1,024; default 0: one a processor.</summary>
+    /// <summary>Number of threads that aggregate usage. Range: 0 to 1,024. Default: 0 (one per processor).</summary>
     [Range(0, 1024)] public int Threads { get; init; }
 
     /// <summary>
-    /// How long after its end an hour is sealed at the earliest, so that recorders that have just started are known.
-    /// 0 to 7 days; default 15 min.
+    /// Minimum delay between the end of an hour and its sealing. The delay gives edges and workers that have just
+    /// started time to register. Range: 0 to 7 days. Default: 15 minutes.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00", "7.00:00:00")]
     public TimeSpan SealDelay { get; init; } = TimeSpan.FromMinutes(15);
 
     /// <summary>
-    /// How long after an hour segments of it are still looked for: later ones are not billed. 1 h to 400 days; default
-    /// 35 days.
+    /// How long after an hour its late segments are still accepted. Segments that arrive later are not billed. Range: 1
+    /// hour to 400 days. Default: 35 days.
     /// </summary>
     [Range(typeof(TimeSpan), "01:00:00", "400.00:00:00")]
     public TimeSpan LateWindow { get; init; } = TimeSpan.FromDays(35);
 
-    /// <summary>Objects that are read or written at the same time. 1 to 256; default 8.</summary>
+    /// <summary>Maximum number of objects that are read or written concurrently. Range: 1 to 256. Default: 8.</summary>
     [Range(1, 256)] public int StoreParallelism { get; init; } = 8;
 
-    /// <summary>How often the role <c>bill</c> looks for hours to seal. 1 s to 1 day; default 5 min.</summary>
+    /// <summary>
+    /// How often the <c>bill</c> role checks for hours to seal. Range: 1 second to 1 day. Default: 5 minutes.
+    /// </summary>
     [Range(typeof(TimeSpan), "00:00:01", "1.00:00:00")]
     public TimeSpan Interval { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>
-    /// Who sends the invoices, as it stands on them. At most 1,000 characters; default <c>Millrace</c>.
+    /// The seller as printed on invoices. Maximum length: 1,000 characters. Default: <c>Millrace</c>.
     /// </summary>
     [Required, StringLength(1000, MinimumLength = 1)] public string Seller { get; init; } = "Millrace";
 
     /// <summary>
-    /// What the numbers of invoices begin with: 0 to 8 of A-Z a-z 0-9 -. Default <c>M</c>. A change begins no new
-    /// numbers.
+    /// Prefix of invoice numbers: up to 8 ASCII letters, digits or hyphens. Changing the prefix does not restart the
+    /// numbering. Default: <c>M</c>.
     /// </summary>
     [RegularExpression("^[A-Za-z0-9-]{0,8}$",
-        ErrorMessage = "Billing:NumberPrefix must be 0 to 8 letters, digits or '-'.")]
+        ErrorMessage = "Billing:NumberPrefix must consist of at most 8 letters, digits or hyphens.")]
     public string NumberPrefix { get; init; } = "M";
 }
 
-/// <summary>Checks <see cref="BillingOptions"/> before anything is done with them.</summary>
 [OptionsValidator]
 public sealed partial class BillingOptionsValidator : IValidateOptions<BillingOptions>;

@@ -12,12 +12,12 @@ using Millrace.Core.Usage;
 namespace Millrace.Billing;
 
 /// <summary>
-/// What operators and the role <c>bill</c> do about bills. Each act tells what it did in lines and can be done again;
-/// one at a time in a process, and several processes do no harm to one another.
+/// The billing operations used by the command line and the <c>bill</c> role. Each operation returns a text report and
+/// is safe to repeat. A process must run one operation at a time; separate processes can run operations concurrently.
 /// </summary>
 /// <remarks>
-/// Every act throws <see cref="ObjectStoreException"/> and <see cref="UsageLedgerException"/> when a store is away, and
-/// <see cref="InvalidDataException"/> when what is stored was altered or cannot be read.
+/// All operations throw <see cref="ObjectStoreException"/> or <see cref="UsageLedgerException"/> if a store is
+/// unavailable, and <see cref="InvalidDataException"/> if stored data is corrupt or was modified.
 /// </remarks>
 public sealed class BillingService(
     IObjectStore store, IUsageLedger? ledger, IPlanHistory plans, ColdStore? cold, IOptions<BillingOptions> billing,
@@ -25,14 +25,13 @@ public sealed class BillingService(
 {
     private readonly Sealer _sealer = new(store, ledger, plans, billing.Value, time);
 
-    /// <summary>Seals what can be sealed.</summary>
-    /// <param name="progress">Is told of each hour and its segments; may be null.</param>
-    /// <param name="cancellationToken">Ends it between two steps.</param>
+    /// <summary>Seals all hours that are due and complete.</summary>
+    /// <param name="progress">Optional receiver of the segment download progress for each hour.</param>
     public async Task<BillingReport> SealAsync(IProgress<SealProgress>? progress, CancellationToken cancellationToken)
     {
         var report = await _sealer.RunAsync(progress, cancellationToken);
         var lines = report.Seals.Select(seal =>
-            $"{Hour(seal.Hour)}: {(seal.IsLate ? "late, " : "")}{Number(seal.Answers)} answers, entry {seal.Number}");
+            $"{Hour(seal.Hour)}: {(seal.IsLate ? "late, " : "")}{Number(seal.Answers)} responses, seal {seal.Number}");
         return new([.. lines, $"{report.Seals.Count} sealed, {report.OpenHours.Count} open"], Failures(report))
         {
             Sealing = new(report.Seals.Count, report.Seals.Sum(seal => seal.Answers), NextDue(report)),
@@ -40,7 +39,8 @@ public sealed class BillingService(
     }
 
     /// <summary>
-    /// Tells what is sealed, what is not and why, how far every epoch is, and what was declared lost.
+    /// Reports the sealed hours, billed months, progress of active epochs, declared losses, and anything that blocks
+    /// the next hour from being sealed.
     /// </summary>
     public async Task<BillingReport> StatusAsync(CancellationToken cancellationToken)
     {
@@ -50,7 +50,7 @@ public sealed class BillingService(
         var lines = new List<string>
         {
             log.First is { } first
-                ? $"sealed: {log.Seals.Count} entries, every hour from {Hour(first)} until {Hour(log.NextOf(first))}"
+                ? $"sealed: {log.Seals.Count} entries, all hours from {Hour(first)} to {Hour(log.NextOf(first))}"
                 : "sealed: nothing yet",
         };
         foreach (var (period, _) in await NewBiller().ClosedAsync(cancellationToken)) lines.Add($"billed: {period}");
@@ -62,18 +62,15 @@ public sealed class BillingService(
         var delay = billing.Value.SealDelay;
         if (SealStep.IsDue(next, time.GetUtcNow(), delay)) return new(lines, Blocking(next, inventory));
 
-        // An hour that is not over waits for nobody.
-        lines.Add($"next: {Hour(next)}, which can be sealed from {Time(next.AddHours(1) + delay)} on");
+        // The hour is not due yet, so missing usage data is not reported as a problem.
+        lines.Add($"next: {Hour(next)}, due for sealing at {Time(next.AddHours(1) + delay)}");
         return new(lines, []);
     }
 
-    /// <summary>Declares records lost.</summary>
-    /// <param name="recorder">Whose they were.</param>
-    /// <param name="epoch">Its boot.</param>
-    /// <param name="range"><c>FROM-TO</c>; null for all that is missing, and then nothing more is awaited.</param>
-    /// <param name="reason">Why.</param>
-    /// <param name="operatorName">Who says so.</param>
-    /// <param name="cancellationToken">Abandons it.</param>
+    /// <summary>Declares usage records lost so that sealing no longer waits for them.</summary>
+    /// <param name="range">
+    /// The sequence numbers, as <c>FROM-TO</c>. Null declares all missing records lost and abandons the epoch.
+    /// </param>
     public async Task<BillingReport> DeclareLostAsync(
         string recorder, long epoch, string? range, string reason, string operatorName,
         CancellationToken cancellationToken)
@@ -81,7 +78,8 @@ public sealed class BillingService(
         SequenceRange? wanted = null;
         if (range is not null)
         {
-            if (!Declaration.TryRange(range, out var read)) return new([], [$"'{range}' is not FROM-TO, as 101-120."]);
+            if (!Declaration.TryRange(range, out var read))
+                return new([], [$"'{range}' is not a valid sequence range. Use FROM-TO, for example 101-120."]);
             wanted = read;
         }
         var (lost, refusal) = await new LossDeclarer(store, _sealer, time).RunAsync(
@@ -89,11 +87,13 @@ public sealed class BillingService(
         return lost is null ? new([], [refusal!]) : new([Lost(lost)], []);
     }
 
-    /// <summary>Bills a month.</summary>
-    /// <param name="period">Which.</param>
-    /// <param name="tenant">Whose invoices are written to the folder; null: everybody's.</param>
-    /// <param name="folder">Where invoices are written beside the store; null: nowhere.</param>
-    /// <param name="cancellationToken">Ends it between two invoices; the same call goes on.</param>
+    /// <summary>Bills a month. If the operation is cancelled, calling it again resumes the work.</summary>
+    /// <param name="tenant">
+    /// The tenant whose invoices are written to the output directory, or null for all tenants.
+    /// </param>
+    /// <param name="folder">
+    /// Output directory for copies of the invoices, or null to write them only to the object store.
+    /// </param>
     public async Task<BillingReport> BillAsync(
         Period period, string? tenant, string? folder, CancellationToken cancellationToken)
     {
@@ -109,7 +109,7 @@ public sealed class BillingService(
                 cancellationToken);
         }
         var unfound = tenant is not null && written == 0
-            ? [$"{tenant} has no invoice of {period}."]
+            ? [$"Tenant {tenant} has no invoice for {period}."]
             : Array.Empty<string>();
         return new(report.Lines, [.. report.Failures, .. unfound]);
 
@@ -126,10 +126,11 @@ public sealed class BillingService(
         }
     }
 
-    /// <summary>Holds a month's seals against the ledger.</summary>
+    /// <summary>Reconciles a month's sealed usage with the usage ledger.</summary>
     public async Task<BillingReport> ReconcileAsync(Period period, CancellationToken cancellationToken)
     {
-        if (ledger is null) return new([], ["The settings name no ledger (Ledger)."]) { IsRefused = true };
+        if (ledger is null)
+            return new([], ["No usage ledger is configured. Add the Ledger section."]) { IsRefused = true };
         var tenants = new List<string>();
         await foreach (var planPeriod in plans.ReadAsync(period.From, period.Until, cancellationToken))
         {
@@ -139,13 +140,13 @@ public sealed class BillingService(
             .RunAsync(period, tenants, cancellationToken);
         return new(
             [
-                $"{period}: {Number(found.Tenants)} tenants, {Number(found.Answers)} answers, "
-                + $"{found.Differences.Count} differences; {found.HoursOpen} hours are not sealed and were left out",
+                $"{period}: {Number(found.Tenants)} tenants, {Number(found.Answers)} responses, "
+                + $"{found.Differences.Count} differences; {found.HoursOpen} unsealed hours were skipped",
             ],
             [.. found.Differences.Select(difference => difference.ToString())]);
     }
 
-    /// <summary>Packs away what is old enough.</summary>
+    /// <summary>Archives the days that are due.</summary>
     public async Task<BillingReport> ArchiveAsync(CancellationToken cancellationToken)
     {
         if (cold is null) return NoColdStore();
@@ -154,29 +155,29 @@ public sealed class BillingService(
         return new(
             [
                 .. run.Manifests.Select(Line),
-                $"{run.Manifests.Count} days packed, {run.SegmentsRemoved} hot segments removed",
+                $"{run.Manifests.Count} days archived, {run.SegmentsRemoved} segments removed from the hot store",
             ],
-            [.. run.LeftDays.Select(left => $"{left.Day} is left: {left.Reason}")]);
+            [.. run.LeftDays.Select(left => $"{left.Day} was not archived: {left.Reason}")]);
     }
 
-    /// <summary>Reads the whole archive.</summary>
+    /// <summary>Verifies the hashes of all archive manifests and volumes.</summary>
     public async Task<BillingReport> VerifyAsync(Action<string>? told, CancellationToken cancellationToken)
     {
         if (cold is null) return NoColdStore();
         var reading = new ArchiveReading(store, cold);
         var faults = await reading.VerifyAsync(told, cancellationToken);
-        return new([$"{faults.Count} faults"], faults);
+        return new([$"{faults.Count} errors"], faults);
     }
 
-    /// <summary>Brings days back.</summary>
+    /// <summary>Restores a range of archived days to the hot store.</summary>
     public async Task<BillingReport> RestoreAsync(string first, string last, CancellationToken cancellationToken)
     {
         if (cold is null) return NoColdStore();
         var (restored, faults) = await new ArchiveReading(store, cold).RestoreAsync(first, last, cancellationToken);
-        return new([$"{restored} objects restored; they stay for {archive.Value.RestoredFor}"], faults);
+        return new([$"{restored} objects restored; they will be retained for {archive.Value.RestoredFor}"], faults);
     }
 
-    /// <summary>Tells what is in the archive.</summary>
+    /// <summary>Lists the contents of the archive.</summary>
     public async Task<BillingReport> ArchiveReportAsync(CancellationToken cancellationToken)
     {
         if (cold is null) return NoColdStore();
@@ -198,30 +199,30 @@ public sealed class BillingService(
     }
 
     private static BillingReport NoColdStore() =>
-        new([], ["The settings name no cold store (Archive:Store, docs/billing.md)."]) { IsRefused = true };
+        new([], ["No cold store is configured. Add the Archive:Store section."]) { IsRefused = true };
 
     private Biller NewBiller() => new(store, _sealer.Log, plans, billing.Value, time);
 
     private static IReadOnlyList<string> Blocking(DateTimeOffset hour, Inventory inventory) =>
-        [.. SealStep.Blockers(hour, inventory.Epochs).Select(blocker => $"{Hour(hour)} waits: {blocker}")];
+        [.. SealStep.Blockers(hour, inventory.Epochs).Select(blocker => $"{Hour(hour)} is blocked: {blocker}")];
 
     private static IReadOnlyList<string> Failures(SealReport report) =>
     [
         .. report.OpenHours.SelectMany(open => open.Value.Select(blocker => (Text: blocker.ToString(), Hour: open.Key)))
             .GroupBy(each => each.Text).Select(same => same.Count() == 1
-                ? $"{Hour(same.First().Hour)} is open: {same.Key}"
-                : $"{same.Count()} hours from {Hour(same.First().Hour)} are open: {same.Key}"),
+                ? $"{Hour(same.First().Hour)} cannot be sealed: {same.Key}"
+                : $"{same.Count()} hours starting at {Hour(same.First().Hour)} cannot be sealed: {same.Key}"),
     ];
 
     private static string Lost(LostRecords lost) =>
         $"lost: {lost.Recorder}, epoch {Number(lost.Epoch)}, "
-        + (lost.Ranges.Count > 0 ? $"sequences {string.Join(", ", lost.Ranges)}" : "nothing that is known of")
-        + (lost.IsGivenUp ? ", given up" : "") + $"; {lost.Reason} ({lost.Operator}, {Time(lost.At)})";
+        + (lost.Ranges.Count > 0 ? $"sequences {string.Join(", ", lost.Ranges)}" : "no known missing records")
+        + (lost.IsGivenUp ? ", epoch abandoned" : "") + $"; {lost.Reason} ({lost.Operator}, {Time(lost.At)})";
 
     private static string Line(ArchiveManifest manifest) =>
         $"{manifest.Day}: {manifest.Volumes.Sum(volume => volume.Files.Count)} files, "
         + $"{Number(manifest.Volumes.Sum(volume => volume.Bytes))} bytes in {manifest.Volumes.Count} volumes, "
-        + $"keep until {manifest.KeepUntil.UtcDateTime:yyyy-MM-dd}";
+        + $"retain until {manifest.KeepUntil.UtcDateTime:yyyy-MM-dd}";
 
     private static string Clock(EpochStatus epoch) => epoch.Raw?.ClockOffset is { } offset && offset != TimeSpan.Zero
         ? $"; its clock is {(offset < TimeSpan.Zero ? "ahead" : "behind")} by {offset.Duration()}"
@@ -236,20 +237,20 @@ public sealed class BillingService(
     private static string Number(long number) => number.ToString(CultureInfo.InvariantCulture);
 }
 
-/// <summary>What an act of the office tells.</summary>
-/// <param name="Lines">What was done.</param>
-/// <param name="Failures">What was not, or is not as it should be; empty when all is well.</param>
+/// <summary>The result of a billing operation.</summary>
+/// <param name="Lines">Output lines that describe what was done.</param>
+/// <param name="Failures">Problems that need attention. Empty if the operation succeeded completely.</param>
 public sealed record BillingReport(IReadOnlyList<string> Lines, IReadOnlyList<string> Failures)
 {
-    /// <summary>Whether nothing was begun.</summary>
+    /// <summary>Whether the operation was rejected before any work started.</summary>
     public bool IsRefused { get; init; }
 
-    /// <summary>How far sealing is; null of other acts.</summary>
+    /// <summary>The sealing progress. Null for operations other than sealing.</summary>
     public SealingState? Sealing { get; init; }
 }
 
-/// <summary>How far sealing is after a round.</summary>
-/// <param name="Hours">Entries that the round appended.</param>
-/// <param name="Answers">In them.</param>
-/// <param name="NextDue">From when on the next hour can be sealed; null while nothing was ever recorded.</param>
+/// <summary>The sealing progress after a run.</summary>
+/// <param name="Hours">Number of seals that the run appended.</param>
+/// <param name="Answers">Number of responses in those seals.</param>
+/// <param name="NextDue">When the next hour is due for sealing, or null if no usage has been recorded yet.</param>
 public sealed record SealingState(int Hours, long Answers, DateTimeOffset? NextDue);

@@ -9,13 +9,13 @@ using Millrace.Core.Usage;
 
 namespace Millrace.Billing;
 
-/// <summary>Composition of billing.</summary>
+/// <summary>Registers the billing services.</summary>
 public static class BillingServices
 {
     /// <summary>
-    /// Adds the <see cref="BillingService"/> over the <see cref="IObjectStore"/> and <see cref="IPlanHistory"/> that
-    /// are there, and over <see cref="IUsageLedger"/> and <see cref="ColdStore"/> if they are. Options come from the
-    /// sections <c>Billing</c> and <c>Archive</c>.
+    /// Registers <see cref="BillingService"/>. Requires <see cref="IObjectStore"/> and <see cref="IPlanHistory"/>;
+    /// <see cref="IUsageLedger"/> and <see cref="ColdStore"/> are optional. Binds the <c>Billing</c> and <c>Archive</c>
+    /// configuration sections.
     /// </summary>
     public static IServiceCollection AddBilling(this IServiceCollection services)
     {
@@ -32,8 +32,8 @@ public static class BillingServices
     }
 
     /// <summary>
-    /// Adds <see cref="SealedHours"/> over the <see cref="IObjectStore"/> that is there. Options come from the section
-    /// <c>Billing</c>.
+    /// Registers <see cref="SealedHours"/>, which requires <see cref="IObjectStore"/>. Binds the <c>Billing</c>
+    /// configuration section.
     /// </summary>
     public static IServiceCollection AddSealedHours(this IServiceCollection services)
     {
@@ -47,7 +47,9 @@ public static class BillingServices
         services.AddSingleton<IValidateOptions<BillingOptions>, BillingOptionsValidator>();
     }
 
-    /// <summary>Adds the role: hours are sealed, and days archived, as long as the host runs.</summary>
+    /// <summary>
+    /// Registers the background service that seals hours and archives days while the host is running.
+    /// </summary>
     public static IServiceCollection AddBillingLoop(this IServiceCollection services)
     {
         services.AddMetrics();

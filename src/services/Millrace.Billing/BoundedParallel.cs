@@ -1,13 +1,15 @@
 namespace Millrace.Billing;
 
-/// <summary>Does many things, some at a time, without leaving the caller's context for another thread.</summary>
+/// <summary>
+/// Runs asynchronous operations with bounded concurrency, without scheduling them on the thread pool.
+/// </summary>
 internal static class BoundedParallel
 {
-    /// <summary>Does each of so many; after a failure none begins, and it is thrown once the others end.</summary>
-    /// <param name="count">How many.</param>
-    /// <param name="atOnce">How many at a time, at least 1.</param>
-    /// <param name="act">Does one, by its number from 0.</param>
-    /// <param name="cancellationToken">Begins no further one.</param>
+    /// <summary>
+    /// Invokes a delegate for each index from 0 to <paramref name="count"/> - 1. After a failure or cancellation, no
+    /// further operations start, and the exception is thrown when the running operations have finished.
+    /// </summary>
+    /// <param name="atOnce">Maximum number of concurrent operations. Must be at least 1.</param>
     public static async Task RunAsync(
         int count, int atOnce, Func<int, CancellationToken, Task> act, CancellationToken cancellationToken)
     {

@@ -2,22 +2,22 @@ using System.Globalization;
 
 namespace Millrace.Billing;
 
-/// <summary>A month, UTC, which is what is billed at a time.</summary>
-/// <param name="Year">1 to 9998.</param>
-/// <param name="Month">1 to 12.</param>
+/// <summary>A billing period: one calendar month in UTC.</summary>
+/// <param name="Year">The year, from 1 to 9998.</param>
+/// <param name="Month">The month, from 1 to 12.</param>
 public readonly record struct Period(int Year, int Month)
 {
-    /// <summary>Its beginning.</summary>
+    /// <summary>Start of the month (inclusive).</summary>
     public DateTimeOffset From => new(Year, Month, 1, 0, 0, 0, TimeSpan.Zero);
 
-    /// <summary>Its end, which is not in it.</summary>
+    /// <summary>End of the month (exclusive).</summary>
     public DateTimeOffset Until => From.AddMonths(1);
 
     public Period Before => Of(From.AddMonths(-1));
 
     public static Period Of(DateTimeOffset time) => new(time.UtcDateTime.Year, time.UtcDateTime.Month);
 
-    /// <summary>Reads <c>2026-11</c>; false when the text is no month.</summary>
+    /// <summary>Parses a month such as <c>2026-11</c>. Returns false if the text is not a valid month.</summary>
     public static bool TryParse(string text, out Period period)
     {
         var isMonth = DateTimeOffset.TryParseExact(

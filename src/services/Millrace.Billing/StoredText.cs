@@ -3,27 +3,27 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Billing;
 
-/// <summary>Small objects, read and written whole.</summary>
+/// <summary>Reads and writes small objects that fit in memory.</summary>
 internal static class StoredText
 {
-    /// <summary>The bytes of an object; null when there is none.</summary>
-    /// <exception cref="InvalidDataException">It is longer than that.</exception>
-    /// <exception cref="ObjectStoreException">The store cannot.</exception>
+    /// <summary>Reads an object's content. Returns null if the object does not exist.</summary>
+    /// <exception cref="InvalidDataException">The object is larger than <paramref name="bytesMax"/>.</exception>
+    /// <exception cref="ObjectStoreException">The object store request failed.</exception>
     public static async Task<byte[]?> ReadAsync(
         IObjectStore store, ObjectKey key, int bytesMax, CancellationToken cancellationToken)
     {
         await using var stored = await store.GetAsync(key, range: null, cancellationToken);
         if (stored is null) return null;
         if (stored.Head.Length > bytesMax)
-            throw new InvalidDataException($"'{key}' has {stored.Head.Length} bytes, more than {bytesMax}.");
+            throw new InvalidDataException($"'{key}' has {stored.Head.Length} bytes; the limit is {bytesMax}.");
         var bytes = new byte[stored.Head.Length];
         await stored.Content.ReadExactlyAsync(bytes, cancellationToken);
         return bytes;
     }
 
-    /// <summary>Creates an object; one that is there with these very bytes is as good.</summary>
-    /// <returns>False when there is one with other bytes.</returns>
-    /// <exception cref="ObjectStoreException">The store cannot.</exception>
+    /// <summary>Creates an object. Also succeeds if an object with identical content already exists.</summary>
+    /// <returns>False if the object exists with different content.</returns>
+    /// <exception cref="ObjectStoreException">An object store request failed.</exception>
     public static async Task<bool> CreateAsync(
         IObjectStore store, ObjectKey key, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
     {
@@ -35,6 +35,6 @@ internal static class StoredText
         return there.AsSpan().SequenceEqual(bytes.Span);
     }
 
-    /// <summary>SHA-256, 64 lower-case hexadecimal digits.</summary>
+    /// <summary>Returns the SHA-256 hash as 64 lowercase hexadecimal digits.</summary>
     public static string Hash(ReadOnlySpan<byte> bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
 }

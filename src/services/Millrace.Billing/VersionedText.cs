@@ -4,18 +4,19 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Billing;
 
-/// <summary>Values in the object store as JSON with the version of their form: equal values have equal bytes.</summary>
+/// <summary>Serializes values as deterministic JSON with a format version, for storage in the object store.</summary>
 internal static class VersionedText
 {
     private const int Version = 1;
 
-    /// <summary>The bytes of a value.</summary>
     public static byte[] Write<T>(T value, JsonTypeInfo<Versioned<T>> type) =>
         JsonSerializer.SerializeToUtf8Bytes(new Versioned<T>(Version, value), type);
 
-    /// <summary>Reads a value, with the hash of its bytes; null when there is none.</summary>
-    /// <exception cref="InvalidDataException">It is not of its form.</exception>
-    /// <exception cref="ObjectStoreException">The store cannot.</exception>
+    /// <summary>
+    /// Reads a value and the hash of its serialized bytes. Returns null if the object does not exist.
+    /// </summary>
+    /// <exception cref="InvalidDataException">The object is malformed or has an unsupported version.</exception>
+    /// <exception cref="ObjectStoreException">The object store request failed.</exception>
     public static async Task<(T Value, string Hash)?> ReadAsync<T>(
         IObjectStore store, ObjectKey key, int bytesMax, JsonTypeInfo<Versioned<T>> type,
         CancellationToken cancellationToken)
@@ -26,14 +27,14 @@ internal static class VersionedText
             var read = JsonSerializer.Deserialize(bytes, type)!;
             return read.V == Version
                 ? (read.Value, StoredText.Hash(bytes))
-                : throw new InvalidDataException($"'{key}' is of version {read.V}, which this build does not know.");
+                : throw new InvalidDataException($"'{key}' has format version {read.V}, which is not supported.");
         }
         catch (JsonException exception)
         {
-            throw new InvalidDataException($"'{key}' cannot be read: {exception.Message}", exception);
+            throw new InvalidDataException($"'{key}' could not be parsed: {exception.Message}", exception);
         }
     }
 }
 
-/// <summary>A value with the version of its form.</summary>
+/// <summary>A value together with its format version.</summary>
 internal sealed record Versioned<T>(int V, T Value);

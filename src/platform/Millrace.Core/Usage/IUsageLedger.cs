@@ -1,66 +1,66 @@
 namespace Millrace.Core.Usage;
 
 /// <summary>
-/// Sums of usage, for tenants to look at: eventually consistent, so a reader may be behind and is never wrong twice.
-/// Bills are made of the raw records, not of this. Safe for any number of threads and processes. Failures, after the
-/// ledger's own retries, are <see cref="UsageLedgerException"/>.
+/// Stores the usage totals that tenants can query. The ledger is eventually consistent: reads may lag, but usage is
+/// never counted twice. Invoices are based on the raw records, not on the ledger. Safe for concurrent use by multiple
+/// threads and processes. Throws <see cref="UsageLedgerException"/> when its own retries are exhausted.
 /// </summary>
 public interface IUsageLedger
 {
     /// <summary>
-    /// Stores a batch; returns once all of it is stored. Again is harmless, also in part and in any order.
+    /// Stores a batch and returns when all of it is stored. Idempotent: batches can be repeated, partially written or
+    /// reordered.
     /// </summary>
     Task PutAsync(UsageBatch batch, CancellationToken cancellationToken);
 
     /// <summary>
-    /// A tenant's sums by minute, lane and class, jobs included, in the order of minutes.
+    /// Returns a tenant's totals by minute, lane and class in chronological order, including durable jobs.
     /// </summary>
-    /// <param name="tenant">Whose.</param>
-    /// <param name="from">First minute.</param>
-    /// <param name="until">First minute that is not wanted. At most 400 days later.</param>
-    /// <param name="cancellationToken">Ends the reading.</param>
+    /// <param name="from">The first minute (inclusive).</param>
+    /// <param name="until">End of the range (exclusive), at most 400 days after the start.</param>
     IAsyncEnumerable<UsageSum> ReadAsync(
         string tenant, DateTimeOffset from, DateTimeOffset until, CancellationToken cancellationToken);
 
-    /// <summary>Makes an epoch known, or tells how far it is. The furthest checkpoint holds.</summary>
+    /// <summary>Registers an epoch or updates its checkpoint. The most advanced checkpoint is retained.</summary>
     Task PutEpochAsync(UsageEpoch epoch, CancellationToken cancellationToken);
 
-    /// <summary>Every epoch that was told, and how far each has been delivered.</summary>
-    /// <param name="endedAfter">Those that ended before may be left out.</param>
-    /// <param name="cancellationToken">Ends the reading.</param>
+    /// <summary>Returns the latest checkpoint of each registered epoch.</summary>
+    /// <param name="endedAfter">Epochs that ended before this time may be omitted.</param>
     IAsyncEnumerable<UsageEpoch> EpochsAsync(DateTimeOffset endedAfter, CancellationToken cancellationToken);
 }
 
-/// <summary>One boot of a recorder, and how far what it recorded has been delivered.</summary>
-/// <param name="Recorder">Who.</param>
-/// <param name="Epoch">Its boot.</param>
-/// <param name="BeganAt">When, by its clock.</param>
-/// <param name="Delivered">Sequence of the last record that is delivered; 0 when none is.</param>
+/// <summary>
+/// The delivery checkpoint of an epoch, which is one run of a recorder (an edge or worker) from startup to exit.
+/// </summary>
+/// <param name="Epoch">The startup time in Unix milliseconds, which identifies the epoch.</param>
+/// <param name="BeganAt">When the epoch started, according to the recorder's clock.</param>
+/// <param name="Delivered">Sequence number of the last delivered record, or 0 if there is none.</param>
 /// <param name="Reaches">
-/// Nothing of it that is still to come is of a time before this; but for durable jobs, which are of their outcome's
-/// time: that of a worker that died between outcome and record is told by the next one, possibly hours later.
+/// The time up to which all records have been delivered. Durable jobs are an exception because they use the timestamp
+/// of their outcome: if a worker crashes before recording a finished job, another worker records the job, possibly
+/// hours later.
 /// </param>
-/// <param name="HasEnded">Whether nothing is still to come.</param>
+/// <param name="HasEnded">Whether the epoch has delivered its last record.</param>
 public sealed record UsageEpoch(
     string Recorder, long Epoch, DateTimeOffset BeganAt, long Delivered, DateTimeOffset Reaches, bool HasEnded)
 {
     /// <summary>
-    /// How far the object store's clock is ahead of the recorder's, as last measured; null when it was not. The
-    /// checkpoint in the object store has it, a ledger may leave it out.
+    /// How far the object store's clock was ahead of the recorder's clock at the last measurement, or null if it was
+    /// not measured. The checkpoint in the object store includes this value; a ledger may omit it.
     /// </summary>
     public TimeSpan? ClockOffset { get; init; }
 
     /// <summary>
-    /// Whether this checkpoint of an epoch is later than another: checkpoints of an epoch are in one order.
+    /// Returns whether this checkpoint is more advanced than another checkpoint of the same epoch. The checkpoints of
+    /// an epoch are totally ordered.
     /// </summary>
     public bool IsPast(UsageEpoch other) =>
         (HasEnded, Delivered, Reaches).CompareTo((other.HasEnded, other.Delivered, other.Reaches)) > 0;
 }
 
-/// <summary>The ledger cannot do it now; the message says what to do.</summary>
+/// <summary>Thrown when a usage ledger operation fails.</summary>
 public sealed class UsageLedgerException : Exception
 {
-    /// <summary>With its cause.</summary>
     public UsageLedgerException(string message, Exception? inner = null) : base(message, inner)
     {
     }

@@ -1,22 +1,21 @@
 namespace Millrace.Core.Usage;
 
-/// <summary>
-/// Writes down what was answered, before it is answered. Safe for any number of threads.
-/// </summary>
+/// <summary>Records the usage of each request before the response is sent. Thread-safe.</summary>
 public interface IUsageRecorder
 {
     /// <summary>
-    /// Null while records are taken; otherwise why not, and what to do: new work is then refused (503), never done
-    /// unrecorded.
+    /// The reason why usage cannot be recorded, or null if it can. While this value is set, new work is rejected with
+    /// status 503 so that no usage goes unrecorded.
     /// </summary>
     string? Refusing { get; }
 
     /// <summary>
-    /// Hands a record to the operating system, so that it survives this process; on disk within a second. While the
-    /// disk
-    /// fails it is kept in memory up to a bound, and the alarm raised.
+    /// Passes a record to the operating system so that it survives a process crash. The record is flushed to disk
+    /// within one second. While the disk is failing, a limited number of records are buffered in memory and an alert is
+    /// logged.
     /// </summary>
-    /// <param name="record">What happened.</param>
-    /// <returns>False when it could not be kept at all: the answer must not be given.</returns>
+    /// <returns>
+    /// False if the record could not be written or buffered. The response must not be sent in that case.
+    /// </returns>
     bool Record(UsageRecord record);
 }

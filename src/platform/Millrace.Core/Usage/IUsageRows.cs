@@ -1,24 +1,24 @@
 namespace Millrace.Core.Usage;
 
 /// <summary>
-/// What a ledger's sums are made of, for whoever sums and bills elsewhere. Failures, after the ledger's own retries,
-/// are <see cref="UsageLedgerException"/>.
+/// Provides individual usage rows for export to external billing systems. Throws <see cref="UsageLedgerException"/>
+/// when the ledger's own retries are exhausted.
 /// </summary>
 public interface IUsageRows
 {
     /// <summary>
-    /// Every row of a time. Of one tenant in the order of minutes; of all tenants in no order that is promised. A row
-    /// that is stored meanwhile may be missed, none is told twice.
+    /// Returns all rows in a time range. Rows are in chronological order for a single tenant, and in unspecified order
+    /// for all tenants. A row that is stored during the read may be missed, but no row is returned twice.
     /// </summary>
-    /// <param name="tenant">Whose; null for everybody's.</param>
-    /// <param name="from">First minute.</param>
-    /// <param name="until">First minute that is not wanted. At most 400 days later.</param>
-    /// <param name="cancellationToken">Ends the reading.</param>
+    /// <param name="tenant">The tenant, or null for all tenants.</param>
+    /// <param name="from">The first minute (inclusive).</param>
+    /// <param name="until">End of the range (exclusive), at most 400 days after the start.</param>
     IAsyncEnumerable<UsageRow> RowsAsync(
         string? tenant, DateTimeOffset from, DateTimeOffset until, CancellationToken cancellationToken);
 }
 
-/// <summary>What one batch told of one tenant's minute, or one durable job. Once stored it never changes.</summary>
-/// <param name="Id">32 hexadecimal digits of a hash over the row's key: no two rows have the same.</param>
-/// <param name="Sum">What was used.</param>
+/// <summary>
+/// One batch's usage for a tenant and minute, or the usage of one durable job. Immutable once stored.
+/// </summary>
+/// <param name="Id">A unique ID of 32 hexadecimal digits, derived from a hash of the row's key.</param>
 public sealed record UsageRow(string Id, UsageSum Sum);

@@ -3,69 +3,70 @@ using Millrace.Core.Tickets;
 namespace Millrace.Core.Usage;
 
 /// <summary>
-/// Some consecutive records of one epoch, summed: what is shipped to the ledger. It never changes: putting it again
-/// writes the same rows over themselves.
+/// The aggregated usage of consecutive records of one epoch, as shipped to the usage ledger. A batch is immutable, so
+/// storing it again overwrites its rows with identical values.
 /// </summary>
 public sealed record UsageBatch
 {
-    /// <summary>Who recorded.</summary>
+    /// <summary>Name of the edge or worker that recorded the usage.</summary>
     public required string Recorder { get; init; }
 
-    /// <summary>Its boot.</summary>
+    /// <summary>The recorder's epoch (startup time in Unix milliseconds).</summary>
     public required long Epoch { get; init; }
 
-    /// <summary>Sequence of its first record.</summary>
+    /// <summary>Sequence number of the first record.</summary>
     public required long First { get; init; }
 
-    /// <summary>Sequence of its last record; batches of an epoch follow one another without gaps.</summary>
+    /// <summary>Sequence number of the last record. The batches of an epoch are contiguous.</summary>
     public required long Last { get; init; }
 
-    /// <summary>SHA-256 over the records, 64 lower-case hexadecimal digits.</summary>
+    /// <summary>SHA-256 hash of the records, as 64 lowercase hexadecimal digits.</summary>
     public required string Hash { get; init; }
 
-    /// <summary>No record of this epoch that comes later is of a time before this; but for durable jobs.</summary>
+    /// <summary>Lower bound for the timestamps of the epoch's later records, except those of durable jobs.</summary>
     public required DateTimeOffset Reaches { get; init; }
 
-    /// <summary>Of interactive and heavy work: at most one for each tenant, minute, lane and class.</summary>
+    /// <summary>Totals for the interactive and heavy lanes, at most one per tenant, minute, lane and class.</summary>
     public required IReadOnlyList<UsageSum> Sums { get; init; }
 
-    /// <summary>Durable jobs, one by one: another recorder may tell the same job, which then is the same row.</summary>
+    /// <summary>
+    /// Records of durable jobs. These are not aggregated, so that a job reported by two recorders can be deduplicated.
+    /// </summary>
     public required IReadOnlyList<UsageRecord> Jobs { get; init; }
 }
 
-/// <summary>What one tenant used in one minute, as far as one batch knows.</summary>
+/// <summary>A tenant's usage totals for one minute, lane and class.</summary>
 public sealed record UsageSum
 {
-    /// <summary>Whose.</summary>
     public required string Tenant { get; init; }
 
-    /// <summary>The minute's beginning, UTC.</summary>
+    /// <summary>Start of the minute, in UTC.</summary>
     public required DateTimeOffset Minute { get; init; }
 
-    /// <summary>Where it was worked on.</summary>
+    /// <summary>The lane in which the work was processed.</summary>
     public required Lane Lane { get; init; }
 
-    /// <summary>What kind of work it was.</summary>
+    /// <summary>The pricing class of the work.</summary>
     public required UsageClass Class { get; init; }
 
-    /// <summary>Answers, whatever they said.</summary>
+    /// <summary>Number of responses, regardless of status.</summary>
     public required long Answers { get; init; }
 
-    /// <summary>Results that count for money.</summary>
+    /// <summary>Number of billable results.</summary>
     public required long Billable { get; init; }
 
-    /// <summary>Bytes of sources.</summary>
+    /// <summary>Total size of the source images, in bytes.</summary>
     public required long BytesIn { get; init; }
 
-    /// <summary>Bytes of results.</summary>
+    /// <summary>Total size of the results, in bytes.</summary>
     public required long BytesOut { get; init; }
 
-    /// <summary>Pixels of sources.</summary>
+    /// <summary>Total number of pixels in the source images.</summary>
     public required long Pixels { get; init; }
 
     /// <summary>
-    /// One job's sum by the classes of its results: the first is of its own class, and has all there is but the others'
-    /// results.
+    /// Splits a job's totals by result class. The first item has the job's own class and carries the response, byte and
+    /// pixel counts. The other items carry only their result counts.
     /// </summary>
     public IEnumerable<UsageSum> Split(ResultCounts counts)
     {

@@ -4,12 +4,11 @@ using Millrace.Imaging.Transforms;
 
 namespace Millrace.Core.Usage;
 
-/// <summary>What of a conversion has a price of its own. Pure.</summary>
+/// <summary>Determines the pricing class of a conversion.</summary>
 public static class UsageClasses
 {
-    /// <summary>The class of one conversion.</summary>
-    /// <param name="source">What the source claims to be.</param>
-    /// <param name="transform">Its format is not auto.</param>
+    /// <summary>Returns the pricing class of a conversion.</summary>
+    /// <param name="transform">The transform. Its output format must already be resolved (not <c>auto</c>).</param>
     public static UsageClass Of(ImageHeader source, Transform transform)
     {
         if (Frames(source, transform) > 1) return UsageClass.Animation;
@@ -18,7 +17,7 @@ public static class UsageClasses
         return isAvif ? UsageClass.Avif : UsageClass.Standard;
     }
 
-    /// <summary>How many of the source's frames a transform uses.</summary>
+    /// <summary>Returns the number of source image frames that a transform uses.</summary>
     public static int Frames(ImageHeader source, Transform transform) =>
         Math.Min(source.Frames, transform.FramesUsedMax(source.Format));
 }

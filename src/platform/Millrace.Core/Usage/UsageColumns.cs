@@ -1,76 +1,77 @@
 namespace Millrace.Core.Usage;
 
-/// <summary>
-/// Names of the columns of a raw segment (Parquet, zstd), in their order; what writes and what reads agree on them.
-/// </summary>
+/// <summary>The column names of a raw usage segment (Parquet with zstd compression), in file order.</summary>
 public static class UsageColumns
 {
-    /// <summary>Text: UUID of the request or job.</summary>
+    /// <summary>UUID of the request or job (string).</summary>
     public const string Id = "id";
 
-    /// <summary>Text.</summary>
+    /// <summary>The tenant ID (string).</summary>
     public const string Tenant = "tenant";
 
-    /// <summary>64-bit: Unix milliseconds.</summary>
+    /// <summary>Timestamp in Unix milliseconds (64-bit integer).</summary>
     public const string At = "at_ms";
 
-    /// <summary>32-bit: number of <see cref="Tickets.Lane"/>.</summary>
+    /// <summary>Numeric value of <see cref="Tickets.Lane"/> (32-bit integer).</summary>
     public const string Lane = "lane";
 
-    /// <summary>32-bit: number of <see cref="UsageClass"/>.</summary>
+    /// <summary>Numeric value of <see cref="UsageClass"/> (32-bit integer).</summary>
     public const string Class = "class";
 
-    /// <summary>Text: format's name, empty for none.</summary>
+    /// <summary>Name of the source image format, or empty if there is none (string).</summary>
     public const string Source = "source";
 
-    /// <summary>Text: format's name, empty for none.</summary>
+    /// <summary>Name of the result format, or empty if there is none (string).</summary>
     public const string Result = "result";
 
-    /// <summary>64-bit.</summary>
+    /// <summary>Size of the source image and watermark, in bytes (64-bit integer).</summary>
     public const string BytesIn = "bytes_in";
 
-    /// <summary>64-bit.</summary>
+    /// <summary>Total size of the results, in bytes (64-bit integer).</summary>
     public const string BytesOut = "bytes_out";
 
-    /// <summary>64-bit.</summary>
+    /// <summary>Number of source image pixels in all frames used (64-bit integer).</summary>
     public const string Pixels = "pixels";
 
-    /// <summary>32-bit.</summary>
+    /// <summary>Number of results (32-bit integer).</summary>
     public const string Results = "results";
 
     /// <summary>
-    /// 32-bit, or null: results of <see cref="UsageClass.Avif"/>, where a job has results of several classes. Null:
-    /// all are of <see cref="Class"/>. Segments of earlier builds lack the column.
+    /// Number of <see cref="UsageClass.Avif"/> results of a job with several result classes (nullable 32-bit integer).
+    /// Null if all results belong to <see cref="Class"/>. Segments from older versions lack this column.
     /// </summary>
     public const string AvifResults = "avif_results";
 
-    /// <summary>The same of <see cref="UsageClass.Animation"/>. What is neither is of the standard class.</summary>
+    /// <summary>
+    /// Like <see cref="AvifResults"/>, but for <see cref="UsageClass.Animation"/>. The remaining results belong to the
+    /// standard class.
+    /// </summary>
     public const string AnimationResults = "animation_results";
 
-    /// <summary>32-bit.</summary>
+    /// <summary>HTTP status code (32-bit integer).</summary>
     public const string Status = "status";
 
-    /// <summary>64-bit: microseconds.</summary>
+    /// <summary>Duration in microseconds (64-bit integer).</summary>
     public const string Duration = "duration_us";
 
-    /// <summary>Boolean.</summary>
+    /// <summary>Whether the record is billable (Boolean).</summary>
     public const string IsBillable = "billable";
 
-    /// <summary>Text.</summary>
+    /// <summary>Name of the edge or worker that wrote the record (string).</summary>
     public const string Recorder = "recorder";
 
-    /// <summary>64-bit.</summary>
+    /// <summary>The recorder's epoch (64-bit integer).</summary>
     public const string Epoch = "epoch";
 
-    /// <summary>64-bit.</summary>
+    /// <summary>Sequence number within the epoch (64-bit integer).</summary>
     public const string Sequence = "sequence";
 
     /// <summary>
-    /// 64-bit: milliseconds that <see cref="At"/> is later than what the recorder's clock said; 0 unless that was set
-    /// back, as times never go back within an epoch.
+    /// Milliseconds added to the recorder's clock reading to obtain <see cref="At"/> (64-bit integer). Timestamps never
+    /// decrease within an epoch, so this value is 0 unless the clock was set back.
     /// </summary>
     public const string Shift = "shift_ms";
 
-    /// <summary>Version of this list of columns: columns may be added within one.</summary>
+    /// <summary>The schema version. Adding a column does not require a new version.</summary>
     public const int Version = 1;
 }

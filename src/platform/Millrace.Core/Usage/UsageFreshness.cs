@@ -1,26 +1,25 @@
 namespace Millrace.Core.Usage;
 
-/// <summary>How fresh a ledger is, by what its epochs say. Pure.</summary>
+/// <summary>Describes how up to date the usage ledger is, based on the epoch checkpoints.</summary>
 /// <param name="CompleteUntil">
-/// Nothing of interactive and heavy work before this is missing; null when no recorder has told of itself. A durable
-/// job whose worker died right after it may come hours later.
+/// The time up to which usage in the interactive and heavy lanes is complete, or null if no recorder has registered.
+/// The record of a durable job can arrive hours later if its worker crashed.
 /// </param>
-/// <param name="Recorders">Recorders with epochs that may still deliver.</param>
-/// <param name="Behind">Those that should have delivered more by now, the furthest behind first.</param>
+/// <param name="Recorders">Number of recorders that have an active epoch.</param>
+/// <param name="Behind">The lagging recorders, ordered by decreasing lag.</param>
 public sealed record UsageFreshness(
     DateTimeOffset? CompleteUntil, int Recorders, IReadOnlyList<RecorderBehind> Behind)
 {
-    /// <summary>Recorders that are named; the others are counted.</summary>
+    /// <summary>Maximum number of lagging recorders that are listed by name.</summary>
     public const int NamedMax = 100;
 
     /// <summary>
-    /// How far back a recorder's checkpoint may reach before it counts as behind: six of the shipments that are usual.
+    /// The checkpoint age above which a recorder counts as lagging. Equals six default batch intervals.
     /// </summary>
     public static readonly TimeSpan Usual = TimeSpan.FromMinutes(1);
 
-    /// <summary>Judges by the checkpoints of epochs, of which ended ones may be left out.</summary>
-    /// <param name="epochs">As the ledger lists them, read before its sums are.</param>
-    /// <param name="now">The time of the question.</param>
+    /// <summary>Computes the freshness from epoch checkpoints. Ended epochs may be omitted.</summary>
+    /// <param name="epochs">The checkpoints, which must be read from the ledger before the usage totals.</param>
     public static UsageFreshness Of(IEnumerable<UsageEpoch> epochs, DateTimeOffset now)
     {
         var live = new Dictionary<string, DateTimeOffset>(StringComparer.Ordinal);
@@ -38,7 +37,6 @@ public sealed record UsageFreshness(
     }
 }
 
-/// <summary>A recorder that has not delivered what it should have.</summary>
-/// <param name="Recorder">Its name.</param>
-/// <param name="CompleteUntil">Nothing of it before this is missing.</param>
+/// <summary>A recorder whose deliveries are lagging.</summary>
+/// <param name="CompleteUntil">The time up to which the recorder's usage is complete.</param>
 public sealed record RecorderBehind(string Recorder, DateTimeOffset CompleteUntil);

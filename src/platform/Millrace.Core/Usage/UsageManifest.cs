@@ -1,43 +1,47 @@
 namespace Millrace.Core.Usage;
 
 /// <summary>
-/// What a raw segment holds, stored after it and beside it: a segment counts from then on. All manifests of an epoch
-/// together have as many records as the epoch has delivered, or some are lost.
+/// Describes a raw usage segment. The manifest is stored after the segment and makes the segment visible to billing. If
+/// the record counts in an epoch's manifests add up to less than the epoch has delivered, records are missing.
 /// </summary>
 public sealed record UsageManifest
 {
-    /// <summary>Who recorded.</summary>
+    /// <summary>Name of the edge or worker that recorded the usage.</summary>
     public required string Recorder { get; init; }
 
-    /// <summary>Its boot.</summary>
+    /// <summary>The recorder's epoch (startup time in Unix milliseconds).</summary>
     public required long Epoch { get; init; }
 
-    /// <summary>Sequence of the first record.</summary>
+    /// <summary>Sequence number of the first record.</summary>
     public required long First { get; init; }
 
-    /// <summary>Sequence of the last record.</summary>
+    /// <summary>Sequence number of the last record.</summary>
     public required long Last { get; init; }
 
-    /// <summary>Records; fewer than the range is long where records of other hours are between.</summary>
+    /// <summary>
+    /// Number of records. Less than the length of the sequence range if some records in the range belong to other
+    /// hours.
+    /// </summary>
     public required long Records { get; init; }
 
-    /// <summary>Bytes of the segment.</summary>
+    /// <summary>Size of the segment, in bytes.</summary>
     public required long Bytes { get; init; }
 
-    /// <summary>SHA-256 of the segment, 64 lower-case hexadecimal digits.</summary>
+    /// <summary>SHA-256 hash of the segment, as 64 lowercase hexadecimal digits.</summary>
     public required string Hash { get; init; }
 
-    /// <summary>Time of the earliest record.</summary>
+    /// <summary>Timestamp of the earliest record.</summary>
     public required DateTimeOffset EarliestAt { get; init; }
 
-    /// <summary>Time of the latest record.</summary>
+    /// <summary>Timestamp of the latest record.</summary>
     public required DateTimeOffset LatestAt { get; init; }
 
-    /// <summary>Version of its columns: <see cref="UsageColumns.Version"/>.</summary>
+    /// <summary>The segment's schema version. See <see cref="UsageColumns.Version"/>.</summary>
     public required int Schema { get; init; }
 
     /// <summary>
-    /// How far the object store's clock was ahead of the recorder's when it was shipped; null when it was not measured.
+    /// How far the object store's clock was ahead of the recorder's clock when the segment was shipped, or null if it
+    /// was not measured.
     /// </summary>
     public TimeSpan? ClockOffset { get; init; }
 }

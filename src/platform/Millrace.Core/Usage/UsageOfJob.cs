@@ -6,17 +6,15 @@ using Millrace.Imaging.Transforms;
 namespace Millrace.Core.Usage;
 
 /// <summary>
-/// What a durable job used, from its record and its outcome and nothing else: whoever writes it, and however often, it
-/// is the same record. Pure.
+/// Derives the usage record of a durable job from the job record and outcome only, so that every worker produces the
+/// same usage record for the same job.
 /// </summary>
 public static class UsageOfJob
 {
     private const int Made = 200;
     private const int NothingMade = 422;
 
-    /// <summary>The record of a job that has ended, cancelled ones included.</summary>
-    /// <param name="job">As accepted.</param>
-    /// <param name="outcome">Its one outcome.</param>
+    /// <summary>Creates the usage record of a finished or cancelled job.</summary>
     public static UsageRecord Of(JobRecord job, JobOutcome outcome)
     {
         var results = outcome.Transforms.Select(each => each.Result).OfType<JobResult>().ToList();
@@ -42,7 +40,7 @@ public static class UsageOfJob
         };
     }
 
-    // What was made says what kind of work it was; where nothing was, what was asked for.
+    // Classify the job by its successful transforms, or by all requested transforms if none succeeded.
     private static List<Transform> Worked(JobRecord job, JobOutcome outcome)
     {
         var made = outcome.Transforms.Where(each => each.Result is not null).Select(each => each.Name).ToHashSet();
@@ -55,7 +53,7 @@ public static class UsageOfJob
         ];
     }
 
-    // One class alone is what builds before this one have written too.
+    // Omit the counts if there is only one class, so that the record is identical to the one older versions write.
     private static ResultCounts? CountsOf(List<UsageClass> classes, int results)
     {
         if (classes.Distinct().Count() < 2) return null;

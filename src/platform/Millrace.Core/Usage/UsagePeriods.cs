@@ -2,44 +2,46 @@ using Millrace.Core.Tickets;
 
 namespace Millrace.Core.Usage;
 
-/// <summary>Periods that usage is summed by. All are of UTC.</summary>
+/// <summary>The interval by which usage is aggregated. All intervals are aligned to UTC.</summary>
 public enum UsageGranularity
 {
-    /// <summary>60 seconds.</summary>
+    /// <summary>One total per minute.</summary>
     Minute = 0,
 
-    /// <summary>60 minutes.</summary>
+    /// <summary>One total per hour.</summary>
     Hour = 1,
 
-    /// <summary>24 hours, from midnight.</summary>
+    /// <summary>One total per day, starting at midnight UTC.</summary>
     Day = 2,
 }
 
-/// <summary>Sums of minutes into sums of periods. Pure.</summary>
+/// <summary>Aggregates per-minute usage totals into longer intervals.</summary>
 public static class UsagePeriods
 {
-    /// <summary>How long a period is.</summary>
+    /// <summary>Returns the length of one interval.</summary>
     public static TimeSpan Length(this UsageGranularity granularity) => granularity switch
     {
         UsageGranularity.Minute => TimeSpan.FromMinutes(1),
         UsageGranularity.Hour => TimeSpan.FromHours(1),
         UsageGranularity.Day => TimeSpan.FromDays(1),
-        _ => throw new ArgumentOutOfRangeException(nameof(granularity), granularity, "not a granularity"),
+        _ => throw new ArgumentOutOfRangeException(nameof(granularity), granularity, "Unknown granularity."),
     };
 
-    /// <summary>The beginning of the period in which a time is.</summary>
+    /// <summary>Rounds a time down to the start of its interval.</summary>
     public static DateTimeOffset Floor(DateTimeOffset at, TimeSpan length) =>
         new(at.UtcTicks - (at.UtcTicks % length.Ticks), TimeSpan.Zero);
 
-    /// <summary>The beginning of the first period that begins at a time or after it.</summary>
+    /// <summary>Rounds a time up to the next interval boundary. A time on a boundary is unchanged.</summary>
     public static DateTimeOffset Ceiling(DateTimeOffset at, TimeSpan length)
     {
         var floor = Floor(at, length);
         return floor == at ? floor : floor + length;
     }
 
-    /// <summary>Two sums of one tenant, lane and class as one, of the first one's minute.</summary>
-    /// <exception cref="OverflowException">It is more than can be told.</exception>
+    /// <summary>
+    /// Adds two totals of the same tenant, lane and class. The result has the minute of the first total.
+    /// </summary>
+    /// <exception cref="OverflowException">A value exceeds the 64-bit range.</exception>
     public static UsageSum Add(UsageSum one, UsageSum other) => checked(one with
     {
         Answers = one.Answers + other.Answers,
@@ -50,10 +52,10 @@ public static class UsagePeriods
     });
 
     /// <summary>
-    /// Sums by period: each group is one period's, by lane and class. Holds one period at a time.
+    /// Aggregates totals by interval and yields one list per interval, ordered by lane and class. Only one interval is
+    /// held in memory at a time.
     /// </summary>
-    /// <param name="sums">In the order of their minutes.</param>
-    /// <param name="granularity">Of the periods.</param>
+    /// <param name="sums">The totals, in chronological order.</param>
     public static async IAsyncEnumerable<IReadOnlyList<UsageSum>> FoldAsync(
         IAsyncEnumerable<UsageSum> sums, UsageGranularity granularity)
     {

@@ -3,73 +3,74 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Core.Usage;
 
-/// <summary>One answered conversion, or one durable job that ended: what can be billed, and what cannot.</summary>
+/// <summary>The usage of one conversion request or one finished durable job, whether billable or not.</summary>
 /// <remarks>
-/// Of a durable job it is a pure function of its record and its outcome, so that whoever writes it, and however often,
-/// it is the same record.
+/// The usage record of a durable job depends only on the job record and outcome, so every worker produces the same
+/// usage record for the same job.
 /// </remarks>
 public sealed record UsageRecord
 {
-    /// <summary>The request's id, or the job's.</summary>
+    /// <summary>The request ID or job ID.</summary>
     public required Guid Id { get; init; }
 
-    /// <summary>Whose.</summary>
     public required string Tenant { get; init; }
 
     /// <summary>
-    /// When it was answered, by the recorder's clock; of a job its outcome's time. Whole milliseconds.
+    /// When the response was sent according to the recorder's clock, or when the job finished. Has millisecond
+    /// precision.
     /// </summary>
     public required DateTimeOffset At { get; init; }
 
-    /// <summary>Where it was worked on: interactive, heavy or bulk.</summary>
+    /// <summary>The lane in which the work was processed: interactive, heavy or bulk.</summary>
     public required Lane Lane { get; init; }
 
-    /// <summary>What kind of work it was; of a job whose results are of several kinds the dearest.</summary>
+    /// <summary>
+    /// The pricing class. For a job with results of several classes, this is the most expensive class.
+    /// </summary>
     public required UsageClass Class { get; init; }
 
-    /// <summary>What came; null when that was no image.</summary>
+    /// <summary>The source image format, or null if the input was not a recognized image.</summary>
     public ImageFormat? Source { get; init; }
 
-    /// <summary>What was made (the first of several); null when nothing was.</summary>
+    /// <summary>The format of the first result, or null if there is no result.</summary>
     public ImageFormat? Result { get; init; }
 
-    /// <summary>Bytes of the source, and of a watermark.</summary>
+    /// <summary>Size of the source image and any watermark, in bytes.</summary>
     public required long BytesIn { get; init; }
 
-    /// <summary>Bytes of all results.</summary>
+    /// <summary>Total size of the results, in bytes.</summary>
     public required long BytesOut { get; init; }
 
-    /// <summary>Pixels of the source, all frames that were used together.</summary>
+    /// <summary>Number of source image pixels in all frames used.</summary>
     public required long Pixels { get; init; }
 
-    /// <summary>Results made: 0 or 1, of a job as many as transforms succeeded.</summary>
+    /// <summary>Number of results: 0 or 1 for a request, or the number of successful transforms for a job.</summary>
     public required int Results { get; init; }
 
-    /// <summary>
-    /// How many results are of which class, where they are of several; null: all are of <see cref="Class"/>.
-    /// </summary>
+    /// <summary>The number of results per class, or null if all results belong to <see cref="Class"/>.</summary>
     public ResultCounts? Counts { get; init; }
 
-    /// <summary>HTTP status of the answer; of a job 200 when anything was made, else 422.</summary>
+    /// <summary>
+    /// The HTTP status code of the response. For a job, 200 if there is at least one result and 422 otherwise.
+    /// </summary>
     public required int Status { get; init; }
 
     /// <summary>
-    /// From the request's arrival to its answer; of a job from acceptance to outcome. Whole milliseconds: a byte less
-    /// of each stored record.
+    /// Time from request arrival to response, or from job acceptance to outcome. Truncated to milliseconds, which saves
+    /// one byte per stored record.
     /// </summary>
     public required TimeSpan Duration { get; init; }
 
     /// <summary>
-    /// Whether it counts for money: results that were made and answered. Refusals and our own failures never.
+    /// Whether the record is billable, which is the case if results were produced and returned. Rejected requests and
+    /// server errors are never billable.
     /// </summary>
     public required bool IsBillable { get; init; }
 
-    /// <summary>
-    /// What it comes to in its minute: one sum, or where its results are of several classes one of each.
-    /// </summary>
+    /// <summary>Converts the record to per-minute totals, one for each result class.</summary>
     public IEnumerable<UsageSum> ToSums() => Counts is { } counts ? ToSum().Split(counts) : [ToSum()];
 
-    /// <summary>The same as one sum, of the record's own class.</summary>
+    /// <summary>Converts the record to a single per-minute total with the record's own class.</summary>
     public UsageSum ToSum() => new()
     {
         Tenant = Tenant,
@@ -84,13 +85,10 @@ public sealed record UsageRecord
     };
 }
 
-/// <summary>Results of one job by class.</summary>
-/// <param name="Standard">Of <see cref="UsageClass.Standard"/>.</param>
-/// <param name="Avif">Of <see cref="UsageClass.Avif"/>.</param>
-/// <param name="Animation">Of <see cref="UsageClass.Animation"/>.</param>
+/// <summary>The number of a job's results in each <see cref="UsageClass"/>.</summary>
 public readonly record struct ResultCounts(int Standard, int Avif, int Animation)
 {
-    /// <summary>How many are of a class.</summary>
+    /// <summary>Returns the number of results in the specified class.</summary>
     public int Of(UsageClass kind) => kind switch
     {
         UsageClass.Standard => Standard,
@@ -100,30 +98,31 @@ public readonly record struct ResultCounts(int Standard, int Avif, int Animation
     };
 }
 
-/// <summary>Kinds of work that may have prices of their own. The numbers travel and are stored.</summary>
+/// <summary>
+/// The classes of work that can be priced separately. The numeric values are stored and must not change.
+/// </summary>
 public enum UsageClass
 {
-    /// <summary>One picture into any format but AVIF.</summary>
+    /// <summary>A single-frame conversion to any format except AVIF.</summary>
     Standard = 0,
 
-    /// <summary>Into AVIF.</summary>
+    /// <summary>A conversion to AVIF.</summary>
     Avif = 1,
 
-    /// <summary>More than one frame.</summary>
+    /// <summary>A conversion of more than one frame.</summary>
     Animation = 2,
 
-    /// <summary>
-    /// A picture that had been made before, out of a cache. Its answers are counted, and it is no result: what counts
-    /// results counts none of these.
-    /// </summary>
+    /// <summary>An image served from the cache. A cache hit counts as a response but not as a result.</summary>
     Hit = 3,
 }
 
-/// <summary>Where and when a record was written: no two have the same.</summary>
-/// <param name="Recorder">Name of the edge or worker: 1 to 64 of <c>a-z 0-9 -</c>.</param>
-/// <param name="Epoch">Of its boot: its start in Unix milliseconds, above that of every boot before it.</param>
-/// <param name="Sequence">1 for the epoch's first record, then without gaps.</param>
+/// <summary>Uniquely identifies a usage record by recorder, epoch and sequence number.</summary>
+/// <param name="Recorder">Name of the edge or worker: 1 to 64 lowercase letters, digits or hyphens.</param>
+/// <param name="Epoch">
+/// The recorder's startup time in Unix milliseconds. Always greater than the recorder's earlier epochs.
+/// </param>
+/// <param name="Sequence">The record's position in the epoch. Starts at 1 and has no gaps.</param>
 public readonly record struct UsageMark(string Recorder, long Epoch, long Sequence);
 
-/// <summary>A record with its mark.</summary>
+/// <summary>A usage record together with its unique identifier.</summary>
 public readonly record struct MarkedUsage(UsageMark Mark, UsageRecord Record);

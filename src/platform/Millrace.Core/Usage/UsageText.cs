@@ -5,28 +5,27 @@ using System.Text.Json.Serialization.Metadata;
 namespace Millrace.Core.Usage;
 
 /// <summary>
-/// The JSON forms of what stands in the object store about usage, beside the segments. Each has its version in the
-/// field <c>v</c>: fields may be added within a version; what changes a meaning takes a new one, and is refused by
-/// those who do not know it.
+/// Serializes segment manifests and epoch checkpoints as JSON. The <c>v</c> field contains the format version. Adding a
+/// field does not require a new version, but changing the meaning of a field does. Readers reject unknown versions.
 /// </summary>
 public static class UsageText
 {
-    /// <summary>The version that this build writes and reads.</summary>
+    /// <summary>The format version that is written and accepted.</summary>
     public const int Version = 1;
 
-    /// <summary>Longest text read.</summary>
+    /// <summary>Maximum size of a document that can be read, in bytes.</summary>
     public const int BytesMax = 16 * 1024;
 
-    /// <summary>Writes a manifest. Equal manifests have equal text.</summary>
+    /// <summary>Serializes a manifest deterministically.</summary>
     public static byte[] Write(UsageManifest manifest) =>
         JsonSerializer.SerializeToUtf8Bytes(new ManifestForm(Version, manifest), UsageJson.Default.ManifestForm);
 
-    /// <summary>Writes an epoch's checkpoint. Equal checkpoints have equal text.</summary>
+    /// <summary>Serializes an epoch checkpoint deterministically.</summary>
     public static byte[] Write(UsageEpoch epoch) =>
         JsonSerializer.SerializeToUtf8Bytes(new EpochForm(Version, epoch), UsageJson.Default.EpochForm);
 
-    /// <summary>Reads a manifest; never throws.</summary>
-    /// <returns>Null when it is none, and one sentence on why.</returns>
+    /// <summary>Parses a manifest without throwing exceptions.</summary>
+    /// <returns>The manifest, or null and an error message.</returns>
     public static (UsageManifest? Value, string Reason) ReadManifest(ReadOnlySpan<byte> text)
     {
         var (form, reason) = Read(text, UsageJson.Default.ManifestForm, form => form.V);
@@ -34,17 +33,17 @@ public static class UsageText
         var isSound = IsSound(manifest.Recorder, manifest.Hash) && manifest.First >= 1
             && manifest.First <= manifest.Last && manifest.Records >= 1 && manifest.Bytes >= 1
             && manifest.EarliestAt <= manifest.LatestAt;
-        return isSound ? (manifest, "") : (null, "Its range, count or hash cannot be.");
+        return isSound ? (manifest, "") : (null, "The manifest has an invalid range, count or hash.");
     }
 
-    /// <summary>Reads an epoch's checkpoint; never throws.</summary>
-    /// <returns>Null when it is none, and one sentence on why.</returns>
+    /// <summary>Parses an epoch checkpoint without throwing exceptions.</summary>
+    /// <returns>The checkpoint, or null and an error message.</returns>
     public static (UsageEpoch? Value, string Reason) ReadEpoch(ReadOnlySpan<byte> text)
     {
         var (form, reason) = Read(text, UsageJson.Default.EpochForm, form => form.V);
         if (form?.Epoch is not { } epoch) return (null, reason);
         return string.IsNullOrEmpty(epoch.Recorder) || epoch.Delivered < 0
-            ? (null, "It lacks its recorder or its place.")
+            ? (null, "The checkpoint has no recorder name or has a negative sequence number.")
             : (epoch, "");
     }
 
@@ -55,29 +54,29 @@ public static class UsageText
         ReadOnlySpan<byte> text, JsonTypeInfo<T> type, Func<T, int> version)
         where T : class
     {
-        if (text.Length > BytesMax) return (null, $"It has more than {BytesMax} bytes.");
+        if (text.Length > BytesMax) return (null, $"The document exceeds the size limit of {BytesMax} bytes.");
         try
         {
             var form = JsonSerializer.Deserialize(text, type);
-            if (form is null) return (null, "It is null.");
+            if (form is null) return (null, "The document is null.");
             return version(form) == Version
-                ? (form, "It is empty.")
-                : (null, FormattableString.Invariant($"Its version is {version(form)}; this build reads {Version}."));
+                ? (form, "The document is empty.")
+                : (null, FormattableString.Invariant($"Format version {version(form)} is not supported; ")
+                    + FormattableString.Invariant($"expected version {Version}."));
         }
         catch (JsonException exception)
         {
-            return (null, $"It cannot be read: {exception.Message}");
+            return (null, $"The document could not be parsed: {exception.Message}");
         }
     }
 }
 
-/// <summary>A manifest as it is stored.</summary>
+/// <summary>A manifest together with its format version.</summary>
 internal sealed record ManifestForm(int V, UsageManifest? Manifest);
 
-/// <summary>An epoch's checkpoint as it is stored.</summary>
+/// <summary>An epoch checkpoint together with its format version.</summary>
 internal sealed record EpochForm(int V, UsageEpoch? Epoch);
 
-/// <summary>Source-generated reading and writing.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]

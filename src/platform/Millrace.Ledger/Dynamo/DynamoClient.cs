@@ -4,12 +4,11 @@ using Amazon.Runtime;
 
 namespace Millrace.Ledger.Dynamo;
 
-/// <summary>The SDK's client with what this ledger needs of it.</summary>
+/// <summary>Creates the AWS SDK client for the DynamoDB ledger.</summary>
 internal static class DynamoClient
 {
-    /// <summary>Makes one.</summary>
-    /// <param name="options">Where the store is.</param>
-    /// <param name="credentials">Null for those that the SDK finds.</param>
+    /// <summary>Creates a client with the SDK's own retries and request timeout disabled.</summary>
+    /// <param name="credentials">The credentials, or null to use the SDK's default credential chain.</param>
     public static AmazonDynamoDBClient Make(DynamoLedgerOptions options, AWSCredentials? credentials)
     {
         var config = new AmazonDynamoDBConfig
@@ -18,7 +17,7 @@ internal static class DynamoClient
             ConnectTimeout = options.ConnectTimeout,
             MaxConnectionsPerServer = options.ConnectionsMax,
 
-            // StoreRetries alone tries again, and ends each try.
+            // StoreRetries handles all retries and per-attempt timeouts.
             MaxErrorRetry = 0,
             MaxStaleConnectionRetries = 0,
             ThrottleRetries = false,

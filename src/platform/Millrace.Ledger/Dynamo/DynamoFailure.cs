@@ -5,7 +5,7 @@ using Millrace.Core.Usage;
 
 namespace Millrace.Ledger.Dynamo;
 
-/// <summary>What a failed request means, and whether another try may go better.</summary>
+/// <summary>Classifies failed DynamoDB requests as transient or permanent.</summary>
 internal static class DynamoFailure
 {
     private static readonly HashSet<string> PassingCodes =
@@ -14,16 +14,18 @@ internal static class DynamoFailure
         "LimitExceededException", "InternalServerError", "ServiceUnavailable", "RequestTimeout",
     ];
 
-    /// <summary>Whether it is the request's failure at all, and not a bug's.</summary>
+    /// <summary>Returns whether an exception represents a failed request rather than a programming error.</summary>
     public static bool IsOne(Exception exception) =>
         exception is AmazonServiceException or AmazonClientException or HttpRequestException or IOException;
 
-    /// <summary>Whether the same request may succeed later: the store is down, slow, or wants less at once.</summary>
+    /// <summary>
+    /// Returns whether a retry may succeed because the store is unreachable, slow or throttling requests.
+    /// </summary>
     public static bool IsPassing(Exception? exception) => exception switch
     {
         OperationCanceledException or HttpRequestException or IOException => true,
 
-        // Half an answer: what was asked may be done.
+        // The response was truncated. The request may have been executed.
         AmazonUnmarshallingException => true,
         AmazonServiceException { StatusCode: 0 } => true,
         AmazonServiceException answer => IsPassing(answer.StatusCode) || PassingCodes.Contains(answer.ErrorCode ?? ""),
@@ -31,13 +33,14 @@ internal static class DynamoFailure
         _ => false,
     };
 
-    /// <summary>What the failure of a try means; null when it is not the request's.</summary>
-    /// <param name="what">What was tried.</param>
-    /// <param name="exception">As it was thrown.</param>
+    /// <summary>
+    /// Classifies the exception from a failed attempt. Returns null if the exception is not a request failure.
+    /// </summary>
+    /// <param name="what">The operation as a verb phrase for the error message, such as "read usage".</param>
     public static FailedTry? Judge(string what, Exception exception) =>
         exception is OperationCanceledException || IsOne(exception)
             ? new FailedTry(
-                new UsageLedgerException($"The usage ledger cannot {what}: {Text(exception)}", exception),
+                new UsageLedgerException($"The usage ledger failed to {what}: {Text(exception)}", exception),
                 IsPassing(exception))
             : null;
 
@@ -46,7 +49,7 @@ internal static class DynamoFailure
 
     private static string Text(Exception exception) => exception switch
     {
-        OperationCanceledException => "the store does not answer in time. See that it runs and can be reached.",
+        OperationCanceledException => "the request timed out. Check that the database is running and reachable.",
         AmazonServiceException { StatusCode: not 0 } answer =>
             $"{(int)answer.StatusCode} {answer.ErrorCode} {answer.Message}".TrimEnd(),
         _ => exception.GetBaseException().Message,

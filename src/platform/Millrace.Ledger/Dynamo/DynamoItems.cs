@@ -6,35 +6,39 @@ using Millrace.Core.Usage;
 namespace Millrace.Ledger.Dynamo;
 
 /// <summary>
-/// Rows, epochs and the lists of a day's tenants as items, and back. Keys are <c>pk</c> and <c>sk</c>, both text; the
-/// record docs/adr/2026-11-25-usage-ledger.md has them all.
+/// Maps usage rows, epoch checkpoints and the daily tenant index to and from DynamoDB items. The partition key
+/// <c>pk</c> and the sort key <c>sk</c> are both strings.
 /// </summary>
 internal static class DynamoItems
 {
     public const string Partition = "pk";
     public const string Sort = "sk";
 
-    /// <summary>The partition of all epochs.</summary>
+    /// <summary>The partition key shared by all epoch checkpoints.</summary>
     public const string Epochs = "e";
 
-    /// <summary>Partitions over which the tenants of a day are spread: each takes 1,000 writes a second.</summary>
+    /// <summary>
+    /// Number of partitions for each day's tenant index. A partition supports 1,000 writes per second.
+    /// </summary>
     public const int TenantShards = 16;
 
-    /// <summary>When an item may go, for the table's time to live: Unix seconds.</summary>
+    /// <summary>The time-to-live attribute, which contains the item's expiration time in Unix seconds.</summary>
     public const string Expires = "x";
 
-    // Results of a job that are of these classes, where they are of several. Builds that do not know these attributes
-    // take all results for the row's class.
+    // Per-class result counts, present only for jobs with results of several classes. Older versions ignore these
+    // attributes and count all results in the row's class.
     private const string Avif = "ba";
     private const string Animation = "bn";
 
-    /// <summary>The partition of a tenant's day.</summary>
+    /// <summary>Returns the partition key for a tenant's usage on one day.</summary>
     public static string PartitionOf(string tenant, long minute) => Text($"u#{tenant}#{DayOf(minute)}");
 
-    /// <summary>A partition of a day's tenants.</summary>
+    /// <summary>Returns the partition key for one shard of a day's tenant index.</summary>
     public static string TenantsOf(long minute, int shard) => Text($"t#{DayOf(minute)}#{shard}");
 
-    /// <summary>How the sort keys of a minute begin; of the end of a day 2400.</summary>
+    /// <summary>
+    /// Returns the sort key prefix of a minute as <c>HHmm</c>. Midnight at the end of a range is <c>2400</c>.
+    /// </summary>
     public static string SortOf(long minute, bool isEnd)
     {
         var ofDay = (int)(minute % LedgerMinutes.Day);
@@ -77,13 +81,13 @@ internal static class DynamoItems
         item["t"] = Number(epoch.Reaches.ToUnixTimeMilliseconds());
         item["f"] = Number(epoch.HasEnded ? 1 : 0);
 
-        // Only what has ended may go: what has not stands in the way of completeness, and is named.
+        // Only ended epochs expire. An unfinished epoch must remain visible, because its usage may be incomplete.
         if (epoch.HasEnded) item[Expires] = Number((epoch.Reaches + keep).ToUnixTimeSeconds());
         return item;
     }
 
-    /// <summary>The row of an item of a tenant's day.</summary>
-    /// <exception cref="UsageLedgerException">It is none.</exception>
+    /// <summary>Converts an item from a tenant's daily partition to a ledger row.</summary>
+    /// <exception cref="UsageLedgerException">The item is not a valid usage row.</exception>
     public static LedgerRow Row(Dictionary<string, AttributeValue> item, string tenant, long day) => Read(item, () =>
     {
         var sort = item[Sort].S;
@@ -108,8 +112,8 @@ internal static class DynamoItems
         };
     });
 
-    /// <summary>The epoch of an item.</summary>
-    /// <exception cref="UsageLedgerException">It is none.</exception>
+    /// <summary>Converts an item to an epoch checkpoint.</summary>
+    /// <exception cref="UsageLedgerException">The item is not a valid checkpoint.</exception>
     public static UsageEpoch Epoch(Dictionary<string, AttributeValue> item) => Read(item, () => new UsageEpoch(
         item["r"].S, Number(item, "n"), Time(item, "s"), Number(item, "d"), Time(item, "t"), Number(item, "f") != 0));
 
@@ -120,7 +124,7 @@ internal static class DynamoItems
         return new ResultCounts((int)Number(item, "b") - avif - animation, avif, animation);
     }
 
-    // The same in every process, unlike string.GetHashCode.
+    // Uses FNV-1a because, unlike string.GetHashCode, it returns the same value in every process.
     private static int ShardOf(string tenant) => (int)(tenant.Aggregate(
         2166136261u, (hash, one) => (hash ^ one) * 16777619u) % TenantShards);
 
@@ -140,8 +144,8 @@ internal static class DynamoItems
             or ArgumentException)
         {
             throw new UsageLedgerException(
-                $"The item '{item[Partition].S}' '{item[Sort].S}' of the usage ledger was not written by it, or by a "
-                + "newer build; delete it, or start that build.",
+                $"The usage ledger item '{item[Partition].S}' '{item[Sort].S}' has an unknown format. Upgrade Millrace "
+                + "if a newer version wrote the item; otherwise, delete the item.",
                 exception);
         }
     }
@@ -161,9 +165,8 @@ internal static class DynamoItems
     private static string Text(FormattableString text) => FormattableString.Invariant(text);
 }
 
-/// <summary>A tenant that used something on a day.</summary>
-/// <param name="Tenant">Who.</param>
-/// <param name="Minute">First minute of the day.</param>
+/// <summary>An entry in the daily index of tenants that have usage.</summary>
+/// <param name="Minute">The first minute of the day, in minutes since the Unix epoch.</param>
 internal readonly record struct TenantDay(string Tenant, long Minute)
 {
     public static TenantDay Of(LedgerRow row)

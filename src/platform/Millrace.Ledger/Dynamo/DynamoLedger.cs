@@ -10,12 +10,12 @@ using Millrace.Core.Usage;
 namespace Millrace.Ledger.Dynamo;
 
 /// <summary>
-/// The ledger past one machine, on the DynamoDB API. Nothing in it is counted up: every item is written whole over
-/// itself, so that a request whose answer was lost is made again without harm.
+/// A usage ledger for multi-machine deployments, built on the DynamoDB API. Items are always written whole and never
+/// incremented, so a request can be retried safely if its response is lost.
 /// </summary>
 public sealed class DynamoLedger : IUsageLedger, IUsageRows, IDisposable
 {
-    // The furthest checkpoint holds: checkpoints of an epoch are in one order.
+    // Accept a checkpoint only if it is more advanced than the stored one.
     private const string Further = "attribute_not_exists(pk) OR f < :f OR (f = :f AND d < :d) "
         + "OR (f = :f AND d = :d AND t < :t)";
 
@@ -27,12 +27,11 @@ public sealed class DynamoLedger : IUsageLedger, IUsageRows, IDisposable
     private readonly DynamoReads _reads;
     private volatile bool _isFit;
 
-    /// <summary>Makes a client; nothing is asked yet.</summary>
-    /// <param name="options">Where the store is.</param>
-    /// <param name="metrics">Counts tries.</param>
-    /// <param name="time">Measures tries and waits.</param>
-    /// <param name="seed">Of the random waits between tries.</param>
-    /// <param name="credentials">Null for those that the SDK finds: environment, files, the machine's role.</param>
+    /// <summary>Creates the ledger without sending any requests.</summary>
+    /// <param name="seed">The seed for the retry jitter.</param>
+    /// <param name="credentials">
+    /// The credentials, or null to use the SDK's default chain (environment, credential files, instance role).
+    /// </param>
     public DynamoLedger(
         IOptions<DynamoLedgerOptions> options, LedgerMetrics metrics, TimeProvider time, int seed,
         AWSCredentials? credentials = null)
@@ -48,10 +47,11 @@ public sealed class DynamoLedger : IUsageLedger, IUsageRows, IDisposable
     }
 
     /// <summary>
-    /// Makes sure that the table is there and is the ledger's, and makes it if need be; asks only until it is.
+    /// Verifies that the table exists and has the expected keys, and creates the table if necessary. A successful
+    /// result is cached.
     /// </summary>
-    /// <returns>Null when it is fit; otherwise why it never will be, and what to do.</returns>
-    /// <exception cref="UsageLedgerException">The store cannot be asked, or the table is not ready in time.</exception>
+    /// <returns>Null if the table is usable; otherwise, a message that describes the configuration error.</returns>
+    /// <exception cref="UsageLedgerException">A request failed, or the table did not become active in time.</exception>
     public async Task<string?> CheckAsync(CancellationToken cancellationToken)
     {
         if (_isFit) return null;
@@ -61,14 +61,16 @@ public sealed class DynamoLedger : IUsageLedger, IUsageRows, IDisposable
     }
 
     /// <summary>
-    /// What of the table's settings should be another, a sentence each with the command that repairs it; empty when all
-    /// is well, and where the store does not tell.
+    /// Returns recommended changes to the table's settings, each with the command that applies it. Settings that the
+    /// database does not report are skipped.
     /// </summary>
     public Task<IReadOnlyList<string>> AdviseAsync(CancellationToken cancellationToken) =>
         _table.AdviseAsync(cancellationToken);
 
     /// <inheritdoc/>
-    /// <exception cref="ArgumentException">It has two sums of one tenant, minute, lane and class.</exception>
+    /// <exception cref="ArgumentException">
+    /// The batch has two totals for the same tenant, minute, lane and class.
+    /// </exception>
     public async Task PutAsync(UsageBatch batch, CancellationToken cancellationToken)
     {
         var rows = LedgerRows.Of(batch);
@@ -100,7 +102,7 @@ public sealed class DynamoLedger : IUsageLedger, IUsageRows, IDisposable
                 [":t"] = item["t"],
             },
         };
-        await _tries.RunAsync("store an epoch", silence => TryPutAsync(request, silence.Token), cancellationToken);
+        await _tries.RunAsync("store a checkpoint", silence => TryPutAsync(request, silence.Token), cancellationToken);
     }
 
     public async IAsyncEnumerable<UsageEpoch> EpochsAsync(
@@ -128,12 +130,12 @@ public sealed class DynamoLedger : IUsageLedger, IUsageRows, IDisposable
         }
         catch (ConditionalCheckFailedException)
         {
-            // This checkpoint, by a try whose answer was lost, or a further one is there.
+            // A newer checkpoint is already stored, or an earlier attempt stored this one and its response was lost.
         }
         return Progress.Done;
     }
 
-    // Rows come by minute, so that one minute's sums are held at a time.
+    // Rows arrive in chronological order, so only one minute's totals are held in memory at a time.
     private async IAsyncEnumerable<UsageSum> SumsAsync(
         string tenant, LedgerMinutes minutes, [EnumeratorCancellation] CancellationToken cancellationToken)
     {

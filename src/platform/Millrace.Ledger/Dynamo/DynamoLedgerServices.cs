@@ -5,13 +5,13 @@ using Millrace.Core.Usage;
 
 namespace Millrace.Ledger.Dynamo;
 
-/// <summary>Composition of the ledger past one machine.</summary>
+/// <summary>Registers the DynamoDB usage ledger.</summary>
 public static class DynamoLedgerServices
 {
     /// <summary>
-    /// Adds an <see cref="IUsageLedger"/> and its <see cref="IUsageRows"/> on the DynamoDB API, and the check of its
-    /// table at the start; also <see cref="TimeProvider"/> unless it is there, and <see cref="LedgerHealth"/>. Options
-    /// come from the section <c>Ledger:Dynamo</c>. Call it before adding what uses it.
+    /// Registers <see cref="IUsageLedger"/> and <see cref="IUsageRows"/> backed by DynamoDB, a startup check of the
+    /// table, <see cref="LedgerHealth"/>, and a default <see cref="TimeProvider"/>. Binds the <c>Ledger:Dynamo</c>
+    /// configuration section. Call this method before registering services that use the ledger.
     /// </summary>
     public static IServiceCollection AddDynamoLedger(this IServiceCollection services)
     {

@@ -5,23 +5,21 @@ using Millrace.Core.Retries;
 
 namespace Millrace.Ledger.Dynamo;
 
-/// <summary>Reads partitions page by page.</summary>
+/// <summary>Runs paginated queries against the ledger table.</summary>
 internal sealed class DynamoReads(AmazonDynamoDBClient client, StoreRetries tries, DynamoLedgerOptions options)
 {
-    // Of the first page, where whoever reads may want the beginning alone; each further one may have twice as many.
+    // Size of the first page when the caller may stop reading early. Each subsequent page is twice as large.
     private const int FirstItems = 250;
 
     private const string All = "pk = :pk";
     private const string Between = "pk = :pk AND sk BETWEEN :from AND :until";
 
     /// <summary>
-    /// The items of a tenant's day, by minute. Read consistently: what a put has returned for is in it, so that the
-    /// checkpoints of epochs that were read before hold for it.
+    /// Reads a tenant's rows for one day in chronological order. Uses strongly consistent reads, so the result includes
+    /// all usage covered by checkpoints that were read earlier.
     /// </summary>
-    /// <param name="tenant">Whose.</param>
-    /// <param name="minutes">All of one day.</param>
-    /// <param name="isBeginning">Whether whoever reads may want no more than the beginning: pages grow then.</param>
-    /// <param name="cancellationToken">Ends the reading.</param>
+    /// <param name="minutes">The range to read, which must be within one day.</param>
+    /// <param name="isBeginning">Whether to start with a small page because the caller may stop reading early.</param>
     public async IAsyncEnumerable<LedgerRow> DayAsync(
         string tenant, LedgerMinutes minutes, bool isBeginning,
         [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -30,7 +28,7 @@ internal sealed class DynamoReads(AmazonDynamoDBClient client, StoreRetries trie
         request.ConsistentRead = true;
         if (isBeginning) request.Limit = Math.Min(FirstItems, options.PageItems);
 
-        // Of the end no item has the bare minute as its sort key, so that the range ends before it.
+        // BETWEEN is inclusive, but every sort key has a suffix after the minute, so the end minute is excluded.
         request.ExpressionAttributeValues[":from"] = Text(DynamoItems.SortOf(minutes.From, isEnd: false));
         request.ExpressionAttributeValues[":until"] = Text(DynamoItems.SortOf(minutes.Until, isEnd: true));
         await foreach (var item in ItemsAsync(request, "read usage", cancellationToken))
@@ -39,7 +37,7 @@ internal sealed class DynamoReads(AmazonDynamoDBClient client, StoreRetries trie
         }
     }
 
-    /// <summary>Who used something on a day.</summary>
+    /// <summary>Lists the tenants that have usage on a day.</summary>
     public async IAsyncEnumerable<string> TenantsAsync(
         long day, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -54,7 +52,10 @@ internal sealed class DynamoReads(AmazonDynamoDBClient client, StoreRetries trie
         }
     }
 
-    /// <summary>All epochs. May be some time old: an older checkpoint is true too.</summary>
+    /// <summary>
+    /// Lists all epoch checkpoints. Uses eventually consistent reads, which is safe because a stale checkpoint only
+    /// understates the progress.
+    /// </summary>
     public IAsyncEnumerable<Dictionary<string, AttributeValue>> EpochsAsync(CancellationToken cancellationToken) =>
         ItemsAsync(Request(DynamoItems.Epochs, All), "list epochs", cancellationToken);
 

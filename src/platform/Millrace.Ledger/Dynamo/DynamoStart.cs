@@ -6,15 +6,17 @@ using Millrace.Core.Usage;
 namespace Millrace.Ledger.Dynamo;
 
 /// <summary>
-/// Checks the table when the process starts. One that is not fit keeps it from starting; a store that is down is asked
-/// again until it is there, and <see cref="LedgerHealth"/> says so meanwhile.
+/// Checks the ledger table at startup. A misconfigured table prevents startup. If the database is unreachable, the
+/// check is retried in the background and <see cref="LedgerHealth"/> reports the ledger as not ready.
 /// </summary>
 internal sealed partial class DynamoStart(
     DynamoLedger ledger, LedgerHealth health, IOptions<DynamoLedgerOptions> options, TimeProvider time,
     ILogger<DynamoStart> logger) : BackgroundService
 {
     /// <inheritdoc/>
-    /// <exception cref="UsageLedgerException">The table is not fit, or the store refuses.</exception>
+    /// <exception cref="UsageLedgerException">
+    /// The table is misconfigured, or the database rejected the request.
+    /// </exception>
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
         if (!await TryAsync(refuse: true, cancellationToken)) await base.StartAsync(cancellationToken);
@@ -30,7 +32,7 @@ internal sealed partial class DynamoStart(
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
         {
-            // The host stops.
+            // The host is stopping.
         }
     }
 
@@ -51,9 +53,9 @@ internal sealed partial class DynamoStart(
         }
     }
 
-    [LoggerMessage(8510, LogLevel.Error, "The usage ledger is not ready; it is asked again until it is. {Reason}")]
+    [LoggerMessage(8510, LogLevel.Error, "The usage ledger is not ready; retrying in the background. {Reason}")]
     private partial void LogUnready(string reason);
 
-    [LoggerMessage(8511, LogLevel.Information, "The usage ledger is ready: table {Table}.")]
+    [LoggerMessage(8511, LogLevel.Information, "The usage ledger table {Table} is ready.")]
     private partial void LogFound(string table);
 }

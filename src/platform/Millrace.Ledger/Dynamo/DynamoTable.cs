@@ -6,13 +6,13 @@ using Millrace.Core.Usage;
 
 namespace Millrace.Ledger.Dynamo;
 
-/// <summary>Makes sure that the table is there and is the ledger's.</summary>
+/// <summary>Creates and validates the ledger table.</summary>
 internal sealed class DynamoTable(
     AmazonDynamoDBClient client, StoreRetries tries, DynamoLedgerOptions options, TimeProvider time)
 {
-    /// <summary>Looks at the table, makes it if it is missing, and waits until it is ready.</summary>
-    /// <returns>Null when it is fit; otherwise why it never will be, and what to do.</returns>
-    /// <exception cref="UsageLedgerException">The store cannot be asked, or the table is not ready in time.</exception>
+    /// <summary>Validates the table, creates it if it is missing, and waits until it is active.</summary>
+    /// <returns>Null if the table is usable; otherwise, a message that describes the configuration error.</returns>
+    /// <exception cref="UsageLedgerException">A request failed, or the table did not become active in time.</exception>
     public async Task<string?> CheckAsync(CancellationToken cancellationToken)
     {
         var began = time.GetTimestamp();
@@ -27,7 +27,7 @@ internal sealed class DynamoTable(
         }
     }
 
-    /// <summary>What should be another, with the command that repairs it.</summary>
+    /// <summary>Returns recommended changes to the table's settings, each with the command that applies it.</summary>
     public async Task<IReadOnlyList<string>> AdviseAsync(CancellationToken cancellationToken)
     {
         var advice = new List<string>();
@@ -35,20 +35,21 @@ internal sealed class DynamoTable(
         if (table.WarmThroughput?.WriteUnitsPerSecond is { } writes && writes < options.WarmWrites)
         {
             advice.Add(string.Create(CultureInfo.InvariantCulture,
-                $"The table takes {writes} writes a second at once, and not {options.WarmWrites}: aws dynamodb "
-                + $"update-table --table-name {options.Table} --warm-throughput "
+                $"The table's warm throughput is {writes} writes per second instead of {options.WarmWrites}. Run: "
+                + $"aws dynamodb update-table --table-name {options.Table} --warm-throughput "
                 + $"WriteUnitsPerSecond={options.WarmWrites}"));
         }
         if (await EndsItemsAsync(cancellationToken) == false)
         {
             advice.Add(
-                "The table keeps every item for ever: aws dynamodb update-time-to-live --table-name "
+                "Time to live is not enabled, so items never expire. Run: "
+                + "aws dynamodb update-time-to-live --table-name "
                 + $"{options.Table} --time-to-live-specification Enabled=true,AttributeName={DynamoItems.Expires}");
         }
         return advice;
     }
 
-    // Null where the store does not tell: not all know the question, nor may all credentials ask it.
+    // Returns null if the request fails. Some databases do not support it, and the credentials may not permit it.
     private async Task<bool?> EndsItemsAsync(CancellationToken cancellationToken)
     {
         try
@@ -66,13 +67,13 @@ internal sealed class DynamoTable(
 
     private string? Missing() => options.CreateTable
         ? null
-        : $"The table '{options.Table}' does not exist. Make it with the keys pk and sk, both text, or let "
-            + "Ledger:Dynamo:CreateTable be true.";
+        : $"The table '{options.Table}' does not exist. Create it with the string keys pk and sk, or set "
+            + "Ledger:Dynamo:CreateTable to true.";
 
-    // Its cause tells that it may be ready later.
+    // The inner IOException marks the failure as transient.
     private UsageLedgerException Late() => new(
         $"The table '{options.Table}' is not ready after {options.CreateTimeout.TotalSeconds:0} s.",
-        new IOException("It is being made."));
+        new IOException("The table is still being created."));
 
     private string? Misfit(TableDescription table)
     {
@@ -82,12 +83,12 @@ internal sealed class DynamoTable(
         var keys = string.Join(", ", found);
         return keys == "pk (HASH, S), sk (RANGE, S)"
             ? null
-            : $"The table '{options.Table}' exists and is not the usage ledger's: its keys are {keys}, and not "
-                + "pk (HASH, S), sk (RANGE, S). Name another table in Ledger:Dynamo:Table, or delete that one.";
+            : $"The table '{options.Table}' is not a usage ledger table: its keys are {keys} instead of "
+                + "pk (HASH, S), sk (RANGE, S). Set Ledger:Dynamo:Table to another table, or delete this one.";
     }
 
     private Task<TableDescription?> DescribeAsync(CancellationToken cancellationToken) => tries.RunAsync(
-        $"look at the table '{options.Table}'",
+        $"describe the table '{options.Table}'",
         async silence =>
         {
             try
@@ -102,7 +103,7 @@ internal sealed class DynamoTable(
         cancellationToken);
 
     private Task CreateAsync(CancellationToken cancellationToken) => tries.RunAsync(
-        $"make the table '{options.Table}'",
+        $"create the table '{options.Table}'",
         async silence =>
         {
             try
@@ -111,7 +112,7 @@ internal sealed class DynamoTable(
             }
             catch (ResourceInUseException)
             {
-                // Somebody else has made it, or an earlier try.
+                // Another process or an earlier attempt has already created the table.
             }
             return Progress.Done;
         },

@@ -6,31 +6,38 @@ using Millrace.Core.Retries;
 namespace Millrace.Ledger.Dynamo;
 
 /// <summary>
-/// Puts rows, and before them the names of tenants that are new to a day, so that whoever reads everybody's finds them.
-/// What was put of a batch that was given up is remembered: a table that takes fewer rows a minute than a batch has
-/// would never have all of it otherwise.
+/// Writes usage rows. Tenants are added to the daily index first, so that a read of all tenants finds every row. The
+/// progress of an interrupted batch is remembered; otherwise, a throttled table might never store a large batch within
+/// the timeout.
 /// </summary>
 internal sealed class DynamoWrites(AmazonDynamoDBClient client, StoreRetries tries, DynamoLedgerOptions options)
 {
-    /// <summary>Most items of one request, as the API has it; ours have 0.3 KB, of 400 that one may have.</summary>
+    /// <summary>
+    /// The API's limit on items per batch write. Ledger items are about 0.3 KB, far below the 400 KB item limit.
+    /// </summary>
     public const int ItemsMax = 25;
 
-    /// <summary>Names that are remembered as written; beyond it all are forgotten and written again.</summary>
+    /// <summary>
+    /// Maximum number of cached tenant index entries. When the cache is full, it is cleared and entries are written
+    /// again.
+    /// </summary>
     private const int KnownMax = 200_000;
 
-    /// <summary>Batches that were begun; beyond it all are forgotten and written from their beginning.</summary>
+    /// <summary>
+    /// Maximum number of tracked incomplete batches. At the limit, all progress is discarded and the batches restart.
+    /// </summary>
     private const int BegunMax = 64;
 
     private readonly Lock _lock = new();
     private readonly HashSet<TenantDay> _known = [];
 
-    // By batch the places of its chunks that are stored: equal batches have equal rows in the same order.
+    // The indexes of the stored chunks of each batch. A retried batch has the same rows in the same order.
     private readonly Dictionary<string, ConcurrentDictionary<int, bool>> _begun = [];
 
-    /// <summary>Puts all of it; each item is written over itself.</summary>
-    /// <param name="batch">Names the batch: equal for equal rows alone.</param>
-    /// <param name="rows">All of it.</param>
-    /// <param name="cancellationToken">Gives it up; another call goes on where it was.</param>
+    /// <summary>
+    /// Writes all rows of a batch. If the call is cancelled or fails, the next call for the batch resumes the work.
+    /// </summary>
+    /// <param name="batch">A key that uniquely identifies the batch's content.</param>
     public async Task RunAsync(
         string batch, IReadOnlyCollection<LedgerRow> rows, CancellationToken cancellationToken)
     {

@@ -5,7 +5,8 @@ using Millrace.Sqlite;
 namespace Millrace.Ledger.Sqlite;
 
 /// <summary>
-/// The database file: one process holds it to write, with write-ahead log and a sync at every commit; any number read.
+/// The ledger's SQLite database file. One process writes to the file, using a write-ahead log and a sync on every
+/// commit. Any number of processes can read it.
 /// </summary>
 internal sealed class LedgerFile : IDisposable
 {
@@ -22,15 +23,15 @@ internal sealed class LedgerFile : IDisposable
             reaches_ms INTEGER NOT NULL, ended INTEGER NOT NULL, PRIMARY KEY (recorder, epoch)) WITHOUT ROWID
         """;
 
-    // Files of earlier builds get these tables when they are opened. Those builds open the file all the same, and pass
-    // them over.
+    // These tables are added when a file from an older version is opened. Older versions can still open the file and
+    // ignore the tables.
     private const string Additions = """
         CREATE TABLE IF NOT EXISTS jobs (
             minute INTEGER NOT NULL, job INTEGER NOT NULL, PRIMARY KEY (minute, job)) WITHOUT ROWID;
         CREATE TABLE IF NOT EXISTS rolled_up (hour INTEGER PRIMARY KEY)
         """;
 
-    // What makes room needs some: beyond the bytes that the file may have otherwise.
+    // Pruning and roll-ups need temporary space, so maintenance may exceed the file size limit by this amount.
     private const long TendingBytes = 64L << 20;
 
     private static readonly FileLayout Layout = new(1, Tables, Additions);
@@ -42,11 +43,13 @@ internal sealed class LedgerFile : IDisposable
     private LedgerFile(SqliteConnection connection, HeldFile? held, long bytesMax) =>
         (Connection, _held, _bytesMax) = (connection, held, bytesMax);
 
-    /// <summary>Used by one thread at a time.</summary>
+    /// <summary>The database connection. Must be used by one thread at a time.</summary>
     public SqliteConnection Connection { get; }
 
-    /// <summary>Opens or makes the file, to write; nobody else does until it is disposed.</summary>
-    /// <exception cref="UsageLedgerException">In use, damaged, of a newer build, or not to be written.</exception>
+    /// <summary>Opens or creates the file with exclusive write access until the instance is disposed.</summary>
+    /// <exception cref="UsageLedgerException">
+    /// The file is in use, corrupt, not writable, or was written by a newer version.
+    /// </exception>
     public static LedgerFile Open(SqliteLedgerOptions options)
     {
         var held = HeldFile.Open(
@@ -55,15 +58,16 @@ internal sealed class LedgerFile : IDisposable
         return new LedgerFile(held.Connection, held, options.FileBytesMax);
     }
 
-    /// <summary>Opens the file to read it, whoever writes it meanwhile.</summary>
-    /// <exception cref="UsageLedgerException">It is not there, damaged, or not to be read.</exception>
+    /// <summary>Opens the file for reading. Another process may be writing to the file.</summary>
+    /// <exception cref="UsageLedgerException">The file is missing, corrupt or unreadable.</exception>
     public static LedgerFile OpenToRead(string folder)
     {
         var path = PathOf(folder);
-        if (!File.Exists(path)) throw new UsageLedgerException($"There is no usage ledger at {path}.");
+        if (!File.Exists(path)) throw new UsageLedgerException($"The usage ledger file {path} does not exist.");
         try
         {
-            // Not read-only: who reads a file that nobody has open must make its shared memory.
+            // Open read-write, because a reader must create the shared-memory file if no other process has the database
+            // open.
             var connection = Connections.Open(path, SqliteOpenMode.ReadWrite, BusyTimeout);
             connection.Execute("PRAGMA query_only = 1");
             return new LedgerFile(connection, null, long.MaxValue);
@@ -74,11 +78,13 @@ internal sealed class LedgerFile : IDisposable
         }
     }
 
-    /// <summary>Where it is.</summary>
+    /// <summary>Returns the full path of the database file in the specified directory.</summary>
     public static string PathOf(string folder) => Path.Combine(Path.GetFullPath(folder), Name);
 
-    /// <summary>Does what makes room, also in a file that is full.</summary>
-    /// <exception cref="SqliteException">It cannot be done.</exception>
+    /// <summary>
+    /// Runs maintenance with a temporarily raised size limit, so that maintenance also works on a full file.
+    /// </summary>
+    /// <exception cref="SqliteException">The maintenance failed.</exception>
     public void Tend(Action act)
     {
         Connection.LimitTo(_bytesMax + TendingBytes);
@@ -92,24 +98,24 @@ internal sealed class LedgerFile : IDisposable
         }
     }
 
-    /// <summary>What to tell when a change of it has failed.</summary>
+    /// <summary>Converts the error from a failed write to an exception with a message for operators.</summary>
     public UsageLedgerException Told(SqliteException exception)
     {
-        // SQLite says the same of its own limit and of the disk's end.
+        // SQLite returns SQLITE_FULL both for its own size limit and for a full disk.
         var isOwnLimit = exception.SqliteErrorCode == SQLitePCL.raw.SQLITE_FULL
             && new DriveInfo(Path.GetDirectoryName(Connection.DataSource)!).AvailableFreeSpace > TendingBytes;
         return isOwnLimit
             ? new UsageLedgerException(
-                $"{Connection.DataSource} is full: Ledger:Sqlite:FileBytesMax allows it {_bytesMax} bytes. Raise that, "
-                + "or shorten Ledger:Sqlite:Keep, and start again. Work and bills go on without it; usage can be "
-                + "looked at as far as it is in it.",
+                $"{Connection.DataSource} is full: Ledger:Sqlite:FileBytesMax limits it to {_bytesMax} bytes. Increase "
+                + "the limit or reduce Ledger:Sqlite:Keep, then restart. Conversions and billing are not affected, but "
+                + "usage queries do not include new usage.",
                 exception)
             : Told(Connection.DataSource, exception);
     }
 
-    /// <summary>What to tell when it cannot be used.</summary>
+    /// <summary>Converts a SQLite error to an exception with a message for operators.</summary>
     public static UsageLedgerException Told(string path, SqliteException exception) =>
-        new($"{HeldFile.Describe(path, exception)} Bills are not made of it.", exception);
+        new($"{HeldFile.Describe(path, exception)} Invoices do not depend on this file.", exception);
 
     public void Dispose()
     {

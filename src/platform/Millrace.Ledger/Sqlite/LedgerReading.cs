@@ -7,8 +7,8 @@ using Millrace.Sqlite;
 namespace Millrace.Ledger.Sqlite;
 
 /// <summary>
-/// Reads the file, page by page with a query for each, so that no long reading keeps the write-ahead log from being
-/// moved into the file. Each reading has a connection of its own.
+/// Reads the SQLite ledger. Each page uses a separate query, so that a long read does not block checkpointing of the
+/// write-ahead log. Each read opens its own connection.
 /// </summary>
 internal sealed class LedgerReading(string folder) : IUsageRows
 {
@@ -37,12 +37,13 @@ internal sealed class LedgerReading(string folder) : IUsageRows
         """;
 
     /// <summary>
-    /// As <see cref="IUsageLedger.ReadAsync"/>: a query for each part, which is a day at most and has 12,960 sums.
+    /// Implements <see cref="IUsageLedger.ReadAsync"/> with one query per subrange. A subrange covers at most one day
+    /// (12,960 totals).
     /// </summary>
     public async IAsyncEnumerable<UsageSum> SumsAsync(
         string tenant, LedgerMinutes minutes, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        // The caller's thread is not for the disk.
+        // Yield so that the synchronous disk I/O does not block the caller's thread.
         await Task.Yield();
         using var file = LedgerFile.OpenToRead(folder);
         foreach (var part in minutes.GrowingParts())
@@ -58,7 +59,7 @@ internal sealed class LedgerReading(string folder) : IUsageRows
         string? tenant, DateTimeOffset from, DateTimeOffset until, CancellationToken cancellationToken) =>
         RowsAsync(tenant, LedgerMinutes.Between(from, until), cancellationToken);
 
-    /// <summary>As <see cref="IUsageLedger.EpochsAsync"/>.</summary>
+    /// <summary>Implements <see cref="IUsageLedger.EpochsAsync"/>.</summary>
     public async IAsyncEnumerable<UsageEpoch> EpochsAsync(
         DateTimeOffset endedAfter, [EnumeratorCancellation] CancellationToken cancellationToken)
     {

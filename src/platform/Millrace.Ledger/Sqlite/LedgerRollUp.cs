@@ -4,22 +4,22 @@ using Millrace.Sqlite;
 namespace Millrace.Ledger.Sqlite;
 
 /// <summary>
-/// Makes one row of each tenant's minute, lane and class out of all that batches and jobs have told of it, once that is
-/// old: hour by hour, each in a transaction of its own. The sums stay what they were. Used by one thread at a time.
+/// Compacts old usage into one row per tenant, minute, lane and class without changing the totals. Each hour is rolled
+/// up in its own transaction. Not thread-safe.
 /// </summary>
 internal sealed class LedgerRollUp(SqliteConnection connection)
 {
-    /// <summary>Minutes that are rolled up together.</summary>
+    /// <summary>Number of minutes that are rolled up in one transaction.</summary>
     public const int HourMinutes = 60;
 
     /// <summary>
-    /// How old an hour is then. Until that who told what is known, so that it can be told again; receivers of exports
-    /// take nothing older.
+    /// The age at which an hour is rolled up. Until then, rows keep their batch or job key so that repeated deliveries
+    /// can be deduplicated. Export receivers do not accept usage older than this.
     /// </summary>
     public static readonly TimeSpan Age = TimeSpan.FromDays(40);
 
-    // Keys of rows that are rolled up begin with an 'a', all others with a later letter: who reads by key meanwhile
-    // never meets a minute's usage twice.
+    // Keys of rolled-up rows start with 'a', which sorts before all other keys. A concurrent reader that pages by key
+    // therefore never sees a minute's usage twice.
     private const string Sql = """
         BEGIN IMMEDIATE;
         INSERT INTO usage
@@ -34,12 +34,13 @@ internal sealed class LedgerRollUp(SqliteConnection connection)
 
     private long _next;
 
-    /// <summary>Rolls up the oldest hour that is old enough and is not yet.</summary>
-    /// <returns>False when there was none.</returns>
-    /// <exception cref="SqliteException">It could not; nothing is changed once it is rolled back.</exception>
+    /// <summary>Rolls up the oldest hour that is due.</summary>
+    /// <returns>False if no hour is due.</returns>
+    /// <exception cref="SqliteException">The roll-up failed. The caller must roll back the transaction.</exception>
     public bool Step(DateTimeOffset now)
     {
-        // A clock that was far ahead for a while makes nothing old by what it has left behind, nor by itself.
+        // Use the earlier of the current time and the latest row, so that neither a clock that is far ahead nor rows
+        // with future timestamps can trigger an early roll-up.
         var latest = Number("SELECT max(minute) FROM usage", 0) ?? 0;
         var old = Math.Min(LedgerMinutes.Of(now), latest) - (long)Age.TotalMinutes;
         while (Number("SELECT min(minute) FROM usage WHERE minute >= $at", _next) is { } minute)

@@ -5,7 +5,7 @@ using Millrace.Sqlite;
 
 namespace Millrace.Ledger.Sqlite;
 
-/// <summary>What is written. Used by the writer alone, within its transactions.</summary>
+/// <summary>The ledger's prepared write statements. Used only by the writer, inside its transactions.</summary>
 internal sealed class LedgerTables : IDisposable
 {
     private readonly Statement _put;
@@ -23,7 +23,7 @@ internal sealed class LedgerTables : IDisposable
             "INSERT OR REPLACE INTO usage VALUES ($tenant, $minute, $key, $lane, $class, $a, $b, $i, $o, $p)",
             "$tenant", "$minute", "$key", "$lane", "$class", "$a", "$b", "$i", "$o", "$p");
 
-        // The furthest checkpoint holds: checkpoints of an epoch are in one order.
+        // Accept a checkpoint only if it is more advanced than the stored one.
         _putEpoch = new Statement(
             connection,
             """
@@ -46,7 +46,7 @@ internal sealed class LedgerTables : IDisposable
             connection,
             "DELETE FROM jobs WHERE minute < $before; DELETE FROM rolled_up WHERE hour < $before / 60", "$before");
 
-        // Earlier builds gave each job a row of its own, whose key tells that it was counted.
+        // Older versions stored each job in its own usage row. If such a row exists, the job has already been counted.
         _putJob = new Statement(
             connection,
             """
@@ -58,13 +58,13 @@ internal sealed class LedgerTables : IDisposable
     }
 
     /// <summary>
-    /// Stores a batch: its sums as they are, and its jobs as sums of those that nobody has told before. Again it
-    /// changes nothing, as the sums are written over themselves and all jobs are known.
+    /// Stores a batch's totals and aggregates the jobs that have not been counted yet. Idempotent: a repeated batch
+    /// overwrites its totals with identical values, and its jobs are skipped.
     /// </summary>
-    /// <param name="batch">Whose jobs are stored.</param>
-    /// <param name="sums">Its sums as rows.</param>
+    /// <param name="sums">The batch's totals, converted to rows.</param>
     /// <returns>
-    /// Sums and jobs that were left out: their hour is rolled up, so that nobody knows any more whether they are in it.
+    /// The number of totals and jobs that were skipped because their hour has been rolled up and duplicates can no
+    /// longer be detected.
     /// </returns>
     public int Put(UsageBatch batch, IReadOnlyCollection<LedgerRow> sums)
     {
@@ -86,7 +86,7 @@ internal sealed class LedgerTables : IDisposable
         return late;
     }
 
-    /// <summary>Writes a row over itself.</summary>
+    /// <summary>Inserts or replaces a row.</summary>
     private void Put(LedgerRow row)
     {
         var sum = row.Sum;
@@ -95,31 +95,34 @@ internal sealed class LedgerTables : IDisposable
             sum.Billable, sum.BytesIn, sum.BytesOut, sum.Pixels);
     }
 
-    /// <summary>Writes an epoch's checkpoint, unless a further one is there.</summary>
+    /// <summary>Stores an epoch checkpoint unless a more advanced one is already stored.</summary>
     public void Put(UsageEpoch epoch) => _putEpoch.Run(
         epoch.Recorder, epoch.Epoch, epoch.BeganAt.ToUnixTimeMilliseconds(), epoch.Delivered,
         epoch.Reaches.ToUnixTimeMilliseconds(), epoch.HasEnded ? 1 : 0);
 
-    /// <summary>Takes out rows of minutes before a time, so many at most, and ended epochs.</summary>
-    /// <returns>Whether there may be more.</returns>
+    /// <summary>
+    /// Deletes ended epochs and up to <paramref name="rowsMax"/> usage rows that are older than the specified time.
+    /// </summary>
+    /// <returns>True if more rows may remain to be deleted.</returns>
     public bool Prune(DateTimeOffset before, int rowsMax)
     {
         _pruneEpochs.Run(before.ToUnixTimeMilliseconds());
         if (_prune.Run(LedgerMinutes.Of(before), rowsMax) == rowsMax) return true;
 
-        // Last: rows of an hour that is not known to be rolled up would be rolled up again.
+        // Delete the roll-up markers last. Otherwise, an hour's remaining rows would be rolled up again.
         _pruneJobs.Run(LedgerMinutes.Of(before));
         return false;
     }
 
-    /// <returns>False when it was told before.</returns>
+    /// <summary>Marks a job as counted. Returns false if the job was already counted.</summary>
     private bool Put(UsageRecord job)
     {
         var minute = LedgerMinutes.Of(job.At);
         return _putJob.Run(minute, MarkOf(job.Id), job.Tenant, LedgerRows.KeyOf(job)) == 1;
     }
 
-    // Eight bytes tell the jobs of one minute apart: an id of version 7 has more than 60 that are chance.
+    // Eight bytes are enough to distinguish the jobs of one minute, because a version 7 UUID has more than 60 random
+    // bits.
     private static long MarkOf(Guid job)
     {
         Span<byte> bytes = stackalloc byte[16];

@@ -4,16 +4,18 @@ using Millrace.Sqlite;
 
 namespace Millrace.Ledger.Sqlite;
 
-/// <summary>The one writer of the file; between changes it makes room, and rolls old hours up.</summary>
+/// <summary>
+/// The single writer of the ledger file. Prunes expired rows and rolls up old hours between transactions.
+/// </summary>
 internal sealed class LedgerWriter : GroupWriter
 {
-    // A change is a whole batch.
+    // Maximum number of changes per transaction. Each change is an entire usage batch.
     private const int TogetherMax = 64;
 
-    // Whoever comes then waits for room.
+    // Maximum number of queued changes. Further callers wait until the queue has capacity.
     private const int WaitingMax = 256;
 
-    /// <summary>Most rows that one transaction prunes, so that nobody waits long for it.</summary>
+    /// <summary>Maximum number of rows pruned per transaction, which limits the delay for pending writes.</summary>
     private const int PruneRowsMax = 2_000;
 
     private static readonly TimeSpan PruneEvery = TimeSpan.FromHours(1);
@@ -27,11 +29,9 @@ internal sealed class LedgerWriter : GroupWriter
     private Exception? _untended;
     private long? _prunedAt;
 
-    /// <summary>Starts the writer, which alone uses the file's connection from now on.</summary>
-    /// <param name="file">Is disposed with it.</param>
-    /// <param name="keep">How long rows are kept.</param>
-    /// <param name="time">Tells how old they are.</param>
-    /// <param name="tell">Told why the last transaction failed, or null when it did not.</param>
+    /// <summary>Starts the writer, which takes exclusive ownership of the file and its connection.</summary>
+    /// <param name="keep">The retention period of rows.</param>
+    /// <param name="tell">Invoked after each transaction with the error message, or with null on success.</param>
     public LedgerWriter(LedgerFile file, TimeSpan keep, TimeProvider time, Action<string?> tell)
         : base(file.Connection, "usage ledger", TogetherMax, WaitingMax)
     {
@@ -40,10 +40,10 @@ internal sealed class LedgerWriter : GroupWriter
         _rollUp = new LedgerRollUp(file.Connection);
     }
 
-    /// <summary>Makes a change; returns once it is on the disk.</summary>
-    /// <param name="run">Makes it; may be called again after a transaction was rolled back.</param>
-    /// <param name="cancellationToken">Abandons the wait; the change may still be made.</param>
-    /// <exception cref="UsageLedgerException">The disk did not take it; it may be stored.</exception>
+    /// <summary>Applies a change and returns when it is durable.</summary>
+    /// <param name="run">Applies the change. May be invoked again after a rollback.</param>
+    /// <param name="cancellationToken">Cancels the wait. The change may still be applied.</param>
+    /// <exception cref="UsageLedgerException">The write failed. The change may still have been stored.</exception>
     public Task DoAsync(Action<LedgerTables> run, CancellationToken cancellationToken) => DoAsync(
         new Change<bool>(() =>
         {
@@ -52,7 +52,7 @@ internal sealed class LedgerWriter : GroupWriter
         }),
         cancellationToken);
 
-    // Apart from the changes: what has made room stays done when they find none.
+    // Maintenance runs in separate transactions, so the space it frees is not rolled back if the changes fail.
     protected override void Prepare(List<Change> together) => _untended = Try(() => _file.Tend(Tend));
 
     protected override void Report() => _tell((Fault ?? _untended)?.Message);
@@ -65,7 +65,8 @@ internal sealed class LedgerWriter : GroupWriter
         _file.Dispose();
     }
 
-    // One hour at a time, so that nobody waits long for it: a year of an earlier build's rows takes a day.
+    // Roll up only one hour per call to limit the delay for pending writes. At this rate, a backlog of one year takes
+    // about a day.
     private void Tend()
     {
         _rollUp.Step(_time.GetUtcNow());

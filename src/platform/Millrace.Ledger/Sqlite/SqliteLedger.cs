@@ -7,8 +7,8 @@ using Millrace.Sqlite;
 namespace Millrace.Ledger.Sqlite;
 
 /// <summary>
-/// The ledger of one process, in <c>ledger.db</c>: rows written over themselves, on the disk when a put returns. Other
-/// processes may read it meanwhile.
+/// An embedded usage ledger stored in <c>ledger.db</c>. Writes are idempotent and are durable when they return. One
+/// process writes to the file, and other processes can read it concurrently.
 /// </summary>
 public sealed partial class SqliteLedger : IUsageLedger, IUsageRows, IHostedService, IAsyncDisposable
 {
@@ -19,9 +19,7 @@ public sealed partial class SqliteLedger : IUsageLedger, IUsageRows, IHostedServ
     private readonly LedgerReading _reading;
     private LedgerWriter? _writer;
 
-    /// <summary>
-    /// A ledger that can be read; <see cref="StartAsync"/> opens it to be written, which one process does.
-    /// </summary>
+    /// <summary>Creates a ledger that can only be read. Call <see cref="StartAsync"/> to open it for writing.</summary>
     public SqliteLedger(
         IOptions<SqliteLedgerOptions> options, LedgerHealth health, TimeProvider time, ILogger<SqliteLedger> logger)
     {
@@ -29,8 +27,8 @@ public sealed partial class SqliteLedger : IUsageLedger, IUsageRows, IHostedServ
         _reading = new LedgerReading(_options.Folder);
     }
 
-    /// <summary>Opens the file, or makes it.</summary>
-    /// <exception cref="UsageLedgerException">It cannot be used; the message says what to do.</exception>
+    /// <summary>Opens the file for writing, creating it if necessary.</summary>
+    /// <exception cref="UsageLedgerException">The file could not be opened.</exception>
     public Task StartAsync(CancellationToken cancellationToken)
     {
         _writer = new LedgerWriter(LedgerFile.Open(_options), _options.Keep, _time, Tell);
@@ -38,14 +36,18 @@ public sealed partial class SqliteLedger : IUsageLedger, IUsageRows, IHostedServ
         return Task.CompletedTask;
     }
 
-    /// <summary>Does nothing: whoever uses the ledger stops before it is disposed.</summary>
+    /// <summary>
+    /// Does nothing. The file stays open until disposal, so that other services can write while they stop.
+    /// </summary>
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>Writes what waits to be written, and closes the file.</summary>
+    /// <summary>Completes the pending writes and closes the file.</summary>
     public ValueTask DisposeAsync() => _writer?.DisposeAsync() ?? ValueTask.CompletedTask;
 
     /// <inheritdoc/>
-    /// <exception cref="ArgumentException">It has two sums of one tenant, minute, lane and class.</exception>
+    /// <exception cref="ArgumentException">
+    /// The batch has two totals for the same tenant, minute, lane and class.
+    /// </exception>
     public async Task PutAsync(UsageBatch batch, CancellationToken cancellationToken)
     {
         var (sums, late) = (LedgerRows.OfSums(batch, batch.Sums), 0);
@@ -67,8 +69,10 @@ public sealed partial class SqliteLedger : IUsageLedger, IUsageRows, IHostedServ
     public IAsyncEnumerable<UsageEpoch> EpochsAsync(DateTimeOffset endedAfter, CancellationToken cancellationToken) =>
         _reading.EpochsAsync(endedAfter, cancellationToken);
 
-    /// <summary>How much of the room that the file may have is in use; whoever writes it meanwhile.</summary>
-    /// <exception cref="UsageLedgerException">It is not there, or cannot be read.</exception>
+    /// <summary>
+    /// Returns the used and maximum size of the file. Can be called while another process is writing.
+    /// </summary>
+    /// <exception cref="UsageLedgerException">The file is missing or unreadable.</exception>
     public LedgerRoom Room()
     {
         using var file = LedgerFile.OpenToRead(_options.Folder);
@@ -83,19 +87,19 @@ public sealed partial class SqliteLedger : IUsageLedger, IUsageRows, IHostedServ
         _health.Unready = trouble;
     }
 
-    [LoggerMessage(8500, LogLevel.Information, "The usage ledger {Path} is open")]
+    [LoggerMessage(8500, LogLevel.Information, "Opened the usage ledger {Path}")]
     private partial void LogOpened(string path);
 
     [LoggerMessage(8502, LogLevel.Warning,
-        "{Count} sums and jobs of {Recorder}, epoch {Epoch}, are left out of the usage ledger: they come over {Days} "
-        + "days late, and may be in it already. Bills are made of the raw records")]
+        "The usage ledger skipped {Count} totals and jobs from {Recorder}, epoch {Epoch}, because they are more than "
+        + "{Days} days old and may be duplicates. Invoices are not affected")]
     private partial void LogLate(int count, string recorder, long epoch, double days);
 
-    [LoggerMessage(8501, LogLevel.Error, "The usage ledger takes nothing: {Reason}")]
+    [LoggerMessage(8501, LogLevel.Error, "Writing to the usage ledger failed: {Reason}")]
     private partial void LogTrouble(string reason);
 }
 
-/// <summary>Room of a ledger's file.</summary>
-/// <param name="BytesUsed">By rows that are kept.</param>
-/// <param name="BytesMax">As <c>Ledger:Sqlite:FileBytesMax</c> allows.</param>
+/// <summary>The space usage of the ledger file.</summary>
+/// <param name="BytesUsed">Bytes occupied by retained rows.</param>
+/// <param name="BytesMax">The limit set by <c>Ledger:Sqlite:FileBytesMax</c>.</param>
 public readonly record struct LedgerRoom(long BytesUsed, long BytesMax);

@@ -4,14 +4,14 @@ using Millrace.Core.Usage;
 
 namespace Millrace.Ledger.Sqlite;
 
-/// <summary>Composition of the embedded ledger.</summary>
+/// <summary>Registers the embedded SQLite usage ledger.</summary>
 public static class SqliteLedgerServices
 {
     /// <summary>
-    /// Adds an <see cref="IUsageLedger"/> and its <see cref="IUsageRows"/> that open with the host; also
-    /// <see cref="TimeProvider"/> unless it is there, and <see cref="LedgerHealth"/>. Options come from the section
-    /// <c>Ledger:Sqlite</c>. Call it before adding what uses it: hosted services start in that order, and stop in the
-    /// other.
+    /// Registers <see cref="IUsageLedger"/> and <see cref="IUsageRows"/> backed by SQLite, <see cref="LedgerHealth"/>,
+    /// and a default <see cref="TimeProvider"/>. Binds the <c>Ledger:Sqlite</c> configuration section. Call this method
+    /// before registering services that use the ledger, because hosted services start in registration order and stop in
+    /// reverse order.
     /// </summary>
     public static IServiceCollection AddSqliteLedger(this IServiceCollection services)
     {

@@ -2,20 +2,17 @@ using Millrace.Core.Usage;
 
 namespace Millrace.Metering.Journal;
 
-/// <summary>Records that wait in memory while the disk fails, up to a bound. Safe for any number of threads.</summary>
-/// <param name="max">The bound.</param>
+/// <summary>A bounded in-memory queue for usage records while the disk is failing. Thread-safe.</summary>
 internal sealed class BufferedRecords(int max)
 {
     private readonly Lock _lock = new();
     private readonly Queue<UsageRecord> _records = [];
     private volatile int _count;
 
-    /// <summary>How many wait.</summary>
     public int Count => _count;
 
-    /// <summary>Keeps a record, if the disk still fails.</summary>
-    /// <param name="record">What happened.</param>
-    /// <param name="isNeeded">Whether the disk fails; asked at one moment with the keeping.</param>
+    /// <summary>Buffers a record if the disk is still failing.</summary>
+    /// <param name="isNeeded">Returns whether the disk is failing. Evaluated under the buffer's lock.</param>
     public BufferOutcome Add(UsageRecord record, Func<bool> isNeeded)
     {
         lock (_lock)
@@ -28,13 +25,13 @@ internal sealed class BufferedRecords(int max)
         }
     }
 
-    /// <summary>The one that waits longest; null when none does.</summary>
+    /// <summary>Returns the oldest record, or null if the buffer is empty.</summary>
     public UsageRecord? Peek()
     {
         lock (_lock) return _records.TryPeek(out var first) ? first : null;
     }
 
-    /// <summary>The one that waits longest is written.</summary>
+    /// <summary>Removes the oldest record. Call this method after the record has been written to the journal.</summary>
     public void Remove()
     {
         lock (_lock)
@@ -44,7 +41,7 @@ internal sealed class BufferedRecords(int max)
         }
     }
 
-    /// <summary>Does something at a moment at which none waits; false when some do.</summary>
+    /// <summary>Runs an action under the lock if the buffer is empty. Returns whether the action ran.</summary>
     public bool IfEmpty(Action act)
     {
         lock (_lock)
@@ -56,15 +53,15 @@ internal sealed class BufferedRecords(int max)
     }
 }
 
-/// <summary>What became of a record that was to wait.</summary>
+/// <summary>The result of an attempt to buffer a record.</summary>
 internal enum BufferOutcome
 {
-    /// <summary>It waits.</summary>
+    /// <summary>The record was buffered.</summary>
     Held,
 
-    /// <summary>There is no room for it.</summary>
+    /// <summary>The buffer is full.</summary>
     Full,
 
-    /// <summary>The disk takes records again.</summary>
+    /// <summary>The disk has recovered, so the record should be written to the journal instead.</summary>
     Over,
 }

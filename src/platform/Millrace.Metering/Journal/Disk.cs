@@ -4,55 +4,52 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Millrace.Metering.Journal;
 
-/// <summary>What the journal asks of the disk, and .NET does not offer.</summary>
+/// <summary>File system operations that the journal needs and .NET does not provide.</summary>
 internal static partial class Disk
 {
     private const int Synchronously = 4;
 
-    /// <summary>Puts a file's bytes and length on the disk.</summary>
-    /// <exception cref="IOException">It cannot.</exception>
+    /// <summary>Flushes a file's data and length to disk (<c>fdatasync</c>).</summary>
+    /// <exception cref="IOException">The flush failed.</exception>
     public static void Flush(SafeFileHandle file)
     {
-        if (FlushBytes(file) != 0) throw Failure("flush");
+        if (FlushBytes(file) != 0) throw Failure("flush the file to disk");
     }
 
-    /// <summary>Puts a part of a file that is written through memory on the disk.</summary>
-    /// <param name="start">At a page's beginning.</param>
-    /// <param name="length">Bytes.</param>
-    /// <exception cref="IOException">It cannot.</exception>
+    /// <summary>Flushes a range of a memory-mapped file to disk (<c>msync</c>).</summary>
+    /// <param name="start">The start address, which must be page-aligned.</param>
+    /// <exception cref="IOException">The flush failed.</exception>
     public static unsafe void FlushMemory(byte* start, int length)
     {
-        if (FlushMapped(start, (nuint)length, Synchronously) != 0) throw Failure("flush");
+        if (FlushMapped(start, (nuint)length, Synchronously) != 0) throw Failure("flush the file to disk");
     }
 
     /// <summary>
-    /// Copies into a file that is written through memory. Its page may wait for the disk for as long as that likes: in
-    /// foreign code, which the garbage collector does not wait for.
+    /// Copies bytes into a memory-mapped file. A page fault can block indefinitely on a hung disk, so the copy runs in
+    /// native code, where it does not block garbage collection.
     /// </summary>
     public static unsafe void Copy(ReadOnlySpan<byte> from, byte* to)
     {
         fixed (byte* bytes = from) CopyBytes(to, bytes, (nuint)from.Length);
     }
 
-    /// <summary>Makes a file as long as this, and takes the room for it.</summary>
-    /// <exception cref="IOException">There is no room.</exception>
+    /// <summary>Preallocates disk space and extends the file to the specified length (<c>fallocate</c>).</summary>
+    /// <exception cref="IOException">The space could not be allocated.</exception>
     public static void Reserve(SafeFileHandle file, long bytes)
     {
-        if (Allocate(file, 0, 0, bytes) != 0) throw Failure("have room");
+        if (Allocate(file, 0, 0, bytes) != 0) throw Failure("allocate disk space");
     }
 
-    /// <summary>Puts the names in a folder on the disk.</summary>
-    /// <exception cref="IOException">It cannot.</exception>
+    /// <summary>Flushes a directory's entries to disk.</summary>
+    /// <exception cref="IOException">The flush failed.</exception>
     public static void FlushNames(string folder)
     {
         using var handle = Open(folder, 0);
-        if (handle.IsInvalid || FlushAll(handle) != 0) throw Failure($"flush the folder '{folder}'");
+        if (handle.IsInvalid || FlushAll(handle) != 0) throw Failure($"flush the directory '{folder}'");
     }
 
-    /// <summary>
-    /// Replaces a small file: whole and on the disk when this returns, the old or the new at any time.
-    /// </summary>
-    /// <exception cref="IOException">It cannot; the old one stands.</exception>
+    /// <summary>Replaces a small file atomically. The new content is durable when this method returns.</summary>
+    /// <exception cref="IOException">The write failed. The file is never left partially written.</exception>
     public static void Replace(string path, ReadOnlySpan<byte> bytes)
     {
         var made = path + ".new";
@@ -68,7 +65,7 @@ internal static partial class Disk
     private static IOException Failure(string act)
     {
         var reason = new Win32Exception(Marshal.GetLastPInvokeError());
-        return new IOException($"The disk does not {act}: {reason.Message}", reason);
+        return new IOException($"Failed to {act}: {reason.Message}", reason);
     }
 
     [LibraryImport("libc", EntryPoint = "msync", SetLastError = true)]

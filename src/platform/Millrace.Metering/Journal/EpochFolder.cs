@@ -5,8 +5,8 @@ using System.Text.Json.Serialization;
 namespace Millrace.Metering.Journal;
 
 /// <summary>
-/// The folder of one epoch: who and when, the files of its journal, and how far it has been shipped. What reads is safe
-/// beside what writes.
+/// The directory of one epoch, which contains the epoch's identity, journal files and shipping progress. Reading is
+/// safe while another thread writes.
 /// </summary>
 internal sealed class EpochFolder
 {
@@ -14,14 +14,14 @@ internal sealed class EpochFolder
 
     private EpochFolder(string path, EpochName name) => (Path, Name) = (path, name);
 
-    /// <summary>Where it is.</summary>
+    /// <summary>The path of the directory.</summary>
     public string Path { get; }
 
-    /// <summary>Whose and of when it is.</summary>
+    /// <summary>The epoch's recorder, number and start time.</summary>
     public EpochName Name { get; }
 
-    /// <summary>Makes an epoch's folder; on the disk when this returns.</summary>
-    /// <exception cref="IOException">The disk cannot.</exception>
+    /// <summary>Creates an epoch directory. The directory is durable when this method returns.</summary>
+    /// <exception cref="IOException">A disk operation failed.</exception>
     public static EpochFolder Create(string parent, EpochName name)
     {
         var path = System.IO.Path.Combine(parent, name.Epoch.ToString(CultureInfo.InvariantCulture));
@@ -33,10 +33,13 @@ internal sealed class EpochFolder
     }
 
     /// <summary>
-    /// Every epoch of a folder, the oldest first; what was not made whole holds nothing and is removed.
+    /// Lists the epochs in a directory, oldest first. Deletes incompletely created epoch directories that contain no
+    /// journal files.
     /// </summary>
-    /// <exception cref="IOException">The disk cannot.</exception>
-    /// <exception cref="InvalidDataException">An epoch has records, but its name cannot be read.</exception>
+    /// <exception cref="IOException">A disk operation failed.</exception>
+    /// <exception cref="InvalidDataException">
+    /// An epoch has journal files, but its <c>epoch.json</c> is missing or invalid.
+    /// </exception>
     public static IReadOnlyList<EpochFolder> All(string parent)
     {
         var found = new List<EpochFolder>();
@@ -50,7 +53,7 @@ internal sealed class EpochFolder
         return [.. found.OrderBy(epoch => epoch.Name.Epoch)];
     }
 
-    /// <summary>Numbers of its files, ascending.</summary>
+    /// <summary>Returns the numbers of the journal files in ascending order.</summary>
     public IReadOnlyList<int> Files() =>
     [
         .. Directory.EnumerateFiles(Path, "*" + JournalFile.Ending)
@@ -59,17 +62,17 @@ internal sealed class EpochFolder
             .Order(),
     ];
 
-    /// <summary>Sequence of a file's first record; null when it has no head.</summary>
+    /// <summary>
+    /// Returns the sequence number of a file's first record, or null if the file has no valid header.
+    /// </summary>
     public long? FirstOf(int number)
     {
         using var scan = JournalScan.Open(Path, number, Name.Epoch);
         return scan?.Place.Sequence + 1;
     }
 
-    /// <summary>
-    /// Finds the end of an epoch that nobody writes any more, and cuts off what is not a whole record behind it.
-    /// </summary>
-    /// <returns>Sequence of its last record, 0 for none; and how many bytes were cut off.</returns>
+    /// <summary>Finds the last complete record of an inactive epoch and truncates any data after that record.</summary>
+    /// <returns>The last sequence number (0 if there are no records) and the number of bytes truncated.</returns>
     public (long Last, long BytesCut) Recover()
     {
         var cut = 0L;
@@ -90,8 +93,11 @@ internal sealed class EpochFolder
         return (0, cut);
     }
 
-    /// <summary>Removes files all of whose records are before a sequence; the last file stays.</summary>
-    /// <returns>Whether any went.</returns>
+    /// <summary>
+    /// Deletes the files that contain only records up to the specified sequence number. The last file is always
+    /// retained.
+    /// </summary>
+    /// <returns>True if any file was deleted.</returns>
     public bool RemoveThrough(long sequence)
     {
         var files = Files();
@@ -120,7 +126,7 @@ internal sealed class EpochFolder
         return behind;
     }
 
-    // Bytes behind a place that are more than the zeros of a file which was not finished.
+    // Counts the bytes after an offset, excluding the trailing zeros of a preallocated file.
     private long BehindIn(int number, long offset)
     {
         using var file = File.OpenRead(JournalFile.PathOf(Path, number));
@@ -153,16 +159,15 @@ internal sealed class EpochFolder
     }
 
     private static InvalidDataException Unreadable(string path) => new(
-        $"'{path}' has usage records, but its {NameFile} cannot be read: restore that file, or move the folder away.");
+        $"'{path}' contains usage records, but its {NameFile} cannot be read. Restore that file, or move the "
+        + "directory elsewhere.");
 }
 
-/// <summary>Whose epoch it is, and of when.</summary>
-/// <param name="Recorder">Who.</param>
-/// <param name="Epoch">Its boot.</param>
-/// <param name="BeganAt">When, by its clock.</param>
+/// <summary>The identity of an epoch, as stored in <c>epoch.json</c>.</summary>
+/// <param name="Epoch">The epoch number, derived from the startup time in Unix milliseconds.</param>
+/// <param name="BeganAt">When the epoch started, according to the recorder's clock.</param>
 internal sealed record EpochName(string Recorder, long Epoch, DateTimeOffset BeganAt);
 
-/// <summary>Source-generated reading and writing.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(EpochName))]
 internal sealed partial class EpochJson : JsonSerializerContext;

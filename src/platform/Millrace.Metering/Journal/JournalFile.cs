@@ -6,26 +6,27 @@ using Microsoft.Win32.SafeHandles;
 namespace Millrace.Metering.Journal;
 
 /// <summary>
-/// A file of the journal that is written: a head with epoch and first sequence, then frames, then zeros to its full
-/// length. Its room is taken when it is made and it is written through shared memory, so that a record is in the
-/// operating system's hands without a call that the disk could delay: write(2) waits for whatever the file system
-/// commits. One thread writes at a time; another flushes.
+/// A journal file that is open for writing. The file contains a header with the epoch and first sequence number,
+/// followed by frames and zero padding. The file is preallocated and memory-mapped, so a record reaches the operating
+/// system without write(2), which can block on file system commits. One thread writes at a time while another flushes.
 /// </summary>
 internal sealed unsafe class JournalFile : IDisposable
 {
-    /// <summary>How files are called: a number and this.</summary>
+    /// <summary>The file name extension. The base name is the file number.</summary>
     public const string Ending = ".journal";
 
-    /// <summary>Bytes before the first frame.</summary>
+    /// <summary>Size of the file header, in bytes.</summary>
     public const int HeadBytes = 28;
 
     /// <summary>
-    /// Bytes of a page. What was flushed is never written again in this page: the write would wait for the disk. Frames
-    /// go on in the next, and zeros are between.
+    /// The page size. A page that is being flushed is not written to again, because the write would block on the disk.
+    /// Writing continues on the next page, leaving zeros in between.
     /// </summary>
     public const int PageBytes = 4096;
 
-    /// <summary>Bytes ahead of the writer that are made ready, so that the writer finds no page to wait for.</summary>
+    /// <summary>
+    /// Number of bytes ahead of the writer that are prefaulted, so that the writer does not block on a page fault.
+    /// </summary>
     private const int ReadyBytes = 1024 * 1024;
 
     private static readonly byte[] Magic = "MRUSAGE1"u8.ToArray();
@@ -49,17 +50,22 @@ internal sealed unsafe class JournalFile : IDisposable
         MakeReady();
     }
 
-    /// <summary>Its place among the epoch's files, from 1.</summary>
+    /// <summary>The file's number within the epoch, starting at 1.</summary>
     public int Number { get; }
 
-    /// <summary>Bytes that are written.</summary>
+    /// <summary>Number of bytes written.</summary>
     public int Bytes => Volatile.Read(ref _used);
 
-    /// <summary>Bytes that can still be written, at least one frame's in the page where it would begin.</summary>
+    /// <summary>
+    /// Number of bytes remaining, measured from the next position at which a maximum-size frame fits in a page.
+    /// </summary>
     public int Room => _length - Fitting(Bytes, JournalFrame.BytesMax);
 
-    /// <summary>Makes a file without a head; its name and its room are on the disk when this returns.</summary>
-    /// <exception cref="IOException">The disk cannot; there is no such file.</exception>
+    /// <summary>
+    /// Creates and preallocates a file without writing its header. The directory entry and allocation are durable when
+    /// this method returns.
+    /// </summary>
+    /// <exception cref="IOException">The file could not be created. No partial file remains.</exception>
     public static JournalFile Create(string folder, int number, int bytes)
     {
         var path = PathOf(folder, number);
@@ -81,12 +87,14 @@ internal sealed unsafe class JournalFile : IDisposable
         }
     }
 
-    /// <summary>A file's path.</summary>
+    /// <summary>Returns the path of a journal file.</summary>
     public static string PathOf(string folder, int number) =>
         Path.Combine(folder, number.ToString("D8", CultureInfo.InvariantCulture) + Ending);
 
-    /// <summary>Reads a head; null when it is none of this epoch.</summary>
-    /// <returns>Sequence of the first frame.</returns>
+    /// <summary>Parses a file header.</summary>
+    /// <returns>
+    /// The sequence number of the first frame, or null if the header is invalid or belongs to another epoch.
+    /// </returns>
     public static long? ReadHead(ReadOnlySpan<byte> head, long epoch)
     {
         if (head.Length < HeadBytes || !head.StartsWith(Magic)) return null;
@@ -97,10 +105,10 @@ internal sealed unsafe class JournalFile : IDisposable
         return isSound ? first : null;
     }
 
-    /// <summary>Where frames may go on behind a place: the next page.</summary>
+    /// <summary>Rounds an offset up to a page boundary.</summary>
     public static long PageAfter(long offset) => (offset + PageBytes - 1) / PageBytes * PageBytes;
 
-    /// <summary>Writes the head.</summary>
+    /// <summary>Writes the file header.</summary>
     public void Begin(long epoch, long first)
     {
         Span<byte> head = stackalloc byte[HeadBytes];
@@ -111,7 +119,7 @@ internal sealed unsafe class JournalFile : IDisposable
         Append(head);
     }
 
-    /// <summary>Writes a frame for which there is room.</summary>
+    /// <summary>Appends a frame. The caller must ensure that the file has enough space.</summary>
     public void Append(ReadOnlySpan<byte> frame)
     {
         var at = Fitting(_used, frame.Length);
@@ -120,18 +128,18 @@ internal sealed unsafe class JournalFile : IDisposable
         Volatile.Write(ref _used, at + frame.Length);
     }
 
-    /// <summary>The writer goes on in the next page, if there is one; what is before can then be flushed.</summary>
+    /// <summary>Moves the write position to the next page boundary so that the preceding data can be flushed.</summary>
     public void LeavePage() => Volatile.Write(ref _used, (int)Math.Min(PageAfter(_used), _length));
 
-    /// <summary>Puts on the disk what was written when the page was left.</summary>
-    /// <exception cref="IOException">The disk cannot; what is not there is tried again.</exception>
+    /// <summary>Flushes the data up to the specified offset. Call <see cref="LeavePage"/> first.</summary>
+    /// <exception cref="IOException">The flush failed. The next call retries the same range.</exception>
     public void Flush(int through)
     {
         if (through <= _flushed) return;
         var first = _flushed / PageBytes * PageBytes;
         try
         {
-            // After a flush that failed the system takes the pages for written.
+            // The operating system marks pages as clean even if their flush failed, so make them dirty again.
             if (_isDirtyAgain) Touch(first, through);
             Disk.FlushMemory(_bytes + first, through - first);
         }
@@ -144,8 +152,8 @@ internal sealed unsafe class JournalFile : IDisposable
         MakeReady();
     }
 
-    /// <summary>Nothing is written any more: flushes it and gives back the room that is not used.</summary>
-    /// <exception cref="IOException">The disk cannot.</exception>
+    /// <summary>Flushes the file, releases the unused preallocated space, and closes the file.</summary>
+    /// <exception cref="IOException">A disk operation failed.</exception>
     public void Finish()
     {
         Flush(Bytes);
@@ -166,19 +174,19 @@ internal sealed unsafe class JournalFile : IDisposable
     private void MakeReady()
     {
         var ready = (int)Math.Min(PageAfter((long)Bytes + ReadyBytes), _length);
-        // The first page of these may be written meanwhile, and was made ready before.
+        // Skip the current page, which is already prefaulted and may be receiving writes.
         Touch(Math.Max(_ready, (int)PageAfter(Bytes)), ready);
         _ready = Math.Max(_ready, ready);
     }
 
-    // A page that was never written, or not since it was flushed, needs a fault, which may wait for the disk. Its last
-    // byte is nobody's, so this races with no writer.
+    // The first write to a new or flushed page causes a page fault, which can block on the disk. Frames never use the
+    // last byte of a page, so writing that byte does not race with the writer.
     private void Touch(int from, int until)
     {
         for (var at = from; at < until; at += PageBytes) Disk.Copy([0], _bytes + at + PageBytes - 1);
     }
 
-    // A frame lies in one page, and not in its last byte.
+    // A frame must fit within one page and must not use the page's last byte.
     private static int Fitting(int at, int length) =>
         at % PageBytes + length < PageBytes ? at : (int)PageAfter(at);
 }

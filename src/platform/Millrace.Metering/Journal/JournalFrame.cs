@@ -8,30 +8,30 @@ using Millrace.Imaging.Formats;
 namespace Millrace.Metering.Journal;
 
 /// <summary>
-/// A record as it stands in the journal: checksum, length, payload, little-endian. The checksum (CRC-32C) is also over
-/// epoch and sequence, which do not stand there, so that no record is taken for another. Pure.
+/// Encodes usage records as journal frames: checksum, length and payload, in little-endian order. The CRC-32C checksum
+/// also covers the epoch and sequence number, which are not stored in the frame, so a frame is valid only at its
+/// original position.
 /// </summary>
 internal static class JournalFrame
 {
-    /// <summary>Longest tenant, in bytes of UTF-8.</summary>
+    /// <summary>Maximum length of a tenant ID, in UTF-8 bytes.</summary>
     public const int TenantBytesMax = 400;
 
-    /// <summary>Checksum and length.</summary>
+    /// <summary>Size of the frame header (checksum and length), in bytes.</summary>
     public const int HeadBytes = 6;
 
-    /// <summary>Longest frame: its numbers are at most 10 bytes each.</summary>
+    /// <summary>Maximum size of a frame. Each variable-length integer takes at most 10 bytes.</summary>
     public const int BytesMax = HeadBytes + FixedBytes + (9 * 10) + TenantBytesMax;
 
     private const int FixedBytes = 37;
     private const byte None = 0xff;
 
-    /// <summary>Writes a frame.</summary>
-    /// <param name="frame">At least <see cref="BytesMax"/> long.</param>
-    /// <param name="epoch">Where it will stand.</param>
-    /// <param name="sequence">Where it will stand.</param>
-    /// <param name="record">Its own time is kept too, as the distance from the other.</param>
-    /// <param name="at">Its time within the epoch, Unix milliseconds.</param>
-    /// <returns>Its bytes.</returns>
+    /// <summary>Encodes a record as a frame and returns the frame's length.</summary>
+    /// <param name="frame">The destination buffer, at least <see cref="BytesMax"/> bytes long.</param>
+    /// <param name="at">
+    /// The adjusted timestamp, in Unix milliseconds. The frame also stores the difference from the record's own
+    /// timestamp.
+    /// </param>
     public static int Write(Span<byte> frame, long epoch, long sequence, UsageRecord record, long at)
     {
         var payload = frame[HeadBytes..];
@@ -49,12 +49,9 @@ internal static class JournalFrame
         return HeadBytes + length;
     }
 
-    /// <summary>Finds the first frame in some bytes.</summary>
-    /// <param name="bytes">From the frame's first byte; may end within it.</param>
-    /// <param name="epoch">Where it stands.</param>
-    /// <param name="sequence">Where it stands.</param>
-    /// <param name="payload">Of a whole and sound frame.</param>
-    /// <returns>False when there is none: the bytes end early, or are something else.</returns>
+    /// <summary>Validates the frame at the start of a buffer and returns its payload.</summary>
+    /// <param name="sequence">The expected sequence number, which is part of the checksum.</param>
+    /// <returns>False if the frame is truncated or invalid.</returns>
     public static bool TryFind(ReadOnlySpan<byte> bytes, long epoch, long sequence, out ReadOnlySpan<byte> payload)
     {
         payload = default;
@@ -65,7 +62,7 @@ internal static class JournalFrame
         return BinaryPrimitives.ReadUInt32LittleEndian(bytes) == Check(epoch, sequence, payload);
     }
 
-    /// <summary>Reads a sound frame's payload.</summary>
+    /// <summary>Decodes the payload of a validated frame.</summary>
     public static JournalEntry Read(long sequence, ReadOnlySpan<byte> payload)
     {
         var at = BinaryPrimitives.ReadInt64LittleEndian(payload);
@@ -91,7 +88,7 @@ internal static class JournalFrame
         return new(sequence, record, BinaryPrimitives.ReadInt64LittleEndian(payload[8..]));
     }
 
-    /// <summary>CRC-32C.</summary>
+    /// <summary>Computes the CRC-32C checksum of the epoch, sequence number and bytes.</summary>
     public static uint Check(long epoch, long sequence, ReadOnlySpan<byte> bytes)
     {
         var check = BitOperations.Crc32C(BitOperations.Crc32C(uint.MaxValue, (ulong)epoch), (ulong)sequence);
@@ -117,7 +114,7 @@ internal static class JournalFrame
         length += WriteNumber(bytes[length..], tenantBytes);
         length += Encoding.UTF8.GetBytes(record.Tenant, bytes[length..]);
 
-        // Last, and only where there is something to tell: earlier builds read a record up to its tenant.
+        // The optional counts come last for compatibility, because older versions stop reading after the tenant.
         if (record.Counts is not { } counts) return length;
         length += WriteNumber(bytes[length..], counts.Avif);
         return length + WriteNumber(bytes[length..], counts.Animation);
@@ -161,8 +158,8 @@ internal static class JournalFrame
     private static ImageFormat? FormatOf(byte number) => number == None ? null : (ImageFormat)number;
 }
 
-/// <summary>A record as it was read from the journal.</summary>
-/// <param name="Sequence">Within its epoch.</param>
-/// <param name="Record">With its time within the epoch.</param>
-/// <param name="ShiftMilliseconds">How far that is after what the clock said.</param>
+/// <summary>A usage record read from the journal.</summary>
+/// <param name="Sequence">The record's sequence number within its epoch.</param>
+/// <param name="Record">The record, with its adjusted timestamp.</param>
+/// <param name="ShiftMilliseconds">How much later the adjusted timestamp is than the clock reading.</param>
 internal readonly record struct JournalEntry(long Sequence, UsageRecord Record, long ShiftMilliseconds);

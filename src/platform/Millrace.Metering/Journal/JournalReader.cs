@@ -1,20 +1,19 @@
 namespace Millrace.Metering.Journal;
 
 /// <summary>
-/// Reads an epoch's records in their order, going on where it stood. What cannot be read is skipped and told: its
-/// sequences are missing then, and nobody bills by guess. Not safe for several threads.
+/// Reads an epoch's records in order, resuming from the previous position. Unreadable records are skipped and reported
+/// as lost; their usage is never estimated. Not thread-safe.
 /// </summary>
-/// <param name="epoch">What to read.</param>
-/// <param name="lost">Is told the first and last sequence of what is missing.</param>
+/// <param name="lost">Invoked with the first and last sequence number of each missing range.</param>
 internal sealed class JournalReader(EpochFolder epoch, Action<long, long> lost)
 {
     private JournalPlace? _place;
 
-    /// <summary>Takes each record of a range.</summary>
-    /// <param name="first">First sequence.</param>
-    /// <param name="last">Last sequence; written before this is called.</param>
-    /// <param name="take">Gets each, with its payload as it stands in the journal, valid during the call.</param>
-    /// <exception cref="IOException">The disk cannot read it.</exception>
+    /// <summary>
+    /// Reads the records in an inclusive range of sequence numbers. The records must already have been written.
+    /// </summary>
+    /// <param name="take">Invoked for each record. The payload is valid only during the call.</param>
+    /// <exception cref="IOException">A journal file could not be read.</exception>
     public void Read(long first, long last, Take take)
     {
         var expected = first;
@@ -37,7 +36,8 @@ internal sealed class JournalReader(EpochFolder epoch, Action<long, long> lost)
 
     private JournalScan Open(JournalPlace place) => JournalScan.OpenAt(epoch.Path, place, epoch.Name.Epoch);
 
-    // Where it stood, then the files behind that; or the last file that begins before the range, and those behind.
+    // Start at the previous position if possible, or else at the last file that begins at or before the range. Then
+    // continue with all later files.
     private List<JournalPlace> Starts(long first)
     {
         var files = epoch.Files();
@@ -56,6 +56,6 @@ internal sealed class JournalReader(EpochFolder epoch, Action<long, long> lost)
         return starts;
     }
 
-    /// <summary>Gets a record.</summary>
+    /// <summary>Receives the sequence number and encoded payload of a record.</summary>
     public delegate void Take(long sequence, ReadOnlySpan<byte> payload);
 }

@@ -2,7 +2,9 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Millrace.Metering.Journal;
 
-/// <summary>Reads a file of the journal from a place on, frame by frame, until one is not whole or not sound.</summary>
+/// <summary>
+/// Reads the frames of one journal file sequentially, stopping at the first truncated or invalid frame.
+/// </summary>
 internal sealed class JournalScan : IDisposable
 {
     private const int BufferBytes = 128 * 1024;
@@ -17,14 +19,14 @@ internal sealed class JournalScan : IDisposable
     private JournalScan(SafeFileHandle handle, long epoch, JournalPlace place) =>
         (_handle, _epoch, Place) = (handle, epoch, place);
 
-    /// <summary>Behind the last frame that was read.</summary>
+    /// <summary>The position after the last frame that was read.</summary>
     public JournalPlace Place { get; private set; }
 
-    /// <summary>The last frame's payload; valid until the next call.</summary>
+    /// <summary>The payload of the last frame. Valid until the next call to <see cref="Next"/>.</summary>
     public ReadOnlySpan<byte> Payload => _buffer.AsSpan(_start - _length, _length);
 
-    /// <summary>Opens a file at its first frame; null when it has no head.</summary>
-    /// <exception cref="IOException">The disk cannot read it.</exception>
+    /// <summary>Opens a file at its first frame. Returns null if the file has no valid header.</summary>
+    /// <exception cref="IOException">The file could not be read.</exception>
     public static JournalScan? Open(string folder, int number, long epoch)
     {
         var handle = OpenFile(folder, number);
@@ -36,13 +38,13 @@ internal sealed class JournalScan : IDisposable
         return null;
     }
 
-    /// <summary>Opens a file where an earlier scan of it stood.</summary>
-    /// <exception cref="IOException">The disk cannot read it.</exception>
+    /// <summary>Opens a file at a position saved from an earlier scan.</summary>
+    /// <exception cref="IOException">The file could not be read.</exception>
     public static JournalScan OpenAt(string folder, JournalPlace place, long epoch) =>
         new(OpenFile(folder, place.Number), epoch, place);
 
-    /// <summary>Reads a frame; false at the end of what is whole and sound.</summary>
-    /// <exception cref="IOException">The disk cannot read it.</exception>
+    /// <summary>Advances to the next frame. Returns false if there are no more valid frames.</summary>
+    /// <exception cref="IOException">The file could not be read.</exception>
     public bool Next()
     {
         if (_end - _start < JournalFile.PageBytes + JournalFrame.BytesMax) Fill();
@@ -88,14 +90,14 @@ internal sealed class JournalScan : IDisposable
             _end += read;
         }
 
-        // Behind the file's end are zeros, as there are in a file that was not finished.
+        // Pad with zeros after the end of the file, so that finished and preallocated files are read the same way.
         _buffer.AsSpan(_end).Clear();
         _end = _buffer.Length;
     }
 }
 
-/// <summary>A place in the journal.</summary>
-/// <param name="Number">Of the file.</param>
-/// <param name="Offset">In it.</param>
-/// <param name="Sequence">Of the record before it.</param>
+/// <summary>A position in the journal.</summary>
+/// <param name="Number">The file number.</param>
+/// <param name="Offset">The byte offset within the file.</param>
+/// <param name="Sequence">Sequence number of the record before this position.</param>
 internal readonly record struct JournalPlace(int Number, long Offset, long Sequence);

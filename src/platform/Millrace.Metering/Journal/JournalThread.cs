@@ -1,12 +1,12 @@
 namespace Millrace.Metering.Journal;
 
 /// <summary>
-/// The thread that flushes a journal, begins its files, and writes what waited in memory: all that may take as long as
-/// the disk likes.
+/// The background thread for journal operations that can block on the disk: flushing, creating files, and writing
+/// buffered records.
 /// </summary>
 internal sealed class JournalThread : IDisposable
 {
-    /// <summary>How long its last round may take.</summary>
+    /// <summary>How long shutdown waits for the final iteration.</summary>
     private static readonly TimeSpan LastRound = TimeSpan.FromSeconds(5);
 
     private readonly UsageJournal _journal;
@@ -14,7 +14,7 @@ internal sealed class JournalThread : IDisposable
     private readonly Thread _thread;
     private volatile bool _ends;
 
-    /// <summary>Starts it.</summary>
+    /// <summary>Starts the thread.</summary>
     public JournalThread(UsageJournal journal, TimeSpan interval, TimeProvider time)
     {
         _journal = journal;
@@ -23,7 +23,9 @@ internal sealed class JournalThread : IDisposable
         _thread.Start();
     }
 
-    /// <summary>One round; what the disk does not do is told, and done in the next.</summary>
+    /// <summary>
+    /// Runs one iteration. Failed disk operations are reported and then retried in the next iteration.
+    /// </summary>
     public static void Turn(UsageJournal journal)
     {
         var isWell = Try(journal, "make room", journal.Prepare);
@@ -32,8 +34,8 @@ internal sealed class JournalThread : IDisposable
         journal.Unload();
     }
 
-    /// <summary>Ends it after a last round.</summary>
-    /// <returns>False when it has not ended within 5 s: the disk hangs.</returns>
+    /// <summary>Stops the thread after a final iteration.</summary>
+    /// <returns>False if the thread did not stop within 5 seconds, which indicates a hung disk.</returns>
     public bool End()
     {
         if (!_ends)

@@ -6,18 +6,20 @@ using Millrace.Core.Usage;
 namespace Millrace.Metering.Journal;
 
 /// <summary>
-/// The journal of this boot. A record is copied into shared memory of a file, under a lock that nothing slower is done
-/// under; flushing and making files is the affair of a thread of its own (<see cref="JournalThread"/>). While the disk
-/// makes no room, or hangs under the memory itself, records wait in memory of this process.
+/// The usage journal of the current epoch. Records are copied into a memory-mapped file under a short lock. A separate
+/// thread (<see cref="JournalThread"/>) flushes and creates the files. While the disk is full or hung, records are
+/// buffered in process memory.
 /// </summary>
 public sealed partial class UsageJournal : IUsageRecorder, IDisposable
 {
-    /// <summary>How long a caller waits for the next file when this one is full before it was expected to be.</summary>
+    /// <summary>
+    /// How long a caller waits for the next journal file if the current file fills up before the next one is ready.
+    /// </summary>
     private static readonly TimeSpan RoomTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// How long a caller waits for another's copy: it takes a microsecond, but a page that the system has to make
-    /// writable again waits for the file system, and so for a disk that hangs.
+    /// How long a caller waits for the write lock. A copy normally takes a microsecond, but a page fault can block the
+    /// lock holder on a hung disk.
     /// </summary>
     private static readonly TimeSpan GateTimeout = TimeSpan.FromSeconds(1);
 
@@ -58,39 +60,41 @@ public sealed partial class UsageJournal : IUsageRecorder, IDisposable
     {
         get
         {
-            if (_closed) return "Usage is not recorded any more: this process stops.";
+            if (_closed) return "Usage recording has stopped because the process is shutting down.";
             if (!_known.Task.IsCompleted)
-                return "No store knows of this boot yet: usage lost with this disk would be missed by nobody.";
-            if (_held.Count * 2 > _options.HeldMax) return $"Usage cannot be written down: {_trouble}";
-            if (IsFlushLate()) return "The disk does not take usage records; see to it, or to Metering:Folder.";
+                return "Waiting to register with the usage ledger or object store before usage can be recorded.";
+            if (_held.Count * 2 > _options.HeldMax) return $"Usage cannot be recorded: {_trouble}";
+            if (IsFlushLate()) return "Flushing the usage journal is overdue. Check the disk of Metering:Folder.";
             return Bytes > _options.JournalBytesMax
-                ? "The usage journal is full (Metering:JournalBytesMax): the object store has been away for too long."
+                ? "The usage journal is full (Metering:JournalBytesMax). Check that the object store is reachable."
                 : null;
         }
     }
 
-    /// <summary>Null while all is well; otherwise what the disk does not do.</summary>
+    /// <summary>A description of the current disk failure, or null if the disk is healthy.</summary>
     public string? Trouble => _trouble;
 
-    /// <summary>Records of this boot so far.</summary>
+    /// <summary>Number of records written in the current epoch.</summary>
     public long Written => Volatile.Read(ref _written);
 
-    /// <summary>Records that are on the disk.</summary>
+    /// <summary>Number of records flushed to disk.</summary>
     public long Flushed => Volatile.Read(ref _flushed);
 
-    /// <summary>Records that wait in memory for the disk.</summary>
+    /// <summary>Number of records buffered in memory because the disk is failing.</summary>
     public int Held => _held.Count;
 
     public long Bytes => Volatile.Read(ref _bytesElsewhere) + _file.Bytes;
 
-    /// <summary>Done when a store knows of this boot, so that its records cannot be lost unseen.</summary>
+    /// <summary>
+    /// Completes when the epoch is registered in a store. From then on, a loss of its records can be detected.
+    /// </summary>
     internal Task Known => _known.Task;
 
     internal EpochFolder Epoch { get; }
 
     internal bool IsClosed => _closed;
 
-    /// <summary>Set when the thread is needed before its time.</summary>
+    /// <summary>Signaled to wake the journal thread.</summary>
     internal AutoResetEvent Full { get; } = new(false);
 
     public bool Record(UsageRecord record)
@@ -109,20 +113,22 @@ public sealed partial class UsageJournal : IUsageRecorder, IDisposable
     }
 
     /// <summary>
-    /// How far the journal is, and a time before which none of what comes later is: both at one moment. It is not on
-    /// the disk yet.
+    /// Atomically returns the number of records written and a lower bound for the timestamps of all later records. The
+    /// records may not have been flushed yet.
     /// </summary>
     internal (long Written, DateTimeOffset Reaches) Look()
     {
         lock (_gate)
         {
-            // What waits in memory keeps its time.
+            // Buffered records keep their timestamps, so do not advance the lower bound while any are pending.
             if (_held.Count == 0) _floor = Math.Max(_floor, _time.GetUtcNow().ToUnixTimeMilliseconds());
             return (_written, DateTimeOffset.FromUnixTimeMilliseconds(_floor));
         }
     }
 
-    /// <summary>Writes what waits in memory; ends the trouble when all of it is written.</summary>
+    /// <summary>
+    /// Writes buffered records to the journal, and clears the failure state when the buffer is empty.
+    /// </summary>
     internal void Unload()
     {
         if (_trouble is null && _held.Count == 0) return;
@@ -140,8 +146,8 @@ public sealed partial class UsageJournal : IUsageRecorder, IDisposable
         else if (Volatile.Read(ref _failing) is null) Full.Set();
     }
 
-    /// <summary>Makes the next file, for the writer to find when this one is full.</summary>
-    /// <exception cref="IOException">The disk cannot.</exception>
+    /// <summary>Creates the next journal file in advance, so that it is ready when the current file is full.</summary>
+    /// <exception cref="IOException">The file could not be created.</exception>
     internal void Prepare()
     {
         lock (_flushing)
@@ -152,8 +158,8 @@ public sealed partial class UsageJournal : IUsageRecorder, IDisposable
         }
     }
 
-    /// <summary>Puts on the disk what was written before this is called.</summary>
-    /// <exception cref="IOException">The disk cannot.</exception>
+    /// <summary>Flushes all records that were written before this call.</summary>
+    /// <exception cref="IOException">The flush failed.</exception>
     internal void Flush()
     {
         lock (_flushing)
@@ -181,10 +187,10 @@ public sealed partial class UsageJournal : IUsageRecorder, IDisposable
         }
     }
 
-    /// <summary>A store knows of this boot.</summary>
+    /// <summary>Marks the epoch as registered in a store.</summary>
     internal void Announce() => _known.TrySetResult();
 
-    /// <summary>Something failed; told once until it is repaired.</summary>
+    /// <summary>Records a disk failure. Only the first failure is logged until the disk recovers.</summary>
     internal void Fail(string what, Exception? exception)
     {
         _metrics.Failed(what);
@@ -192,10 +198,10 @@ public sealed partial class UsageJournal : IUsageRecorder, IDisposable
         _prepared.Set();
     }
 
-    /// <summary>A whole round went well.</summary>
+    /// <summary>Clears the failure state after a successful iteration of the journal thread.</summary>
     internal void Succeed() => Volatile.Write(ref _failing, null);
 
-    /// <summary>Counts the bytes of all files again: of this epoch and of those before that are still here.</summary>
+    /// <summary>Recomputes the total size of the journal files, including those of earlier epochs.</summary>
     internal void Recount()
     {
         var before = EpochFolder.All(Path.GetDirectoryName(Epoch.Path)!).Sum(epoch =>
@@ -203,10 +209,12 @@ public sealed partial class UsageJournal : IUsageRecorder, IDisposable
         Volatile.Write(ref _bytesElsewhere, before);
     }
 
-    /// <summary>Takes no further record; what was taken is in the file when this returns.</summary>
+    /// <summary>
+    /// Stops accepting records. Every record that was written is in the file when this method returns.
+    /// </summary>
     internal void Close()
     {
-        // One that hangs was acknowledged to nobody.
+        // Do not wait indefinitely for a hung write. That record has not been acknowledged to its caller.
         var isMine = _gate.TryEnter(GateTimeout);
         _closed = true;
         if (isMine) _gate.Exit();
@@ -226,7 +234,7 @@ public sealed partial class UsageJournal : IUsageRecorder, IDisposable
     {
         if (!_gate.TryEnter(GateTimeout))
         {
-            Break("take a record", "the disk hangs.");
+            Break("take a record", "the disk is not responding.");
             return false;
         }
         try
@@ -243,11 +251,12 @@ public sealed partial class UsageJournal : IUsageRecorder, IDisposable
             _gate.Exit();
         }
         if (AwaitRoom()) return TryWrite(record);
-        Break("make room", "the disk makes no room for it.");
+        Break("make room", "the next journal file could not be created.");
         return false;
     }
 
-    // Nothing is acknowledged from memory because a thread was late, only because the disk fails.
+    // Wait for the journal thread, so that records are buffered in memory only if the disk is failing, and not merely
+    // because the thread was delayed.
     private bool AwaitRoom()
     {
         if (Volatile.Read(ref _failing) is not null) return false;
@@ -255,7 +264,7 @@ public sealed partial class UsageJournal : IUsageRecorder, IDisposable
         return _prepared.Wait(RoomTimeout) && Volatile.Read(ref _failing) is null;
     }
 
-    // Within the gate. The next file was made before; that the thread did not make it is the disk's fault.
+    // Requires _gate. Switches to the preallocated next file if the current file is full.
     private bool HasRoom()
     {
         if (_file.Room >= JournalFrame.BytesMax) return true;
@@ -268,10 +277,10 @@ public sealed partial class UsageJournal : IUsageRecorder, IDisposable
         return true;
     }
 
-    // Within the gate. A job keeps its outcome's time, whoever tells it.
+    // Requires _gate. Durable jobs keep the timestamp of their outcome, so that all recorders write the same record.
     private void Append(UsageRecord record)
     {
-        // Before the copy, which may hang.
+        // Set the timestamp before the copy, because the copy may hang.
         if (_unflushedSince == 0) Volatile.Write(ref _unflushedSince, _time.GetTimestamp());
         var at = record.At.ToUnixTimeMilliseconds();
         if (record.Lane != Lane.Bulk) at = Math.Max(at, _floor);
@@ -296,9 +305,10 @@ public sealed partial class UsageJournal : IUsageRecorder, IDisposable
     }
 
     [LoggerMessage(8000, LogLevel.Critical,
-        "Usage: the disk does not {What}; records wait in memory, and new work will be refused when that is full")]
+        "The usage journal failed to {What}. Records are buffered in memory if necessary, and new work will be "
+        + "rejected if the disk does not recover")]
     private partial void LogFailing(string what, Exception? exception);
 
-    [LoggerMessage(8001, LogLevel.Warning, "Usage: the disk takes records again; {Written} of this boot are written")]
+    [LoggerMessage(8001, LogLevel.Warning, "The usage journal has recovered; {Written} records written since startup")]
     private partial void LogMended(long written);
 }

@@ -6,14 +6,16 @@ using Millrace.Metering.Journal;
 
 namespace Millrace.Metering.Shipping;
 
-/// <summary>Sums records of one epoch into a batch: equal records make an equal batch. No clock, no I/O.</summary>
+/// <summary>
+/// Aggregates records of one epoch into a ledger batch. The same records always produce the same batch.
+/// </summary>
 internal sealed class BatchSums : IDisposable
 {
     private readonly Dictionary<(string Tenant, long Minute, Lane Lane, UsageClass Class), UsageSum> _sums = [];
     private readonly List<UsageRecord> _jobs = [];
     private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
 
-    /// <summary>Adds a record as it stands in the journal.</summary>
+    /// <summary>Adds a record from its journal payload.</summary>
     public void Add(long sequence, ReadOnlySpan<byte> payload)
     {
         Span<byte> number = stackalloc byte[sizeof(long)];
@@ -25,7 +27,7 @@ internal sealed class BatchSums : IDisposable
         else Add(record);
     }
 
-    /// <summary>The batch of what was added.</summary>
+    /// <summary>Builds the batch from the records added so far.</summary>
     public UsageBatch ToBatch(EpochName epoch, ShipCut cut) => new()
     {
         Recorder = epoch.Recorder,

@@ -4,29 +4,25 @@ using Millrace.Metering.Journal;
 
 namespace Millrace.Metering.Shipping;
 
-/// <summary>
-/// An epoch as it is shipped to one store: its journal, read in order, and its progress. Not safe for several threads.
-/// </summary>
+/// <summary>Tracks the shipping of one epoch's journal to one store. Not thread-safe.</summary>
 internal sealed partial class EpochJournal(EpochStorage storage)
 {
-    /// <summary>Whose and of when it is.</summary>
+    /// <summary>The epoch's recorder, number and start time.</summary>
     public EpochName Name => storage.Name;
 
-    /// <summary>How far it is shipped.</summary>
+    /// <summary>The current shipping progress.</summary>
     public ShipProgress Progress { get; private set; } = storage.Found;
 
-    /// <summary>Sequence of the last record, for now or for good.</summary>
+    /// <summary>Sequence number of the last record written so far.</summary>
     public long Last => storage.Last();
 
-    /// <summary>Whether nothing is written to it any more.</summary>
+    /// <summary>Whether the epoch's journal is closed.</summary>
     public bool IsOver => storage.IsOver();
 
-    /// <summary>An epoch of an earlier boot.</summary>
-    /// <param name="folder">Recovered.</param>
-    /// <param name="last">Sequence of its last record.</param>
-    /// <param name="store">Where it is shipped to.</param>
-    /// <param name="metrics">Where losses are counted.</param>
-    /// <param name="logger">Where they are told.</param>
+    /// <summary>Creates an instance for an epoch from an earlier run of the process.</summary>
+    /// <param name="folder">The epoch's directory, which must already have been recovered.</param>
+    /// <param name="last">Sequence number of the epoch's last record.</param>
+    /// <param name="store">Name of the destination store.</param>
     public static EpochJournal Of(
         EpochFolder folder, long last, string store, MeteringMetrics metrics, ILogger logger) => new(new EpochStorage
         {
@@ -39,7 +35,7 @@ internal sealed partial class EpochJournal(EpochStorage storage)
             Read = Reader(folder, metrics, logger),
         });
 
-    /// <summary>The epoch of this boot.</summary>
+    /// <summary>Creates an instance for the current epoch.</summary>
     public static EpochJournal Of(UsageJournal journal, string store, MeteringMetrics metrics, ILogger logger) =>
         new(new EpochStorage
         {
@@ -54,11 +50,10 @@ internal sealed partial class EpochJournal(EpochStorage storage)
         });
 
     /// <summary>
-    /// The next cut: what was on its way before, or some of what is not shipped yet and is on the disk; null for none.
-    /// It is written down.
+    /// Returns the pending shipment, or else selects and persists a new range of flushed, unshipped records. Returns
+    /// null if there is nothing to ship.
     /// </summary>
-    /// <param name="recordsMax">Most records.</param>
-    /// <exception cref="IOException">The disk cannot.</exception>
+    /// <exception cref="IOException">A disk operation failed.</exception>
     public ShipCut? Cut(int recordsMax)
     {
         if (Progress.Cut is { } before) return before;
@@ -69,35 +64,35 @@ internal sealed partial class EpochJournal(EpochStorage storage)
         return cut;
     }
 
-    /// <summary>The store has confirmed the cut.</summary>
-    /// <exception cref="IOException">The disk cannot.</exception>
+    /// <summary>Records that the store has acknowledged the pending shipment.</summary>
+    /// <exception cref="IOException">The progress could not be saved.</exception>
     public void Confirm() => Write(Progress.Confirmed());
 
-    /// <summary>The store goes without all records up to one that it has not confirmed.</summary>
-    /// <exception cref="IOException">The disk cannot.</exception>
+    /// <summary>Drops the unacknowledged records up to the specified sequence number for this store.</summary>
+    /// <exception cref="IOException">The progress could not be saved.</exception>
     public void GoWithout(long through) => Write(Progress.Without(through));
 
-    /// <summary>The store knows of the epoch.</summary>
+    /// <summary>Marks the epoch as registered in the store.</summary>
     public void Announce() => storage.Announce();
 
-    /// <summary>Nothing waits: the epoch reaches up to now, if that can be said.</summary>
+    /// <summary>Advances the checkpoint time to the present if all records have been shipped.</summary>
     public void Reach()
     {
         var (last, reaches) = Look();
         Progress = Progress.Reaching(last, reaches);
     }
 
-    /// <summary>The store knows that nothing is still to come.</summary>
-    /// <exception cref="IOException">The disk cannot.</exception>
+    /// <summary>Records that the store has received the epoch's final checkpoint.</summary>
+    /// <exception cref="IOException">The progress could not be saved.</exception>
     public void End() => Write(Progress.Ended());
 
-    /// <summary>Takes each record of a cut, in order.</summary>
-    /// <exception cref="IOException">The disk cannot read it.</exception>
+    /// <summary>Reads the records of a shipment in order.</summary>
+    /// <exception cref="IOException">A journal file could not be read.</exception>
     public void Read(ShipCut cut, JournalReader.Take take) => storage.Read(cut.First, cut.Last, take);
 
     private (long Last, DateTimeOffset Reaches) Look() => storage.Look?.Invoke() ?? (storage.Last(), Progress.Reaches);
 
-    // What is shipped is on the disk: a power cut takes no sequence back that a store knows.
+    // Flush before shipping, so that a power failure cannot lose a sequence number that a store has already received.
     private static (long Last, DateTimeOffset Reaches) Look(UsageJournal journal)
     {
         var (written, reaches) = journal.Look();
@@ -105,7 +100,8 @@ internal sealed partial class EpochJournal(EpochStorage storage)
         return (written, reaches);
     }
 
-    // Times of an epoch never go back, so the latest of a cut is the least of what follows. Jobs have their own.
+    // Timestamps never decrease within an epoch, so a shipment's latest timestamp is a lower bound for all later
+    // records. Durable jobs are excluded because they keep the timestamp of their outcome.
     private DateTimeOffset LatestOf(ShipCut cut)
     {
         var latest = Progress.Reaches;
@@ -135,7 +131,7 @@ internal sealed partial class EpochJournal(EpochStorage storage)
     }
 
     [LoggerMessage(8010, LogLevel.Error,
-        "Usage of {Recorder}, epoch {Epoch}: the records {First} to {Last} cannot be read from {Folder} and are lost")]
+        "Usage records {First} to {Last} of {Recorder}, epoch {Epoch}, could not be read from {Folder} and are lost")]
     private static partial void LogLost(
         ILogger logger, string recorder, long epoch, long first, long last, string folder);
 }

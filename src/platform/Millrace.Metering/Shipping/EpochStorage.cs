@@ -2,33 +2,35 @@ using Millrace.Metering.Journal;
 
 namespace Millrace.Metering.Shipping;
 
-/// <summary>What shipping does with an epoch on this machine's disk. Failures are IOException.</summary>
+/// <summary>
+/// The local disk operations needed to ship an epoch. Failures are thrown as <see cref="IOException"/>.
+/// </summary>
 internal sealed record EpochStorage
 {
-    /// <summary>Whose and of when it is.</summary>
+    /// <summary>The epoch's recorder, number and start time.</summary>
     public required EpochName Name { get; init; }
 
-    /// <summary>How far it was shipped, as it is written down.</summary>
+    /// <summary>The shipping progress that was loaded from disk.</summary>
     public required ShipProgress Found { get; init; }
 
-    /// <summary>Sequence of the last record, for now or for good.</summary>
+    /// <summary>Returns the sequence number of the last record written so far.</summary>
     public required Func<long> Last { get; init; }
 
-    /// <summary>Whether nothing is written to it any more.</summary>
+    /// <summary>Returns whether the epoch's journal is closed.</summary>
     public required Func<bool> IsOver { get; init; }
 
     /// <summary>
-    /// How many records are on the disk, and a time before which none of what comes later is; both at one moment. Null:
-    /// it is of an earlier boot, nothing comes later.
+    /// Atomically returns the last flushed sequence number and a lower bound for the timestamps of all later records.
+    /// Null for an epoch from an earlier run, which receives no more records.
     /// </summary>
     public Func<(long Last, DateTimeOffset Reaches)>? Look { get; init; }
 
-    /// <summary>A store knows of it: it may be recorded to.</summary>
+    /// <summary>Marks the epoch as registered in a store, which allows recording to start.</summary>
     public required Action Announce { get; init; }
 
-    /// <summary>Writes down how far it is shipped; on the disk when this returns.</summary>
+    /// <summary>Saves the shipping progress. The progress is durable when the call returns.</summary>
     public required Action<ShipProgress> Write { get; init; }
 
-    /// <summary>Takes each record from one sequence to another, in order.</summary>
+    /// <summary>Reads the records in an inclusive range of sequence numbers, in order.</summary>
     public required Action<long, long, JournalReader.Take> Read { get; init; }
 }

@@ -3,23 +3,23 @@ using Millrace.Core.Usage;
 namespace Millrace.Metering.Shipping;
 
 /// <summary>
-/// One of the two stores that usage is shipped to. What is asked for twice is done once. Failures are
-/// <see cref="UsageLedgerException"/>, <see cref="IOException"/> and <see cref="TimeoutException"/>.
+/// A destination for usage: the usage ledger or the object store. All operations are idempotent. Failures are thrown as
+/// <see cref="UsageLedgerException"/>, <see cref="IOException"/> or <see cref="TimeoutException"/>.
 /// </summary>
 internal interface IDelivery
 {
-    /// <summary>Its name in files, metrics and logs.</summary>
+    /// <summary>The store's name in file names, metrics and logs.</summary>
     string Store { get; }
 
-    /// <summary>How often something is shipped to it.</summary>
+    /// <summary>The interval between shipments.</summary>
     TimeSpan Interval { get; }
 
-    /// <summary>Most records of a shipment.</summary>
+    /// <summary>Maximum number of records per shipment.</summary>
     int RecordsMax { get; }
 
-    /// <summary>Ships a cut; returns once all of it is stored.</summary>
+    /// <summary>Ships a range of records and returns when all of them are stored.</summary>
     Task ShipAsync(EpochJournal epoch, ShipCut cut, CancellationToken cancellationToken);
 
-    /// <summary>Tells the store how far an epoch is.</summary>
+    /// <summary>Stores an epoch's checkpoint.</summary>
     Task TellAsync(UsageEpoch checkpoint, CancellationToken cancellationToken);
 }

@@ -2,7 +2,7 @@ using Millrace.Core.Usage;
 
 namespace Millrace.Metering.Shipping;
 
-/// <summary>Ships sums to the ledger.</summary>
+/// <summary>Ships usage totals to the usage ledger.</summary>
 internal sealed class LedgerDelivery(IUsageLedger ledger, MeteringOptions options) : IDelivery
 {
     public string Store => "ledger";

@@ -8,16 +8,14 @@ using Parquet;
 
 namespace Millrace.Metering.Shipping;
 
-/// <summary>Makes the file of a segment: equal records make equal bytes.</summary>
-/// <param name="segment">Its records.</param>
-/// <param name="records">Which they are, for whoever finds the file: a hash.</param>
-/// <param name="cancellationToken">Ends it.</param>
+/// <summary>Encodes a segment file. The same records must always produce the same bytes.</summary>
+/// <param name="records">A hash of the shipment's records, which is stored in the file's metadata.</param>
 internal delegate Task<MemoryStream> WriteSegment(
     SegmentColumns segment, string records, CancellationToken cancellationToken);
 
 /// <summary>
-/// Ships records to the object store: for each hour of a cut a Parquet segment and then its manifest, both created once
-/// and never replaced.
+/// Ships raw records to the object store. For each hour in a shipment, uploads a Parquet segment followed by its
+/// manifest. Neither object is ever overwritten.
 /// </summary>
 internal sealed partial class RawDelivery(
     IObjectStore store, MeteringOptions options, TimeProvider time, MeteringMetrics metrics,
@@ -68,7 +66,8 @@ internal sealed partial class RawDelivery(
         await store.PutAsync(end, text, PutMode.Create, cancellationToken);
     }
 
-    // The store's time, which may be in whole seconds, against the span in which it must lie.
+    // Estimates the clock offset from the object's modification time. An offset within the measurement error (half the
+    // request duration, plus one second of timestamp resolution) counts as zero.
     private void Compare(DateTimeOffset stored, DateTimeOffset before, TimeSpan took)
     {
         var offset = stored - (before + (took / 2));
@@ -89,19 +88,21 @@ internal sealed partial class RawDelivery(
             bytes = await OwnAsync(key, bytes, records, cancellationToken);
         var manifest = ManifestOf(epoch, segment, bytes.Span);
 
-        // One that is there is this one: of the same segment, and at most of another look at the clock.
+        // An existing manifest is acceptable. It describes the same segment and can differ only in the clock offset.
         await store.PutAsync(
             UsageKeys.Manifest(key), UsageText.Write(manifest), PutMode.Create, cancellationToken);
     }
 
     /// <summary>
-    /// What an earlier try has stored; possibly by another build, so that its bytes differ and its records do not.
+    /// Reads a segment that an earlier attempt uploaded and verifies that it contains the same records. The bytes may
+    /// differ if another version of Millrace encoded the segment.
     /// </summary>
     private async Task<Memory<byte>> OwnAsync(
         ObjectKey key, Memory<byte> made, string records, CancellationToken cancellationToken)
     {
         await using var stored = await store.GetAsync(key, range: null, cancellationToken)
-            ?? throw new ObjectStoreException(ObjectStoreFault.Broken, $"'{key}' is there and is not.");
+            ?? throw new ObjectStoreException(
+                ObjectStoreFault.Broken, $"The object store reported that '{key}' exists but did not return it.");
         var bytes = new byte[stored.Head.Length];
         await stored.Content.ReadExactlyAsync(bytes, cancellationToken);
         if (bytes.AsSpan().SequenceEqual(made.Span)) return made;
@@ -110,7 +111,9 @@ internal sealed partial class RawDelivery(
         return reader.CustomMetadata.GetValueOrDefault(SegmentColumns.RecordsKey) == records
             ? bytes
             : throw new ObjectStoreException(
-                ObjectStoreFault.Broken, $"'{key}' has other records: two recorders have one name, or it was altered.");
+                ObjectStoreFault.Broken,
+                $"'{key}' contains different records. Either two recorders have the same name or the object was "
+                + "altered.");
     }
 
     private UsageManifest ManifestOf(EpochName epoch, SegmentColumns segment, ReadOnlySpan<byte> bytes) => new()
@@ -137,6 +140,6 @@ internal sealed partial class RawDelivery(
     }
 
     [LoggerMessage(8020, LogLevel.Warning,
-        "This machine's clock is {Offset} ahead of the object store's: usage is told with times of this clock")]
+        "The local clock is {Offset} ahead of the object store's clock; usage timestamps use the local clock")]
     private partial void LogClock(TimeSpan offset);
 }

@@ -7,14 +7,17 @@ using Parquet.Schema;
 namespace Millrace.Metering.Shipping;
 
 /// <summary>
-/// Records of one hour, by column, and the Parquet file that they make: equal records make equal bytes.
+/// Collects the records of one hour and encodes them as a Parquet segment. The same records always produce the same
+/// bytes.
 /// </summary>
 internal sealed class SegmentColumns(EpochName epoch)
 {
-    /// <summary>Key of the file's metadata on which records are in it.</summary>
+    /// <summary>The Parquet metadata key for the hash that identifies the segment's records.</summary>
     public const string RecordsKey = "millrace.records";
 
-    /// <summary>Numbers that are near those before them, or have far fewer bits than room.</summary>
+    /// <summary>
+    /// Columns that use delta encoding because their values are small or close to the preceding value.
+    /// </summary>
     private static readonly string[] Packed =
     [
         UsageColumns.At, UsageColumns.BytesIn, UsageColumns.BytesOut, UsageColumns.Epoch, UsageColumns.Sequence,
@@ -23,31 +26,29 @@ internal sealed class SegmentColumns(EpochName epoch)
     private static readonly ParquetOptions Options = MakeOptions();
     private readonly List<JournalEntry> _entries = [];
 
-    /// <summary>Sequence of the first record.</summary>
+    /// <summary>Sequence number of the first record.</summary>
     public long First => _entries[0].Sequence;
 
-    /// <summary>Sequence of the last record.</summary>
+    /// <summary>Sequence number of the last record.</summary>
     public long Last => _entries[^1].Sequence;
 
-    /// <summary>Records.</summary>
     public int Count => _entries.Count;
 
-    /// <summary>The records, in the order of their sequences.</summary>
+    /// <summary>The records, in sequence order.</summary>
     public IReadOnlyList<JournalEntry> Entries => _entries;
 
-    /// <summary>Whose they are.</summary>
+    /// <summary>The epoch that the records belong to.</summary>
     public EpochName Epoch => epoch;
 
     public DateTimeOffset EarliestAt => _entries.Min(entry => entry.Record.At);
 
     public DateTimeOffset LatestAt => _entries.Max(entry => entry.Record.At);
 
-    /// <summary>Adds a record; they come in the order of their sequences.</summary>
+    /// <summary>Adds a record. Records must be added in sequence order.</summary>
     public void Add(JournalEntry entry) => _entries.Add(entry);
 
-    /// <summary>Writes the file.</summary>
-    /// <param name="records">Which records they are, for whoever finds the file: a hash.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <summary>Encodes the records as a Parquet file.</summary>
+    /// <param name="records">A hash of the shipment's records, which is stored in the file's metadata.</param>
     public async Task<MemoryStream> WriteAsync(string records, CancellationToken cancellationToken)
     {
         var file = new MemoryStream();

@@ -4,13 +4,13 @@ using Millrace.Metering.Journal;
 
 namespace Millrace.Metering.Shipping;
 
-/// <summary>A <see cref="ShipProgress"/> in the folder of its epoch.</summary>
+/// <summary>Persists a <see cref="ShipProgress"/> in its epoch's directory.</summary>
 internal static class ShipFile
 {
-    /// <summary>Reads it.</summary>
-    /// <param name="epoch">Whose.</param>
-    /// <param name="store">Name of the store.</param>
-    /// <exception cref="InvalidDataException">It cannot be read.</exception>
+    /// <summary>
+    /// Reads an epoch's progress for one store. Returns the initial progress if the file does not exist.
+    /// </summary>
+    /// <exception cref="InvalidDataException">The file is malformed.</exception>
     public static ShipProgress Read(EpochFolder epoch, string store)
     {
         var path = PathOf(epoch, store);
@@ -18,23 +18,22 @@ internal static class ShipFile
         try
         {
             return JsonSerializer.Deserialize(File.ReadAllBytes(path), ShipJson.Default.ShipProgress)
-                ?? throw new InvalidDataException($"'{path}' is empty: move the folder away.");
+                ?? throw new InvalidDataException($"'{path}' contains no progress data. Move its directory elsewhere.");
         }
         catch (JsonException exception)
         {
-            throw new InvalidDataException($"'{path}' cannot be read: {exception.Message}", exception);
+            throw new InvalidDataException($"'{path}' could not be parsed: {exception.Message}", exception);
         }
     }
 
-    /// <summary>Writes it; on the disk when this returns.</summary>
-    /// <exception cref="IOException">The disk cannot; the one before stands.</exception>
+    /// <summary>Saves the progress atomically. The progress is durable when this method returns.</summary>
+    /// <exception cref="IOException">The write failed. The file is never left partially written.</exception>
     public static void Write(EpochFolder epoch, string store, ShipProgress progress) => Disk.Replace(
         PathOf(epoch, store), JsonSerializer.SerializeToUtf8Bytes(progress, ShipJson.Default.ShipProgress));
 
     private static string PathOf(EpochFolder epoch, string store) => Path.Combine(epoch.Path, store + ".json");
 }
 
-/// <summary>Source-generated reading and writing.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(ShipProgress))]
 internal sealed partial class ShipJson : JsonSerializerContext;

@@ -4,66 +4,65 @@ using Millrace.Metering.Journal;
 namespace Millrace.Metering.Shipping;
 
 /// <summary>
-/// How far an epoch has been shipped to one store, and what is on its way: a cut is written down before it is shipped,
-/// so that it has the same bounds after a crash. Its steps are pure; whoever takes one writes it down before anything
-/// else follows from it.
+/// The progress of shipping one epoch to one store. A shipment's range is persisted before it is sent, so a retry after
+/// a crash uses the same range. The methods return new instances, which the caller must persist before acting on them.
 /// </summary>
-/// <param name="Done">Sequence of the last record that is confirmed; 0 for none.</param>
-/// <param name="Reaches">Nothing after that is of a time before this.</param>
-/// <param name="Cut">On its way; null when nothing is.</param>
-/// <param name="HasEnded">Whether the store was told that nothing is still to come.</param>
+/// <param name="Done">Sequence number of the last acknowledged record, or 0 if there is none.</param>
+/// <param name="Reaches">Lower bound for the timestamps of all records after <paramref name="Done"/>.</param>
+/// <param name="Cut">The pending shipment, or null if there is none.</param>
+/// <param name="HasEnded">Whether the store has received the epoch's final checkpoint.</param>
 internal sealed record ShipProgress(long Done, DateTimeOffset Reaches, ShipCut? Cut, bool HasEnded)
 {
-    /// <summary>Of an epoch of which nothing is shipped yet.</summary>
+    /// <summary>Creates the progress of an epoch that has not shipped anything yet.</summary>
     public static ShipProgress Begin(EpochName epoch) => new(0, epoch.BeganAt, null, false);
 
     /// <summary>
-    /// The next cut, once nothing is on its way; null when there is nothing to ship. It may reach less far than said:
-    /// where it leaves records behind, whoever cuts finds out how far it does.
+    /// Returns the range of the next shipment, or null if there is nothing to ship. Call this method only if no
+    /// shipment is pending. If the range ends before <paramref name="last"/>, the caller must correct its timestamp
+    /// bound.
     /// </summary>
-    /// <param name="last">Sequence of the last record that is on the disk.</param>
-    /// <param name="reaches">Nothing after that is of a time before this.</param>
-    /// <param name="recordsMax">Most records.</param>
+    /// <param name="last">Sequence number of the last flushed record.</param>
+    /// <param name="reaches">Lower bound for the timestamps of all records after <paramref name="last"/>.</param>
     public ShipCut? Next(long last, DateTimeOffset reaches, int recordsMax) =>
         last <= Done ? null : new ShipCut(Done + 1, Math.Min(last, Done + recordsMax), reaches);
 
-    /// <summary>A cut is on its way.</summary>
+    /// <summary>Returns a copy with the specified shipment pending.</summary>
     public ShipProgress Cutting(ShipCut cut) => this with { Cut = cut };
 
-    /// <summary>The store has confirmed the cut.</summary>
+    /// <summary>Returns a copy in which the pending shipment is acknowledged.</summary>
     public ShipProgress Confirmed() => this with { Done = Cut!.Last, Reaches = Later(Cut.Reaches), Cut = null };
 
-    /// <summary>The store goes without what it has not confirmed of the records up to one.</summary>
+    /// <summary>Returns a copy that skips the unacknowledged records up to the specified sequence number.</summary>
     public ShipProgress Without(long through) => this with { Done = through, Cut = null };
 
-    /// <summary>Time has passed: the epoch reaches further if all there is was shipped.</summary>
-    /// <param name="last">Sequence of the last record.</param>
-    /// <param name="reaches">Nothing after that is of a time before this.</param>
+    /// <summary>Returns a copy with an advanced timestamp bound if all records have been shipped.</summary>
+    /// <param name="last">Sequence number of the last record.</param>
+    /// <param name="reaches">Lower bound for the timestamps of all records after <paramref name="last"/>.</param>
     public ShipProgress Reaching(long last, DateTimeOffset reaches) =>
         last == Done && Cut is null ? this with { Reaches = Later(reaches) } : this;
 
-    /// <summary>The store knows that nothing is still to come.</summary>
+    /// <summary>Returns a copy in which the store has received the final checkpoint.</summary>
     public ShipProgress Ended() => this with { HasEnded = true };
 
-    /// <summary>What the store is told.</summary>
-    /// <param name="name">Whose it is.</param>
-    /// <param name="hasEnded">Whether it is told the end.</param>
+    /// <summary>Creates the checkpoint to send to the store.</summary>
     public UsageEpoch Checkpoint(EpochName name, bool hasEnded) =>
         new(name.Recorder, name.Epoch, name.BeganAt, Done, Reaches, hasEnded);
 
-    /// <summary>What of an epoch no store needs any more.</summary>
-    /// <param name="stores">Its progress to each.</param>
-    /// <returns>The last sequence of it; null: all, as every store knows its end.</returns>
+    /// <summary>Determines which of an epoch's records can be deleted.</summary>
+    /// <param name="stores">The epoch's progress for each store.</param>
+    /// <returns>
+    /// The last sequence number that all stores have acknowledged, or null if the entire epoch can be deleted.
+    /// </returns>
     public static long? Needless(IReadOnlyCollection<ShipProgress> stores) =>
         stores.All(store => store.HasEnded) ? null : stores.Min(store => store.Done);
 
     private DateTimeOffset Later(DateTimeOffset reaches) => reaches > Reaches ? reaches : Reaches;
 }
 
-/// <summary>Some consecutive records of an epoch that are shipped together.</summary>
-/// <param name="First">Sequence of the first.</param>
-/// <param name="Last">Sequence of the last.</param>
+/// <summary>A range of consecutive records of an epoch that are shipped together.</summary>
+/// <param name="First">Sequence number of the first record.</param>
+/// <param name="Last">Sequence number of the last record.</param>
 /// <param name="Reaches">
-/// Nothing after that is of a time before this; the epoch's checkpoint when it is shipped.
+/// Lower bound for the timestamps of all later records. Becomes the checkpoint time when the shipment is acknowledged.
 /// </param>
 internal sealed record ShipCut(long First, long Last, DateTimeOffset Reaches);

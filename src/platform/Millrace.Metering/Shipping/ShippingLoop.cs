@@ -5,8 +5,8 @@ using Millrace.Core.Usage;
 namespace Millrace.Metering.Shipping;
 
 /// <summary>
-/// Ships every epoch of this machine to one store, the oldest first, and tells the store how far each is. Whatever
-/// fails is done again, in the same bounds. Runs once at a time.
+/// Ships all local epochs to one store, oldest first, and updates their checkpoints. A failed shipment is retried with
+/// the same range of records. Not thread-safe.
 /// </summary>
 internal sealed partial class ShippingLoop(
     IDelivery delivery, IReadOnlyList<EpochJournal> earlier, EpochJournal current, Action shipped,
@@ -19,15 +19,15 @@ internal sealed partial class ShippingLoop(
     private volatile string? _trouble;
 
     /// <summary>
-    /// Through which record this store goes without those of an epoch that it has not confirmed, so that the journal
-    /// has room for others; null: it must have all. Asked before each round, and again after each answer.
+    /// Returns the sequence number up to which an epoch's unacknowledged records are dropped for this store to free
+    /// journal space, or null to drop nothing. Invoked before each iteration and again after each drop.
     /// </summary>
     public Func<EpochJournal, long?> Spared { get; init; } = _ => null;
 
-    /// <summary>Null while all is well; otherwise why the store does not get what it should.</summary>
+    /// <summary>The most recent shipping error, or null if the last iteration succeeded.</summary>
     public string? Trouble => _trouble;
 
-    /// <summary>Age of the oldest record that is not confirmed; zero when all are.</summary>
+    /// <summary>Returns the age of the oldest unacknowledged record, or zero if there is none.</summary>
     public TimeSpan Age()
     {
         var waiting = earlier.Append(current).FirstOrDefault(epoch => epoch.Progress.Done < epoch.Last);
@@ -36,7 +36,7 @@ internal sealed partial class ShippingLoop(
         return age > TimeSpan.Zero ? age : TimeSpan.Zero;
     }
 
-    /// <summary>Ships until told to stop.</summary>
+    /// <summary>Ships usage until cancellation is requested.</summary>
     public async Task RunAsync(CancellationToken stopping)
     {
         try
@@ -50,12 +50,12 @@ internal sealed partial class ShippingLoop(
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
         {
-            // What was on its way goes again.
+            // The process is stopping. An interrupted shipment is sent again later.
         }
     }
 
-    /// <summary>Ships all there is, and ends the epochs that are over.</summary>
-    /// <returns>False when the store or the disk failed; it was told.</returns>
+    /// <summary>Ships the records that are due and sends the final checkpoints of closed epochs.</summary>
+    /// <returns>False if a store or disk operation failed. The failure has been logged.</returns>
     public async Task<bool> TryAsync(CancellationToken cancellationToken)
     {
         try
@@ -94,7 +94,7 @@ internal sealed partial class ShippingLoop(
         }
     }
 
-    // Before anything else: nothing may be recorded that nobody would miss.
+    // Register the epoch before anything is recorded. Otherwise, a loss of its records could not be detected.
     private async Task AnnounceAsync(CancellationToken cancellationToken)
     {
         if (_isAnnounced) return;
@@ -161,35 +161,35 @@ internal sealed partial class ShippingLoop(
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new TimeoutException($"The store did not answer within {options.StoreTimeout}.");
+            throw new TimeoutException($"The store did not respond within {options.StoreTimeout}.");
         }
     }
 
     private void Fail(Exception exception)
     {
         metrics.Failed(delivery.Store);
-        _trouble = $"Usage is not shipped ({delivery.Store}): {exception.Message}";
+        _trouble = $"Shipping usage to the {delivery.Store} store failed: {exception.Message}";
         if (_faults++ == 0) LogFailed(delivery.Store, exception);
         else LogFailedAgain(delivery.Store, _faults, exception.Message);
     }
 
     private TimeSpan Pause() => delivery.Interval < options.Look ? delivery.Interval : options.Look;
 
-    [LoggerMessage(8030, LogLevel.Error, "Usage is not shipped to {Store}; it is kept and tried again")]
+    [LoggerMessage(8030, LogLevel.Error, "Shipping usage to the {Store} store failed and will be retried")]
     private partial void LogFailed(string store, Exception exception);
 
-    [LoggerMessage(8031, LogLevel.Warning, "Usage is not shipped to {Store}, try {Try}: {Reason}")]
+    [LoggerMessage(8031, LogLevel.Warning, "Shipping usage to the {Store} store failed (attempt {Try}): {Reason}")]
     private partial void LogFailedAgain(string store, int @try, string reason);
 
     [LoggerMessage(8033, LogLevel.Error,
-        "The {Store} goes without records from {From} on: it does not take them, and the journal "
-        + "(Metering:JournalBytesMax) needs the room. Usage views lack them, bills do not")]
+        "Dropping records from {From} onward for the {Store} store because it is unavailable and the journal is "
+        + "filling up (Metering:JournalBytesMax). Usage queries will be incomplete, but invoices are not affected")]
     private partial void LogSparing(string store, DateTimeOffset from);
 
     [LoggerMessage(8034, LogLevel.Warning,
-        "The {Store} has all records from {Until} on again; it went without {Records} before")]
+        "The {Store} store has all records from {Until} onward; {Records} earlier records were dropped")]
     private partial void LogSpared(string store, long records, DateTimeOffset until);
 
-    [LoggerMessage(8032, LogLevel.Information, "Usage is shipped to {Store} again")]
+    [LoggerMessage(8032, LogLevel.Information, "Shipping usage to the {Store} store has resumed")]
     private partial void LogMended(string store);
 }

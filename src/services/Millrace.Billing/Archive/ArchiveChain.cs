@@ -2,7 +2,10 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Billing.Archive;
 
-/// <summary>All manifests, read from the cold store and held against one another and against their marks.</summary>
+/// <summary>
+/// The hash chain of archive manifests. Reads the manifests from the cold store and verifies each one against its
+/// predecessor and against its hash marker in the hot store.
+/// </summary>
 internal sealed class ArchiveChain(IObjectStore hot, IObjectStore cold)
 {
     private const long ManifestsMax = 1_000_000;
@@ -10,14 +13,14 @@ internal sealed class ArchiveChain(IObjectStore hot, IObjectStore cold)
     private readonly List<string> _faults = [];
     private string _head = ArchiveText.NoHash;
 
-    /// <summary>Those that could be read, by number.</summary>
+    /// <summary>The manifests that could be read, ordered by number.</summary>
     public IReadOnlyList<ArchiveManifest> Manifests => _manifests;
 
-    /// <summary>What is missing or was altered, a sentence each.</summary>
+    /// <summary>One error message for each missing or modified manifest.</summary>
     public IReadOnlyList<string> Faults => _faults;
 
-    /// <summary>Reads all of it.</summary>
-    /// <exception cref="ObjectStoreException">A store cannot.</exception>
+    /// <summary>Reads and verifies all manifests that have not been read yet.</summary>
+    /// <exception cref="ObjectStoreException">A request to the hot or cold store failed.</exception>
     public async Task ReadAsync(CancellationToken cancellationToken)
     {
         var last = await LastAsync(cancellationToken);
@@ -25,9 +28,11 @@ internal sealed class ArchiveChain(IObjectStore hot, IObjectStore cold)
             await ReadAsync(number, cancellationToken);
     }
 
-    /// <summary>Appends a manifest and its mark.</summary>
-    /// <returns>False when somebody else has appended.</returns>
-    /// <exception cref="ObjectStoreException">A store cannot; the manifest may be there.</exception>
+    /// <summary>Appends a manifest to the chain and writes its hash marker.</summary>
+    /// <returns>False if another process appended a manifest first.</returns>
+    /// <exception cref="ObjectStoreException">
+    /// A store request failed. The manifest may still have been written.
+    /// </exception>
     public async Task<bool> AppendAsync(
         Func<long, string, ArchiveManifest> make, CancellationToken cancellationToken)
     {
@@ -48,16 +53,17 @@ internal sealed class ArchiveChain(IObjectStore hot, IObjectStore cold)
         {
             if (await ArchiveText.ReadAsync(cold, number, cancellationToken) is not { } read)
             {
-                _faults.Add($"'{key}' is missing.");
+                _faults.Add($"The manifest '{key}' is missing.");
                 _head = "";
                 return;
             }
             if (_head.Length > 0 && read.Manifest.Previous != _head)
             {
                 var before = ArchiveText.Manifest(number - 1);
-                _faults.Add($"'{before}' or '{key}' was altered: one does not follow the other.");
+                _faults.Add($"The manifest hash chain is broken: '{before}' or '{key}' was altered.");
             }
-            if (await AlteredAsync(number, read.Hash, cancellationToken)) _faults.Add($"'{key}' was altered.");
+            if (await AlteredAsync(number, read.Hash, cancellationToken))
+                _faults.Add($"The manifest '{key}' was altered.");
             _manifests.Add(read.Manifest);
             _head = read.Hash;
         }
@@ -68,7 +74,7 @@ internal sealed class ArchiveChain(IObjectStore hot, IObjectStore cold)
         }
     }
 
-    // A crash between manifest and mark leaves no mark: it is made then.
+    // A missing marker is not an error: the process may have crashed between writing the manifest and the marker.
     private async Task<bool> AlteredAsync(long number, string hash, CancellationToken cancellationToken)
     {
         var mark = await StoredText.ReadAsync(hot, ArchiveText.Mark(number), hash.Length, cancellationToken);

@@ -6,68 +6,70 @@ using Millrace.Core.Objects;
 namespace Millrace.Billing.Archive;
 
 /// <summary>
-/// What was packed of a day, as it stands beside the volumes. Manifests are numbered without gaps and each has the hash
-/// of the one before.
+/// Describes the archive volumes of one day. Manifests are stored in the cold store and numbered without gaps, and each
+/// contains the hash of its predecessor.
 /// </summary>
 internal sealed record ArchiveManifest
 {
-    /// <summary>From 1.</summary>
+    /// <summary>Position in the manifest chain, starting at 1.</summary>
     public required long Number { get; init; }
 
-    /// <summary>SHA-256 of the manifest before; zeros for the first.</summary>
+    /// <summary>SHA-256 hash of the previous manifest, or all zeros for the first manifest.</summary>
     public required string Previous { get; init; }
 
-    /// <summary>The day, for example <c>2026-08-01</c>; one that had late records may have several manifests.</summary>
+    /// <summary>
+    /// The archived day, for example <c>2026-08-01</c>. A day with late records can have several manifests.
+    /// </summary>
     public required string Day { get; init; }
 
-    /// <summary>Until when it must be kept.</summary>
+    /// <summary>End of the retention period.</summary>
     public required DateTimeOffset KeepUntil { get; init; }
 
-    /// <summary>Its volumes, in order.</summary>
+    /// <summary>The volumes, in the order in which they were written.</summary>
     public required IReadOnlyList<ArchiveVolume> Volumes { get; init; }
 }
 
-/// <summary>A tar file.</summary>
-/// <param name="Key">In the cold store.</param>
-/// <param name="Bytes">Its length.</param>
-/// <param name="Hash">SHA-256.</param>
-/// <param name="Files">What is in it, in order.</param>
+/// <summary>A tar file in the cold store.</summary>
+/// <param name="Hash">SHA-256 hash of the tar file.</param>
+/// <param name="Files">The files in the volume, ordered by offset.</param>
 internal sealed record ArchiveVolume(string Key, long Bytes, string Hash, IReadOnlyList<ArchiveFile> Files);
 
-/// <summary>An object in a volume.</summary>
-/// <param name="Key">Where it stood in the hot store.</param>
-/// <param name="Offset">Of its first byte in the volume.</param>
-/// <param name="Bytes">Its length.</param>
-/// <param name="Hash">SHA-256.</param>
+/// <summary>An object packed into a volume.</summary>
+/// <param name="Key">The object's original key in the hot store.</param>
+/// <param name="Offset">Byte offset of the content within the volume.</param>
+/// <param name="Hash">SHA-256 hash of the content.</param>
 internal sealed record ArchiveFile(string Key, long Offset, long Bytes, string Hash);
 
-/// <summary>Names and text of manifests: equal ones have equal bytes.</summary>
+/// <summary>Builds archive object keys and serializes manifests deterministically.</summary>
 internal static class ArchiveText
 {
-    /// <summary>How the keys of all manifests begin.</summary>
+    /// <summary>Key prefix of all manifests.</summary>
     public const string Manifests = "archive/manifests/";
 
-    /// <summary>What the first manifest has for the one before.</summary>
+    /// <summary>Placeholder for the previous hash in the first manifest.</summary>
     public const string NoHash = "0000000000000000000000000000000000000000000000000000000000000000";
 
     private const int Version = 1;
     private const int BytesMax = 256 * 1024 * 1024;
 
-    /// <summary>A manifest in the cold store.</summary>
+    /// <summary>Returns the key of a manifest in the cold store.</summary>
     public static ObjectKey Manifest(long number) => Key($"{Manifests}{number:D8}.json");
 
-    /// <summary>A manifest's hash in the hot store: so that the last one cannot go unnoticed either.</summary>
+    /// <summary>
+    /// Returns the key of a manifest's hash marker in the hot store. The marker makes it possible to detect that the
+    /// last manifest in the chain was modified or deleted.
+    /// </summary>
     public static ObjectKey Mark(long number) => Key($"billing/archived/{number:D8}");
 
-    /// <summary>A volume in the cold store.</summary>
+    /// <summary>Returns the key of a volume in the cold store.</summary>
     public static ObjectKey Volume(string day, string hash) => Key($"archive/volumes/{day}/{hash}.tar");
 
     public static byte[] Write(ArchiveManifest manifest) => JsonSerializer.SerializeToUtf8Bytes(
         new StoredManifest(Version, manifest), ArchiveJson.Default.StoredManifest);
 
-    /// <summary>Reads a manifest; null when there is none.</summary>
-    /// <exception cref="InvalidDataException">It is not of its form.</exception>
-    /// <exception cref="ObjectStoreException">The store cannot.</exception>
+    /// <summary>Reads a manifest and its hash. Returns null if the manifest does not exist.</summary>
+    /// <exception cref="InvalidDataException">The manifest is malformed or has an unsupported version.</exception>
+    /// <exception cref="ObjectStoreException">The object store request failed.</exception>
     public static async Task<(ArchiveManifest Manifest, string Hash)?> ReadAsync(
         IObjectStore store, long number, CancellationToken cancellationToken)
     {
@@ -78,21 +80,20 @@ internal static class ArchiveText
             var read = JsonSerializer.Deserialize(bytes, ArchiveJson.Default.StoredManifest)!;
             return read.V == Version
                 ? (read.Manifest, StoredText.Hash(bytes))
-                : throw new InvalidDataException($"'{key}' is of version {read.V}, which this build does not know.");
+                : throw new InvalidDataException($"'{key}' has format version {read.V}, which is not supported.");
         }
         catch (JsonException exception)
         {
-            throw new InvalidDataException($"'{key}' cannot be read: {exception.Message}", exception);
+            throw new InvalidDataException($"'{key}' could not be parsed: {exception.Message}", exception);
         }
     }
 
     private static ObjectKey Key(FormattableString text) => ObjectKey.Of(text.ToString(CultureInfo.InvariantCulture));
 }
 
-/// <summary>A manifest with the version of its form.</summary>
+/// <summary>A manifest together with its format version.</summary>
 internal sealed record StoredManifest(int V, ArchiveManifest Manifest);
 
-/// <summary>Source-generated reading and writing.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, RespectNullableAnnotations = true)]
 [JsonSerializable(typeof(StoredManifest))]

@@ -2,14 +2,13 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Billing.Archive;
 
-/// <summary>Looks whether the archive is whole, and brings days back.</summary>
+/// <summary>Verifies the archive and restores archived days to the hot store.</summary>
 internal sealed class ArchiveReading(IObjectStore hot, ColdStore cold)
 {
-    /// <summary>Reads every manifest and every volume.</summary>
-    /// <param name="told">Is given the day that is read next; may be null.</param>
-    /// <param name="cancellationToken">Ends it.</param>
-    /// <returns>What is missing or was altered, a sentence each; empty when all is well.</returns>
-    /// <exception cref="ObjectStoreException">A store is away.</exception>
+    /// <summary>Verifies the hashes of all manifests and volumes.</summary>
+    /// <param name="told">Optional progress callback, invoked with each day before its volumes are read.</param>
+    /// <returns>One message for each missing or modified object. Empty if the archive is intact.</returns>
+    /// <exception cref="ObjectStoreException">The hot or cold store is unavailable.</exception>
     public async Task<IReadOnlyList<string>> VerifyAsync(Action<string>? told, CancellationToken cancellationToken)
     {
         var chain = await ChainAsync(cancellationToken);
@@ -23,12 +22,13 @@ internal sealed class ArchiveReading(IObjectStore hot, ColdStore cold)
         return faults;
     }
 
-    /// <summary>Puts the segments of days back where they stood; those that are there stay.</summary>
+    /// <summary>
+    /// Restores the segments of a date range to their original keys. Existing objects are not overwritten.
+    /// </summary>
     /// <param name="first">The first day, for example <c>2026-08-01</c>.</param>
-    /// <param name="last">The last day.</param>
-    /// <param name="cancellationToken">Ends it.</param>
-    /// <returns>Objects that are there now, and what could not be restored.</returns>
-    /// <exception cref="ObjectStoreException">A store is away.</exception>
+    /// <param name="last">The last day (inclusive).</param>
+    /// <returns>The number of objects that were restored or already present, and any error messages.</returns>
+    /// <exception cref="ObjectStoreException">The hot or cold store is unavailable.</exception>
     public async Task<(int Restored, IReadOnlyList<string> Faults)> RestoreAsync(
         string first, string last, CancellationToken cancellationToken)
     {
@@ -36,7 +36,7 @@ internal sealed class ArchiveReading(IObjectStore hot, ColdStore cold)
         var (restored, faults) = (0, new List<string>(chain.Faults));
         var days = chain.Manifests.Where(manifest =>
             string.CompareOrdinal(manifest.Day, first) >= 0 && string.CompareOrdinal(manifest.Day, last) <= 0).ToList();
-        if (days.Count == 0) faults.Add($"Nothing of {first} to {last} is in the archive.");
+        if (days.Count == 0) faults.Add($"The archive contains no data from {first} to {last}.");
         foreach (var volume in days.SelectMany(manifest => manifest.Volumes))
         {
             faults.AddRange(await VolumeReader.ReadAsync(cold.Objects, volume, PutAsync, cancellationToken));
@@ -46,11 +46,11 @@ internal sealed class ArchiveReading(IObjectStore hot, ColdStore cold)
         async Task PutAsync(ArchiveFile file, byte[] bytes)
         {
             if (await StoredText.CreateAsync(hot, ObjectKey.Of(file.Key), bytes, cancellationToken)) restored++;
-            else faults.Add($"'{file.Key}' is in the hot store with other bytes than in the archive; it stays.");
+            else faults.Add($"'{file.Key}' was not restored because the hot store has a different version of it.");
         }
     }
 
-    /// <summary>The chain, for a report.</summary>
+    /// <summary>Reads and verifies the manifest chain without reading the volumes.</summary>
     public async Task<ArchiveChain> ChainAsync(CancellationToken cancellationToken)
     {
         var chain = new ArchiveChain(hot, cold.Objects);

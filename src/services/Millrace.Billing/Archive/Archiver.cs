@@ -7,8 +7,8 @@ using Millrace.Core.Usage;
 namespace Millrace.Billing.Archive;
 
 /// <summary>
-/// Packs days away: volumes first, read back and held against their hashes; then the manifest; then the hot copies go.
-/// Interrupted anywhere, the next run goes on. One run at a time.
+/// Moves old segments to the cold store, one day at a time. Writes and verifies the volumes, appends the manifest, and
+/// only then deletes the segments from the hot store. The next run resumes an interrupted run. Not thread-safe.
 /// </summary>
 internal sealed class Archiver(
     IObjectStore hot, ColdStore cold, SealLog log, BillingOptions billing, ArchiveOptions options, TimeProvider time)
@@ -18,9 +18,9 @@ internal sealed class Archiver(
 
     private readonly RawListing _listing = new(hot, billing);
 
-    /// <summary>Packs every day that is due.</summary>
-    /// <exception cref="ObjectStoreException">A store cannot.</exception>
-    /// <exception cref="InvalidDataException">The chain is broken: nothing is appended to it.</exception>
+    /// <summary>Archives every day that is due.</summary>
+    /// <exception cref="ObjectStoreException">A request to the hot or cold store failed.</exception>
+    /// <exception cref="InvalidDataException">The manifest chain is broken, so nothing can be appended.</exception>
     public async Task<ArchiveRun> RunAsync(CancellationToken cancellationToken)
     {
         await log.ReadAsync(cancellationToken);
@@ -67,7 +67,7 @@ internal sealed class Archiver(
                     Volumes = volumes,
                 },
                 cancellationToken);
-            if (!isMine) throw new IOException("Another process has archived meanwhile; run again.");
+            if (!isMine) throw new IOException("Another process has updated the archive. Run the command again.");
             run.Packed(chain.Manifests[^1]);
         }
         await RemoveAsync(name, segments, chain, run, cancellationToken);
@@ -77,10 +77,10 @@ internal sealed class Archiver(
     {
         for (var hour = day; hour < day.AddDays(1); hour = hour.AddHours(1))
         {
-            if (!log.Has(hour) && hour >= log.First) return $"the hour {hour:HH} is not sealed";
+            if (!log.Has(hour) && hour >= log.First) return $"the hour starting at {hour:HH}:00 UTC is not sealed";
         }
         var close = BillingKeys.Close(Period.Of(day));
-        return await hot.HeadAsync(close, cancellationToken) is null ? $"{Period.Of(day)} is not billed" : null;
+        return await hot.HeadAsync(close, cancellationToken) is null ? $"{Period.Of(day)} has not been billed" : null;
     }
 
     private async Task<List<ArchiveVolume>?> PackAsync(
@@ -114,18 +114,18 @@ internal sealed class Archiver(
     {
         var manifestKey = UsageKeys.Manifest(segment.Key);
         var text = await StoredText.ReadAsync(hot, manifestKey, UsageText.BytesMax, cancellationToken);
-        var (manifest, reason) = text is null ? (null, "It is missing.") : UsageText.ReadManifest(text);
+        var (manifest, reason) = text is null ? (null, "The manifest is missing.") : UsageText.ReadManifest(text);
         if (manifest is null) return $"'{manifestKey}': {reason}";
         var bytes = await StoredText.ReadAsync(hot, segment.Key, int.MaxValue, cancellationToken);
-        if (bytes is null) return $"'{segment.Key}' is missing, though its manifest is there";
+        if (bytes is null) return $"the segment '{segment.Key}' is missing, although its manifest exists";
         if (StoredText.Hash(bytes) != manifest.Hash)
-            return $"'{segment.Key}' is corrupt: it is not what its manifest says";
+            return $"the segment '{segment.Key}' is corrupt: its hash does not match its manifest";
         await writer.AddAsync(segment.Key, bytes, cancellationToken);
         await writer.AddAsync(manifestKey, text!, cancellationToken);
         return null;
     }
 
-    // The name has the hash in it: one that is there is of these bytes, or is found out right after.
+    // The key contains the content hash, so an existing object should be identical. Reading it back verifies that.
     private async Task StoreAsync(string path, ArchiveVolume volume, CancellationToken cancellationToken)
     {
         await using (var file = File.OpenRead(path))
@@ -135,10 +135,11 @@ internal sealed class Archiver(
         }
         var faults = await VolumeReader.ReadAsync(cold.Objects, volume, take: null, cancellationToken);
         if (faults.Count > 0)
-            throw new InvalidDataException($"What was written is not what is read: {string.Join(" ", faults)}");
+            throw new InvalidDataException($"The uploaded volume failed verification: {string.Join(" ", faults)}");
     }
 
-    // Segments go before their manifests: one without a segment is looked at again, one without a manifest is not.
+    // Delete each segment before its manifest. Segments are discovered through their manifests, so a crash in the
+    // opposite order would leave an orphaned segment.
     private async Task RemoveAsync(
         string day, List<RawSegment> segments, ArchiveChain chain, ArchiveRun run, CancellationToken cancellationToken)
     {
@@ -161,19 +162,19 @@ internal sealed class Archiver(
         day.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
 }
 
-/// <summary>What a run of the archive did.</summary>
+/// <summary>The result of an archive run.</summary>
 internal sealed class ArchiveRun
 {
     private readonly List<ArchiveManifest> _packed = [];
     private readonly List<(string Day, string Reason)> _left = [];
 
-    /// <summary>Manifests that were appended.</summary>
+    /// <summary>The manifests that this run appended.</summary>
     public IReadOnlyList<ArchiveManifest> Manifests => _packed;
 
-    /// <summary>Days that are old enough and were not packed, and why.</summary>
+    /// <summary>The days that were old enough to archive but were skipped, each with the reason.</summary>
     public IReadOnlyList<(string Day, string Reason)> LeftDays => _left;
 
-    /// <summary>Hot segments that are gone.</summary>
+    /// <summary>Number of segments deleted from the hot store.</summary>
     public int SegmentsRemoved { get; private set; }
 
     public void Packed(ArchiveManifest manifest) => _packed.Add(manifest);

@@ -2,6 +2,8 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Billing.Archive;
 
-/// <summary>Where volumes are kept: another bucket, folder or storage class than that of the hot segments.</summary>
-/// <param name="Objects">The store. Nothing here replaces or deletes in it.</param>
+/// <summary>
+/// The store for archive volumes. Uses a different bucket, directory or storage class than the hot store.
+/// </summary>
+/// <param name="Objects">The object store. Millrace never overwrites or deletes objects in this store.</param>
 public sealed record ColdStore(IObjectStore Objects);

@@ -3,27 +3,24 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Billing.Archive;
 
-/// <summary>Reads a volume in one pass, and holds it and each file in it against their hashes.</summary>
+/// <summary>Reads a volume in a single pass and verifies the hashes of the volume and of each file in it.</summary>
 internal static class VolumeReader
 {
     private const int FileBytesMax = 1024 * 1024 * 1024;
     private const int BufferBytes = 128 * 1024;
 
-    /// <summary>Reads it.</summary>
-    /// <param name="cold">Where it is.</param>
-    /// <param name="volume">As its manifest has it.</param>
-    /// <param name="take">Is given each file that is as it should be; may be null.</param>
-    /// <param name="cancellationToken">Ends it.</param>
-    /// <returns>What is wrong, a sentence each; empty when all is well.</returns>
-    /// <exception cref="ObjectStoreException">The store is away.</exception>
+    /// <summary>Reads and verifies a volume.</summary>
+    /// <param name="take">Optional callback, invoked for each file that passes verification.</param>
+    /// <returns>One message for each error. Empty if the volume is intact.</returns>
+    /// <exception cref="ObjectStoreException">The cold store is unavailable.</exception>
     public static async Task<IReadOnlyList<string>> ReadAsync(
         IObjectStore cold, ArchiveVolume volume, Func<ArchiveFile, byte[], Task>? take,
         CancellationToken cancellationToken)
     {
         await using var stored = await cold.GetAsync(ObjectKey.Of(volume.Key), range: null, cancellationToken);
-        if (stored is null) return [$"'{volume.Key}' is missing."];
+        if (stored is null) return [$"The volume '{volume.Key}' is missing."];
         if (stored.Head.Length != volume.Bytes)
-            return [$"'{volume.Key}' has {stored.Head.Length} bytes, and should have {volume.Bytes}."];
+            return [$"The volume '{volume.Key}' has {stored.Head.Length} bytes; expected {volume.Bytes}."];
         var faults = new List<string>();
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         var place = 0L;
@@ -31,18 +28,18 @@ internal static class VolumeReader
         {
             await SkipAsync(stored.Content, hash, file.Offset - place, cancellationToken);
             if (file.Bytes > FileBytesMax)
-                throw new InvalidDataException($"'{file.Key}' has over {FileBytesMax} bytes.");
+                throw new InvalidDataException($"'{file.Key}' exceeds the size limit of {FileBytesMax} bytes.");
             var bytes = new byte[file.Bytes];
             await stored.Content.ReadExactlyAsync(bytes, cancellationToken);
             hash.AppendData(bytes);
             place = file.Offset + file.Bytes;
             if (StoredText.Hash(bytes) != file.Hash)
-                faults.Add($"'{file.Key}' in '{volume.Key}' was altered: its SHA-256 is not {file.Hash}.");
+                faults.Add($"'{file.Key}' in '{volume.Key}' was altered: its SHA-256 hash does not match {file.Hash}.");
             else if (take is not null) await take(file, bytes);
         }
         await SkipAsync(stored.Content, hash, volume.Bytes - place, cancellationToken);
         if (faults.Count == 0 && Convert.ToHexStringLower(hash.GetCurrentHash()) != volume.Hash)
-            faults.Add($"'{volume.Key}' was altered between its files, which are as they should be.");
+            faults.Add($"The tar headers or padding of '{volume.Key}' were altered. The archived files are intact.");
         return faults;
     }
 

@@ -5,8 +5,8 @@ using Millrace.Core.Objects;
 namespace Millrace.Billing.Archive;
 
 /// <summary>
-/// Writes a volume to the local disk in one pass: an ordinary GNU tar file, which depends on nothing but what is in it,
-/// so that packing again makes the same bytes.
+/// Writes a volume to the local disk in a single pass, as a standard GNU tar file. The output is deterministic: packing
+/// the same objects again produces identical bytes.
 /// </summary>
 internal sealed class VolumeWriter : IAsyncDisposable
 {
@@ -17,7 +17,7 @@ internal sealed class VolumeWriter : IAsyncDisposable
     private readonly DateTimeOffset _day;
     private readonly List<ArchiveFile> _files = [];
 
-    /// <summary>Begins a file; one that is there is gone.</summary>
+    /// <summary>Creates the tar file, overwriting any existing file.</summary>
     public VolumeWriter(string path, DateTimeOffset day)
     {
         _day = day;
@@ -25,14 +25,14 @@ internal sealed class VolumeWriter : IAsyncDisposable
         _tar = new TarWriter(_file, TarEntryFormat.Gnu, leaveOpen: true);
     }
 
-    /// <summary>What is in it.</summary>
+    /// <summary>The files added so far.</summary>
     public IReadOnlyList<ArchiveFile> Files => _files;
 
-    /// <summary>Bytes so far.</summary>
+    /// <summary>Number of bytes written so far.</summary>
     public long Bytes => _file.Position;
 
-    /// <summary>Adds an object.</summary>
-    /// <exception cref="IOException">The disk cannot.</exception>
+    /// <summary>Adds an object to the volume.</summary>
+    /// <exception cref="IOException">Writing to the disk failed.</exception>
     public async Task AddAsync(ObjectKey key, byte[] bytes, CancellationToken cancellationToken)
     {
         using var content = new MemoryStream(bytes, writable: false);
@@ -50,8 +50,7 @@ internal sealed class VolumeWriter : IAsyncDisposable
         _files.Add(new(key.ToString(), _file.Position - padded, bytes.Length, StoredText.Hash(bytes)));
     }
 
-    /// <summary>Ends the file.</summary>
-    /// <returns>Its length and SHA-256.</returns>
+    /// <summary>Completes the tar file and returns its length and SHA-256 hash.</summary>
     public async Task<(long Bytes, string Hash)> EndAsync(CancellationToken cancellationToken)
     {
         await _tar.DisposeAsync();

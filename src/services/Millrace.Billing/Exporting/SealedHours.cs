@@ -14,21 +14,22 @@ using Millrace.Core.Usage;
 namespace Millrace.Billing.Exporting;
 
 /// <summary>
-/// What was used by tenant, hour, lane and class, as it was sealed, for whoever bills elsewhere: a row never changes,
-/// and what comes late of an hour is further rows. One call at a time.
+/// Exports sealed usage by tenant, hour, lane and class for external billing systems. Rows are immutable; late usage
+/// for an hour appears as additional rows. Not thread-safe.
 /// </summary>
 /// <remarks>
-/// Reading throws <see cref="ObjectStoreException"/> when the store is away, and
-/// <see cref="InvalidDataException"/> when what is stored was altered.
+/// Methods throw <see cref="ObjectStoreException"/> if the store is unavailable, and <see cref="InvalidDataException"/>
+/// if stored data was modified.
 /// </remarks>
 public sealed class SealedHours(IObjectStore store, IOptions<BillingOptions> options) : IUsageRows
 {
     private readonly SealLog _log = new(store, options.Value);
 
-    /// <summary>Until when every hour from a time on is sealed; hours before the first that was used are.</summary>
-    /// <param name="from">Beginning of an hour.</param>
-    /// <param name="cancellationToken">Abandons it.</param>
-    /// <returns>Null while nothing is sealed.</returns>
+    /// <summary>
+    /// Returns the start of the first unsealed hour at or after <paramref name="from"/>, or null if nothing has been
+    /// sealed yet. Hours before the first seal count as sealed.
+    /// </summary>
+    /// <param name="from">The start of an hour.</param>
     public async Task<DateTimeOffset?> CompleteUntilAsync(DateTimeOffset from, CancellationToken cancellationToken)
     {
         await _log.ReadAsync(cancellationToken);
@@ -36,13 +37,15 @@ public sealed class SealedHours(IObjectStore store, IOptions<BillingOptions> opt
     }
 
     /// <inheritdoc/>
-    /// <remarks>Rows are of hours that begin in the time; those of one seal come together, by tenant.</remarks>
+    /// <remarks>
+    /// Returns the hours that start within the range. Rows are grouped by seal and then ordered by tenant.
+    /// </remarks>
     public async IAsyncEnumerable<UsageRow> RowsAsync(
         string? tenant, DateTimeOffset from, DateTimeOffset until,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         await _log.ReadAsync(cancellationToken);
-        // Of its own: who bills at the same time removes from his what he needs no more.
+        // Use a separate directory, because a concurrent billing process deletes the files it has finished with.
         var folder = Path.Combine(options.Value.WorkFolder!, $"export-{Environment.ProcessId}");
         var own = options.Value with { WorkFolder = folder };
         try
@@ -67,9 +70,9 @@ public sealed class SealedHours(IObjectStore store, IOptions<BillingOptions> opt
     }
 
     /// <summary>
-    /// The same by tenant and hour alone: sums of rows that follow one another, of the first one's lane and class.
+    /// Merges consecutive rows with the same tenant and hour. A merged row keeps the lane and class of its first row.
     /// </summary>
-    /// <param name="rows">As <see cref="RowsAsync"/> has them.</param>
+    /// <param name="rows">Rows in the order returned by <see cref="RowsAsync"/>.</param>
     public static async IAsyncEnumerable<UsageRow> TogetherAsync(IAsyncEnumerable<UsageRow> rows)
     {
         UsageRow? all = null;
@@ -92,7 +95,7 @@ public sealed class SealedHours(IObjectStore store, IOptions<BillingOptions> opt
         if (all is not null) yield return all;
     }
 
-    // What a seal was made of names its region and recorders, so that no two regions have equal ids.
+    // The inputs hash covers the region and recorder names, which makes the IDs unique across regions.
     private static string IdOf(Seal seal, UsageSum sum)
     {
         var name = string.Create(

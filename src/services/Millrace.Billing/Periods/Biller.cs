@@ -6,18 +6,21 @@ using Millrace.Core.Objects;
 namespace Millrace.Billing.Periods;
 
 /// <summary>
-/// Bills months: freezes what they are billed from, then makes and stores invoices, then closes them. Interrupted
-/// anywhere, the same call goes on and makes the same bytes.
+/// Bills a month in three steps: freezes the inputs, generates and stores the invoices, and closes the month. Repeating
+/// an interrupted call resumes the work and produces identical bytes.
 /// </summary>
 internal sealed class Biller(
     IObjectStore store, SealLog log, IPlanHistory plans, BillingOptions options, TimeProvider time)
 {
-    /// <summary>Bills a month, or looks whether it would be billed the same again.</summary>
-    /// <param name="period">The month.</param>
-    /// <param name="take">Is given each invoice with its forms, in the order of numbers; may be null.</param>
-    /// <param name="cancellationToken">Ends it between two invoices.</param>
-    /// <exception cref="InvalidDataException">What is stored was altered, or is not what comes out now.</exception>
-    /// <exception cref="ObjectStoreException">The store cannot.</exception>
+    /// <summary>
+    /// Bills a month. If the month is already billed, regenerates the invoices and verifies that they match the stored
+    /// ones.
+    /// </summary>
+    /// <param name="take">Optional callback, invoked with each rendered invoice in invoice number order.</param>
+    /// <exception cref="InvalidDataException">
+    /// Stored data was modified or differs from the regenerated data.
+    /// </exception>
+    /// <exception cref="ObjectStoreException">An object store request failed.</exception>
     public async Task<BillOutcome> RunAsync(
         Period period, Func<MadeInvoice, Task>? take, CancellationToken cancellationToken)
     {
@@ -36,7 +39,7 @@ internal sealed class Biller(
         return new BillOutcome([], freeze, close);
     }
 
-    /// <summary>Every month that is billed.</summary>
+    /// <summary>Lists the months that have been billed.</summary>
     public async Task<SortedDictionary<Period, ObjectKey>> ClosedAsync(CancellationToken cancellationToken)
     {
         var closed = new SortedDictionary<Period, ObjectKey>(
@@ -78,7 +81,7 @@ internal sealed class Biller(
         var bytes = PeriodText.Write(freeze);
         await store.PutAsync(BillingKeys.Freeze(period), bytes, PutMode.Create, cancellationToken);
 
-        // Somebody else's, if that was first.
+        // Read the freeze back, because another process may have created it first.
         return (await FrozenAsync(period, cancellationToken))!.Value;
     }
 
@@ -146,13 +149,13 @@ internal sealed class Biller(
     {
         if (await StoredText.CreateAsync(store, key, bytes, cancellationToken)) return;
         throw new InvalidDataException(
-            $"'{key}' is stored, and is not what comes out now: it was altered, or another version made it. "
-            + "It stands.");
+            $"The stored object '{key}' differs from the regenerated one. It was altered or was created by another "
+            + "version of Millrace. The stored object was left unchanged.");
     }
 }
 
-/// <summary>How billing a month ended.</summary>
-/// <param name="Refusals">Why nothing was done; empty when it was.</param>
-/// <param name="Freeze">What it was billed from.</param>
-/// <param name="Close">What came out.</param>
+/// <summary>The result of billing a month.</summary>
+/// <param name="Refusals">The reasons why the month cannot be billed. Empty on success.</param>
+/// <param name="Freeze">The frozen inputs, or null if the month was not billed.</param>
+/// <param name="Close">The closing record, or null if the month was not billed.</param>
 internal sealed record BillOutcome(IReadOnlyList<string> Refusals, Freeze? Freeze, Close? Close);

@@ -5,92 +5,86 @@ using Millrace.Billing.Sealing;
 namespace Millrace.Billing.Periods;
 
 /// <summary>
-/// What a month is billed from, written down before the first invoice: whoever bills it later, and however often, makes
-/// the same invoices of it.
+/// The billing inputs of a month, stored before the first invoice is generated. Every later billing run uses these
+/// inputs and therefore produces the same invoices.
 /// </summary>
 internal sealed record Freeze
 {
-    /// <summary>The month.</summary>
+    /// <summary>The month, for example <c>2026-11</c>.</summary>
     public required string Period { get; init; }
 
-    /// <summary>SHA-256 of the month before's end; zeros for the first month that is billed.</summary>
+    /// <summary>SHA-256 hash of the previous month's closing record, or all zeros for the first billed month.</summary>
     public required string Previous { get; init; }
 
-    /// <summary>Number of its first invoice, from 1.</summary>
+    /// <summary>Number of the month's first invoice. Invoice numbers start at 1.</summary>
     public required long FirstNumber { get; init; }
 
-    /// <summary>What its numbers begin with.</summary>
+    /// <summary>Prefix of the invoice numbers.</summary>
     public required string NumberPrefix { get; init; }
 
-    /// <summary>Who sends the invoices.</summary>
+    /// <summary>The seller as printed on the invoices.</summary>
     public required string Seller { get; init; }
 
-    /// <summary>
-    /// Version of the invoices' forms, see <see cref="InvoiceForms"/>; null in months frozen before there were several:
-    /// then it is 1.
-    /// </summary>
+    /// <summary>The invoice format version (see <see cref="InvoiceForms"/>). Null means version 1.</summary>
     public int? Forms { get; init; }
 
-    /// <summary>Number of the last seal that there was.</summary>
+    /// <summary>Number of the latest seal at the time of the freeze.</summary>
     public required long SealsThrough { get; init; }
 
-    /// <summary>Seals that are billed: of the month's hours, and what came late of the months before.</summary>
+    /// <summary>The seals to bill: those of this month's hours, plus late seals of earlier months.</summary>
     public required IReadOnlyList<BilledSeal> Seals { get; init; }
 
-    /// <summary>Every version of a plan that somebody had.</summary>
+    /// <summary>The prices of every plan version that a tenant had during the month.</summary>
     public required IReadOnlyList<PlanPrices> Prices { get; init; }
 
-    /// <summary>The month's plan periods, by tenant and time. The name is part of the stored form.</summary>
+    /// <summary>
+    /// The month's plan periods, ordered by tenant and time. The JSON name is part of the stored format.
+    /// </summary>
     [JsonPropertyName("stretches")]
     public required IReadOnlyList<FrozenPlanPeriod> PlanPeriods { get; init; }
 
-    /// <summary>Losses that were declared of what could be of this month.</summary>
+    /// <summary>Declared losses of epochs that started before the end of the month.</summary>
     public required IReadOnlyList<LostRecords> Lost { get; init; }
 
-    /// <summary>The month.</summary>
+    /// <summary>Parses <see cref="Period"/>.</summary>
     public Period ToPeriod() => Billing.Period.TryParse(Period, out var period)
         ? period
-        : throw new InvalidDataException($"'{Period}' is no month.");
+        : throw new InvalidDataException($"'{Period}' is not a valid month.");
 }
 
-/// <summary>A seal that is billed.</summary>
-/// <param name="Number">Of its entry in the log.</param>
-/// <param name="Hour">Of which hour.</param>
-/// <param name="Sums">Hash of its sums; null when it has none.</param>
+/// <summary>A reference to a seal that is included in a month's billing.</summary>
+/// <param name="Number">The entry number in the seal log.</param>
+/// <param name="Sums">Hash of the seal's totals file, or null if the seal has no usage.</param>
 internal sealed record BilledSeal(long Number, DateTimeOffset Hour, string? Sums);
 
-/// <summary>A plan period as it is stored.</summary>
-/// <param name="Tenant">Whose.</param>
-/// <param name="Plan">Its name.</param>
-/// <param name="Version">From 1.</param>
-/// <param name="From">Within the month.</param>
-/// <param name="Until">Within the month, or its end.</param>
-/// <param name="Prices">Which of the freeze's prices, from 0.</param>
+/// <summary>The stored form of a plan period, clipped to the month.</summary>
+/// <param name="Version">The plan version, starting at 1.</param>
+/// <param name="Prices">Zero-based index into <see cref="Freeze.Prices"/>.</param>
 internal sealed record FrozenPlanPeriod(
     string Tenant, string Plan, int Version, DateTimeOffset From, DateTimeOffset Until, int Prices);
 
-/// <summary>That a month is billed: written last.</summary>
+/// <summary>The closing record that marks a month as billed. Written after all invoices have been stored.</summary>
 internal sealed record Close
 {
-    /// <summary>The month.</summary>
+    /// <summary>The month, for example <c>2026-11</c>.</summary>
     public required string Period { get; init; }
 
-    /// <summary>SHA-256 of what it was billed from.</summary>
+    /// <summary>SHA-256 hash of the month's frozen inputs.</summary>
     public required string Inputs { get; init; }
 
     /// <summary>Number of the next month's first invoice.</summary>
     public required long NextNumber { get; init; }
 
-    /// <summary>All invoices, by number.</summary>
+    /// <summary>All invoices of the month, ordered by number.</summary>
     public required IReadOnlyList<ClosedInvoice> Invoices { get; init; }
 
-    /// <summary>Use that no plan covers, so that it is on no invoice.</summary>
+    /// <summary>Usage that is not covered by any plan and therefore appears on no invoice.</summary>
     public required IReadOnlyList<UnratedUse> Unrated { get; init; }
 }
 
-/// <summary>An invoice in the list of its month.</summary>
+/// <summary>An invoice entry in a month's closing record.</summary>
 internal sealed record ClosedInvoice(
     string Number, string Tenant, string Currency, string Total, string JsonHash, string CsvHash, string HtmlHash);
 
-/// <summary>Use of a tenant that had no plan.</summary>
+/// <summary>Usage by a tenant that had no plan at the time.</summary>
 internal sealed record UnratedUse(string Tenant, string Period, long Answers);

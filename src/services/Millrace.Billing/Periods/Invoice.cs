@@ -4,78 +4,85 @@ using Millrace.Core.Plans;
 
 namespace Millrace.Billing.Periods;
 
-/// <summary>An invoice, as it is sent and kept. It never changes.</summary>
+/// <summary>An invoice. Immutable once it is stored.</summary>
 internal sealed record Invoice
 {
-    /// <summary>Its number, without gaps over all months.</summary>
+    /// <summary>The invoice number. Numbers are consecutive across all months.</summary>
     public required string Number { get; init; }
 
     /// <summary>The month, for example <c>2026-11</c>.</summary>
     public required string Period { get; init; }
 
-    /// <summary>The day after the month, for example <c>2026-12-01</c>.</summary>
+    /// <summary>
+    /// The invoice date, which is the first day of the following month, for example <c>2026-12-01</c>.
+    /// </summary>
     public required string Date { get; init; }
 
-    /// <summary>Who sends it.</summary>
+    /// <summary>The issuer of the invoice.</summary>
     public required string Seller { get; init; }
 
-    /// <summary>Who is to pay.</summary>
+    /// <summary>The tenant that is billed.</summary>
     public required string Tenant { get; init; }
 
-    /// <summary>Three capital letters.</summary>
+    /// <summary>The three-letter ISO 4217 currency code.</summary>
     public required string Currency { get; init; }
 
-    /// <summary>What for; their amounts and the rounding make the total.</summary>
+    /// <summary>The line items. Their amounts plus <see cref="RoundingMicros"/> equal the total.</summary>
     public required IReadOnlyList<InvoiceLine> Lines { get; init; }
 
-    /// <summary>What the one rounding at the end has added, in millionths; below 0 when it took away.</summary>
+    /// <summary>
+    /// The adjustment from rounding the total, in millionths of the currency unit. Negative if the total was rounded
+    /// down.
+    /// </summary>
     public required BigInteger RoundingMicros { get; init; }
 
-    /// <summary>What is to pay, in millionths.</summary>
+    /// <summary>The amount due, in millionths of the currency unit.</summary>
     public required BigInteger TotalMicros { get; init; }
 
-    /// <summary>What is to pay, as it is paid.</summary>
+    /// <summary>The amount due, formatted with the currency's number of decimal places.</summary>
     public string Total => Rating.Currency.Text(TotalMicros, Currency);
 }
 
-/// <summary>A line of an invoice.</summary>
+/// <summary>An invoice line item.</summary>
 internal sealed record InvoiceLine
 {
     public required LineKind Kind { get; init; }
 
-    /// <summary>The month in which it was used.</summary>
+    /// <summary>The month in which the usage occurred.</summary>
     public required string Period { get; init; }
 
     public required string Plan { get; init; }
 
     public required int PlanVersion { get; init; }
 
-    /// <summary>The plan period's beginning within that month.</summary>
+    /// <summary>Start of the plan period within the usage month (inclusive).</summary>
     public required DateTimeOffset From { get; init; }
 
-    /// <summary>The plan period's end, which is not in it.</summary>
+    /// <summary>End of the plan period (exclusive).</summary>
     public required DateTimeOffset Until { get; init; }
 
-    /// <summary>What was counted; null for the monthly price.</summary>
+    /// <summary>The metered unit, or null for the monthly fee.</summary>
     public UsageUnit? Unit { get; init; }
 
     public required long Units { get; init; }
 
     public required long PerUnits { get; init; }
 
-    /// <summary>In millionths; null where several prices hold.</summary>
+    /// <summary>The price in millionths of the currency unit, or null if several prices apply.</summary>
     public long? PriceMicros { get; init; }
 
-    /// <summary>In millionths. The fraction of one that is left goes into the next line.</summary>
+    /// <summary>
+    /// The amount in millionths of the currency unit. Any fractional remainder carries over to the next line.
+    /// </summary>
     public required BigInteger AmountMicros { get; init; }
 }
 
-/// <summary>Makes an invoice of what was rated. Pure.</summary>
+/// <summary>Builds invoices from rated usage.</summary>
 internal static class InvoiceBuilder
 {
     /// <summary>
-    /// Puts lines together: whole millionths on each line, so that they add up to the exact sum's, and one rounding of
-    /// the exact sum to what can be paid.
+    /// Builds an invoice. Each line gets a whole number of millionths, and remainders carry over so that the lines add
+    /// up to the exact total, rounded down. The exact total is rounded once, to the currency's minor unit.
     /// </summary>
     public static Invoice Make(
         string number, Period period, string seller, string tenant, string currency,

@@ -1,39 +1,38 @@
 namespace Millrace.Billing.Periods;
 
 /// <summary>
-/// Writes invoices in the forms that their month was frozen with. A month that was interrupted, or is billed again,
-/// must come out the same to the byte, also from a build that words invoices otherwise.
+/// Renders invoices with the format version that was frozen for their month. Resuming or repeating a billing run must
+/// produce identical bytes, even in a later release that changes the invoice wording.
 /// </summary>
 /// <remarks>
-/// What a version writes never changes: a test holds its bytes. To change a word, a column or a style, leave the
-/// classes of the latest version as they are, write others beside them, and name those here under the next number.
+/// The output of an existing version must never change, and a test checks its bytes. To change the wording, columns or
+/// style, add new rendering classes and register them here under the next version number.
 /// </remarks>
 internal static class InvoiceForms
 {
-    /// <summary>The version that months are frozen with from now on.</summary>
+    /// <summary>The format version used for newly frozen months.</summary>
     public const int Latest = 1;
 
     private const int First = 1;
 
-    /// <summary>Writes an invoice.</summary>
-    /// <param name="invoice">What stands on it.</param>
-    /// <param name="version">As frozen with its month.</param>
-    /// <exception cref="InvalidDataException">It is of a newer build.</exception>
+    /// <summary>Renders an invoice as JSON, CSV and HTML.</summary>
+    /// <param name="version">The format version stored in the month's freeze.</param>
+    /// <exception cref="InvalidDataException">The format version requires a newer release.</exception>
     public static MadeInvoice Write(Invoice invoice, int? version) => (version ?? First) switch
     {
         1 => new(invoice, PeriodText.Write(invoice), InvoiceCsv.Write(invoice), InvoiceHtml.Write(invoice)),
         var unknown => throw new InvalidDataException(FormattableString.Invariant(
-            $"{invoice.Period} was frozen with invoices of version {unknown}; this build writes up to {Latest}. ")
-            + "Bill it with the newer build."),
+            $"{invoice.Period} uses invoice format version {unknown}, but the latest supported version is {Latest}. ")
+            + "Bill this month with a newer version of Millrace."),
     };
 }
 
-/// <summary>An invoice in all its forms.</summary>
+/// <summary>An invoice with its JSON, CSV and HTML renderings.</summary>
 internal sealed record MadeInvoice(Invoice Invoice, byte[] Json, byte[] Csv, byte[] Html)
 {
     public IEnumerable<(string Name, byte[] Bytes)> Forms() => [("json", Json), ("csv", Csv), ("html", Html)];
 
-    /// <summary>Its place in the list of its month.</summary>
+    /// <summary>Creates the invoice's entry for the month's closing record.</summary>
     public ClosedInvoice ToClosed() => new(
         Invoice.Number, Invoice.Tenant, Invoice.Currency, Invoice.Total, StoredText.Hash(Json), StoredText.Hash(Csv),
         StoredText.Hash(Html));

@@ -5,7 +5,7 @@ using Millrace.Billing.Rating;
 
 namespace Millrace.Billing.Periods;
 
-/// <summary>An invoice as one page that can be printed: no script, nothing fetched.</summary>
+/// <summary>Renders an invoice as a printable HTML page without scripts or external resources.</summary>
 internal static class InvoiceHtml
 {
     private const string Style = """

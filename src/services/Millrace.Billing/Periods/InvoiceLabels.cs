@@ -6,7 +6,7 @@ using Millrace.Core.Plans;
 
 namespace Millrace.Billing.Periods;
 
-/// <summary>The words on invoices.</summary>
+/// <summary>The labels printed on invoices. The text is part of the invoice format and must not change.</summary>
 internal static class InvoiceLabels
 {
     public static string Text(InvoiceLine line) => line.Kind switch
@@ -15,10 +15,10 @@ internal static class InvoiceLabels
         LineKind.Included => $"{UnitText(line.Unit)}, included in {line.Plan}",
         LineKind.Use => $"{UnitText(line.Unit)}, {line.Plan}",
         LineKind.Late => $"{UnitText(line.Unit)} of {line.Period}, told after that month was billed",
-        _ => throw new ArgumentOutOfRangeException(nameof(line), line.Kind, "not a kind of line"),
+        _ => throw new ArgumentOutOfRangeException(nameof(line), line.Kind, "Unknown invoice line kind."),
     };
 
-    /// <summary>The days and hours of a plan period, UTC.</summary>
+    /// <summary>Formats the start and end of a line's plan period, in UTC.</summary>
     public static string Span(InvoiceLine line) =>
         FormattableString.Invariant($"{Moment(line.From)} to {Moment(line.Until)}");
 
@@ -39,7 +39,9 @@ internal static class InvoiceLabels
     };
 }
 
-/// <summary>An invoice as comma-separated values (RFC 4180): a row for each line, and one for the rounding.</summary>
+/// <summary>
+/// Renders an invoice as CSV (RFC 4180), with one row per line item followed by the rounding and the total.
+/// </summary>
 internal static class InvoiceCsv
 {
     private const string Header =
@@ -73,7 +75,7 @@ internal static class InvoiceCsv
     private static void Append(StringBuilder text, string[] fields) =>
         text.AppendJoin(',', fields.Select(Quoted)).Append("\r\n");
 
-    // A text that a spreadsheet would take for a formula is made none.
+    // Prefix an apostrophe to any field that a spreadsheet would interpret as a formula.
     private static string Quoted(string field)
     {
         if (field.Length > 0 && "=+@\t\r".Contains(field[0])) field = "'" + field;

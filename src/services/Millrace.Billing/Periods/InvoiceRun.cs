@@ -7,21 +7,16 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Billing.Periods;
 
-/// <summary>Makes all invoices of a month from what was frozen for it: the same ones every time.</summary>
-/// <param name="store">Where the sums are.</param>
-/// <param name="engine">What adds them up.</param>
-/// <param name="options">Bounds.</param>
-/// <param name="freeze">Of the month.</param>
-/// <param name="before">Of the months before, in their order.</param>
+/// <summary>Generates all invoices of a month deterministically from the month's frozen inputs.</summary>
+/// <param name="before">The frozen inputs of all earlier months, in chronological order.</param>
 internal sealed class InvoiceRun(
     IObjectStore store, DuckEngine engine, BillingOptions options, Freeze freeze, IReadOnlyList<Freeze> before)
 {
     private readonly UseReading _reading = new(store, engine, options);
     private readonly Period _period = freeze.ToPeriod();
 
-    /// <summary>Every invoice, in the order of numbers: by tenant, then currency.</summary>
-    /// <param name="unrated">Is filled with use that no plan covers.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <summary>Generates the invoices, numbered in order of tenant and then currency.</summary>
+    /// <param name="unrated">Receives the usage that is not covered by any plan.</param>
     public async IAsyncEnumerable<Invoice> RunAsync(
         List<UnratedUse> unrated, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -67,7 +62,8 @@ internal sealed class InvoiceRun(
         }
     }
 
-    // What came late of the months before: each is rated again with all that is known now, and the difference is owed.
+    // Rates late usage of earlier months. Each month is rated again with the late usage included, and the difference is
+    // charged.
     private async Task<Dictionary<string, List<Row>>> LateAsync(
         List<UnratedUse> unrated, CancellationToken cancellationToken)
     {
@@ -77,7 +73,7 @@ internal sealed class InvoiceRun(
         foreach (var month in months)
         {
             var then = before.FirstOrDefault(each => each.Period == month.Key.ToString()) ?? throw new
-                InvalidDataException($"{month.Key} has seals and was not billed; bill it first.");
+                InvalidDataException($"{month.Key} has sealed usage but has not been billed. Bill that month first.");
             var earlier = before.SelectMany(each => each.Seals).Where(seal => Period.Of(seal.Hour) == month.Key)
                 .ToList();
             var more = await _reading.ReadAsync(month, then.PlanPeriods, cancellationToken);

@@ -2,12 +2,11 @@ using System.Globalization;
 
 namespace Millrace.Billing.Periods;
 
-/// <summary>What a billed month tells its operator: the same text every time.</summary>
-/// <param name="Lines">Facts.</param>
-/// <param name="Failures">What somebody should look at.</param>
+/// <summary>The operator's summary of a billed month. The text must be reproducible byte for byte.</summary>
+/// <param name="Lines">The summary lines.</param>
+/// <param name="Failures">Problems that need the operator's attention.</param>
 internal sealed record PeriodReport(IReadOnlyList<string> Lines, IReadOnlyList<string> Failures)
 {
-    /// <summary>Puts it together.</summary>
     public static PeriodReport Of(Freeze freeze, Close close)
     {
         var late = freeze.Seals.Count(seal => seal.Hour < freeze.ToPeriod().From);
@@ -28,7 +27,7 @@ internal sealed record PeriodReport(IReadOnlyList<string> Lines, IReadOnlyList<s
             $"{use.Tenant} had no plan for {Text(use.Answers)} answers of {use.Period}: nobody is billed for them.")]);
     }
 
-    /// <summary>All of it, for a file.</summary>
+    /// <summary>Formats the complete report as the contents of a text file.</summary>
     public string Text() => string.Concat(Lines.Concat(Failures).Select(line => line + "\n"));
 
     private static string Sum(IEnumerable<ClosedInvoice> invoices) => invoices

@@ -2,24 +2,21 @@ using Millrace.Billing.Sealing;
 
 namespace Millrace.Billing.Periods;
 
-/// <summary>Whether a month can be billed, and from which seals. Pure.</summary>
+/// <summary>Determines whether a month can be billed and which seals it includes.</summary>
 internal static class PeriodRules
 {
     private const int HoursNamedMax = 10;
 
-    /// <summary>Why it cannot be billed, a sentence each; empty when it can.</summary>
-    /// <param name="period">The month.</param>
-    /// <param name="now">The time.</param>
-    /// <param name="log">All seals.</param>
-    /// <param name="billed">Months that are billed.</param>
+    /// <summary>Returns the reasons why a month cannot be billed, or an empty list if it can.</summary>
+    /// <param name="billed">The months that have already been billed.</param>
     public static IReadOnlyList<string> Refusals(
         Period period, DateTimeOffset now, SealLog log, IReadOnlySet<Period> billed)
     {
-        if (now < period.Until) return [$"{period} is not over."];
+        if (now < period.Until) return [$"{period} has not ended yet."];
         if (log.First is not { } first)
-            return ["No hour is sealed here: is this the store that usage is shipped to? See millrace bill status."];
+            return ["No hours have been sealed. Check the object store settings and run 'millrace bill status'."];
         if (period.Until <= first)
-            return [FormattableString.Invariant($"No usage was told of before {first.UtcDateTime:yyyy-MM-dd'T'HH}Z.")];
+            return [FormattableString.Invariant($"No usage was recorded before {first.UtcDateTime:yyyy-MM-dd'T'HH}Z.")];
         if (Order(period, first, billed) is { } order) return [order];
         var open = Hours(period, first).Where(hour => !log.Has(hour)).ToList();
         if (open.Count == 0) return [];
@@ -27,14 +24,14 @@ internal static class PeriodRules
             "yyyy-MM-dd'T'HH'Z'", System.Globalization.CultureInfo.InvariantCulture));
         return [
             $"{open.Count} hours of {period} are not sealed: {string.Join(", ", named)}"
-            + (open.Count > HoursNamedMax ? ", … " : ". ") + "millrace bill seal tells what is in the way.",
+            + (open.Count > HoursNamedMax ? ", … " : ". ") + "Run 'millrace bill seal' to see what blocks them.",
         ];
     }
 
-    /// <summary>Seals that a month is billed from: all before its end that no month before was billed from.</summary>
-    /// <param name="period">The month.</param>
-    /// <param name="log">All seals.</param>
-    /// <param name="before">What the months before were billed from.</param>
+    /// <summary>
+    /// Selects the seals to bill: all seals of hours before the end of the month that no earlier month included.
+    /// </summary>
+    /// <param name="before">The frozen inputs of all earlier months.</param>
     public static IReadOnlyList<BilledSeal> Seals(Period period, SealLog log, IEnumerable<Freeze> before)
     {
         var taken = before.SelectMany(freeze => freeze.Seals).Select(seal => seal.Number).ToHashSet();
@@ -49,9 +46,9 @@ internal static class PeriodRules
     {
         if (billed.Contains(period) || billed.Contains(period.Before)) return null;
         var begin = billed.Count > 0 ? billed.Min(each => each.From) : first;
-        if (period.From < begin && billed.Count > 0) return $"{period} is before the first month that was billed.";
+        if (period.From < begin && billed.Count > 0) return $"{period} is earlier than the first billed month.";
         var next = billed.Count > 0 ? Period.Of(billed.Max(each => each.Until)) : Period.Of(first);
-        return next == period ? null : $"Months are billed in their order: {next} is the next one.";
+        return next == period ? null : $"Months must be billed in order. The next month to bill is {next}.";
     }
 
     private static IEnumerable<DateTimeOffset> Hours(Period period, DateTimeOffset first)

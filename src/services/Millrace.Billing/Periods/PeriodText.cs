@@ -6,7 +6,7 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Billing.Periods;
 
-/// <summary>Text of what a month is billed from and ends with: equal values have equal bytes.</summary>
+/// <summary>Serializes freezes, closing records and invoices deterministically.</summary>
 internal static class PeriodText
 {
     private const int BytesMax = 1024 * 1024 * 1024;
@@ -20,24 +20,24 @@ internal static class PeriodText
     public static byte[] Write(Invoice invoice) =>
         VersionedText.Write(invoice, PeriodJson.Default.StoredInvoice);
 
-    /// <summary>Reads what a month is billed from; null when that is not frozen.</summary>
-    /// <exception cref="InvalidDataException">It is not of its form.</exception>
-    /// <exception cref="ObjectStoreException">The store cannot.</exception>
+    /// <summary>Reads a month's frozen inputs. Returns null if the month has not been frozen.</summary>
+    /// <exception cref="InvalidDataException">The object is malformed or has an unsupported version.</exception>
+    /// <exception cref="ObjectStoreException">The object store request failed.</exception>
     public static Task<(Freeze Value, string Hash)?> ReadFreezeAsync(
         IObjectStore store, Period period, CancellationToken cancellationToken) =>
         VersionedText.ReadAsync(
             store, BillingKeys.Freeze(period), BytesMax, PeriodJson.Default.StoredFreeze, cancellationToken);
 
-    /// <summary>Reads a month's end; null when it is not billed.</summary>
-    /// <exception cref="InvalidDataException">It is not of its form.</exception>
-    /// <exception cref="ObjectStoreException">The store cannot.</exception>
+    /// <summary>Reads a month's closing record. Returns null if the month has not been billed.</summary>
+    /// <exception cref="InvalidDataException">The object is malformed or has an unsupported version.</exception>
+    /// <exception cref="ObjectStoreException">The object store request failed.</exception>
     public static Task<(Close Value, string Hash)?> ReadCloseAsync(
         IObjectStore store, Period period, CancellationToken cancellationToken) =>
         VersionedText.ReadAsync(
             store, BillingKeys.Close(period), BytesMax, PeriodJson.Default.StoredClose, cancellationToken);
 }
 
-/// <summary>Whole numbers of any length, as JSON's numbers.</summary>
+/// <summary>Serializes integers of arbitrary size as JSON numbers.</summary>
 internal sealed class BigIntegerConverter : JsonConverter<BigInteger>
 {
     public override BigInteger Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
@@ -46,14 +46,13 @@ internal sealed class BigIntegerConverter : JsonConverter<BigInteger>
         return BigInteger.TryParse(
             number.RootElement.GetRawText(), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var value)
             ? value
-            : throw new JsonException("It is no whole number.");
+            : throw new JsonException("The value is not an integer.");
     }
 
     public override void Write(Utf8JsonWriter writer, BigInteger value, JsonSerializerOptions options) =>
         writer.WriteRawValue(value.ToString(CultureInfo.InvariantCulture));
 }
 
-/// <summary>Source-generated reading and writing.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, UseStringEnumConverter = true,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, RespectNullableAnnotations = true,

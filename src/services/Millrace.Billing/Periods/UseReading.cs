@@ -7,20 +7,18 @@ using Millrace.Core.Usage;
 
 namespace Millrace.Billing.Periods;
 
-/// <summary>Reads from the sums of seals what tenants used, for each plan period.</summary>
+/// <summary>Reads sealed usage totals and aggregates them by tenant and plan period.</summary>
 internal sealed class UseReading(IObjectStore store, DuckEngine engine, BillingOptions options)
 {
-    /// <summary>The plan period of use that no plan covers.</summary>
+    /// <summary>The plan period index for usage that is not covered by any plan.</summary>
     public const int NoPlanPeriod = -1;
 
     private readonly Staging _staging = new(store, options);
 
-    /// <summary>What was used, by tenant and plan period; nothing is here of those that used nothing.</summary>
-    /// <param name="seals">Of which hours.</param>
-    /// <param name="planPeriods">Of those hours' month.</param>
-    /// <param name="cancellationToken">Ends it.</param>
-    /// <exception cref="InvalidDataException">Sums are missing or were altered.</exception>
-    /// <exception cref="ObjectStoreException">The store cannot.</exception>
+    /// <summary>Returns the usage by tenant and plan period index. Tenants without usage are omitted.</summary>
+    /// <param name="planPeriods">The plan periods of the month that contains the sealed hours.</param>
+    /// <exception cref="InvalidDataException">A totals file is missing or was modified.</exception>
+    /// <exception cref="ObjectStoreException">An object store request failed.</exception>
     public async Task<Dictionary<string, SortedDictionary<int, UsedUnits>>> ReadAsync(
         IEnumerable<BilledSeal> seals, IReadOnlyList<FrozenPlanPeriod> planPeriods, CancellationToken cancellationToken)
     {
@@ -39,8 +37,11 @@ internal sealed class UseReading(IObjectStore store, DuckEngine engine, BillingO
         return used;
     }
 
-    /// <summary>Brings sums to the disk.</summary>
-    /// <returns>Paths; one that is here twice counts twice: late sums may equal those before.</returns>
+    /// <summary>Downloads totals files to the local disk.</summary>
+    /// <returns>
+    /// The file paths. Duplicates are intentional and must be counted twice, because the totals of a late seal can be
+    /// identical to those of an earlier seal.
+    /// </returns>
     public async Task<IReadOnlyList<string>> BringAsync(
         IEnumerable<string?> sums, CancellationToken cancellationToken)
     {
@@ -51,12 +52,13 @@ internal sealed class UseReading(IObjectStore store, DuckEngine engine, BillingO
         return [.. staged.Select(each => each.Path!)];
     }
 
-    /// <summary>Removes what was brought.</summary>
+    /// <summary>Deletes the downloaded totals files of the specified seals.</summary>
     public void Remove(IEnumerable<BilledSeal> seals) =>
         _staging.Remove(seals.Select(seal => seal.Sums).OfType<string>());
 
-    // Use after the end of a plan period and before the next is of that plan period: a plan's end reaches edges a
-    // moment later. The first one begins with its hour, which may have been summed before the plan was known.
+    // Usage in the gap between two plan periods is assigned to the earlier period, because edges learn of the end of a
+    // plan with a short delay. The first period is extended back to the start of its hour, because that hour may have
+    // been aggregated before the plan was known.
     private static IEnumerable<(string Tenant, int PlanPeriod, long From, long Until)> Spans(
         IReadOnlyList<FrozenPlanPeriod> planPeriods)
     {

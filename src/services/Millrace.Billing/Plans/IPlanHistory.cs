@@ -1,20 +1,19 @@
 namespace Millrace.Billing.Plans;
 
 /// <summary>
-/// Which prices held for whom and when. What was true of a time that is past never changes: a change holds from the
-/// moment at which it was made.
+/// The history of each tenant's plans and prices. Past entries are immutable: a change applies only from the time at
+/// which it was made.
 /// </summary>
 public interface IPlanHistory
 {
     /// <summary>
-    /// Every period in which one tenant had one version of one plan, of those that touch a span of time; in ordinal
-    /// order of tenants, each in the order of time, without overlaps.
+    /// Returns all plan periods that overlap a time range, ordered by tenant (ordinal comparison) and then by time. The
+    /// periods of one tenant do not overlap.
     /// </summary>
-    /// <param name="from">The span's beginning.</param>
-    /// <param name="until">Its end, which is not in it.</param>
-    /// <param name="cancellationToken">Ends the reading.</param>
-    /// <exception cref="IOException">It cannot be read.</exception>
-    /// <exception cref="InvalidDataException">It was read, and cannot be.</exception>
+    /// <param name="from">Start of the range (inclusive).</param>
+    /// <param name="until">End of the range (exclusive).</param>
+    /// <exception cref="IOException">The history could not be read.</exception>
+    /// <exception cref="InvalidDataException">The history contains invalid data.</exception>
     IAsyncEnumerable<PlanPeriod> ReadAsync(
         DateTimeOffset from, DateTimeOffset until, CancellationToken cancellationToken);
 }

@@ -7,8 +7,8 @@ using Millrace.Core.Tickets;
 namespace Millrace.Billing.Plans;
 
 /// <summary>
-/// Plans and who has them, from a JSON file: for a service without management, and for trying prices out. Its form is
-/// in docs/billing.md.
+/// Loads plans and their assignment to tenants from a JSON file. Intended for deployments without the management
+/// service and for testing prices.
 /// </summary>
 public sealed class PlanFile : IPlanHistory
 {
@@ -17,21 +17,20 @@ public sealed class PlanFile : IPlanHistory
 
     private PlanFile(List<PlanPeriod> planPeriods) => _planPeriods = planPeriods;
 
-    /// <summary>Reads a file.</summary>
-    /// <exception cref="IOException">It cannot be read.</exception>
-    /// <exception cref="InvalidDataException">It is not of that form; the message says what is wrong.</exception>
+    /// <summary>Reads a plan file.</summary>
+    /// <exception cref="IOException">The file could not be read.</exception>
+    /// <exception cref="InvalidDataException">The file is too large or is not a valid plan file.</exception>
     public static PlanFile Read(string path)
     {
-        if (!File.Exists(path)) throw new FileNotFoundException($"There is no file '{path}' of plans.");
+        if (!File.Exists(path)) throw new FileNotFoundException($"The plan file '{path}' does not exist.");
         return new FileInfo(path).Length <= BytesMax
             ? Parse(File.ReadAllBytes(path), path)
-            : throw new InvalidDataException($"'{path}' has over {BytesMax} bytes.");
+            : throw new InvalidDataException($"The plan file '{path}' exceeds the size limit of {BytesMax} bytes.");
     }
 
-    /// <summary>Reads a text.</summary>
-    /// <param name="text">JSON.</param>
-    /// <param name="name">How it is called in messages.</param>
-    /// <exception cref="InvalidDataException">As for a file.</exception>
+    /// <summary>Parses the JSON contents of a plan file.</summary>
+    /// <param name="name">The file name to use in error messages.</param>
+    /// <exception cref="InvalidDataException">The text is not a valid plan file.</exception>
     public static PlanFile Parse(ReadOnlySpan<byte> text, string name)
     {
         try
@@ -43,7 +42,7 @@ public sealed class PlanFile : IPlanHistory
         }
         catch (JsonException exception)
         {
-            throw new InvalidDataException($"'{name}' is no file of plans: {exception.Message}", exception);
+            throw new InvalidDataException($"'{name}' is not a valid plan file: {exception.Message}", exception);
         }
     }
 
@@ -59,7 +58,7 @@ public sealed class PlanFile : IPlanHistory
     }
 }
 
-/// <summary>The file as it is written.</summary>
+/// <summary>The JSON structure of a plan file.</summary>
 internal sealed record PlanFileForm
 {
     public required IReadOnlyDictionary<string, IReadOnlyList<PlanVersionForm>> Plans { get; init; }
@@ -70,18 +69,18 @@ internal sealed record PlanFileForm
     {
         foreach (var (name, versions) in Plans)
         {
-            if (versions.Count == 0) yield return $"Plan '{name}' has no version.";
+            if (versions.Count == 0) yield return $"Plan '{name}' must have at least one version.";
             if (!IsAscending(versions.Select(version => version.From)))
-                yield return $"The versions of plan '{name}' are not in the order of time.";
+                yield return $"The versions of plan '{name}' must be in chronological order.";
             foreach (var failure in versions.SelectMany(version => version.Failures()).Distinct())
                 yield return $"Plan '{name}': {failure}";
         }
         foreach (var (tenant, choices) in Tenants)
         {
             if (!IsAscending(choices.Select(choice => choice.From)))
-                yield return $"The plans of tenant '{tenant}' are not in the order of time.";
+                yield return $"The plans of tenant '{tenant}' must be in chronological order.";
             foreach (var choice in choices.Where(choice => !Plans.ContainsKey(choice.Plan)))
-                yield return $"Tenant '{tenant}' has the plan '{choice.Plan}', which there is not.";
+                yield return $"Tenant '{tenant}' refers to the plan '{choice.Plan}', which does not exist.";
         }
     }
 
@@ -99,7 +98,7 @@ internal sealed record PlanFileForm
         times.Zip(times.Skip(1)).All(pair => pair.First < pair.Second);
 }
 
-/// <summary>A version of a plan as it is written.</summary>
+/// <summary>The JSON structure of a plan version.</summary>
 internal sealed record PlanVersionForm
 {
     public required DateTimeOffset From { get; init; }
@@ -115,7 +114,7 @@ internal sealed record PlanVersionForm
     public IEnumerable<string> Failures() => PlanRules.Failures(
         new PlanTerms { Limits = Any, Currency = Currency, MonthlyMicros = MonthlyMicros, Charges = Charges });
 
-    // What a plan allows is of no meaning here, and must be sound for the rules to look at its prices.
+    // Limits are irrelevant for billing, but PlanRules needs valid limits in order to validate the prices.
     private static TenantLimits Any { get; } = new()
     {
         RequestsPerSecond = 1,
@@ -129,7 +128,6 @@ internal sealed record PlanVersionForm
     };
 }
 
-/// <summary>Source-generated reading.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, UseStringEnumConverter = true,
     UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow, RespectNullableAnnotations = true,

@@ -2,48 +2,41 @@ using Millrace.Core.Plans;
 
 namespace Millrace.Billing.Plans;
 
-/// <summary>A time in which a tenant had one version of a plan.</summary>
-/// <param name="Tenant">Whose.</param>
-/// <param name="Plan">The plan's name.</param>
-/// <param name="Version">Of the plan, from 1.</param>
-/// <param name="From">Its beginning.</param>
-/// <param name="Until">Its end, which is not in it; null while there is none.</param>
-/// <param name="Prices">What held.</param>
+/// <summary>A time range during which a tenant had one version of a plan.</summary>
+/// <param name="Version">The plan version, starting at 1.</param>
+/// <param name="From">Start of the period (inclusive).</param>
+/// <param name="Until">End of the period (exclusive), or null if the period is ongoing.</param>
 public sealed record PlanPeriod(
     string Tenant, string Plan, int Version, DateTimeOffset From, DateTimeOffset? Until, PlanPrices Prices);
 
-/// <summary>What one version of a plan costs: the part of <see cref="PlanTerms"/> that bills are made of.</summary>
-/// <param name="Currency">Three capital letters of ISO 4217.</param>
-/// <param name="MonthlyMicros">For each month, in millionths of the currency. At least 0.</param>
-/// <param name="Charges">What is counted for money; each unit once.</param>
+/// <summary>The prices of a plan version: the part of <see cref="PlanTerms"/> that is relevant for billing.</summary>
+/// <param name="Currency">The three-letter ISO 4217 currency code.</param>
+/// <param name="MonthlyMicros">The monthly fee, in millionths of the currency unit. Must not be negative.</param>
+/// <param name="Charges">The usage-based charges, at most one per unit.</param>
 public sealed record PlanPrices(string Currency, long MonthlyMicros, IReadOnlyList<PlanCharge> Charges)
 {
-    /// <summary>The prices of a plan's terms.</summary>
+    /// <summary>Extracts the prices from a plan's terms.</summary>
     public static PlanPrices Of(PlanTerms terms) => new(terms.Currency, terms.MonthlyMicros, terms.Charges);
 }
 
-/// <summary>A tenant's choice of a plan.</summary>
-/// <param name="Plan">The plan's name.</param>
-/// <param name="From">Since when.</param>
-/// <param name="Until">Until when; null while it lasts.</param>
+/// <summary>The assignment of a plan to a tenant.</summary>
+/// <param name="Until">End of the assignment, or null if the assignment is ongoing.</param>
 public sealed record PlanChoice(string Plan, DateTimeOffset From, DateTimeOffset? Until);
 
-/// <summary>Prices that a plan has from some time on.</summary>
-/// <param name="Version">From 1.</param>
-/// <param name="From">Since when; until the next version.</param>
-/// <param name="Prices">What it costs.</param>
+/// <summary>A version of a plan's prices.</summary>
+/// <param name="Version">The version number, starting at 1.</param>
+/// <param name="From">When the prices take effect. They apply until the next version takes effect.</param>
 public sealed record PriceVersion(int Version, DateTimeOffset From, PlanPrices Prices);
 
-/// <summary>Makes plan periods of who chose what and what it cost. Pure.</summary>
+/// <summary>Derives plan periods from plan assignments and price versions.</summary>
 public static class PlanPeriods
 {
     /// <summary>
-    /// A tenant's plan periods, in the order of time. A choice that was made before the next one ends with it; before a
-    /// plan's first version its first version holds.
+    /// Returns a tenant's plan periods in chronological order. An assignment ends no later than the start of the next
+    /// one. The first version of a plan also applies to any time before that version was created.
     /// </summary>
-    /// <param name="tenant">Whose.</param>
-    /// <param name="choices">In the order of time.</param>
-    /// <param name="versions">Of each plan, in the order of time; at least one.</param>
+    /// <param name="choices">The tenant's plan assignments, in chronological order.</param>
+    /// <param name="versions">Returns the versions of a plan in chronological order. Must return at least one.</param>
     public static IEnumerable<PlanPeriod> Of(
         string tenant, IReadOnlyList<PlanChoice> choices, Func<string, IReadOnlyList<PriceVersion>> versions)
     {

@@ -3,13 +3,13 @@ using System.Numerics;
 
 namespace Millrace.Billing.Rating;
 
-/// <summary>How amounts of a currency are paid and written.</summary>
+/// <summary>Determines the minor units of currencies and formats amounts.</summary>
 internal static class Currency
 {
     private const int MicrosDigits = 6;
     private const long MicrosOfOne = 1_000_000;
 
-    // ISO 4217: currencies whose smallest coin is not a hundredth.
+    // ISO 4217 currencies whose minor unit is not one hundredth.
     private static readonly string[] Whole =
     [
         "BIF", "CLP", "DJF", "GNF", "ISK", "JPY", "KMF", "KRW", "PYG", "RWF", "UGX", "UYI", "VND", "VUV", "XAF", "XOF",
@@ -18,7 +18,7 @@ internal static class Currency
 
     private static readonly string[] Thousandths = ["BHD", "IQD", "JOD", "KWD", "LYD", "OMR", "TND"];
 
-    /// <summary>Millionths in the smallest amount that can be paid.</summary>
+    /// <summary>Returns the size of the currency's minor unit, in millionths.</summary>
     public static long MicrosOfSmallest(string currency)
     {
         var micros = MicrosOfOne;
@@ -26,10 +26,13 @@ internal static class Currency
         return micros;
     }
 
-    /// <summary>An amount that can be paid, for example <c>12.30</c>.</summary>
+    /// <summary>Formats an amount with the currency's number of decimal places, for example <c>12.30</c>.</summary>
     public static string Text(BigInteger micros, string currency) => Text(micros, DigitsOf(currency));
 
-    /// <summary>An amount to the millionth, without zeros at its end beyond what is paid.</summary>
+    /// <summary>
+    /// Formats an amount with up to six decimal places. Trailing zeros beyond the currency's usual decimal places are
+    /// removed.
+    /// </summary>
     public static string Exact(BigInteger micros, string currency)
     {
         var text = Text(micros, MicrosDigits);

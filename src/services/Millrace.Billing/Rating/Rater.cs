@@ -5,12 +5,14 @@ using Millrace.Core.Plans;
 namespace Millrace.Billing.Rating;
 
 /// <summary>
-/// What use costs. Pure and exact: nothing is rounded here but units, down. A plan period that is a part of its month
-/// has that part of the monthly price, of the included units, and of the borders of the tiers.
+/// Computes the exact cost of usage. If a plan period covers only part of a month, the monthly fee, included units and
+/// tier boundaries are prorated. Prorated unit counts are rounded down; amounts are not rounded.
 /// </summary>
 internal static class Rater
 {
-    /// <summary>All lines of a plan period: the monthly price, then each charge by its tiers.</summary>
+    /// <summary>
+    /// Returns the line items of a plan period: the monthly fee, followed by each charge broken down by tier.
+    /// </summary>
     public static IEnumerable<RatedLine> Rate(PlanPrices prices, Share share, UsedUnits used)
     {
         if (prices.MonthlyMicros > 0)
@@ -24,11 +26,10 @@ internal static class Rater
         }
     }
 
-    /// <summary>What more use costs than less, charge by charge: for what came late.</summary>
-    /// <param name="prices">Of the plan period.</param>
-    /// <param name="share">Its part of its month.</param>
-    /// <param name="before">What was billed.</param>
-    /// <param name="now">What was used; at least that.</param>
+    /// <summary>Returns the additional cost of late usage for each charge.</summary>
+    /// <param name="share">The fraction of the month that the plan period covers.</param>
+    /// <param name="before">The usage that has already been billed.</param>
+    /// <param name="now">The total usage, including the late usage.</param>
     public static IEnumerable<RatedLine> RateLate(PlanPrices prices, Share share, UsedUnits before, UsedUnits now) =>
         from charge in prices.Charges.OrderBy(charge => charge.Unit)
         let units = now.Of(charge.Unit) - before.Of(charge.Unit)
@@ -59,37 +60,35 @@ internal static class Rater
     }
 }
 
-/// <summary>A part of a month.</summary>
-/// <param name="Part">Milliseconds of the part.</param>
-/// <param name="Whole">Milliseconds of the month.</param>
+/// <summary>A fraction of a month, used for proration.</summary>
+/// <param name="Part">Length of the plan period, in milliseconds.</param>
+/// <param name="Whole">Length of the month, in milliseconds.</param>
 internal readonly record struct Share(long Part, long Whole)
 {
-    /// <summary>That part of units, rounded down.</summary>
+    /// <summary>Prorates a number of units, rounding down.</summary>
     public long Of(long units) => (long)(new BigInteger(units) * Part / Whole);
 }
 
-/// <summary>What stands on a line, before it is rounded.</summary>
-/// <param name="Kind">What it is.</param>
-/// <param name="Unit">What was counted; null for the monthly price.</param>
-/// <param name="Units">How many.</param>
-/// <param name="PerUnits">For how many the price is.</param>
-/// <param name="PriceMicros">The price; null when there are several.</param>
-/// <param name="Amount">In millionths, exactly.</param>
+/// <summary>An invoice line item before rounding.</summary>
+/// <param name="Unit">The metered unit, or null for the monthly fee.</param>
+/// <param name="PerUnits">The number of units that the price applies to.</param>
+/// <param name="PriceMicros">The price in millionths of the currency unit, or null if several prices apply.</param>
+/// <param name="Amount">The exact amount, in millionths of the currency unit.</param>
 internal sealed record RatedLine(
     LineKind Kind, UsageUnit? Unit, long Units, long PerUnits, long? PriceMicros, Fraction Amount);
 
-/// <summary>What a line of an invoice is. The names are written.</summary>
+/// <summary>The type of an invoice line item. The member names are stored in invoices and must not change.</summary>
 internal enum LineKind
 {
-    /// <summary>The plan's price for a month or a part of it.</summary>
+    /// <summary>The plan's monthly fee, prorated if necessary.</summary>
     Monthly,
 
-    /// <summary>Units that the monthly price covers.</summary>
+    /// <summary>Units that are included in the monthly fee.</summary>
     Included,
 
-    /// <summary>Units in one tier.</summary>
+    /// <summary>Units that are charged at the price of one tier.</summary>
     Use,
 
-    /// <summary>Units of a month that was billed before they were known.</summary>
+    /// <summary>Units that were reported after their month had been billed.</summary>
     Late,
 }

@@ -3,27 +3,26 @@ using Millrace.Core.Usage;
 
 namespace Millrace.Billing.Rating;
 
-/// <summary>What was used in a plan period, in the units of prices.</summary>
+/// <summary>The usage in a plan period, expressed in billing units.</summary>
 internal sealed record UsedUnits
 {
     private readonly long[] _units = new long[Enum.GetValues<UsageUnit>().Length];
 
-    /// <summary>Nothing.</summary>
+    /// <summary>An instance with no usage.</summary>
     public static UsedUnits None { get; } = new();
 
-    /// <summary>Answers, also those that cost nothing.</summary>
+    /// <summary>Number of responses, including those that are not billable.</summary>
     public long Answers { get; private init; }
 
-    /// <summary>How many of a unit.</summary>
+    /// <summary>Returns the quantity used of the specified unit.</summary>
     public long Of(UsageUnit unit) => _units[(int)unit];
 
-    /// <summary>The same with a class's use added.</summary>
-    /// <param name="class">Which.</param>
-    /// <param name="answers">All answers.</param>
-    /// <param name="results">Results that count for money.</param>
-    /// <param name="pixels">Of the sources of those.</param>
-    /// <param name="bytesIn">Of the sources of those.</param>
-    /// <param name="bytesOut">Of those results.</param>
+    /// <summary>Returns a copy with the usage of one class added.</summary>
+    /// <param name="answers">Number of responses, including those that are not billable.</param>
+    /// <param name="results">Number of billable results.</param>
+    /// <param name="pixels">Source image pixels of the billable results.</param>
+    /// <param name="bytesIn">Source image bytes of the billable results.</param>
+    /// <param name="bytesOut">Size of the billable results, in bytes.</param>
     public UsedUnits With(UsageClass @class, long answers, long results, long pixels, long bytesIn, long bytesOut)
     {
         var more = new UsedUnits { Answers = Answers + answers };
@@ -35,7 +34,7 @@ internal sealed record UsedUnits
         return more;
     }
 
-    /// <summary>Both together.</summary>
+    /// <summary>Returns the sum of this usage and <paramref name="other"/>.</summary>
     public UsedUnits With(UsedUnits other)
     {
         var more = new UsedUnits { Answers = Answers + other.Answers };

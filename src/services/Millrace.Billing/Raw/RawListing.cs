@@ -3,19 +3,22 @@ using Millrace.Core.Usage;
 
 namespace Millrace.Billing.Raw;
 
-/// <summary>Finds raw segments in the object store. A segment counts once its manifest is there.</summary>
+/// <summary>
+/// Lists raw usage segments in the object store. A segment is visible only after its manifest is stored.
+/// </summary>
 internal sealed class RawListing(IObjectStore store, BillingOptions options)
 {
     private const string Manifest = ".json";
     private const int RegionsMax = 1_000;
 
-    // Manifests never change, so they are read once a process; those of segments that are sealed are forgotten.
+    // Manifests are immutable, so each is read only once per process. Entries are evicted when their segment is sealed.
     private readonly Dictionary<ObjectKey, FoundSegment> _known = [];
 
-    /// <summary>Every segment with a manifest, and every manifest without a segment, by key.</summary>
-    /// <param name="from">The first day that is looked at.</param>
-    /// <param name="cancellationToken">Ends it.</param>
-    /// <exception cref="ObjectStoreException">The store cannot.</exception>
+    /// <summary>
+    /// Lists the segments that have a manifest, ordered by key. A segment is listed even if only its manifest exists.
+    /// </summary>
+    /// <param name="from">The first day to list.</param>
+    /// <exception cref="ObjectStoreException">An object store request failed.</exception>
     public async Task<List<RawSegment>> ListAsync(DateTimeOffset from, CancellationToken cancellationToken)
     {
         var segments = new List<RawSegment>();
@@ -24,8 +27,8 @@ internal sealed class RawListing(IObjectStore store, BillingOptions options)
         return segments;
     }
 
-    /// <summary>Reads the manifests of segments, and forgets all others.</summary>
-    /// <exception cref="ObjectStoreException">The store cannot.</exception>
+    /// <summary>Reads the manifests of the specified segments and evicts all other manifests from the cache.</summary>
+    /// <exception cref="ObjectStoreException">An object store request failed.</exception>
     public async Task<List<FoundSegment>> ReadAsync(
         IReadOnlyCollection<RawSegment> segments, CancellationToken cancellationToken)
     {
@@ -51,7 +54,7 @@ internal sealed class RawListing(IObjectStore store, BillingOptions options)
             var region = text[..(text.IndexOf('/', UsageKeys.Raw.Length) + 1)];
             yield return region;
 
-            // The tilde is behind every letter of a date: what follows is another region.
+            // A tilde sorts after every character of a date partition, so the next key belongs to the next region.
             after = ObjectKey.Of(region + "~");
         }
         throw new InvalidDataException($"There are more than {RegionsMax} regions under {UsageKeys.Raw}.");
@@ -68,7 +71,7 @@ internal sealed class RawListing(IObjectStore store, BillingOptions options)
     {
         var after = ObjectKey.Of(FormattableString.Invariant($"{region}date={from.UtcDateTime:yyyy-MM-dd}"));
 
-        // A manifest's key is its segment's and more, so it comes right behind it.
+        // A manifest's key is its segment's key plus a suffix, so the manifest is listed directly after the segment.
         await foreach (var head in store.ListAsync(region, after, cancellationToken))
         {
             var text = head.Key.ToString();
@@ -81,7 +84,7 @@ internal sealed class RawListing(IObjectStore store, BillingOptions options)
     {
         var key = UsageKeys.Manifest(segment.Key);
         var text = await StoredText.ReadAsync(store, key, UsageText.BytesMax, cancellationToken);
-        if (text is null) return new(segment, null, $"'{key}' was listed and is not there.");
+        if (text is null) return new(segment, null, $"The manifest '{key}' was listed but no longer exists.");
         var (manifest, reason) = UsageText.ReadManifest(text);
         return manifest is null ? new(segment, null, $"'{key}': {reason}") : Check(segment, manifest);
     }
@@ -90,13 +93,13 @@ internal sealed class RawListing(IObjectStore store, BillingOptions options)
     {
         var isOfIt = manifest.Recorder == segment.Recorder && manifest.Epoch == segment.Epoch
             && manifest.First == segment.First && manifest.Last == segment.Last;
-        if (!isOfIt) return new(segment, manifest, $"The manifest of '{segment.Key}' is of another segment.");
+        if (!isOfIt) return new(segment, manifest, $"The manifest of '{segment.Key}' describes a different segment.");
         if (manifest.Schema != UsageColumns.Version)
         {
-            var schema = $"columns of version {manifest.Schema}, which this build does not know";
-            return new(segment, manifest, $"'{segment.Key}' has {schema}.");
+            var schema = $"schema version {manifest.Schema}, which is not supported";
+            return new(segment, manifest, $"The segment '{segment.Key}' has {schema}.");
         }
         var isOfHour = manifest.EarliestAt >= segment.Hour && manifest.LatestAt < segment.Hour.AddHours(1);
-        return new(segment, manifest, isOfHour ? null : $"'{segment.Key}' has records of other hours.");
+        return new(segment, manifest, isOfHour ? null : $"'{segment.Key}' contains records from outside its hour.");
     }
 }

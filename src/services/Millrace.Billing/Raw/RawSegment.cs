@@ -5,19 +5,16 @@ using Millrace.Core.Usage;
 
 namespace Millrace.Billing.Raw;
 
-/// <summary>A raw segment as its key tells of it.</summary>
-/// <param name="Key">Its key.</param>
-/// <param name="Hour">Of its records' times, UTC.</param>
-/// <param name="Recorder">Who recorded.</param>
-/// <param name="Epoch">Its boot.</param>
-/// <param name="First">Sequence of the first record.</param>
-/// <param name="Last">Sequence of the last record.</param>
+/// <summary>A raw usage segment, as described by its object key.</summary>
+/// <param name="Hour">The UTC hour that contains the timestamps of all records in the segment.</param>
+/// <param name="First">Sequence number of the first record.</param>
+/// <param name="Last">Sequence number of the last record.</param>
 internal sealed partial record RawSegment(
     ObjectKey Key, DateTimeOffset Hour, string Recorder, long Epoch, long First, long Last)
 {
     public EpochId Of => new(Recorder, Epoch);
 
-    /// <summary>Reads a key; null when it is of no segment.</summary>
+    /// <summary>Parses an object key. Returns null if the key is not a segment key.</summary>
     public static RawSegment? TryParse(ObjectKey key)
     {
         var match = Pattern().Match(key.ToString());
@@ -29,7 +26,7 @@ internal sealed partial record RawSegment(
             : null;
     }
 
-    /// <summary>Whether two of one epoch may have a record in common.</summary>
+    /// <summary>Returns whether two segments belong to the same epoch and have overlapping sequence ranges.</summary>
     public bool Overlaps(RawSegment other) => Of == other.Of && First <= other.Last && other.First <= Last;
 
     private static DateTimeOffset? HourOf(Match match) => DateTimeOffset.TryParseExact(
@@ -47,9 +44,8 @@ internal sealed partial record RawSegment(
     private static partial Regex Pattern();
 }
 
-/// <summary>One boot of a recorder.</summary>
-/// <param name="Recorder">Who.</param>
-/// <param name="Epoch">Its boot, in Unix milliseconds.</param>
+/// <summary>Identifies an epoch, which is one run of a recorder (an edge or worker) from startup to exit.</summary>
+/// <param name="Epoch">The startup time, in Unix milliseconds.</param>
 internal readonly record struct EpochId(string Recorder, long Epoch) : IComparable<EpochId>
 {
     public int CompareTo(EpochId other)
@@ -61,8 +57,7 @@ internal readonly record struct EpochId(string Recorder, long Epoch) : IComparab
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Recorder}.{Epoch}");
 }
 
-/// <summary>A segment with what is known of its content.</summary>
-/// <param name="Segment">Which.</param>
-/// <param name="Manifest">What it should hold; null when that cannot be read.</param>
-/// <param name="Fault">Why it cannot be used, as a sentence; null when it can.</param>
+/// <summary>A segment together with its manifest and validation result.</summary>
+/// <param name="Manifest">The manifest, or null if it could not be read.</param>
+/// <param name="Fault">The reason why the segment is unusable, or null if it is valid.</param>
 internal sealed record FoundSegment(RawSegment Segment, UsageManifest? Manifest, string? Fault);

@@ -6,8 +6,8 @@ using Millrace.Core.Objects;
 namespace Millrace.Billing.Raw;
 
 /// <summary>
-/// Brings objects to the local disk, each held against its hash. Files are named by their hash, so what a run before
-/// this one has brought is not brought again; what is broken is set aside and named.
+/// Downloads objects to the local disk and verifies their hashes. Files are named by hash, so files from an earlier run
+/// are reused. Corrupt objects are reported and moved to a separate directory for inspection.
 /// </summary>
 internal sealed class Staging(IObjectStore store, BillingOptions options)
 {
@@ -18,12 +18,14 @@ internal sealed class Staging(IObjectStore store, BillingOptions options)
     private readonly string _aside =
         Directory.CreateDirectory(Path.Combine(options.WorkFolder!, "set-aside")).FullName;
 
-    /// <summary>Brings objects.</summary>
-    /// <param name="wanted">Which, with their hashes.</param>
-    /// <param name="progress">Is told how many are there, and of how many; may be null.</param>
-    /// <param name="cancellationToken">Ends it; what was brought stays.</param>
-    /// <returns>For each its path, or why there is none.</returns>
-    /// <exception cref="ObjectStoreException">The store is away; an object that is broken does not throw.</exception>
+    /// <summary>
+    /// Downloads objects concurrently. Completed downloads remain on disk if the operation is cancelled.
+    /// </summary>
+    /// <param name="wanted">The object keys and their expected SHA-256 hashes.</param>
+    /// <returns>The local path or an error message for each object.</returns>
+    /// <exception cref="ObjectStoreException">
+    /// The store is unavailable. Corrupt objects do not cause an exception.
+    /// </exception>
     public async Task<IReadOnlyList<Staged>> BringAsync(
         IReadOnlyList<(ObjectKey Key, string Hash)> wanted, IProgress<StagingProgress>? progress,
         CancellationToken cancellationToken)
@@ -42,10 +44,10 @@ internal sealed class Staging(IObjectStore store, BillingOptions options)
         return staged;
     }
 
-    /// <summary>Where a file of sums is written before it is stored.</summary>
+    /// <summary>Returns a local path for writing a totals file before it is uploaded.</summary>
     public string NewPath(string name) => Path.Combine(_folder, name);
 
-    /// <summary>Removes files that are not needed any more.</summary>
+    /// <summary>Deletes the downloaded files with the specified hashes.</summary>
     public void Remove(IEnumerable<string> hashes)
     {
         foreach (var hash in hashes) File.Delete(PathOf(hash));
@@ -57,12 +59,12 @@ internal sealed class Staging(IObjectStore store, BillingOptions options)
         var path = PathOf(hash);
         if (File.Exists(path)) return new(key, hash, path, null);
 
-        // Two objects may have the same bytes, and come at the same time.
+        // Include the index in the name, because two objects with identical content may be downloaded concurrently.
         var part = string.Create(CultureInfo.InvariantCulture, $"{path}.{index}.part");
         try
         {
             await using var stored = await store.GetAsync(key, range: null, cancellationToken);
-            if (stored is null) return new(key, hash, null, $"'{key}' is missing, though its manifest is there.");
+            if (stored is null) return new(key, hash, null, $"'{key}' is missing, although its manifest exists.");
             var found = await CopyAsync(stored.Content, part, cancellationToken);
             if (found == hash)
             {
@@ -72,7 +74,7 @@ internal sealed class Staging(IObjectStore store, BillingOptions options)
             var aside = Path.Combine(_aside, $"{found}.parquet");
             File.Move(part, aside, overwrite: true);
             return new(key, hash, null,
-                $"'{key}' is corrupt: its SHA-256 is {found}, and should be {hash}; it is set aside as '{aside}'.");
+                $"'{key}' is corrupt: its SHA-256 hash is {found}; expected {hash}. A copy was saved as '{aside}'.");
         }
         catch (ObjectStoreException exception) when (exception.Fault == ObjectStoreFault.Broken)
         {
@@ -92,7 +94,8 @@ internal sealed class Staging(IObjectStore store, BillingOptions options)
                 hash.AppendData(buffer, 0, read);
                 await file.WriteAsync(buffer.AsMemory(0, read), cancellationToken);
             }
-            // It takes a name that is believed: when the machine dies, no half of it may have that.
+            // Later runs trust the final file name, so flush before the rename. Otherwise a power failure could leave a
+            // partial file under that name.
             file.Flush(flushToDisk: true);
             return Convert.ToHexStringLower(hash.GetCurrentHash());
         }
@@ -105,14 +108,13 @@ internal sealed class Staging(IObjectStore store, BillingOptions options)
     private string PathOf(string hash) => Path.Combine(_folder, $"{hash}.parquet");
 }
 
-/// <summary>An object on the local disk, or not.</summary>
-/// <param name="Key">Which.</param>
-/// <param name="Hash">Its SHA-256 as it should be.</param>
-/// <param name="Path">Of the file; null when there is none.</param>
-/// <param name="Fault">Why not, as a sentence.</param>
+/// <summary>The result of downloading one object.</summary>
+/// <param name="Hash">The expected SHA-256 hash.</param>
+/// <param name="Path">The local path, or null if the download failed.</param>
+/// <param name="Fault">The error message, or null if the download succeeded.</param>
 internal sealed record Staged(ObjectKey Key, string Hash, string? Path, string? Fault);
 
-/// <summary>How far staging is.</summary>
-/// <param name="Done">Objects looked at.</param>
-/// <param name="Total">Objects in all.</param>
+/// <summary>The progress of a set of downloads.</summary>
+/// <param name="Done">Number of objects processed so far.</param>
+/// <param name="Total">Total number of objects.</param>
 public readonly record struct StagingProgress(int Done, int Total);

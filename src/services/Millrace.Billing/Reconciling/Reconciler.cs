@@ -8,17 +8,17 @@ using Millrace.Core.Usage;
 namespace Millrace.Billing.Reconciling;
 
 /// <summary>
-/// Holds what seals have, which bills are made of, against what the ledger tells tenants: to the unit, by tenant, hour,
-/// lane and class.
+/// Compares the sealed usage that invoices are based on with the usage ledger that tenants see. The comparison is
+/// exact, by tenant, hour, lane and class.
 /// </summary>
 internal sealed class Reconciler(IObjectStore store, IUsageLedger ledger, SealLog log, BillingOptions options)
 {
-    /// <summary>Compares a month.</summary>
-    /// <param name="period">Which; hours of it that are not sealed are left out, and counted.</param>
-    /// <param name="tenants">Who may be in the ledger alone; those of the seals are asked anyway.</param>
-    /// <param name="cancellationToken">Ends it.</param>
-    /// <exception cref="ObjectStoreException">The store cannot.</exception>
-    /// <exception cref="UsageLedgerException">The ledger cannot.</exception>
+    /// <summary>Reconciles a month. Unsealed hours are skipped and counted.</summary>
+    /// <param name="tenants">
+    /// Additional tenants to check, which may appear only in the ledger. Tenants with sealed usage are always checked.
+    /// </param>
+    /// <exception cref="ObjectStoreException">An object store request failed.</exception>
+    /// <exception cref="UsageLedgerException">A usage ledger request failed.</exception>
     public async Task<Reconciliation> RunAsync(
         Period period, IEnumerable<string> tenants, CancellationToken cancellationToken)
     {
@@ -71,22 +71,22 @@ internal sealed class Reconciler(IObjectStore store, IUsageLedger ledger, SealLo
     }
 }
 
-/// <summary>What is compared.</summary>
+/// <summary>The grouping key by which usage is compared.</summary>
 internal sealed record ReconciledKey(string Tenant, DateTimeOffset Hour, Lane Lane, UsageClass Class);
 
-/// <summary>What is counted there.</summary>
+/// <summary>The usage totals for one <see cref="ReconciledKey"/>.</summary>
 internal sealed record UseSums(long Answers, long Billable, long BytesIn, long BytesOut, long Pixels)
 {
-    /// <summary>Nothing.</summary>
+    /// <summary>Totals with all values set to zero.</summary>
     public static UseSums None { get; } = new(0, 0, 0, 0, 0);
 
-    /// <summary>The same with a minute of the ledger.</summary>
+    /// <summary>Returns a copy with one minute of ledger usage added.</summary>
     public UseSums With(UsageSum sum) => new(
         Answers + sum.Answers, Billable + sum.Billable, BytesIn + sum.BytesIn, BytesOut + sum.BytesOut,
         Pixels + sum.Pixels);
 }
 
-/// <summary>A place where both differ.</summary>
+/// <summary>A mismatch between the sealed usage and the usage ledger.</summary>
 internal sealed record UseDifference(ReconciledKey Place, UseSums Raw, UseSums Ledger)
 {
     public override string ToString() => FormattableString.Invariant(
@@ -94,14 +94,14 @@ internal sealed record UseDifference(ReconciledKey Place, UseSums Raw, UseSums L
         + $"raw {Text(Raw)}, ledger {Text(Ledger)}";
 
     private static string Text(UseSums sums) => FormattableString.Invariant(
-        $"{sums.Answers} answers, {sums.Billable} billable, {sums.BytesIn} B in, {sums.BytesOut} B out, ")
+        $"{sums.Answers} responses, {sums.Billable} billable, {sums.BytesIn} B in, {sums.BytesOut} B out, ")
         + FormattableString.Invariant($"{sums.Pixels} pixels");
 }
 
-/// <summary>How a comparison came out.</summary>
-/// <param name="Tenants">Compared.</param>
-/// <param name="Answers">In the seals.</param>
-/// <param name="HoursOpen">Hours of the month that were left out: they are not sealed.</param>
-/// <param name="Differences">By tenant and hour; empty when both say the same.</param>
+/// <summary>The result of a reconciliation.</summary>
+/// <param name="Tenants">Number of tenants compared.</param>
+/// <param name="Answers">Number of responses in the sealed hours.</param>
+/// <param name="HoursOpen">Number of hours that were skipped because they are not sealed.</param>
+/// <param name="Differences">The mismatches, by tenant and hour. Empty if both sources agree.</param>
 internal sealed record Reconciliation(
     int Tenants, long Answers, int HoursOpen, IReadOnlyList<UseDifference> Differences);

@@ -5,25 +5,27 @@ using Millrace.Core.Usage;
 namespace Millrace.Billing.Sealing;
 
 /// <summary>
-/// Reads what every epoch says of itself, in the object store and in the ledger, and what was declared lost.
+/// Reads epoch checkpoints from the object store and the usage ledger, and loss declarations from the object store.
 /// </summary>
 internal sealed class EpochReports(IObjectStore store, IUsageLedger? ledger, BillingOptions options)
 {
-    // An epoch that has ended says nothing new.
+    // The checkpoint of an ended epoch never changes, so it can be cached.
     private readonly Dictionary<ObjectKey, UsageEpoch> _ended = [];
 
-    /// <summary>Every epoch that one of both knows, without counts.</summary>
-    /// <param name="endedAfter">The ledger may leave out those that ended before.</param>
-    /// <param name="cancellationToken">Ends it.</param>
-    /// <exception cref="ObjectStoreException">The store cannot.</exception>
-    /// <exception cref="UsageLedgerException">The ledger cannot.</exception>
-    /// <exception cref="InvalidDataException">A checkpoint cannot be read.</exception>
+    /// <summary>
+    /// Returns every epoch that is known to the object store or the ledger. Record counts are not filled in.
+    /// </summary>
+    /// <param name="endedAfter">The ledger may omit epochs that ended before this time.</param>
+    /// <exception cref="ObjectStoreException">An object store request failed.</exception>
+    /// <exception cref="UsageLedgerException">A usage ledger request failed.</exception>
+    /// <exception cref="InvalidDataException">A checkpoint is malformed.</exception>
     public async Task<List<EpochStatus>> ReadAsync(DateTimeOffset endedAfter, CancellationToken cancellationToken)
     {
         var standings = new SortedDictionary<EpochId, EpochStatus>();
         foreach (var checkpoint in await RawAsync(cancellationToken))
         {
-            // Its end stands apart from its checkpoint, which a late checkpoint may have replaced.
+            // An ended epoch has two objects, the regular checkpoint and the final one. Use whichever is more advanced,
+            // because a delayed write may have replaced the regular checkpoint with an older one.
             var id = new EpochId(checkpoint.Recorder, checkpoint.Epoch);
             if (!standings.TryGetValue(id, out var known) || checkpoint.IsPast(known.Raw!))
                 standings[id] = new EpochStatus { Id = id, Raw = checkpoint };
@@ -36,9 +38,9 @@ internal sealed class EpochReports(IObjectStore store, IUsageLedger? ledger, Bil
         return [.. standings.Values];
     }
 
-    /// <summary>Every loss that was declared, by epoch.</summary>
-    /// <exception cref="ObjectStoreException">The store cannot.</exception>
-    /// <exception cref="InvalidDataException">One cannot be read.</exception>
+    /// <summary>Returns all loss declarations, ordered by epoch.</summary>
+    /// <exception cref="ObjectStoreException">An object store request failed.</exception>
+    /// <exception cref="InvalidDataException">A declaration is malformed.</exception>
     public async Task<IReadOnlyList<LostRecords>> LostAsync(CancellationToken cancellationToken)
     {
         var lost = new List<LostRecords>();

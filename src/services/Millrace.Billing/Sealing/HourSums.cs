@@ -3,18 +3,19 @@ using Millrace.Billing.Sql;
 
 namespace Millrace.Billing.Sealing;
 
-/// <summary>Sums the segments of an hour, by DuckDB over files on the local disk.</summary>
+/// <summary>Aggregates the segments of one hour by running DuckDB over local files.</summary>
 internal sealed class HourSums(DuckEngine engine, Staging staging)
 {
     private const string LateView = "sums_now";
 
-    /// <summary>Makes the file of an hour's sums.</summary>
-    /// <param name="hour">Which.</param>
-    /// <param name="segments">All of it, with the paths of their files.</param>
-    /// <param name="cuts">Where plans changed within it.</param>
-    /// <param name="before">Paths of the sums that the hour's seals have already.</param>
-    /// <returns>The file, null when it is empty; and how many records of each epoch the hour has.</returns>
-    /// <exception cref="InvalidDataException">A segment cannot be read.</exception>
+    /// <summary>
+    /// Writes an hour's usage totals to a local Parquet file. For a late seal, the file contains only the difference
+    /// from the earlier seals.
+    /// </summary>
+    /// <param name="segments">All segments of the hour, with their local paths.</param>
+    /// <param name="cuts">The plan changes within the hour.</param>
+    /// <param name="before">Paths of the totals files of the hour's earlier seals.</param>
+    /// <exception cref="InvalidDataException">A segment could not be read.</exception>
     public SummedHour Sum(
         DateTimeOffset hour, IReadOnlyList<(RawSegment Segment, string Path)> segments, IReadOnlyList<PlanCut> cuts,
         IReadOnlyList<string> before)
@@ -35,7 +36,7 @@ internal sealed class HourSums(DuckEngine engine, Staging staging)
         return new SummedHour(rows == 0 ? null : path, answers, epochs);
     }
 
-    /// <summary>Runs of sequences that segments of one epoch have.</summary>
+    /// <summary>Returns the contiguous ranges of sequence numbers in the specified segments of one epoch.</summary>
     public List<SequenceRange> Runs(IReadOnlyList<string> paths)
     {
         if (paths.Count == 0) return [];
@@ -52,7 +53,8 @@ internal sealed class HourSums(DuckEngine engine, Staging staging)
         engine.SeeUsage("usage_again", [.. parts[true].Distinct()]);
     }
 
-    // Only where two segments of an epoch overlap may a record stand in both: looking for it costs memory.
+    // Duplicate records can occur only where segments of an epoch overlap. Deduplication needs a lot of memory, so it
+    // is limited to those epochs.
     private static HashSet<EpochId> Overlapping(IEnumerable<RawSegment> segments)
     {
         var (found, lasts) = (new HashSet<EpochId>(), new Dictionary<EpochId, long>());
@@ -94,8 +96,8 @@ internal sealed class HourSums(DuckEngine engine, Staging staging)
     }
 }
 
-/// <summary>An hour that was summed.</summary>
-/// <param name="Path">The file of its sums; null when there are none.</param>
-/// <param name="Answers">Answers in it.</param>
-/// <param name="Epochs">Records of each epoch that the hour has in all.</param>
+/// <summary>The result of aggregating an hour.</summary>
+/// <param name="Path">Path of the totals file, or null if there is no usage.</param>
+/// <param name="Answers">Number of responses in the totals file.</param>
+/// <param name="Epochs">Total number of records in the hour for each epoch.</param>
 internal sealed record SummedHour(string? Path, long Answers, IReadOnlyList<EpochCount> Epochs);

@@ -3,16 +3,18 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Billing.Sealing;
 
-/// <summary>An hour that is to be sealed: what there is, and what earlier seals of it had. Pure.</summary>
-/// <param name="Hour">Its beginning.</param>
-/// <param name="Seals">Those it has; empty for the first one.</param>
-/// <param name="Earlier">What they were made of.</param>
-/// <param name="Found">Segments that are new.</param>
+/// <summary>An hour to be sealed, with its new segments and earlier seals.</summary>
+/// <param name="Hour">The start of the hour.</param>
+/// <param name="Seals">The hour's earlier seals. Empty if the hour has not been sealed before.</param>
+/// <param name="Earlier">The inputs of the earlier seals.</param>
+/// <param name="Found">The segments that are not part of any seal yet.</param>
 internal sealed record HourWork(
     DateTimeOffset Hour, IReadOnlyList<Seal> Seals, IReadOnlyList<SealInputs> Earlier,
     IReadOnlyList<FoundSegment> Found)
 {
-    /// <summary>What must be on the disk: all segments of the hour, and the sums of its seals.</summary>
+    /// <summary>
+    /// Returns the objects to download: all segments of the hour and the totals files of its earlier seals.
+    /// </summary>
     public IReadOnlyList<(ObjectKey Key, string Hash)> Wanted() =>
     [
         .. Earlier.SelectMany(inputs => inputs.Segments).Select(segment => (segment.ToKey(), segment.Hash)),
@@ -24,10 +26,10 @@ internal sealed record HourWork(
         Earlier.SelectMany(inputs => inputs.Segments).Select(segment => RawSegment.TryParse(segment.ToKey())!)
             .Concat(Found.Select(found => found.Segment));
 
-    /// <summary>Hashes of the sums that the hour has already.</summary>
+    /// <summary>Returns the hashes of the totals files of the hour's earlier seals.</summary>
     public IEnumerable<string> SumsBefore() => Seals.Select(seal => seal.Sums).OfType<string>();
 
-    /// <summary>What the new seal is made of.</summary>
+    /// <summary>Builds the inputs record of the new seal.</summary>
     public SealInputs ToInputs(SummedHour summed, IReadOnlyList<PlanCut> cuts, IReadOnlyList<LostRecords> lost) => new()
     {
         Hour = Hour,
@@ -42,10 +44,10 @@ internal sealed record HourWork(
         Lost = [.. lost.Where(each => each.Epoch < Hour.AddHours(1).ToUnixTimeMilliseconds())],
     };
 
-    /// <summary>Records of each epoch that all seals have, once this one is there.</summary>
-    /// <param name="before">Until now.</param>
-    /// <param name="now">Of the whole hour.</param>
-    /// <param name="isDone">Which need not be carried on.</param>
+    /// <summary>Computes the cumulative record count of each epoch, including the new seal.</summary>
+    /// <param name="before">The cumulative counts before the new seal.</param>
+    /// <param name="now">The counts for the entire hour, including its earlier seals.</param>
+    /// <param name="isDone">Selects the epochs whose counts no longer need to be carried forward.</param>
     public IReadOnlyList<EpochCount> CountsAfter(
         IReadOnlyList<EpochCount> before, IReadOnlyList<EpochCount> now, Func<EpochId, bool> isDone)
     {

@@ -4,29 +4,29 @@ using Millrace.Core.Usage;
 
 namespace Millrace.Billing.Sealing;
 
-/// <summary>
-/// All that one round of sealing decides from: segments that are not sealed, epochs with their counts, losses.
-/// </summary>
+/// <summary>A snapshot of the segments, epochs and declared losses that a sealing run works with.</summary>
 internal sealed class Inventory
 {
-    /// <summary>Segments that no seal has, by hour.</summary>
+    /// <summary>The unsealed segments, by hour.</summary>
     public required ILookup<DateTimeOffset, FoundSegment> Open { get; init; }
 
-    /// <summary>Segments that a seal has and that are still in the store, by hour.</summary>
+    /// <summary>The sealed segments that are still in the hot store, by hour.</summary>
     public required ILookup<DateTimeOffset, RawSegment> Sealed { get; init; }
 
-    /// <summary>Every epoch, with counts.</summary>
+    /// <summary>All epochs, with their record counts.</summary>
     public required IReadOnlyList<EpochStatus> Epochs { get; init; }
 
-    /// <summary>Every loss that was declared.</summary>
+    /// <summary>All loss declarations.</summary>
     public required IReadOnlyList<LostRecords> Lost { get; init; }
 
-    /// <summary>All segments of an epoch that are in the store.</summary>
+    /// <summary>Returns all segments of an epoch that are in the hot store.</summary>
     public IEnumerable<RawSegment> SegmentsOf(EpochId epoch) =>
         Open.SelectMany(hour => hour).Select(found => found.Segment).Concat(Sealed.SelectMany(hour => hour))
             .Where(segment => segment.Of == epoch);
 
-    /// <summary>The first hour that anything tells of; null when nothing does.</summary>
+    /// <summary>
+    /// Returns the earliest hour that has an unsealed segment or the start of an epoch, or null if there is none.
+    /// </summary>
     public DateTimeOffset? FirstHour()
     {
         var hours = Open.Select(hour => hour.Key).Concat(Epochs.Select(epoch => HourOf(epoch.BeganAt))).ToList();
@@ -37,25 +37,26 @@ internal sealed class Inventory
         DateTimeOffset.FromUnixTimeSeconds(time.ToUnixTimeSeconds() / 3600 * 3600);
 }
 
-/// <summary>Takes inventories.</summary>
+/// <summary>Builds an <see cref="Inventory"/> from the object store and the usage ledger.</summary>
 internal sealed class InventoryReader(
     IObjectStore store, IUsageLedger? ledger, SealLog log, BillingOptions options, TimeProvider time)
 {
     private readonly RawListing _listing = new(store, options);
     private readonly EpochReports _words = new(store, ledger, options);
 
-    // Inputs never change; those of hours that are looked at no more are forgotten.
+    // Seal inputs are immutable, so they are cached. Entries are evicted when their hour leaves the scanned range.
     private readonly Dictionary<string, SealInputs> _inputs = [];
 
-    /// <summary>Looks at everything once.</summary>
-    /// <exception cref="ObjectStoreException">The store cannot.</exception>
-    /// <exception cref="UsageLedgerException">The ledger cannot.</exception>
-    /// <exception cref="InvalidDataException">What is written down cannot be read.</exception>
+    /// <summary>Reads the current checkpoints, declared losses and segments.</summary>
+    /// <exception cref="ObjectStoreException">An object store request failed.</exception>
+    /// <exception cref="UsageLedgerException">A usage ledger request failed.</exception>
+    /// <exception cref="InvalidDataException">Stored data is missing or malformed.</exception>
     public async Task<Inventory> TakeAsync(CancellationToken cancellationToken)
     {
         var from = From();
 
-        // Checkpoints first: what they say is delivered was there before they were read.
+        // Read the checkpoints first, so that every segment they report as delivered exists when the segments are
+        // listed.
         var epochs = await _words.ReadAsync(from - SealStep.Afterlife, cancellationToken);
         var lost = await _words.LostAsync(cancellationToken);
         var segments = await _listing.ListAsync(from, cancellationToken);
@@ -71,14 +72,14 @@ internal sealed class InventoryReader(
         };
     }
 
-    /// <summary>What a seal was made of.</summary>
+    /// <summary>Reads a seal's inputs and verifies their hash.</summary>
     public async Task<SealInputs> InputsAsync(Seal seal, CancellationToken cancellationToken)
     {
         if (_inputs.TryGetValue(seal.Inputs, out var known)) return known;
         var key = BillingKeys.Inputs(seal.Inputs);
         var (inputs, hash) = await SealText.ReadInputsAsync(store, key, cancellationToken)
-            ?? throw new InvalidDataException($"'{key}' is missing: seal {seal.Number} was made of it.");
-        if (hash != seal.Inputs) throw new InvalidDataException($"'{key}' was altered: its SHA-256 is {hash}.");
+            ?? throw new InvalidDataException($"The inputs of seal {seal.Number} ('{key}') are missing.");
+        if (hash != seal.Inputs) throw new InvalidDataException($"'{key}' was altered: its SHA-256 hash is {hash}.");
         return _inputs[seal.Inputs] = inputs;
     }
 
@@ -102,7 +103,7 @@ internal sealed class InventoryReader(
         return keys;
     }
 
-    // A segment that its epoch's checkpoint does not tell of yet belongs to a later checkpoint.
+    // Do not count segments beyond the epoch's checkpoint. A later checkpoint will cover them.
     private EpochStatus Count(EpochStatus epoch, List<FoundSegment> open, IReadOnlyList<LostRecords> lost)
     {
         var ofEpoch = lost.Where(each => each.Recorder == epoch.Id.Recorder && each.Epoch == epoch.Id.Epoch).ToList();

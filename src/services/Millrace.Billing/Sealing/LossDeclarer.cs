@@ -5,16 +5,17 @@ using Millrace.Core.Objects;
 namespace Millrace.Billing.Sealing;
 
 /// <summary>
-/// Writes down that records are lost, once an operator says so: only what is missing, and with the reason.
+/// Stores an operator's declaration that usage records are lost. Only records that are actually missing can be
+/// declared.
 /// </summary>
 internal sealed class LossDeclarer(IObjectStore store, Sealer sealer, TimeProvider time)
 {
     private const int DeclarationsMax = 1_000;
 
-    /// <summary>Declares.</summary>
-    /// <returns>What was written, or why nothing was, as a sentence.</returns>
-    /// <exception cref="ObjectStoreException">The store cannot.</exception>
-    /// <exception cref="InvalidDataException">What is written down cannot be read.</exception>
+    /// <summary>Validates and stores a declaration.</summary>
+    /// <returns>The stored declaration, or an error message if it was rejected.</returns>
+    /// <exception cref="ObjectStoreException">An object store request failed.</exception>
+    /// <exception cref="InvalidDataException">Stored data is missing or malformed.</exception>
     public async Task<(LostRecords? Lost, string? Refusal)> RunAsync(
         Declaration declaration, CancellationToken cancellationToken)
     {
@@ -22,13 +23,13 @@ internal sealed class LossDeclarer(IObjectStore store, Sealer sealer, TimeProvid
         var inventory = await sealer.Inventory.TakeAsync(cancellationToken);
         var id = new EpochId(declaration.Recorder, declaration.Epoch);
         if (inventory.Epochs.FirstOrDefault(epoch => epoch.Id == id) is not { } epoch)
-            return (null, $"There is no epoch {id.Epoch} of {id.Recorder}; see millrace bill status.");
-        if (epoch.IsGivenUp && declaration.Range is null) return (null, $"{id} is given up already.");
+            return (null, $"Recorder {id.Recorder} has no epoch {id.Epoch}. 'millrace bill status' lists the epochs.");
+        if (epoch.IsGivenUp && declaration.Range is null) return (null, $"Epoch {id} has already been abandoned.");
         var missing = await sealer.MissingAsync(GivenUp(epoch, declaration), inventory, cancellationToken);
         if (declaration.Range is { } range)
         {
             missing = SequenceRange.Within(missing, range);
-            if (missing.Count == 0) return (null, $"{id}: none of the sequences {range} is missing.");
+            if (missing.Count == 0) return (null, $"Epoch {id} has no missing records in the range {range}.");
         }
         var lost = new LostRecords
         {
@@ -42,10 +43,10 @@ internal sealed class LossDeclarer(IObjectStore store, Sealer sealer, TimeProvid
         };
         return await StoreAsync(lost, cancellationToken)
             ? (lost, null)
-            : (null, $"{id} has {DeclarationsMax} declarations; there cannot be more.");
+            : (null, $"Epoch {id} has reached the limit of {DeclarationsMax} loss declarations.");
     }
 
-    // Of one that is given up, what only the ledger was told of is lost too.
+    // When an epoch is abandoned, records that reached only the usage ledger also count as lost.
     private static EpochStatus GivenUp(EpochStatus epoch, Declaration declaration) =>
         declaration.Range is null ? epoch with { IsGivenUp = true } : epoch;
 
@@ -61,16 +62,14 @@ internal sealed class LossDeclarer(IObjectStore store, Sealer sealer, TimeProvid
     }
 }
 
-/// <summary>What an operator says of lost records.</summary>
-/// <param name="Recorder">Whose they were.</param>
-/// <param name="Epoch">Its boot.</param>
-/// <param name="Range">Which; null for all that is missing, and nothing more is awaited then.</param>
-/// <param name="Reason">Why.</param>
-/// <param name="Operator">Who says so.</param>
+/// <summary>An operator's request to declare usage records lost.</summary>
+/// <param name="Range">
+/// The lost sequence numbers. Null declares all missing records lost and abandons the epoch.
+/// </param>
 internal sealed record Declaration(
     string Recorder, long Epoch, SequenceRange? Range, string Reason, string Operator)
 {
-    /// <summary>Reads <c>FROM-TO</c> or one number; false when the text is none.</summary>
+    /// <summary>Parses <c>FROM-TO</c> or a single number. Returns false if the text is not a valid range.</summary>
     public static bool TryRange(string text, out SequenceRange range)
     {
         var parts = text.Split('-');

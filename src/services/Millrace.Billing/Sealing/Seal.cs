@@ -3,94 +3,97 @@ using Millrace.Core.Objects;
 namespace Millrace.Billing.Sealing;
 
 /// <summary>
-/// An entry of the log of seals: an hour whose usage is known and will not be another, or what was found of a sealed
-/// hour later. Entries are numbered without gaps and each has the hash of the one before, so that none can be changed
-/// or taken away unnoticed.
+/// An entry in the seal log. A seal finalizes an hour's usage, or adds late usage to an hour that is already sealed.
+/// Entries are numbered without gaps and each contains the hash of its predecessor, so modification or removal can be
+/// detected.
 /// </summary>
 internal sealed record Seal
 {
-    /// <summary>What the first entry has for the one before.</summary>
+    /// <summary>Placeholder for the previous hash in the first entry.</summary>
     public const string NoHash = "0000000000000000000000000000000000000000000000000000000000000000";
 
-    /// <summary>From 1.</summary>
+    /// <summary>Position in the seal log, starting at 1.</summary>
     public required long Number { get; init; }
 
-    /// <summary>SHA-256 of the bytes of the entry before.</summary>
+    /// <summary>SHA-256 hash of the previous entry.</summary>
     public required string Previous { get; init; }
 
-    /// <summary>Beginning of the hour, UTC.</summary>
+    /// <summary>Start of the hour, in UTC.</summary>
     public required DateTimeOffset Hour { get; init; }
 
-    /// <summary>Whether the hour was sealed before, and this is more of it.</summary>
+    /// <summary>Whether this entry adds late usage to an hour that was already sealed.</summary>
     public required bool IsLate { get; init; }
 
-    /// <summary>SHA-256 of what it was made of, by which that is found.</summary>
+    /// <summary>SHA-256 hash of the seal's inputs. The hash is also part of their object key.</summary>
     public required string Inputs { get; init; }
 
-    /// <summary>SHA-256 of its sums, by which they are found; null when there is nothing to count.</summary>
+    /// <summary>
+    /// SHA-256 hash of the totals file, or null if there is no usage. The hash is also part of the file's object key.
+    /// </summary>
     public string? Sums { get; init; }
 
-    /// <summary>Answers in its sums.</summary>
+    /// <summary>Number of responses in the totals file.</summary>
     public required long Answers { get; init; }
 
     /// <summary>
-    /// How many records of each epoch all seals so far have, of the epochs that may still matter; in ordinal order.
+    /// Cumulative record counts of all seals up to this one, for the epochs that can still affect unsealed hours.
+    /// Ordered by recorder (ordinal comparison) and epoch.
     /// </summary>
     public required IReadOnlyList<EpochCount> Epochs { get; init; }
 }
 
-/// <summary>Records of an epoch, each once.</summary>
+/// <summary>The number of distinct records of an epoch.</summary>
 internal sealed record EpochCount(string Recorder, long Epoch, long Records);
 
-/// <summary>What a seal was made of.</summary>
+/// <summary>The inputs from which a seal was computed.</summary>
 internal sealed record SealInputs
 {
-    /// <summary>Beginning of the hour.</summary>
+    /// <summary>Start of the hour, in UTC.</summary>
     public required DateTimeOffset Hour { get; init; }
 
-    /// <summary>Segments that no seal before had, by key.</summary>
+    /// <summary>The segments that were not part of an earlier seal, ordered by key.</summary>
     public required IReadOnlyList<SealedSegment> Segments { get; init; }
 
-    /// <summary>Records of each epoch in this hour, by all its seals together.</summary>
+    /// <summary>Number of records in this hour for each epoch, across all seals of the hour.</summary>
     public required IReadOnlyList<EpochCount> Epochs { get; init; }
 
-    /// <summary>Where plans changed within the hour; a later seal of the hour takes those of the first one.</summary>
+    /// <summary>The plan changes within the hour. A late seal reuses those of the hour's first seal.</summary>
     public required IReadOnlyList<PlanCut> Cuts { get; init; }
 
-    /// <summary>Losses that were declared of epochs that lived in the hour.</summary>
+    /// <summary>Declared losses of epochs that started before the end of the hour.</summary>
     public required IReadOnlyList<LostRecords> Lost { get; init; }
 }
 
-/// <summary>A segment as it was when it was sealed.</summary>
+/// <summary>The key, hash and record count of a segment at the time it was sealed.</summary>
 internal sealed record SealedSegment(string Key, string Hash, long Records)
 {
     public ObjectKey ToKey() => ObjectKey.Of(Key);
 }
 
-/// <summary>A moment within an hour from which a tenant's prices were others.</summary>
+/// <summary>A time within an hour at which a tenant's plan or prices changed.</summary>
 internal sealed record PlanCut(string Tenant, DateTimeOffset At);
 
-/// <summary>Records that are lost, as an operator has declared.</summary>
+/// <summary>Usage records that an operator has declared lost.</summary>
 internal sealed record LostRecords
 {
-    /// <summary>Who recorded them.</summary>
+    /// <summary>Name of the edge or worker that recorded the usage.</summary>
     public required string Recorder { get; init; }
 
-    /// <summary>Its boot.</summary>
+    /// <summary>The recorder's epoch (startup time in Unix milliseconds).</summary>
     public required long Epoch { get; init; }
 
-    /// <summary>Which they are, in order.</summary>
+    /// <summary>The lost sequence numbers, in ascending order.</summary>
     public required IReadOnlyList<SequenceRange> Ranges { get; init; }
 
-    /// <summary>Whether nothing more is awaited of the epoch.</summary>
+    /// <summary>Whether the epoch is abandoned, which means that sealing no longer waits for its records.</summary>
     public required bool IsGivenUp { get; init; }
 
-    /// <summary>Why, in the operator's words.</summary>
+    /// <summary>The reason given by the operator.</summary>
     public required string Reason { get; init; }
 
-    /// <summary>Who says so.</summary>
+    /// <summary>Name of the operator who declared the loss.</summary>
     public required string Operator { get; init; }
 
-    /// <summary>When it was said.</summary>
+    /// <summary>When the loss was declared.</summary>
     public required DateTimeOffset At { get; init; }
 }

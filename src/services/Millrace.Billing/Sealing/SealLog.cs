@@ -3,8 +3,8 @@ using Millrace.Core.Objects;
 namespace Millrace.Billing.Sealing;
 
 /// <summary>
-/// The log of seals, as it stands in the object store and as far as it was read. Any number of processes may append: of
-/// two that make one entry, one has made it and the other reads it.
+/// An in-memory view of the seal log in the object store. Multiple processes can append concurrently: if two try to
+/// create the same entry, one succeeds and the other must read the log again.
 /// </summary>
 internal sealed class SealLog
 {
@@ -14,37 +14,35 @@ internal sealed class SealLog
     private readonly Dictionary<DateTimeOffset, List<Seal>> _ofHour = [];
     private string _head = Seal.NoHash;
 
-    /// <summary>Nothing of it is read yet.</summary>
+    /// <summary>Creates an empty view. Call <see cref="ReadAsync"/> to load the entries.</summary>
     public SealLog(IObjectStore store, BillingOptions options) =>
         (_store, _parallelism) = (store, options.StoreParallelism);
 
-    /// <summary>All entries, by number.</summary>
+    /// <summary>All loaded entries, ordered by number.</summary>
     public IReadOnlyList<Seal> Seals => _seals;
 
-    /// <summary>Records of each epoch that all entries have.</summary>
+    /// <summary>The cumulative record count of each epoch, as of the latest entry.</summary>
     public IReadOnlyList<EpochCount> Counts => _seals.Count == 0 ? [] : _seals[^1].Epochs;
 
-    /// <summary>The first hour of all; null while there is none.</summary>
+    /// <summary>The earliest sealed hour, or null if the log is empty.</summary>
     public DateTimeOffset? First => _ofHour.Count == 0 ? null : _ofHour.Keys.Min();
 
-    /// <summary>Entries of an hour, the first one first; empty while it is not sealed.</summary>
+    /// <summary>Returns an hour's seals in log order, or an empty list if the hour is not sealed.</summary>
     public IReadOnlyList<Seal> Of(DateTimeOffset hour) => _ofHour.TryGetValue(hour, out var seals) ? seals : [];
 
-    /// <summary>Whether an hour is sealed.</summary>
+    /// <summary>Returns whether an hour is sealed.</summary>
     public bool Has(DateTimeOffset hour) => _ofHour.ContainsKey(hour);
 
-    /// <summary>The first hour of that or later that is not sealed.</summary>
+    /// <summary>Returns the first unsealed hour at or after <paramref name="hour"/>.</summary>
     public DateTimeOffset NextOf(DateTimeOffset hour)
     {
         while (Has(hour)) hour = hour.AddHours(1);
         return hour;
     }
 
-    /// <summary>Reads what others have appended.</summary>
-    /// <exception cref="InvalidDataException">
-    /// An entry is missing or is not the one that the next one follows.
-    /// </exception>
-    /// <exception cref="ObjectStoreException">The store cannot.</exception>
+    /// <summary>Loads the entries that were appended since the last read.</summary>
+    /// <exception cref="InvalidDataException">An entry is missing or the hash chain is broken.</exception>
+    /// <exception cref="ObjectStoreException">An object store request failed.</exception>
     public async Task ReadAsync(CancellationToken cancellationToken)
     {
         ObjectKey? after = _seals.Count == 0 ? null : BillingKeys.Seal(_seals.Count);
@@ -59,8 +57,8 @@ internal sealed class SealLog
     }
 
     /// <summary>Appends an entry.</summary>
-    /// <returns>False when somebody else has appended; then read and decide again.</returns>
-    /// <exception cref="ObjectStoreException">The store cannot; the entry may be there.</exception>
+    /// <returns>False if another process appended an entry first. Read the log again before retrying.</returns>
+    /// <exception cref="ObjectStoreException">The request failed. The entry may still have been written.</exception>
     public async Task<bool> AppendAsync(Func<long, string, Seal> make, CancellationToken cancellationToken)
     {
         var seal = make(_seals.Count + 1, _head);
@@ -75,9 +73,9 @@ internal sealed class SealLog
     {
         var number = _seals.Count + 1;
         if (entry is not { } found || key != BillingKeys.Seal(number))
-            throw new InvalidDataException($"The log of seals has a gap: '{BillingKeys.Seal(number)}' is missing.");
+            throw new InvalidDataException($"The seal log has a gap: '{BillingKeys.Seal(number)}' is missing.");
         if (found.Value.Number != number || found.Value.Previous != _head)
-            throw new InvalidDataException($"'{key}' does not follow the entry before it: one of them was altered.");
+            throw new InvalidDataException($"The seal log is corrupt: '{key}' or the entry before it was altered.");
         Add(found.Value, found.Hash);
     }
 

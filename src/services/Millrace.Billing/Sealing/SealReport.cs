@@ -1,15 +1,17 @@
 namespace Millrace.Billing.Sealing;
 
-/// <summary>What a run of sealing did, and what it left open.</summary>
+/// <summary>The result of a sealing run.</summary>
 internal sealed class SealReport
 {
     private readonly List<Seal> _sealed = [];
     private readonly SortedDictionary<DateTimeOffset, IReadOnlyList<Blocker>> _open = [];
 
-    /// <summary>Entries that were appended.</summary>
+    /// <summary>The seals that this run appended.</summary>
     public IReadOnlyList<Seal> Seals => _sealed;
 
-    /// <summary>Hours that are not sealed, or not with all that came, and why.</summary>
+    /// <summary>
+    /// The hours that could not be sealed or whose late segments could not be added, with the reasons.
+    /// </summary>
     public IReadOnlyDictionary<DateTimeOffset, IReadOnlyList<Blocker>> OpenHours => _open;
 
     public void Sealed(Seal seal) => _sealed.Add(seal);

@@ -3,27 +3,26 @@ using Millrace.Core.Usage;
 
 namespace Millrace.Billing.Sealing;
 
-/// <summary>Decides whether an hour can be sealed. Pure.</summary>
+/// <summary>Determines whether an hour can be sealed.</summary>
 internal static class SealStep
 {
     /// <summary>
-    /// How long after its last checkpoint an epoch that has ended may still have had records: it died between two
-    /// checkpoints.
+    /// How long after its last checkpoint an ended epoch may still have written records. This happens if the recorder
+    /// crashed between two checkpoints.
     /// </summary>
     public static readonly TimeSpan Afterlife = TimeSpan.FromDays(1);
 
-    /// <summary>Whether an hour may be sealed at a time, if nothing keeps it open.</summary>
-    /// <param name="hour">Its beginning.</param>
-    /// <param name="now">The time.</param>
-    /// <param name="delay">How long after its end that is so at the earliest.</param>
+    /// <summary>
+    /// Returns whether the hour that starts at <paramref name="hour"/> ended at least <paramref name="delay"/> ago.
+    /// </summary>
     public static bool IsDue(DateTimeOffset hour, DateTimeOffset now, TimeSpan delay) =>
         hour.AddHours(1) + delay <= now;
 
-    /// <summary>Whether an epoch has a say in an hour.</summary>
+    /// <summary>Returns whether an epoch may have records in the specified hour.</summary>
     public static bool Matters(DateTimeOffset hour, EpochStatus epoch) =>
         epoch.BeganAt < hour.AddHours(1) && (!epoch.HasEnded || epoch.Reaches + Afterlife > hour);
 
-    /// <summary>What keeps an hour from being sealed, by epoch; empty when nothing does.</summary>
+    /// <summary>Returns the problems that prevent an hour from being sealed, ordered by epoch.</summary>
     public static IReadOnlyList<Blocker> Blockers(DateTimeOffset hour, IEnumerable<EpochStatus> epochs) =>
     [
         .. epochs.Where(epoch => Matters(hour, epoch)).Select(epoch => Blocker(hour, epoch)).OfType<Blocker>()
@@ -33,7 +32,7 @@ internal static class SealStep
     private static Blocker? Blocker(DateTimeOffset hour, EpochStatus epoch)
     {
         if (epoch.Raw is null && !epoch.IsGivenUp)
-            return new(epoch.Id, BlockerKind.Unknown, "the ledger knows it, and the object store has no word of it");
+            return new(epoch.Id, BlockerKind.Unknown, "the epoch is in the usage ledger but not in the object store");
         if (!epoch.HasEnded && epoch.Reaches < hour.AddHours(1))
         {
             return new(epoch.Id, BlockerKind.Behind, FormattableString.Invariant(
@@ -42,12 +41,12 @@ internal static class SealStep
         return Gap(epoch);
     }
 
-    // If its disk is lost, these at least are.
+    // Lists the records that reached only the ledger. If the recorder's disk is lost, at least these records are lost.
     private static string LedgerAlone(EpochStatus epoch)
     {
         var (delivered, told) = (epoch.Raw?.Delivered ?? 0, epoch.Ledger?.Delivered ?? 0);
         return told > delivered
-            ? $"; the sequences {new SequenceRange(delivered + 1, told)} are in the ledger alone"
+            ? $"; sequences {new SequenceRange(delivered + 1, told)} have reached only the usage ledger"
             : "";
     }
 
@@ -57,81 +56,81 @@ internal static class SealStep
         if (count == epoch.Delivered) return null;
         if (epoch.Missing is null or { Count: 0 })
         {
-            // With more than was delivered, some segments are there twice: then only looking at them tells.
+            // A count above the delivered number means that segments overlap. Only reading the sequence numbers shows
+            // whether records are also missing.
             return count > epoch.Delivered && epoch.Missing is not null
                 ? null
                 : new(epoch.Id, BlockerKind.Gap, FormattableString.Invariant(
-                    $"{epoch.Counted} of {epoch.Delivered} records are there, {epoch.Lost} are declared lost"));
+                    $"found {epoch.Counted} of {epoch.Delivered} records, and {epoch.Lost} are declared lost"));
         }
         return new(epoch.Id, BlockerKind.Gap,
-            $"the sequences {string.Join(", ", epoch.Missing.Take(RangesNamedMax))} are missing");
+            $"sequences {string.Join(", ", epoch.Missing.Take(RangesNamedMax))} are missing");
     }
 
     private const int RangesNamedMax = 20;
 }
 
-/// <summary>What is known of an epoch when an hour is to be sealed.</summary>
+/// <summary>The delivery state of an epoch, used to decide whether an hour can be sealed.</summary>
 internal sealed record EpochStatus
 {
-    /// <summary>Which.</summary>
     public required EpochId Id { get; init; }
 
-    /// <summary>Its checkpoint in the object store; null when there is none.</summary>
+    /// <summary>The epoch's checkpoint in the object store, or null if there is none.</summary>
     public UsageEpoch? Raw { get; init; }
 
-    /// <summary>Its checkpoint in the ledger; null when there is none, or no ledger.</summary>
+    /// <summary>
+    /// The epoch's checkpoint in the usage ledger, or null if there is none or no ledger is configured.
+    /// </summary>
     public UsageEpoch? Ledger { get; init; }
 
-    /// <summary>
-    /// Records of it that are sealed or stand in segments that are not, and that its checkpoint tells of.
-    /// </summary>
+    /// <summary>Number of sealed records, plus the records in unsealed segments that the checkpoint covers.</summary>
     public long Counted { get; init; }
 
-    /// <summary>Records that are declared lost.</summary>
+    /// <summary>Number of records declared lost.</summary>
     public long Lost { get; init; }
 
-    /// <summary>Whether an operator has said that nothing more comes.</summary>
+    /// <summary>Whether an operator has abandoned the epoch.</summary>
     public bool IsGivenUp { get; init; }
 
-    /// <summary>Which sequences are missing; null when that was not looked at.</summary>
+    /// <summary>The missing sequence numbers, or null if the segments have not been scanned for gaps.</summary>
     public IReadOnlyList<SequenceRange>? Missing { get; init; }
 
-    /// <summary>When it began, by either checkpoint.</summary>
+    /// <summary>When the epoch started, according to either checkpoint.</summary>
     public DateTimeOffset BeganAt => (Raw ?? Ledger)!.BeganAt;
 
-    /// <summary>Whether nothing more comes.</summary>
+    /// <summary>Whether the epoch has ended or was abandoned, so that no more records are expected.</summary>
     public bool HasEnded => IsGivenUp || Raw is { HasEnded: true };
 
-    /// <summary>How far it has delivered.</summary>
+    /// <summary>The time up to which the epoch's records have been delivered.</summary>
     public DateTimeOffset Reaches => (Raw ?? Ledger)!.Reaches;
 
     /// <summary>
-    /// Sequence of the last record that must be there: of one that has ended also what only the ledger was told of.
+    /// Sequence number of the last record that must be in the object store. For an ended epoch, this includes records
+    /// that reached only the usage ledger.
     /// </summary>
     public long Delivered => Math.Max(Raw?.Delivered ?? 0, HasEnded ? Ledger?.Delivered ?? 0 : 0);
 }
 
-/// <summary>Why an hour is not sealed.</summary>
-/// <param name="Epoch">Whose fault it is.</param>
-/// <param name="Kind">What kind.</param>
-/// <param name="Text">What is wrong, as part of a sentence.</param>
+/// <summary>A problem that prevents an hour from being sealed.</summary>
+/// <param name="Epoch">The epoch that has the problem.</param>
+/// <param name="Text">A description that is appended to the epoch's name in messages.</param>
 internal sealed record Blocker(EpochId Epoch, BlockerKind Kind, string Text)
 {
     public override string ToString() => $"{Epoch.Recorder}, epoch {Epoch.Epoch}: {Text}";
 }
 
-/// <summary>Kinds of what keeps an hour open.</summary>
+/// <summary>The types of problems that prevent an hour from being sealed.</summary>
 internal enum BlockerKind
 {
-    /// <summary>It has not delivered past the hour.</summary>
+    /// <summary>The epoch has not delivered its records up to the end of the hour.</summary>
     Behind,
 
-    /// <summary>Some of its sequences are missing.</summary>
+    /// <summary>Some of the epoch's records are missing.</summary>
     Gap,
 
-    /// <summary>Nothing of it has come.</summary>
+    /// <summary>The epoch has no checkpoint in the object store.</summary>
     Unknown,
 
-    /// <summary>A segment cannot be used.</summary>
+    /// <summary>A segment is missing, corrupt or invalid.</summary>
     Segment,
 }

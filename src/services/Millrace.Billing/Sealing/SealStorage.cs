@@ -4,10 +4,10 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Billing.Sealing;
 
-/// <summary>What sealing does on the local disk, and has summed. Its sealer disposes of it.</summary>
+/// <summary>The local disk and aggregation operations used for sealing. Owned and disposed by the sealer.</summary>
 internal interface ISealStorage : IDisposable
 {
-    /// <summary>Brings objects to the disk, each held against its hash.</summary>
+    /// <summary>Downloads objects to the local disk and verifies their hashes.</summary>
     Task<IReadOnlyList<Staged>> BringAsync(
         IReadOnlyList<(ObjectKey Key, string Hash)> wanted, IProgress<StagingProgress>? progress,
         CancellationToken cancellationToken);
@@ -23,11 +23,11 @@ internal interface ISealStorage : IDisposable
     /// <inheritdoc cref="HourSums.Runs"/>
     List<SequenceRange> Runs(IReadOnlyList<string> paths);
 
-    /// <summary>Reads the file of sums.</summary>
+    /// <summary>Reads a local totals file.</summary>
     Task<byte[]> ReadAsync(string path, CancellationToken cancellationToken);
 }
 
-/// <summary>A folder and DuckDB, which it starts; reads nothing before it is asked.</summary>
+/// <summary>Implements <see cref="ISealStorage"/> with a local directory and an embedded DuckDB instance.</summary>
 internal sealed class SealStorage : ISealStorage
 {
     private readonly Staging _staging;

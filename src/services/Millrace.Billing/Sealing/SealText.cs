@@ -3,7 +3,7 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Billing.Sealing;
 
-/// <summary>Text of what seals are: equal values have equal bytes.</summary>
+/// <summary>Serializes seals, seal inputs and loss declarations deterministically.</summary>
 internal static class SealText
 {
     private const int BytesMax = 64 * 1024 * 1024;
@@ -17,9 +17,9 @@ internal static class SealText
     public static byte[] Write(LostRecords lost) =>
         VersionedText.Write(lost, BillingJson.Default.VersionedLostRecords);
 
-    /// <summary>Reads an object; null when there is none.</summary>
-    /// <exception cref="InvalidDataException">It is not of its form.</exception>
-    /// <exception cref="ObjectStoreException">The store cannot.</exception>
+    /// <summary>Reads a seal and its hash. Returns null if the object does not exist.</summary>
+    /// <exception cref="InvalidDataException">The object is malformed or has an unsupported version.</exception>
+    /// <exception cref="ObjectStoreException">The object store request failed.</exception>
     public static Task<(Seal Value, string Hash)?> ReadSealAsync(
         IObjectStore store, ObjectKey key, CancellationToken cancellationToken) =>
         VersionedText.ReadAsync(store, key, BytesMax, BillingJson.Default.VersionedSeal, cancellationToken);
@@ -33,7 +33,6 @@ internal static class SealText
         VersionedText.ReadAsync(store, key, BytesMax, BillingJson.Default.VersionedLostRecords, cancellationToken);
 }
 
-/// <summary>Source-generated reading and writing.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, RespectNullableAnnotations = true)]

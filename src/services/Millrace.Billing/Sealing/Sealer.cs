@@ -6,8 +6,8 @@ using Millrace.Core.Usage;
 namespace Millrace.Billing.Sealing;
 
 /// <summary>
-/// Seals hours, and what comes late of them. Each step is stored before the next one: what is interrupted goes on, by
-/// this process or another. One call at a time.
+/// Seals hours and adds late usage to sealed hours. Each step is stored before the next one starts, so any process can
+/// resume an interrupted run. Not thread-safe.
 /// </summary>
 internal sealed class Sealer : IDisposable
 {
@@ -17,17 +17,17 @@ internal sealed class Sealer : IDisposable
     private readonly TimeProvider _time;
     private readonly ISealStorage _storage;
 
-    // Looked for once a round, not for every hour that waits for it.
+    // Caches each epoch's missing ranges during a run, so that they are not recomputed for every blocked hour.
     private readonly Dictionary<EpochId, List<SequenceRange>> _missing = [];
 
-    /// <summary>Starts DuckDB; reads nothing.</summary>
+    /// <summary>Creates a sealer that aggregates with an embedded DuckDB instance.</summary>
     public Sealer(
         IObjectStore store, IUsageLedger? ledger, IPlanHistory plans, BillingOptions options, TimeProvider time)
         : this(store, ledger, plans, options, time, new SealStorage(store, options))
     {
     }
 
-    /// <summary>With a storage of its own; reads nothing.</summary>
+    /// <summary>Creates a sealer that uses, and takes ownership of, the specified storage.</summary>
     public Sealer(
         IObjectStore store, IUsageLedger? ledger, IPlanHistory plans, BillingOptions options, TimeProvider time,
         ISealStorage storage)
@@ -37,18 +37,19 @@ internal sealed class Sealer : IDisposable
         Inventory = new InventoryReader(store, ledger, Log, options, time);
     }
 
-    /// <summary>The log, as far as it was read.</summary>
+    /// <summary>The seal log entries that have been loaded so far.</summary>
     public SealLog Log { get; }
 
-    /// <summary>Looks at what there is.</summary>
+    /// <summary>Reads the current segments, epochs and declared losses.</summary>
     public InventoryReader Inventory { get; }
 
-    /// <summary>Seals every hour that can be, and what is late of the others.</summary>
-    /// <param name="progress">Is told of each hour and of its segments; may be null.</param>
-    /// <param name="cancellationToken">Ends it between two steps.</param>
-    /// <exception cref="ObjectStoreException">The store cannot.</exception>
-    /// <exception cref="UsageLedgerException">The ledger cannot.</exception>
-    /// <exception cref="InvalidDataException">What is written down cannot be read.</exception>
+    /// <summary>
+    /// Seals every hour that is due and complete, and adds late segments to hours that are already sealed.
+    /// </summary>
+    /// <param name="progress">Optional receiver of the segment download progress for each hour.</param>
+    /// <exception cref="ObjectStoreException">An object store request failed.</exception>
+    /// <exception cref="UsageLedgerException">A usage ledger request failed.</exception>
+    /// <exception cref="InvalidDataException">Stored data is missing or malformed.</exception>
     public async Task<SealReport> RunAsync(
         IProgress<SealProgress>? progress, CancellationToken cancellationToken)
     {
@@ -64,8 +65,10 @@ internal sealed class Sealer : IDisposable
         return report;
     }
 
-    /// <summary>Which sequences of an epoch are missing, by its segments that are in the store.</summary>
-    /// <returns>Sequences below the first one that is there count as there: their segments may be archived.</returns>
+    /// <summary>
+    /// Scans an epoch's segments in the hot store and returns the missing sequence numbers. If the epoch has sealed
+    /// records, numbers below the first available one count as present, because their segments may have been archived.
+    /// </summary>
     public async Task<List<SequenceRange>> MissingAsync(
         EpochStatus epoch, Inventory inventory, CancellationToken cancellationToken)
     {
@@ -187,7 +190,7 @@ internal sealed class Sealer : IDisposable
         report.Sealed(Log.Seals[^1]);
     }
 
-    // Its records matter to no hour that is open: they are all counted and need no more holding against.
+    // An epoch is complete when it can no longer affect an unsealed hour. Later seals omit its record count.
     private bool IsDone(EpochId id, Inventory inventory)
     {
         var frontier = Log.First is { } first ? Log.NextOf(first) : DateTimeOffset.MinValue;
@@ -228,12 +231,12 @@ internal sealed class Sealer : IDisposable
     }
 }
 
-/// <summary>How far a run of sealing is.</summary>
-/// <param name="Hour">The hour that is worked on.</param>
-/// <param name="Staging">Its segments.</param>
+/// <summary>The progress of a sealing run.</summary>
+/// <param name="Hour">The hour being sealed.</param>
+/// <param name="Staging">The download progress of the hour's segments.</param>
 public readonly record struct SealProgress(DateTimeOffset Hour, StagingProgress Staging);
 
-/// <summary>Somebody else has sealed meanwhile: run again.</summary>
+/// <summary>Thrown when another process appended to the seal log first. The operation can be retried.</summary>
 internal sealed class SealRaceException(DateTimeOffset hour) : IOException(
-    $"Another process has appended to the log of seals while the hour {hour.UtcDateTime:yyyy-MM-dd'T'HH} was summed; "
-    + "run again.");
+    $"Another process has appended to the seal log while the hour {hour.UtcDateTime:yyyy-MM-dd'T'HH} was being "
+    + "aggregated. Run the command again.");

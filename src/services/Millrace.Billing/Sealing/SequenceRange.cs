@@ -2,15 +2,16 @@ using System.Globalization;
 
 namespace Millrace.Billing.Sealing;
 
-/// <summary>Sequences from one to another, both included.</summary>
+/// <summary>An inclusive range of record sequence numbers.</summary>
 internal readonly record struct SequenceRange(long First, long Last)
 {
-    /// <summary>How many.</summary>
     public long Count => Last - First + 1;
 
-    /// <summary>What is missing of 1 to a last one. Pure.</summary>
-    /// <param name="known">In the order of their beginnings; they may overlap.</param>
-    /// <param name="last">The last sequence that there should be; 0 for none.</param>
+    /// <summary>
+    /// Returns the ranges between 1 and <paramref name="last"/> that are not covered by the known ranges.
+    /// </summary>
+    /// <param name="known">The known ranges, ordered by start. They may overlap.</param>
+    /// <param name="last">The last expected sequence number, or 0 if no records are expected.</param>
     public static List<SequenceRange> Missing(IEnumerable<SequenceRange> known, long last)
     {
         var (missing, next) = (new List<SequenceRange>(), 1L);
@@ -24,7 +25,9 @@ internal readonly record struct SequenceRange(long First, long Last)
         return missing;
     }
 
-    /// <summary>What ranges have in common with one; in order. Pure.</summary>
+    /// <summary>
+    /// Intersects each range with <paramref name="limit"/>, preserving the order and omitting empty results.
+    /// </summary>
     public static List<SequenceRange> Within(IEnumerable<SequenceRange> ranges, SequenceRange limit) =>
     [
         .. ranges.Select(range => new SequenceRange(

@@ -5,8 +5,9 @@ using DuckDB.NET.Data;
 namespace Millrace.Billing.Sql;
 
 /// <summary>
-/// DuckDB in this process, bounded in memory and threads; what it cannot hold goes to a folder. One statement at a
-/// time. Statements are the files beside this one, which other engines take as well.
+/// An embedded DuckDB instance with memory and thread limits. Data that exceeds the memory limit spills to the work
+/// directory. Runs one statement at a time. The queries are the <c>.sql</c> files in this directory, which other SQL
+/// engines can also run.
 /// </summary>
 internal sealed class DuckEngine : IDisposable
 {
@@ -27,8 +28,7 @@ internal sealed class DuckEngine : IDisposable
 
     private readonly DuckDBConnection _connection;
 
-    /// <summary>Starts it.</summary>
-    /// <param name="options">Its bounds, and the folder.</param>
+    /// <summary>Starts an in-memory DuckDB instance with the configured limits.</summary>
     public DuckEngine(BillingOptions options)
     {
         var spill = Directory.CreateDirectory(Path.Combine(options.WorkFolder!, Spill));
@@ -43,7 +43,7 @@ internal sealed class DuckEngine : IDisposable
         Run($"CREATE TABLE no_sums ({string.Join(", ", SumColumns.Select(SumColumn))})");
     }
 
-    /// <summary>The text of a statement of this folder.</summary>
+    /// <summary>Loads an embedded <c>.sql</c> file by name.</summary>
     public static string Statement(string name)
     {
         using var stream = typeof(DuckEngine).Assembly.GetManifestResourceStream($"Millrace.Billing.Sql.{name}.sql")!;
@@ -51,12 +51,12 @@ internal sealed class DuckEngine : IDisposable
         return reader.ReadToEnd();
     }
 
-    /// <summary>A path or name as SQL has it.</summary>
+    /// <summary>Quotes a path or name as a SQL string literal.</summary>
     public static string Text(string text) => $"'{text.Replace("'", "''", StringComparison.Ordinal)}'";
 
     /// <summary>
-    /// Makes segments a view that statements know; none are an empty one. A column that a segment lacks, as it is of an
-    /// earlier build, is null there.
+    /// Creates a view over segment files. The view is empty if there are no files. Columns that are missing from
+    /// segments written by older versions are null.
     /// </summary>
     public void SeeUsage(string view, IReadOnlyCollection<string> paths) => See(
         view, [.. Columns.Select(column => column.Name)],
@@ -64,12 +64,12 @@ internal sealed class DuckEngine : IDisposable
             ? "no_usage"
             : $"(SELECT * FROM no_usage UNION ALL BY NAME SELECT * FROM {Files(paths, ", union_by_name = true")})");
 
-    /// <summary>Makes files of sums a view that statements know; none are an empty one.</summary>
+    /// <summary>Creates a view over totals files. The view is empty if there are no files.</summary>
     public void SeeSums(string view, IReadOnlyCollection<string> paths) =>
         See(view, SumColumns, paths.Count == 0 ? "no_sums" : Files(paths));
 
-    /// <summary>Runs something that gives no rows.</summary>
-    /// <exception cref="InvalidDataException">A file cannot be read, or is no segment.</exception>
+    /// <summary>Executes a statement that returns no rows.</summary>
+    /// <exception cref="InvalidDataException">A file could not be read or is not a valid segment.</exception>
     public void Run(string sql)
     {
         using var command = _connection.CreateCommand();
@@ -78,13 +78,13 @@ internal sealed class DuckEngine : IDisposable
     }
 
     /// <summary>
-    /// Writes a statement's rows to a Parquet file, in order, by one thread: equal rows make equal files.
+    /// Writes the sorted result of a query to a Parquet file. Identical rows produce an identical file.
     /// </summary>
     public void Write(string sql, string path) =>
         Run($"COPY ({sql} ORDER BY tenant, from_ms, lane, class) TO {Text(path)} (FORMAT parquet, COMPRESSION zstd)");
 
-    /// <summary>A statement's rows, one by one.</summary>
-    /// <exception cref="InvalidDataException">As for <see cref="Run"/>.</exception>
+    /// <summary>Executes a query and streams its rows.</summary>
+    /// <exception cref="InvalidDataException">A file could not be read or is not a valid segment.</exception>
     public IEnumerable<T> Query<T>(string sql, Func<DbDataReader, T> read)
     {
         using var command = _connection.CreateCommand();
@@ -94,7 +94,7 @@ internal sealed class DuckEngine : IDisposable
         while (Guarded(reader.Read)) yield return read(reader);
     }
 
-    /// <summary>Fills a new table; the one of that name is gone.</summary>
+    /// <summary>Creates or replaces a table and inserts the specified rows.</summary>
     public void Fill<T>(string table, string columns, IEnumerable<T> rows, Action<IDuckDBAppenderRow, T> append)
     {
         Run($"CREATE OR REPLACE TABLE {table} ({columns})");
