@@ -1,4 +1,5 @@
--- What an hour has more than its seals so far: sums_now of all its segments, sums_before of those seals.
+-- Computes an hour's late usage: the totals of all its segments (sums_now) minus the totals of its earlier seals
+-- (sums_before).
 SELECT tenant, from_ms, lane, class,
   CAST(sum(answers) AS BIGINT) AS answers,
   CAST(sum(billable) AS BIGINT) AS billable,

@@ -1,5 +1,5 @@
--- Map: an hour's records to partial sums. A tenant whose plan changed within the hour has a row in slices for each
--- change; what was before the first one begins with the hour.
+-- Aggregates an hour's records by tenant, lane and class. The slices table has one row for each plan change within the
+-- hour, which splits the tenant's totals. Usage before the first change is assigned to the start of the hour.
 SELECT
   counted.tenant AS tenant,
   coalesce(slices.from_ms, hours.hour_ms) AS from_ms,

@@ -1,4 +1,4 @@
--- How many records of each epoch an hour has, each counted once.
+-- Counts the distinct records of each epoch in an hour.
 SELECT recorder, epoch, CAST(count(*) AS BIGINT) AS records
 FROM (
   SELECT recorder, epoch FROM usage_once

@@ -1,5 +1,4 @@
--- Reduce: the sums of many hours to what each tenant used in each period of a plan, by class. Use without a period
--- has none: -1.
+-- Aggregates hourly totals by tenant, plan period and class. Usage that is not covered by a plan period gets period -1.
 SELECT
   sums.tenant AS tenant,
   coalesce(periods.period, -1) AS period,

@@ -1,9 +1,10 @@
--- What counts, each once. usage_once and usage_again are the raw segments, by the columns of UsageColumns: in
--- usage_again those of recorders some of whose segments overlap, so that one record may stand in two of them. On Trino,
--- Athena or Spark usage_again is the table over all segments, and usage_once is empty.
--- Lane 2 is of durable jobs: whoever told of a job, and however often, it is one job. Where its results are of several
--- classes it has a row for each: the one of its own class is the answer, with all bytes and pixels. Builds that did not
--- count results by class left both columns null; if one of them told of a job too, what the other says holds.
+-- Defines the view of deduplicated usage records. usage_once and usage_again contain the raw segments, with the columns
+-- listed in UsageColumns. usage_again has the epochs whose segments overlap and may therefore contain duplicates. On
+-- Trino, Athena or Spark, define usage_again over all segments and leave usage_once empty.
+-- Lane 2 contains durable jobs, which are deduplicated by job ID across all recorders. A job with results of several
+-- classes produces one row per class; the row with the job's own class carries the response, byte and pixel counts.
+-- Older versions write null for avif_results and animation_results. If an older and a newer version both recorded a
+-- job, the non-null counts are used.
 CREATE OR REPLACE VIEW counted AS
 WITH jobs AS (
   SELECT min(tenant) AS tenant, min(at_ms) AS at_ms, min(class) AS class, min(bytes_in) AS bytes_in,

@@ -1,4 +1,4 @@
--- Runs of sequences without a gap, of one epoch whose segments are usage_again.
+-- Returns the contiguous ranges of sequence numbers in usage_again, which must contain the segments of a single epoch.
 SELECT min(sequence) AS first, max(sequence) AS last
 FROM (
   SELECT sequence, sequence - row_number() OVER (ORDER BY sequence) AS run
