@@ -2,12 +2,12 @@ using Microsoft.Extensions.Logging.Console;
 
 namespace Millrace.Hosting;
 
-/// <summary>The log: on stderr, so that what the program says on stdout can be read by a script.</summary>
+/// <summary>Configures logging to stderr, which keeps stdout free for output that scripts parse.</summary>
 internal static class ConsoleLog
 {
     private const string UtcMicroseconds = "yyyy-MM-dd'T'HH:mm:ss.ffffff'Z'";
 
-    /// <summary>Makes the console the only place of the log.</summary>
+    /// <summary>Replaces all logging providers with the console logger.</summary>
     public static void Use(ILoggingBuilder logging, bool asJson, LogLevel least)
     {
         logging.ClearProviders();
@@ -16,7 +16,7 @@ internal static class ConsoleLog
         logging.AddFilter("Microsoft.Hosting", LogLevel.Warning);
         logging.AddFilter("Microsoft.EntityFrameworkCore", LogLevel.Warning);
 
-        // A start that fails is told in a line each at the end; the host would say it first, with the way it took.
+        // Startup failures are printed later, one line each. Suppress the host's duplicate report with its stack trace.
         logging.AddFilter("Microsoft.Extensions.Hosting", LogLevel.Critical);
         if (asJson)
             logging.AddJsonConsole(json => (json.UseUtcTimestamp, json.TimestampFormat) = (true, UtcMicroseconds));

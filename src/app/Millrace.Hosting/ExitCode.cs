@@ -1,14 +1,16 @@
 namespace Millrace.Hosting;
 
-/// <summary>What the process says at its end.</summary>
+/// <summary>The exit codes of the <c>millrace</c> executable.</summary>
 internal static class ExitCode
 {
-    /// <summary>All was done.</summary>
+    /// <summary>The command succeeded.</summary>
     public const int Done = 0;
 
-    /// <summary>Some of it was not; each failure was named.</summary>
+    /// <summary>The command failed in part or in full. Each failure was reported.</summary>
     public const int Failed = 1;
 
-    /// <summary>Nothing was begun: the command line, the settings or the machine do not allow it.</summary>
+    /// <summary>
+    /// The command did not start because of invalid arguments, invalid settings or an unsuitable environment.
+    /// </summary>
     public const int Unusable = 2;
 }

@@ -5,14 +5,14 @@ using Millrace.Core.Webhooks;
 namespace Millrace.Webhooks;
 
 /// <summary>
-/// Spans of a sender, within the trace of the request that brought the job; nothing is made while nobody listens.
-/// Receivers hear nothing of them.
+/// Creates the sender's tracing spans within the trace of the request that submitted the job. No span is created if
+/// there are no listeners. The trace context is not sent to receivers.
 /// </summary>
 internal static class SenderActivities
 {
     private static readonly ActivitySource Source = new("Millrace.Webhooks");
 
-    /// <summary>One try to tell a job's end.</summary>
+    /// <summary>Starts the span for a delivery attempt.</summary>
     public static Activity? Deliver(JobRecord record)
     {
         if (!Source.HasListeners()) return null;
@@ -22,7 +22,7 @@ internal static class SenderActivities
             .SetTag("millrace.tenant", record.Tenant);
     }
 
-    /// <summary>Notes how a try ended.</summary>
+    /// <summary>Records the result of a delivery attempt on its span.</summary>
     public static void End(Activity? span, WebhookResult result, int? status)
     {
         span?.SetTag("millrace.result", result.ToString().ToLowerInvariant());

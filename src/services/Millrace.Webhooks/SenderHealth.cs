@@ -2,13 +2,12 @@ using Millrace.Core.Tickets;
 
 namespace Millrace.Webhooks;
 
-/// <summary>Whether this sender gets messages to send. Safe for any number of threads.</summary>
-/// <param name="queue">Where they come from.</param>
+/// <summary>Tracks whether the sender is receiving messages from the queue. Thread-safe.</summary>
 public sealed class SenderHealth(IJobQueue queue)
 {
-    private volatile string? _broken = "It has not begun to take messages.";
+    private volatile string? _broken = "The webhook sender has not started consuming the queue.";
 
-    /// <summary>Null while all is well; otherwise one sentence on what is not.</summary>
+    /// <summary>The reason that the sender is not ready, or null if it is ready.</summary>
     public string? Unready
     {
         get
@@ -16,7 +15,7 @@ public sealed class SenderHealth(IJobQueue queue)
             if (_broken is { } broken) return broken;
             var cells = queue.Health;
             return cells.Count > 0 && cells.All(cell => !cell.IsHealthy)
-                ? $"No cell of the queue can be reached: {cells[0].Reason}"
+                ? $"All queue cells are unreachable: {cells[0].Reason}"
                 : null;
         }
     }

@@ -12,16 +12,15 @@ using Millrace.Webhooks.Sending;
 
 namespace Millrace.Webhooks;
 
-/// <summary>Composition of the sender of webhooks, in a process of its own or within another.</summary>
+/// <summary>Registers the webhook sender, which runs either in its own process or inside another role.</summary>
 public static class SenderServices
 {
     /// <summary>
-    /// Adds the sender, which starts and stops with the host, and <see cref="SenderHealth"/>; also
-    /// <see cref="OutboundServices.AddOutbound"/>. It needs an <c>IJobQueue</c> and an <c>IObjectStore</c>. Options
-    /// come from the sections <c>Webhooks:Sender</c>, <c>Webhooks:Endpoints</c> and <c>Outbound</c>.
+    /// Adds the sender as a hosted service, together with <see cref="SenderHealth"/> and the services of
+    /// <see cref="OutboundServices.AddOutbound"/>. Requires an <c>IJobQueue</c> and an <c>IObjectStore</c>. Options are
+    /// read from the <c>Webhooks:Sender</c>, <c>Webhooks:Endpoints</c> and <c>Outbound</c> sections.
     /// </summary>
-    /// <param name="services">Of the host.</param>
-    /// <param name="seed">Of all chance in it.</param>
+    /// <param name="seed">The seed for random jitter.</param>
     public static IServiceCollection AddWebhookSender(this IServiceCollection services, int seed)
     {
         services.AddMetrics();

@@ -5,16 +5,18 @@ using Millrace.Core.Webhooks;
 
 namespace Millrace.Webhooks;
 
-/// <summary>Puts tickets of webhooks into the queue.</summary>
+/// <summary>Enqueues webhook tickets.</summary>
 internal sealed class TicketWriter(IJobQueue queue, IOptions<SenderOptions> options, TimeProvider time)
 {
-    /// <summary>Has a try made whose time has come; false when the queue has no room.</summary>
-    /// <exception cref="IOException">The queue cannot; it may be stored.</exception>
-    /// <exception cref="TimeoutException">Not in time; it may be stored.</exception>
+    /// <summary>Enqueues a ticket for a scheduled attempt that is due. Returns false if the queue is full.</summary>
+    /// <exception cref="IOException">The queue failed. The ticket might have been stored.</exception>
+    /// <exception cref="TimeoutException">The operation timed out. The ticket might have been stored.</exception>
     public Task<bool> TryWriteAsync(WebhookDue due, CancellationToken cancellationToken) =>
         TryWriteAsync(WebhookTickets.Of(due, CellOf(due.Tenant), time.GetUtcNow()), cancellationToken);
 
-    /// <summary>Puts a ticket behind the others, as a new one; false when the queue has no room.</summary>
+    /// <summary>
+    /// Enqueues a ticket as a new message at the end of the queue. Returns false if the queue is full.
+    /// </summary>
     /// <inheritdoc cref="TryWriteAsync(WebhookDue, CancellationToken)"/>
     public async Task<bool> TryWriteAsync(Ticket ticket, CancellationToken cancellationToken)
     {
@@ -27,7 +29,7 @@ internal sealed class TicketWriter(IJobQueue queue, IOptions<SenderOptions> opti
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new TimeoutException("The queue did not take a ticket in time; it may still be stored.");
+            throw new TimeoutException("Enqueuing the ticket timed out. The ticket might still have been stored.");
         }
     }
 

@@ -9,7 +9,7 @@ using Millrace.Jobs;
 
 namespace Millrace.Admin;
 
-/// <summary>Asks management's REST interface. What it refuses is told in its own words.</summary>
+/// <summary>A client for the management REST API. Error responses are printed with the server's own message.</summary>
 internal sealed class AdminClient : IDisposable
 {
     private const string Prefix = "/admin/v1/";
@@ -19,7 +19,6 @@ internal sealed class AdminClient : IDisposable
     private readonly HttpClient _client;
     private readonly bool _json;
 
-    /// <summary>Dials nobody yet.</summary>
     public AdminClient(Uri address, string token, bool json)
     {
         _json = json;
@@ -31,7 +30,7 @@ internal sealed class AdminClient : IDisposable
         _client.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token);
     }
 
-    /// <summary>Does something with it, and says what went wrong.</summary>
+    /// <summary>Runs an action with this client and prints any error to stderr.</summary>
     /// <returns>An <see cref="ExitCode"/>.</returns>
     public async Task<int> GuardAsync(Func<AdminClient, Task<int>> act)
     {
@@ -46,19 +45,19 @@ internal sealed class AdminClient : IDisposable
         }
         catch (HttpRequestException exception)
         {
-            return RoleHost.Refuse($"Management at {_client.BaseAddress} cannot be asked: {exception.Message}");
+            return RoleHost.Refuse($"The request to management at {_client.BaseAddress} failed: {exception.Message}");
         }
         catch (TaskCanceledException)
         {
-            return RoleHost.Refuse($"Management did not answer within {TimeLimit.TotalSeconds:0} s.");
+            return RoleHost.Refuse($"Management did not respond within {TimeLimit.TotalSeconds:0} s.");
         }
     }
 
-    /// <summary>Prints one thing.</summary>
+    /// <summary>Fetches and prints a single resource.</summary>
     public async Task<int> ShowAsync(string path, CancellationToken cancellationToken) =>
         Show((await SendAsync(HttpMethod.Get, path, null, null, cancellationToken)).Thing);
 
-    /// <summary>Prints a list, page after page until its end or the limit.</summary>
+    /// <summary>Fetches all pages of a list, up to the limit, and prints the items.</summary>
     public async Task<int> ListAsync(
         string path, IReadOnlyList<string> columns, int limit, CancellationToken cancellationToken)
     {
@@ -78,15 +77,15 @@ internal sealed class AdminClient : IDisposable
         while (next is not null && all.Count < limit);
         if (_json) return Show(all);
         AdminTable.Write(all, columns);
-        if (next is not null) Console.Error.WriteLine($"millrace: there are more; --limit shows them.");
+        if (next is not null) Console.Error.WriteLine("millrace: The list is truncated. Increase --limit to see more.");
         return ExitCode.Done;
     }
 
-    /// <summary>Makes or does something, and prints what came of it.</summary>
+    /// <summary>Sends a POST request and prints the response.</summary>
     public async Task<int> PostAsync(string path, JsonNode? body, CancellationToken cancellationToken) =>
         Show((await SendAsync(HttpMethod.Post, path, body, null, cancellationToken)).Thing);
 
-    /// <summary>Takes something away.</summary>
+    /// <summary>Deletes a resource and, unless JSON output is selected, prints <paramref name="done"/>.</summary>
     public async Task<int> DeleteAsync(string path, string done, CancellationToken cancellationToken)
     {
         await SendAsync(HttpMethod.Delete, path, null, null, cancellationToken);
@@ -94,10 +93,12 @@ internal sealed class AdminClient : IDisposable
         return ExitCode.Done;
     }
 
-    /// <summary>Puts something whole that is not there yet, or is as this caller sees it now.</summary>
-    /// <param name="path">Where.</param>
-    /// <param name="change">From what is there, null when nothing is, to what shall be.</param>
-    /// <param name="cancellationToken">Abandons it.</param>
+    /// <summary>
+    /// Creates or replaces a resource. The request is conditional, so a concurrent change is not overwritten.
+    /// </summary>
+    /// <param name="change">
+    /// Computes the new value from the current value, which is null if the resource does not exist.
+    /// </param>
     public async Task<int> PutAsync(
         string path, Func<JsonNode?, JsonNode> change, CancellationToken cancellationToken)
     {
@@ -131,7 +132,8 @@ internal sealed class AdminClient : IDisposable
         }
         catch (JsonException)
         {
-            return $"It answers {(int)answer.StatusCode} {answer.ReasonPhrase}; is it management?";
+            return $"The server returned {(int)answer.StatusCode} {answer.ReasonPhrase}. "
+                + "Check that the URL points to the management API.";
         }
     }
 

@@ -7,7 +7,9 @@ using Millrace.Roles;
 
 namespace Millrace.Admin;
 
-/// <summary>Which management the command line means, and how it answers; for tenants, keys and plans.</summary>
+/// <summary>
+/// Connection and output options shared by the <c>tenants</c>, <c>keys</c> and <c>plans</c> commands.
+/// </summary>
 internal static class AdminOptions
 {
     private const string AddressVariable = "MILLRACE_MANAGEMENT";
@@ -15,26 +17,28 @@ internal static class AdminOptions
 
     private static readonly Option<DirectoryInfo?> Data = new("--data")
     {
-        Description = "Folder of a server of this machine (serve --data); it knows address and token.",
+        Description = "Data directory of a server running on this machine (serve --data). The management URL and "
+            + "token are read from it.",
         Recursive = true,
     };
 
     private static readonly Option<Uri> Management = RoleOptions.Address(
-        "--management", $"Address of management. Default: what {AddressVariable} has.");
+        "--management", $"URL of the management API. Default: the {AddressVariable} environment variable.");
 
     private static readonly Option<FileInfo?> TokenFile = new("--token-file")
     {
-        Description = $"File with the operator's token in its first line. Default: what {TokenVariable} has.",
+        Description = "File that contains the operator token on its first line. "
+            + $"Default: the token in the {TokenVariable} environment variable.",
         Recursive = true,
     };
 
     private static readonly Option<bool> Json = new("--json")
     {
-        Description = "Print the answer as it is, and no table.",
+        Description = "Print the response as JSON instead of a table.",
         Recursive = true,
     };
 
-    /// <summary>Adds them to a command and all below it.</summary>
+    /// <summary>Adds the options to a command and all its subcommands.</summary>
     public static Command With(Command command)
     {
         Management.Recursive = true;
@@ -42,7 +46,7 @@ internal static class AdminOptions
         return command;
     }
 
-    /// <summary>Asks management, and says what went wrong.</summary>
+    /// <summary>Creates a management client, runs an action with it and prints any error to stderr.</summary>
     /// <returns>An <see cref="ExitCode"/>.</returns>
     public static Task<int> RunAsync(ParseResult parsed, Func<AdminClient, Task<int>> act) =>
         RoleHost.GuardAsync(async () =>
@@ -64,8 +68,8 @@ internal static class AdminOptions
             ? Read(tokenFile.FullName)
             : Environment.GetEnvironmentVariable(TokenVariable);
         return asked is not null && !string.IsNullOrWhiteSpace(token) ? (asked, token.Trim()) : throw new
-            InvalidDataException("Name the server: either --data DIR, or --management URL with --token-file FILE "
-            + $"(or {AddressVariable} and {TokenVariable} in the environment).");
+            InvalidDataException("Specify the server with --data DIR, or with --management URL and --token-file FILE "
+                + $"(or the {AddressVariable} and {TokenVariable} environment variables).");
     }
 
     private static Uri? Address(string? text) =>
@@ -78,6 +82,6 @@ internal static class AdminOptions
         ReadableSecrets.Warn(file);
         return File.ReadLines(file).FirstOrDefault("").Trim() is { Length: > 0 } token
             ? token
-            : throw new InvalidDataException($"'{file}' has no token in its first line.");
+            : throw new InvalidDataException($"The file '{file}' does not contain a token on its first line.");
     }
 }

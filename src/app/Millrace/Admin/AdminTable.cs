@@ -3,10 +3,10 @@ using Spectre.Console;
 
 namespace Millrace.Admin;
 
-/// <summary>Shows JSON to people.</summary>
+/// <summary>Prints JSON values as human-readable text.</summary>
 internal static class AdminTable
 {
-    /// <summary>A list, some of its fields.</summary>
+    /// <summary>Prints the given fields of each list item as a table.</summary>
     public static void Write(JsonArray list, IReadOnlyList<string> columns)
     {
         var table = new Table().AddColumns([.. columns]);
@@ -14,7 +14,9 @@ internal static class AdminTable
         ConsoleTable.Write(table);
     }
 
-    /// <summary>A thing, a field a line: what a script takes with cut, and a person reads.</summary>
+    /// <summary>
+    /// Prints an object with one field per line, so that scripts can parse the output with tools such as <c>cut</c>.
+    /// </summary>
     public static void Write(JsonNode thing)
     {
         if (thing is not JsonObject fields)

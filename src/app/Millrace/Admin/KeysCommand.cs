@@ -4,47 +4,53 @@ using System.Text.Json.Nodes;
 
 namespace Millrace.Admin;
 
-/// <summary><c>millrace keys</c>.</summary>
+/// <summary>The <c>millrace keys</c> command.</summary>
 internal static class KeysCommand
 {
     private const int LimitMax = 1000;
     private static readonly string[] Columns = ["id", "name", "scopes", "createdAt", "expiresAt", "revokedAt"];
 
-    private static readonly Argument<string> Tenant = new("tenant") { Description = "Whose." };
-    private static readonly Argument<string> Key = new("key") { Description = "Its id, as listed; not the key." };
+    private static readonly Argument<string> Tenant = new("tenant") { Description = "Tenant ID." };
+    private static readonly Argument<string> Key = new("key")
+    {
+        Description = "Key ID as shown by 'millrace keys list', not the API key itself.",
+    };
 
     private static readonly Option<string> Name = new("--name")
     {
-        Description = "For people.",
+        Description = "Display name of the key.",
         DefaultValueFactory = _ => "",
     };
 
     private static readonly Option<string> Scopes = new("--scopes")
     {
-        Description = "What it opens, with commas between.",
+        Description = "Comma-separated scopes that the key grants: convert, jobs, usage, account.",
         DefaultValueFactory = _ => "convert,jobs",
     };
 
     private static readonly Option<DateTimeOffset?> Expires = new("--expires")
     {
-        Description = "From when on it opens nothing, for example 2027-01-31T00:00:00Z. Default: never.",
+        Description = "Expiration time of the key, for example 2027-01-31T00:00:00Z. Default: no expiration.",
     };
 
     private static readonly Option<int> Overlap = new("--overlap")
     {
-        Description = "Seconds for which the old key goes on.",
+        Description = "Number of seconds for which the old key remains valid, up to 7776000 (90 days).",
         DefaultValueFactory = _ => 24 * 60 * 60,
     };
 
     public static Command Create()
     {
-        var list = new Command("list", "Lists a tenant's keys, revoked ones too.") { Tenant };
+        var list = new Command("list", "Lists a tenant's API keys, including revoked keys.") { Tenant };
         list.SetAction((parsed, token) => AdminOptions.RunAsync(
             parsed, client => client.ListAsync(Path(parsed), Columns, LimitMax, token)));
-        var create = new Command("create", "Makes a key and prints it, this once.") { Tenant, Name, Scopes, Expires };
+        var create = new Command("create", "Creates an API key and prints it. The key is shown only once.")
+        {
+            Tenant, Name, Scopes, Expires,
+        };
         create.SetAction((parsed, token) => AdminOptions.RunAsync(
             parsed, client => client.PostAsync(Path(parsed), RequestBody(parsed), token)));
-        var rotate = new Command("rotate", "Makes a key in place of another and prints it, this once.")
+        var rotate = new Command("rotate", "Replaces an API key and prints the new key, which is shown only once.")
         {
             Tenant, Key, Overlap,
         };
@@ -52,10 +58,13 @@ internal static class KeysCommand
             string.Create(
                 CultureInfo.InvariantCulture, $"{One(parsed)}:rotate?overlapSeconds={parsed.GetValue(Overlap)}"),
             null, token)));
-        var revoke = new Command("revoke", "Revokes a key, everywhere within seconds, for ever.") { Tenant, Key };
+        var revoke = new Command("revoke", "Permanently revokes an API key. Takes effect on all edges within seconds.")
+        {
+            Tenant, Key,
+        };
         revoke.SetAction((parsed, token) => AdminOptions.RunAsync(parsed, client => client.DeleteAsync(
             One(parsed), $"Revoked {parsed.GetValue(Key)}.", token)));
-        return AdminOptions.With(new Command("keys", "API keys of tenants.") { list, create, rotate, revoke });
+        return AdminOptions.With(new Command("keys", "Manages tenants' API keys.") { list, create, rotate, revoke });
     }
 
     private static string Path(ParseResult parsed) =>

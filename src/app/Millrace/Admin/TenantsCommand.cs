@@ -3,32 +3,39 @@ using System.Text.Json.Nodes;
 
 namespace Millrace.Admin;
 
-/// <summary><c>millrace tenants</c>.</summary>
+/// <summary>The <c>millrace tenants</c> command.</summary>
 internal static class TenantsCommand
 {
     private static readonly string[] Columns = ["id", "name", "state", "plan", "createdAt", "deletedAt"];
 
-    private static readonly Argument<string> Tenant = new("tenant") { Description = "As listed." };
+    private static readonly Argument<string> Tenant = new("tenant")
+    {
+        Description = "Tenant ID, as shown by 'millrace tenants list'.",
+    };
 
-    private static readonly Option<string> Name = new("--name") { Description = "For people.", Required = true };
+    private static readonly Option<string> Name = new("--name")
+    {
+        Description = "Display name of the tenant.",
+        Required = true,
+    };
 
     private static readonly Option<string> Plan = new("--plan")
     {
-        Description = "An existing plan.",
+        Description = "Name of an existing plan to assign to the tenant.",
         DefaultValueFactory = _ => "standard",
     };
 
-    private static readonly Option<string?> NewName = new("--name") { Description = "For people." };
-    private static readonly Option<string?> NewPlan = new("--plan") { Description = "An existing plan." };
+    private static readonly Option<string?> NewName = new("--name") { Description = "New display name." };
+    private static readonly Option<string?> NewPlan = new("--plan") { Description = "Name of the plan to assign." };
 
     private static readonly Option<string?> State = new("--state")
     {
-        Description = "Only these: active, suspended or deleted.",
+        Description = "List only tenants in this state: active, suspended or deleted.",
     };
 
     private static readonly Option<int> Limit = new("--limit")
     {
-        Description = "Most that are listed.",
+        Description = "Maximum number of tenants to list.",
         DefaultValueFactory = _ => 1000,
     };
 
@@ -38,23 +45,24 @@ internal static class TenantsCommand
         list.SetAction((parsed, token) => AdminOptions.RunAsync(parsed, client => client.ListAsync(
             parsed.GetValue(State) is { } state ? "tenants?state=" + Uri.EscapeDataString(state) : "tenants",
             Columns, parsed.GetValue(Limit), token)));
-        var create = new Command("create", "Makes a tenant.") { Name, Plan };
+        var create = new Command("create", "Creates a tenant.") { Name, Plan };
         create.SetAction((parsed, token) => AdminOptions.RunAsync(parsed, client => client.PostAsync(
             "tenants", new JsonObject { ["name"] = parsed.GetValue(Name), ["plan"] = parsed.GetValue(Plan) }, token)));
         var change = new Command("change", "Changes a tenant's name or plan.") { Tenant, NewName, NewPlan };
         change.SetAction((parsed, token) => AdminOptions.RunAsync(parsed, client => client.PutAsync(
             Path(parsed), tenant => Changed(tenant, parsed.GetValue(NewName), parsed.GetValue(NewPlan)), token)));
-        return AdminOptions.With(new Command("tenants", "Tenants: whose images are converted.")
+        return AdminOptions.With(new Command("tenants", "Manages tenants (customer accounts).")
         {
             list, create, change,
-            Of("show", "Shows a tenant.", (client, parsed, token) => client.ShowAsync(Path(parsed), token)),
-            Of("suspend", "Refuses a tenant's requests until it is resumed.",
+            Of("show", "Shows a tenant's details.", (client, parsed, token) => client.ShowAsync(Path(parsed), token)),
+            Of("suspend", "Suspends a tenant. Its requests are rejected until it is resumed.",
                 (client, parsed, token) => client.PostAsync(Path(parsed) + ":suspend", null, token)),
-            Of("resume", "Serves a tenant again, also one that was deleted, while the grace lasts.",
+            Of("resume", "Reactivates a suspended tenant, or restores a deleted tenant during the grace period.",
                 (client, parsed, token) => client.PostAsync(Path(parsed) + ":resume", null, token)),
-            Of("delete", "Deletes a tenant; it can be resumed while the grace lasts.",
+            Of("delete", "Deletes a tenant. It can be restored during the grace period (30 days by default).",
                 (client, parsed, token) => client.DeleteAsync(
-                    Path(parsed), $"Deleted {parsed.GetValue(Tenant)}; resume takes it back while the grace lasts.",
+                    Path(parsed),
+                    $"Deleted {parsed.GetValue(Tenant)}; 'millrace tenants resume' restores it during the grace period.",
                     token)),
         });
     }

@@ -4,27 +4,30 @@ using Millrace.Billing;
 
 namespace Millrace.Bills;
 
-/// <summary><c>millrace archive</c>: raw usage that is old, packed away and brought back.</summary>
+/// <summary>The <c>millrace archive</c> command, which archives and restores old raw usage records.</summary>
 internal static class ArchiveCommand
 {
-    private static readonly Option<string> First = Day("--date", "The day, such as 2026-08-01.", isRequired: true);
-    private static readonly Option<string> Last = Day("--until", "The last day. Default: the same.", isRequired: false);
+    private static readonly Option<string> First =
+        Day("--date", "First day to restore, for example 2026-08-01.", isRequired: true);
+
+    private static readonly Option<string> Last =
+        Day("--until", "Last day to restore, inclusive. Default: the value of --date.", isRequired: false);
 
     public static Command Create()
     {
-        var restore = Act("restore", "Brings days back to where billing reads them.", (office, parsed, token) =>
+        var restore = Act("restore", "Restores archived days to the main object store.", (office, parsed, token) =>
             office.RestoreAsync(
                 parsed.GetRequiredValue(First), parsed.GetValue(Last) ?? parsed.GetRequiredValue(First), token));
         restore.Add(First);
         restore.Add(Last);
-        return new Command("archive", "Old raw usage in the cold store.")
+        return new Command("archive", "Manages the archive of old raw usage records in cold storage.")
         {
             BillOptions.SettingsFile, BillOptions.Data, BillOptions.Plans, restore,
-            Act("run", "Packs days that are old enough and billed, verifies them, and removes the hot copies.",
+            Act("run", "Archives billed days that are old enough, verifies the archive, and deletes the originals.",
                 (office, _, token) => office.ArchiveAsync(token)),
-            Act("verify", "Reads the whole archive, and names what is missing or was altered.",
+            Act("verify", "Reads the entire archive and reports missing or modified data.",
                 (office, _, token) => office.VerifyAsync(Tell, token)),
-            Act("report", "Lists what is in the archive.", (office, _, token) => office.ArchiveReportAsync(token)),
+            Act("report", "Lists the archive's contents.", (office, _, token) => office.ArchiveReportAsync(token)),
         };
     }
 
@@ -50,7 +53,7 @@ internal static class ArchiveCommand
         {
             var text = result.Tokens.SingleOrDefault()?.Value;
             if (text is not null && !IsDay(text))
-                result.AddError($"{name}: '{text}' is no day; use one such as 2026-08-01.");
+                result.AddError($"{name}: '{text}' is not a valid date. Use YYYY-MM-DD, for example 2026-08-01.");
         });
         return option;
     }

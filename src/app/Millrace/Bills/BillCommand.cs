@@ -9,67 +9,79 @@ using Millrace.Roles;
 namespace Millrace.Bills;
 
 /// <summary>
-/// <c>millrace bill</c>: without a month the role, which seals hours as they can be; with one, that month's invoices.
+/// The <c>millrace bill</c> command. Without <c>--period</c>, it runs the billing role, which seals each hour of usage
+/// once the hour is complete. With <c>--period</c>, it generates that month's invoices.
 /// </summary>
 internal static class BillCommand
 {
     private static readonly Option<Period?> Month = new("--period")
     {
-        Description = "Bill this month, such as 2026-11, and end. Billed again, it gives the same bytes.",
+        Description = "Generate the invoices for this month, for example 2026-11, and exit. Billing the same month "
+            + "again produces identical files. Without this option, the command runs as a service that seals hours.",
         CustomParser = BillOptions.ParsePeriod,
     };
 
     private static readonly Option<string?> Tenant = new("--tenant")
     {
-        Description = "Whose invoices go to --out. A month is billed as a whole: its numbers have no gaps.",
+        Description = "Write only this tenant's invoices to --out. All tenants are still billed, so that invoice "
+            + "numbers have no gaps.",
     };
 
     private static readonly Option<DirectoryInfo?> Out = new("--out")
     {
-        Description = "Folder for invoices as JSON, CSV and HTML, and for the month's report. They are stored anyway.",
+        Description = "Directory for copies of the invoices (JSON, CSV and HTML) and the monthly report. They are "
+            + "always saved in the object store.",
     };
 
     private static readonly Option<string> Urls =
-        RoleOptions.Urls("Where the role answers health and metrics.", "http://127.0.0.1:9400");
+        RoleOptions.Urls("Listen URLs for health checks and metrics, separated by semicolons.", "http://127.0.0.1:9400");
 
     private static readonly Option<string> Log = RoleOptions.Log();
 
     private static readonly Option<Period?> Compared = new("--period")
     {
-        Description = "The month, such as 2026-11.",
+        Description = "Month to reconcile, for example 2026-11.",
         Required = true,
         CustomParser = BillOptions.ParsePeriod,
     };
 
-    private static readonly Argument<string> Recorder = new("recorder") { Description = "Who recorded them." };
-    private static readonly Argument<long> Epoch = new("epoch") { Description = "Its boot, as bill status has it." };
+    private static readonly Argument<string> Recorder = new("recorder")
+    {
+        Description = "Name of the recorder (edge or worker) that lost the records.",
+    };
+
+    private static readonly Argument<long> Epoch = new("epoch")
+    {
+        Description = "Epoch (process run) of the recorder, as shown by 'millrace bill status'.",
+    };
 
     private static readonly Argument<string?> Range = new("range")
     {
-        Description = "FROM-TO: which sequences. Default: all that are missing, and nothing more is awaited.",
+        Description = "Sequence numbers of the lost records, as FROM-TO. Default: all missing records of the epoch; "
+            + "billing then stops waiting for further records from it.",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
     private static readonly Option<string> Reason = new("--reason")
     {
-        Description = "Why they are lost; stands on the month's report.",
+        Description = "Reason for the loss. Included in the monthly report.",
         Required = true,
     };
 
     private static readonly Option<string> Operator = new("--operator")
     {
-        Description = "Who says so. Default: the user's name.",
+        Description = "Name of the operator who declares the loss. Default: the current user name.",
         DefaultValueFactory = _ => Environment.UserName,
     };
 
     public static Command Create()
     {
-        var command = new Command("bill", "Seals hours of usage, and bills months.")
+        var command = new Command("bill", "Seals (finalizes) hourly usage and generates monthly invoices.")
         {
             Month, Tenant, Out, Urls, Log, BillOptions.SettingsFile, BillOptions.Data, BillOptions.Plans,
-            Act("seal", "Seals every hour that can be sealed, and ends.", (office, _, token) =>
+            Act("seal", "Seals all hours whose usage is complete, then exits.", (office, _, token) =>
                 office.SealAsync(Progress(), token)),
-            Act("status", "Tells what is sealed, what waits for whom, and what was declared lost.",
+            Act("status", "Shows which hours are sealed, which recorders are delaying sealing, and declared losses.",
                 (office, _, token) => office.StatusAsync(token)),
             DeclareLost(),
             Reconcile(),
@@ -86,7 +98,7 @@ internal static class BillCommand
 
     private static Command DeclareLost()
     {
-        var command = Act("declare-lost", "Writes down that records are lost, so that hours can be sealed.",
+        var command = Act("declare-lost", "Declares usage records lost, so that the affected hours can be sealed.",
             (office, parsed, token) => office.DeclareLostAsync(
                 parsed.GetRequiredValue(Recorder), parsed.GetRequiredValue(Epoch), parsed.GetValue(Range),
                 parsed.GetRequiredValue(Reason), parsed.GetRequiredValue(Operator), token));
@@ -100,7 +112,7 @@ internal static class BillCommand
 
     private static Command Reconcile()
     {
-        var command = Act("reconcile", "Holds a month's seals against the usage ledger, to the unit.",
+        var command = Act("reconcile", "Checks that a month's sealed usage matches the usage ledger exactly.",
             (office, parsed, token) => office.ReconcileAsync(parsed.GetRequiredValue(Compared)!.Value, token));
         command.Add(Compared);
         return command;
@@ -116,7 +128,7 @@ internal static class BillCommand
         return command;
     }
 
-    // On a terminal only: a line that is written over.
+    // Shows progress on a single, overwritten line. Disabled if stderr is not a terminal.
     private static Progress<SealProgress>? Progress() => Console.IsErrorRedirected
         ? null
         : new Progress<SealProgress>(step => Console.Error.Write(

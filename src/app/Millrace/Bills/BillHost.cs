@@ -9,7 +9,7 @@ using Millrace.Management.Tenants;
 
 namespace Millrace.Bills;
 
-/// <summary>Composes billing, for its commands and for its role.</summary>
+/// <summary>Configures the billing services for the billing commands and the billing role.</summary>
 internal static class BillHost
 {
     private const string PlanFileSetting = "Billing:PlanFile";
@@ -17,8 +17,8 @@ internal static class BillHost
     private const string DatabaseFileSetting = "Management:Store:File";
     private const string PostgresSetting = "Management:Store:Postgres";
 
-    /// <summary>Reads the settings and adds what they name.</summary>
-    /// <exception cref="InvalidDataException">They cannot be used; the message says why.</exception>
+    /// <summary>Loads the settings and registers the configured stores.</summary>
+    /// <exception cref="InvalidDataException">The settings are invalid.</exception>
     public static WebApplicationBuilder Compose(BillArguments arguments, LogLevel least)
     {
         var builder = Settings.Builder();
@@ -30,7 +30,8 @@ internal static class BillHost
         if (!ObjectStores.Add(builder))
         {
             throw Settings.Missing(
-                builder.Configuration, "The settings name no object store, where raw usage stands (Storage).");
+                builder.Configuration,
+                "No object store is configured. Billing reads raw usage from it. Set the Storage section.");
         }
         Ledgers.Add(builder);
         AddPlans(builder);
@@ -39,7 +40,7 @@ internal static class BillHost
         return builder;
     }
 
-    /// <summary>Runs one act and tells of it: what was done on stdout, what was not on stderr.</summary>
+    /// <summary>Runs a billing operation and prints its results to stdout and its failures to stderr.</summary>
     /// <returns>An <see cref="ExitCode"/>.</returns>
     public static Task<int> RunAsync(
         BillArguments arguments, Func<BillingService, Task<BillingReport>> act, CancellationToken cancellationToken) =>
@@ -57,11 +58,11 @@ internal static class BillHost
             return report.IsRefused ? ExitCode.Unusable : ExitCode.Failed;
         });
 
-    /// <summary>Names what stands in a server's folder.</summary>
-    /// <exception cref="InvalidDataException">There is no such folder.</exception>
+    /// <summary>Adds the settings that point to the stores in a server's data directory.</summary>
+    /// <exception cref="InvalidDataException">The directory does not exist.</exception>
     public static void AddFolder(ConfigurationManager settings, DirectoryInfo data)
     {
-        if (!data.Exists) throw new InvalidDataException($"--data: there is no folder '{data.FullName}'.");
+        if (!data.Exists) throw new InvalidDataException($"--data: The directory '{data.FullName}' does not exist.");
         Settings.AddFile(settings, DataFolder.SettingsOf(data.FullName), isOptional: true);
         settings.AddInMemoryCollection(
         [
@@ -70,7 +71,7 @@ internal static class BillHost
             new(WorkFolderSetting, Path.Combine(data.FullName, "billing")),
         ]);
 
-        // A server that is open to everybody has no management, and none is made by looking for it.
+        // A server that runs with --open has no management database. Check first to avoid creating one.
         var database = Path.Combine(data.FullName, "management", "management.db");
         if (!File.Exists(database)) return;
         settings.AddInMemoryCollection(
@@ -80,7 +81,7 @@ internal static class BillHost
         ]);
     }
 
-    // A file goes before management: it is for services without it, and for trying prices out.
+    // A plan file takes precedence over management. It supports deployments without management and price experiments.
     private static void AddPlans(WebApplicationBuilder builder)
     {
         var settings = builder.Configuration;
@@ -93,7 +94,7 @@ internal static class BillHost
         {
             throw Settings.Missing(
                 settings,
-                $"Nothing says what tenants pay: set {PlanFileSetting}, {PostgresSetting} or {DatabaseFileSetting}.");
+                $"No source of prices is configured. Set {PlanFileSetting}, {PostgresSetting} or {DatabaseFileSetting}.");
         }
         builder.Services.AddManagementStore();
         builder.Services.AddSingleton<IPlanHistory>(provider => new ManagedPlans(
@@ -101,18 +102,18 @@ internal static class BillHost
     }
 }
 
-/// <summary>Where billing finds everything.</summary>
+/// <summary>The command-line arguments shared by the billing commands.</summary>
 internal sealed record BillArguments
 {
-    /// <summary>JSON with settings; null: none.</summary>
+    /// <summary>The path of the JSON settings file, or null if none is given.</summary>
     public string? SettingsPath { get; init; }
 
-    /// <summary>Folder of a server on this machine; null: as the settings say.</summary>
+    /// <summary>The data directory of a local server, or null to use the stores in the settings.</summary>
     public DirectoryInfo? Data { get; init; }
 
-    /// <summary>JSON with plans and who has them; null: as the settings say.</summary>
+    /// <summary>The path of a JSON file with plans and their tenants, or null to use the settings.</summary>
     public string? PlansPath { get; init; }
 
-    /// <summary>Whether the log is JSON.</summary>
+    /// <summary>Whether to log in JSON format.</summary>
     public bool JsonLog { get; init; }
 }

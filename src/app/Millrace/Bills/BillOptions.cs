@@ -5,22 +5,22 @@ using Millrace.Roles;
 
 namespace Millrace.Bills;
 
-/// <summary>Options of billing's commands.</summary>
+/// <summary>Command-line options shared by the billing commands.</summary>
 internal static class BillOptions
 {
     public static readonly Option<FileInfo?> SettingsFile = Shared(RoleOptions.SettingsFile());
 
     public static readonly Option<DirectoryInfo?> Data = Shared(new Option<DirectoryInfo?>("--data")
     {
-        Description = "Folder of a server on this machine. Either this or --settings.",
+        Description = "Data directory of a server on this machine. Specify either --data or --settings.",
     });
 
     public static readonly Option<FileInfo?> Plans = Shared(new Option<FileInfo?>("--plans")
     {
-        Description = "JSON file with plans and who has them (docs/billing.md). Default: as the settings say.",
+        Description = "JSON file that defines plans and assigns them to tenants (see docs/operate/billing.md). "
+            + "Default: the plan file or management database in the settings.",
     });
 
-    /// <summary>Where the command finds everything.</summary>
     public static BillArguments Read(ParseResult parsed) => new()
     {
         SettingsPath = parsed.GetValue(SettingsFile)?.FullName,
@@ -32,7 +32,7 @@ internal static class BillOptions
     {
         var text = result.Tokens.Single().Value;
         if (Period.TryParse(text, out var period)) return period;
-        result.AddError($"'{text}' is no month; use one such as 2026-11.");
+        result.AddError($"'{text}' is not a valid month. Use YYYY-MM, for example 2026-11.");
         return null;
     }
 

@@ -5,15 +5,15 @@ using Millrace.Hosting.Roles;
 namespace Millrace.Bills;
 
 /// <summary>
-/// Chooses the cold store by the settings <c>Archive:Store</c>, which are as those of <c>Storage</c>.
+/// Configures the cold store from the <c>Archive:Store</c> section, which has the same structure as <c>Storage</c>.
 /// </summary>
 internal static class ColdStores
 {
     private const string Section = "Archive:Store";
 
-    /// <summary>Adds it, where the settings name one.</summary>
-    /// <exception cref="SettingsException">Its settings cannot be used.</exception>
-    /// <exception cref="InvalidDataException">They name no store.</exception>
+    /// <summary>Registers the cold store if one is configured.</summary>
+    /// <exception cref="SettingsException">The cold store's settings are invalid.</exception>
+    /// <exception cref="InvalidDataException">The section specifies neither a bucket nor a directory.</exception>
     public static void Add(WebApplicationBuilder builder)
     {
         var settings = builder.Configuration.GetSection(Section).AsEnumerable(makePathsRelative: true)
@@ -21,16 +21,16 @@ internal static class ColdStores
             .Select(setting => KeyValuePair.Create("Storage:" + setting.Key, setting.Value)).ToList();
         if (settings.Count == 0) return;
 
-        // Told by their own names and where they stand.
+        // Validate before remapping the keys, so that errors show the original setting names and their origins.
         if (Settings.Failures(GivenSetting.Read(builder.Configuration)) is { Count: > 0 } wrong)
             throw new SettingsException(wrong);
 
-        // A store of its own with options of its own: nothing of the hot one's settings may reach it.
+        // Use a separate container, so that the cold store inherits none of the main store's settings.
         var inner = Settings.Builder();
         inner.Configuration.Sources.Clear();
         inner.Configuration.AddInMemoryCollection([new("Storage:S3:WriteOnce", "true")]);
         inner.Configuration.AddInMemoryCollection(settings);
-        if (!ObjectStores.Add(inner)) throw new InvalidDataException($"{Section}: it names neither bucket nor folder.");
+        if (!ObjectStores.Add(inner)) throw new InvalidDataException($"{Section}: Set S3:Bucket or Files:Folder.");
         if (Settings.Failures(inner.Services) is { Count: > 0 } failures)
         {
             throw new SettingsException(

@@ -6,7 +6,7 @@ using Millrace.Management.Tenants;
 
 namespace Millrace.Bills;
 
-/// <summary>Which prices held for whom, as management knows it.</summary>
+/// <summary>Reads each tenant's plan and price history from the management database.</summary>
 internal sealed class ManagedPlans(PlanChoices choices, PlanRepository plans) : IPlanHistory
 {
     private const int PageTenants = 1_000;
@@ -27,7 +27,7 @@ internal sealed class ManagedPlans(PlanChoices choices, PlanRepository plans) : 
         }
     }
 
-    // A database may order names by a language; bills are in ordinal order.
+    // Sort in memory, because the database might use a locale-specific collation and invoices need ordinal order.
     private async Task<List<TenantPlans>> TenantsAsync(CancellationToken cancellationToken)
     {
         var tenants = new List<TenantPlans>();

@@ -7,8 +7,7 @@ using Millrace.Roles;
 namespace Millrace.Config;
 
 /// <summary>
-/// <c>millrace config</c>: what settings a role would have, where each comes from, and what is wrong with them. It
-/// starts nothing.
+/// The <c>millrace config</c> command, which shows and validates the effective settings without starting a role.
 /// </summary>
 internal static class ConfigCommand
 {
@@ -16,21 +15,21 @@ internal static class ConfigCommand
 
     private static readonly Option<DirectoryInfo?> Data = new("--data")
     {
-        Description = "Folder of a server on this machine, whose millrace.json is read.",
+        Description = "Data directory of a server on this machine. Its millrace.json file is read.",
     };
 
     private static readonly Option<bool> Given = new("--given")
     {
-        Description = "Only what somebody has set, without the defaults.",
+        Description = "Show only explicitly configured settings, without defaults.",
     };
 
     public static Command Create()
     {
-        var show = Act("show", "Tells every setting, its value and where that comes from; secrets are not told.", Show);
+        var show = Act("show", "Shows each setting with its value and origin. Secrets are masked.", Show);
         show.Add(Given);
-        return new Command("config", "Shows and checks settings, without starting anything.")
+        return new Command("config", "Shows and validates settings without starting a service.")
         {
-            show, Act("check", "Names every setting that nobody reads, or whose value cannot be used.", Check),
+            show, Act("check", "Reports unknown settings and invalid values.", Check),
         };
     }
 
@@ -54,7 +53,7 @@ internal static class ConfigCommand
         var settings = Settings.Builder().Configuration;
         if (parsed.GetValue(SettingsFile) is { } file) Settings.AddFile(settings, file.FullName);
         if (parsed.GetValue(Data) is not { } data) return settings;
-        if (!data.Exists) throw new InvalidDataException($"--data: there is no folder '{data.FullName}'.");
+        if (!data.Exists) throw new InvalidDataException($"--data: The directory '{data.FullName}' does not exist.");
         Settings.AddFile(settings, DataFolder.SettingsOf(data.FullName), isOptional: true);
         return settings;
     }
@@ -69,6 +68,6 @@ internal static class ConfigCommand
     {
         if (Settings.Failures(given).Count > 0) return;
         var count = SettingsTable.Of(given, withDefaults: false).Count;
-        Console.Out.WriteLine($"{count} settings are given, and all are well.");
+        Console.Out.WriteLine($"{count} settings are configured, and all are valid.");
     }
 }

@@ -4,14 +4,14 @@ using Millrace.Hosting.Roles;
 
 namespace Millrace.Config;
 
-/// <summary>Settings as lines for people: name, value, origin. What is secret is not in them.</summary>
+/// <summary>Formats settings as lines with name, value and origin. Secrets are masked.</summary>
 internal static partial class SettingsTable
 {
     private const string Hidden = "***";
 
-    /// <summary>A line for each setting, by name.</summary>
-    /// <param name="given">What goes first at the end.</param>
-    /// <param name="withDefaults">Whether those that nobody has set are told too.</param>
+    /// <summary>Returns one line per setting, sorted by name.</summary>
+    /// <param name="given">The configured settings, in ascending order of precedence.</param>
+    /// <param name="withDefaults">Whether to include settings that have not been configured.</param>
     public static IReadOnlyList<string> Of(IReadOnlyList<GivenSetting> given, bool withDefaults)
     {
         var lines = new SortedDictionary<string, string>(StringComparer.OrdinalIgnoreCase);
@@ -34,7 +34,7 @@ internal static partial class SettingsTable
         _ => value.ToString()!,
     };
 
-    /// <summary>A value without what is secret in it.</summary>
+    /// <summary>Returns a setting's value with any secrets masked.</summary>
     public static string Plain(string key, string value)
     {
         if (SecretKey().IsMatch(key)) return Hidden;
@@ -42,7 +42,7 @@ internal static partial class SettingsTable
         return UserInAddress().Replace(QueryOfAddress().Replace(plain, "$1?" + Hidden), "://" + Hidden + "@");
     }
 
-    // A name that ends so has the secret itself; one that ends with File or Path says where it is.
+    // Settings with these suffixes contain the secret itself. Settings that end in File or Path contain only a path.
     [GeneratedRegex(
         "(secret|secrets|password|token|headers|apikey|sourcekey|signingpairs:[0-9]+:(key|salt))(:[0-9]+)?$",
         RegexOptions.IgnoreCase)]

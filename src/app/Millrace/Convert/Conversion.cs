@@ -9,13 +9,18 @@ using Millrace.Worker.Pool;
 
 namespace Millrace.Convert;
 
-/// <summary>Runs the command: kernels, then the work over all of them, then the summary.</summary>
+/// <summary>
+/// Runs <c>millrace convert</c>: starts the kernels, converts the images in parallel and prints a summary.
+/// </summary>
 internal static class Conversion
 {
-    /// <summary>A server holds images of many; here each processor has one. Panoramas and scans have 100 MB.</summary>
+    /// <summary>
+    /// Maximum input size. It is higher than a server's limit because only about one image per CPU is in memory, and
+    /// panoramas and scans can reach 100 MB.
+    /// </summary>
     private const long BytesMax = 512L << 20;
 
-    /// <returns>An <see cref="ExitCode"/>; every failure was named on stderr.</returns>
+    /// <returns>An <see cref="ExitCode"/>. Each failure is printed to stderr.</returns>
     public static async Task<int> RunAsync(ConvertArguments arguments, CancellationToken cancellationToken)
     {
         var parsing = arguments.Parse();
@@ -25,7 +30,7 @@ internal static class Conversion
         if (work.Items.Count == 0)
         {
             work.Content?.TellOthers();
-            return Refuse("every result is there already.", work.Result);
+            return Refuse("All output files are already up to date.", work.Result);
         }
         try
         {
@@ -49,7 +54,7 @@ internal static class Conversion
         catch (OperationCanceledException)
         {
             return Refuse(
-                "stopped; what was converted is complete, nothing is half written. The same with --continue goes on.",
+                "Interrupted. No partial files were written. Run the same command with --continue to resume.",
                 ExitCode.Failed);
         }
         catch (Exception exception)
@@ -82,7 +87,7 @@ internal static class Conversion
         {
             if (PictureNames.IsRaw(Path.GetExtension(item.Input)))
             {
-                report.AddFailure(item.Input, "Raw data of a camera is not read; export it as TIFF or JPEG.");
+                report.AddFailure(item.Input, "Camera RAW files are not supported. Export the image as TIFF or JPEG.");
                 return;
             }
             var source = await ImageFile.ReadAsync(item.Input, BytesMax, cancellationToken);

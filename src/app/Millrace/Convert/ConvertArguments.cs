@@ -4,21 +4,21 @@ using Millrace.Worker.Pool;
 
 namespace Millrace.Convert;
 
-/// <summary>What the command line of <c>convert</c> says.</summary>
+/// <summary>The command-line arguments of <c>millrace convert</c>.</summary>
 internal sealed record ConvertArguments
 {
-    /// <summary>Stands for stdin or stdout.</summary>
+    /// <summary>The path that represents stdin or stdout.</summary>
     public const string Standard = "-";
 
     public required string Input { get; init; }
 
-    /// <summary>Null: not said, which only <see cref="InPlace"/> allows.</summary>
+    /// <summary>The output path. Can be null only if <see cref="InPlace"/> is set.</summary>
     public string? Output { get; init; }
 
-    /// <summary>Whether the originals are to be replaced.</summary>
+    /// <summary>Whether to overwrite the input files.</summary>
     public bool InPlace { get; init; }
 
-    /// <summary>Whether images are left out whose results are there and no older.</summary>
+    /// <summary>Whether to skip images whose output file exists and is at least as recent as the input.</summary>
     public bool Continue { get; init; }
 
     public required IReadOnlyList<KeyValuePair<string, string>> Query { get; init; }
@@ -29,18 +29,21 @@ internal sealed record ConvertArguments
 
     public SandboxDemand Sandbox { get; init; }
 
-    /// <summary>The transform; a single output file's extension names the format unless the options do.</summary>
+    /// <summary>
+    /// Parses the transform. For a single output file, the extension determines the format unless <c>--format</c> is
+    /// given.
+    /// </summary>
     public TransformParsing Parse()
     {
         var query = Query;
         var extension = Directory.Exists(Input) ? "" : Path.GetExtension(Output ?? Input);
-        // A name that no format has is refused with those that are written.
+        // Pass an unsupported image extension to the parser, so that the error lists the supported output formats.
         if (PictureNames.IsPicture(extension) && !query.Any(pair => pair.Key == "format"))
             query = [.. query, new("format", PictureNames.Format(extension)?.Name() ?? extension.TrimStart('.'))];
         var parsing = TransformParser.Parse(query);
         return parsing.Transform?.Format == OutputFormat.Auto
             ? new TransformParsing(
-                null, new TransformRefusal("format", "auto", "a format by name: there is no Accept header here"))
+                null, new TransformRefusal("format", "auto", "a specific format, because auto requires an HTTP request"))
             : parsing;
     }
 }

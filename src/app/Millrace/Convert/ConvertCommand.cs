@@ -4,50 +4,53 @@ using Millrace.Roles;
 
 namespace Millrace.Convert;
 
-/// <summary>The command line of <c>millrace convert</c>: the same conversions without a server.</summary>
+/// <summary>
+/// The <c>millrace convert</c> command, which runs the same conversions as the HTTP API without a server.
+/// </summary>
 internal static class ConvertCommand
 {
     private const string WatermarkParameter = "watermark";
 
     private static readonly Argument<string> Input = new("input")
     {
-        Description = "An image, a folder of images, or - for stdin.",
+        Description = "Image file, directory of images, or - for stdin.",
     };
 
     private static readonly Argument<string?> Output = new("output")
     {
-        Description = "The file, the folder (when input is one), or - for stdout. Its extension names the format.",
+        Description = "Output file, output directory (if the input is a directory), or - for stdout. The file "
+            + "extension determines the format unless --format is given. Required unless --in-place is given.",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
     private static readonly Option<bool> InPlace = new("--in-place")
     {
-        Description = "Replace the originals by their results. Each is kept until its result is whole.",
+        Description = "Overwrite the input files. Each file is replaced only after its result is fully written.",
     };
 
     private static readonly Option<bool> Continue = new("--continue")
     {
-        Description = "Leave out images whose results are there, and no older: what a stop has left undone is done.",
+        Description = "Resume an interrupted run by skipping images whose output file exists and is up to date.",
     };
 
     private static readonly Option<int?> Kernels = RoleOptions.Kernels();
 
     private static readonly Option<string> Sandbox = RoleOptions.Sandbox();
 
-    // One option a parameter of the catalogue; a watermark is a file here.
+    // One option per transform parameter. On the command line, the watermark is a file path.
     private static readonly (TransformParameter Parameter, Option<string> Option)[] Parameters =
     [
         .. TransformParameters.All.Select(parameter => (parameter, new Option<string>("--" + parameter.Name)
         {
             Description = parameter.Name == WatermarkParameter
-                ? "File of an image to lay over the result, or text: and a text."
+                ? "Image file to overlay on the result, or text:TEXT for a text watermark."
                 : $"{parameter.Description} Use {parameter.Allowed}. Default: {parameter.Default}.",
         })),
     ];
 
     public static Command Create()
     {
-        var command = new Command("convert", "Converts an image, or a folder of images, without a server.")
+        var command = new Command("convert", "Converts an image or a directory of images without a server.")
         {
             Input, Output, InPlace, Continue, Kernels, Sandbox,
         };

@@ -3,18 +3,18 @@ using System.Runtime.InteropServices;
 namespace Millrace.Convert;
 
 /// <summary>
-/// What file or folder a path leads to: equal for every spelling of the path, through links, and for hard links. Linux
-/// only.
+/// Identifies a file or directory by device and inode. The identity is the same for all paths to the file, including
+/// symbolic and hard links. Linux only.
 /// </summary>
-/// <param name="DeviceMajor">Of the file system.</param>
-/// <param name="DeviceMinor">Of the file system.</param>
-/// <param name="Number">Its inode.</param>
+/// <param name="Number">The inode number.</param>
 internal readonly partial record struct FileIdentity(uint DeviceMajor, uint DeviceMinor, ulong Number)
 {
     private const int CurrentFolder = -100; // AT_FDCWD
     private const uint WantsNumber = 0x100; // STATX_INO
 
-    /// <summary>Of what is there; null when there is nothing, or it may not be looked at.</summary>
+    /// <summary>
+    /// Returns the identity of the file at a path, or null if the file does not exist or is inaccessible.
+    /// </summary>
     public static FileIdentity? Of(string path) =>
         statx(CurrentFolder, path, 0, WantsNumber, out var found) == 0
             ? new(found.DeviceMajor, found.DeviceMinor, found.Number)
@@ -23,7 +23,7 @@ internal readonly partial record struct FileIdentity(uint DeviceMajor, uint Devi
     [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int statx(int folder, string path, int flags, uint mask, out Status status);
 
-    // The kernel's layout, the same on every processor.
+    // The layout of the Linux statx structure, which is the same on all architectures.
     [StructLayout(LayoutKind.Explicit, Size = 256)]
     private struct Status
     {

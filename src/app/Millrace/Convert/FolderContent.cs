@@ -3,30 +3,29 @@ using Millrace.Hosting;
 namespace Millrace.Convert;
 
 /// <summary>
-/// What is in a folder and the folders in it, each in the order of its path. Files that systems leave in every folder
-/// are skipped.
+/// The files in a directory tree, sorted by path. Hidden files and operating system files that are not images are
+/// ignored.
 /// </summary>
-/// <param name="Images">Files that can be read, by their first bytes, and those that are named as pictures.</param>
-/// <param name="Others">What is neither.</param>
+/// <param name="Images">Files that have an image signature or an image file extension.</param>
+/// <param name="Others">All other files.</param>
 internal sealed record FolderContent(IReadOnlyList<string> Images, IReadOnlyList<string> Others)
 {
     private const int NamedMax = 10;
 
-    // macOS puts what it knows of photo.jpg beside it, as ._photo.jpg.
+    // macOS stores the metadata of photo.jpg in a companion file named ._photo.jpg.
     private const string Companion = "._";
     private static readonly string[] OfSystems = ["Thumbs.db", "desktop.ini"];
 
-    /// <summary>What the command ends with when nothing failed.</summary>
+    /// <summary>The exit code to return if no conversion fails.</summary>
     public int Result => Others.Count == 0 ? ExitCode.Done : ExitCode.Failed;
 
-    /// <summary>Looks at every file.</summary>
-    /// <param name="root">The folder.</param>
+    /// <summary>Scans a directory tree and classifies its files.</summary>
     /// <param name="target">
-    /// Where results go, whatever path leads there: what is in it is left out, unless it is the same folder.
+    /// The output directory. Its files are excluded, through any path, unless it is the input directory itself.
     /// </param>
     public static FolderContent Of(string root, string target)
     {
-        // Folders are named without it when they are walked up.
+        // Path.GetDirectoryName returns paths without a trailing separator, so the root must not have one either.
         root = Path.TrimEndingDirectorySeparator(root);
         var results = FileIdentity.Of(target);
         var isApart = results is not null && results != FileIdentity.Of(root);
@@ -44,13 +43,14 @@ internal sealed record FolderContent(IReadOnlyList<string> Images, IReadOnlyList
         }
     }
 
-    /// <summary>Says on stderr what is left out, as it is no image.</summary>
+    /// <summary>Prints the files that are skipped because they are not images to stderr.</summary>
     public void TellOthers()
     {
         if (Others.Count == 0) return;
         var more = Others.Count > NamedMax ? $" and {Others.Count - NamedMax} more" : "";
         Console.Error.WriteLine(
-            $"left out, as no image: {string.Join(", ", Others.Take(NamedMax).Select(path => $"'{path}'"))}{more}");
+            "Skipped files that are not images: "
+            + $"{string.Join(", ", Others.Take(NamedMax).Select(path => $"'{path}'"))}{more}");
     }
 
     private static bool IsImage(string path) =>

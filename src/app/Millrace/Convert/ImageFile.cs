@@ -2,13 +2,15 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Convert;
 
-/// <summary>Images on disk, or on stdin and stdout.</summary>
+/// <summary>Reads and writes images in files or on the standard streams.</summary>
 internal static class ImageFile
 {
     private const int FirstBytes = 4096;
     private const int BlockBytes = 128 * 1024;
 
-    /// <summary>What a file is by its first bytes; null when it is no image, or cannot be read.</summary>
+    /// <summary>
+    /// Detects a file's format from its first bytes. Returns null if the file is not an image or cannot be read.
+    /// </summary>
     public static ImageFormat? FormatOf(string path)
     {
         try
@@ -19,13 +21,13 @@ internal static class ImageFile
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            // Whoever converts it says why.
+            // The error is reported later, when the file is converted.
             return null;
         }
     }
 
-    /// <summary>Reads a file, or stdin.</summary>
-    /// <exception cref="IOException">It cannot be read, or is longer than allowed: then it is not read.</exception>
+    /// <summary>Reads a file or stdin.</summary>
+    /// <exception cref="IOException">The input cannot be read or exceeds <paramref name="bytesMax"/>.</exception>
     public static async Task<byte[]> ReadAsync(string path, long bytesMax, CancellationToken cancellationToken)
     {
         await using var input = path == ConvertArguments.Standard ? Console.OpenStandardInput() : File.OpenRead(path);
@@ -40,14 +42,14 @@ internal static class ImageFile
         if (length > bytesMax)
         {
             throw new IOException(
-                FormattableString.Invariant($"The image has more than the {bytesMax:N0} bytes that are allowed."));
+                FormattableString.Invariant($"The image exceeds the size limit of {bytesMax:N0} bytes."));
         }
         return read.Length == read.Capacity ? read.GetBuffer() : read.ToArray();
     }
 
     /// <summary>
-    /// Writes beside the target and renames, so that a file under the name asked for is always whole. One that is there
-    /// is kept until the new one is on the disk, and the new one gets its mode.
+    /// Writes an image atomically by writing a temporary file and renaming it. An existing file is replaced only after
+    /// the new file is flushed to disk, and its permissions are preserved.
     /// </summary>
     public static async Task WriteAsync(string path, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
     {
@@ -73,12 +75,12 @@ internal static class ImageFile
         }
     }
 
-    // Without the flush a power cut could leave neither the old content nor the new one.
+    // Without the flush, a power failure could lose both the old and the new content.
     private static void TakePlaceOf(string path, string part)
     {
         using var file = new FileStream(part, FileMode.Open, FileAccess.ReadWrite);
         file.Flush(flushToDisk: true);
-        // Last: one that nobody may write cannot be opened for the flush.
+        // Set the permissions last, because a read-only file cannot be opened for flushing.
         if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(part, File.GetUnixFileMode(path));
     }
 }

@@ -1,11 +1,13 @@
 namespace Millrace.Convert;
 
-/// <summary>Files that are read, known by what they are and not by their paths: none of them is written over.</summary>
+/// <summary>
+/// A set of input files that must not be overwritten. Files are compared by identity rather than by path.
+/// </summary>
 internal sealed class Originals
 {
     private readonly Dictionary<FileIdentity, string> _paths = [];
 
-    /// <summary>Those of these paths that exist.</summary>
+    /// <summary>Initializes the set. Paths that do not exist are ignored.</summary>
     public Originals(IEnumerable<string> paths)
     {
         foreach (var path in paths)
@@ -14,7 +16,7 @@ internal sealed class Originals
         }
     }
 
-    /// <summary>The original that a result written to a path would replace; null when it is none.</summary>
+    /// <summary>Returns the input file that writing to a path would overwrite, or null if there is none.</summary>
     public string? At(string path) =>
         FileIdentity.Of(path) is { } identity ? _paths.GetValueOrDefault(identity) : null;
 }

@@ -2,10 +2,9 @@ using Spectre.Console;
 
 namespace Millrace.Convert;
 
-/// <summary>Progress while it works and the summary at the end, all on stderr; stdout is for pixels.</summary>
-/// <param name="time">Of the figures.</param>
-/// <param name="total">How many images there are.</param>
-/// <param name="done">What is done with those that succeed.</param>
+/// <summary>Reports progress and a final summary on stderr. Stdout is reserved for image data.</summary>
+/// <param name="total">The number of images.</param>
+/// <param name="done">The verb that describes successful images in the summary.</param>
 internal sealed class Report(TimeProvider time, int total, string done = "converted")
 {
     private const double Kilo = 1024;
@@ -22,9 +21,7 @@ internal sealed class Report(TimeProvider time, int total, string done = "conver
 
     public int Failed => _failures.Count;
 
-    /// <summary>
-    /// Runs the work under a progress bar where stderr is a terminal and there is more than one image.
-    /// </summary>
+    /// <summary>Runs the work. Shows a progress bar if stderr is a terminal and there is more than one image.</summary>
     public async Task ShowAsync(Func<Task> work)
     {
         if (total == 1 || Console.IsErrorRedirected)
@@ -58,7 +55,7 @@ internal sealed class Report(TimeProvider time, int total, string done = "conver
         }
     }
 
-    /// <summary>Notes an image of which pixels were missing or broken, and the rest was converted.</summary>
+    /// <summary>Records an image that was converted despite missing or corrupt pixel data.</summary>
     public void AddDamaged(string path)
     {
         lock (_lock) _damaged.Add(path);
@@ -73,7 +70,7 @@ internal sealed class Report(TimeProvider time, int total, string done = "conver
         }
     }
 
-    /// <summary>Every failure by name, then one line about all.</summary>
+    /// <summary>Prints each failure, followed by a summary line.</summary>
     public void Print()
     {
         foreach (var (path, reason) in _failures.OrderBy(failure => failure.Path, StringComparer.Ordinal))
@@ -82,7 +79,7 @@ internal sealed class Report(TimeProvider time, int total, string done = "conver
         }
         foreach (var path in _damaged.Order(StringComparer.Ordinal))
         {
-            Console.Error.WriteLine($"{path}: The image is damaged; what there is of it was converted.");
+            Console.Error.WriteLine($"{path}: The image is damaged. The readable part was converted.");
         }
         if (total == 1) return;
         var seconds = time.GetElapsedTime(_start).TotalSeconds;

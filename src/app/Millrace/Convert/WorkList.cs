@@ -4,59 +4,59 @@ using Millrace.Imaging.Transforms;
 
 namespace Millrace.Convert;
 
-/// <summary>One image to convert: where it comes from and where it goes, both paths or <c>-</c>.</summary>
+/// <summary>The input and output of one conversion. Each is a path or <c>-</c>.</summary>
 internal sealed record WorkItem(string Input, string Output);
 
 /// <summary>
-/// What is to be done, known before anything is: no original is replaced unless that is asked for, and no result by a
-/// second image of the same name.
+/// The conversions to run, validated before any file is written. No input is overwritten unless requested, and no two
+/// inputs have the same output.
 /// </summary>
-/// <param name="Items">In the order of their paths.</param>
-/// <param name="Refusal">Why nothing is done; null when all is well.</param>
+/// <param name="Items">The conversions, sorted by input path.</param>
+/// <param name="Refusal">The error that prevents the run, or null if the list is valid.</param>
 internal sealed record WorkList(IReadOnlyList<WorkItem> Items, string? Refusal)
 {
-    /// <summary>Says what of a folder is left out; null when nothing is.</summary>
+    /// <summary>The scanned input directory, including skipped files. Null if the input is not a directory.</summary>
     public FolderContent? Content { get; private init; }
 
-    /// <summary>What the command ends with when nothing failed.</summary>
+    /// <summary>The exit code to return if no conversion fails.</summary>
     public int Result => Content?.Result ?? ExitCode.Done;
 
-    /// <summary>Those whose results keep the old extension too, as others would have the same name.</summary>
+    /// <summary>Conversions whose output name includes the input's extension to avoid a name collision.</summary>
     public IReadOnlyList<WorkItem> Namesakes { get; private init; } = [];
 
-    /// <summary>Says on stderr what is named otherwise than its original.</summary>
+    /// <summary>Prints a notice to stderr if any outputs were renamed to avoid a name collision.</summary>
     public void TellNamesakes()
     {
         if (Namesakes is not [var first, ..]) return;
         Console.Error.WriteLine(
-            $"{Namesakes.Count} of these images differ from another in their extension alone, and keep it in the name "
-            + $"of the result: '{first.Input}' is '{first.Output}'");
+            $"To avoid name collisions, {Namesakes.Count} output file names include the original extension. "
+            + $"For example, '{first.Input}' becomes '{first.Output}'");
     }
 
     public static WorkList Of(ConvertArguments arguments, Transform transform)
     {
         if (arguments is { InPlace: true, Continue: true })
-            return Refused("Results in place are not told from originals: leave out --continue or --in-place.");
+            return Refused("--continue cannot be used with --in-place, because results look the same as originals.");
         var list = ListOf(arguments, transform);
         if (list.Refusal is null && Harm(list.Items, arguments) is { } harm) return Refused(harm);
         return arguments.Continue ? list with { Items = [.. list.Items.Where(item => !IsDone(item))] } : list;
     }
 
-    // A result is whole when it has its name.
+    // Outputs are written atomically, so an existing output file is complete.
     private static bool IsDone(WorkItem item) =>
         File.Exists(item.Output) && File.GetLastWriteTimeUtc(item.Output) >= File.GetLastWriteTimeUtc(item.Input);
 
     private static WorkList ListOf(ConvertArguments arguments, Transform transform)
     {
         if (arguments.Output is null && !arguments.InPlace)
-            return Refused("Name the output; or say --in-place, which replaces the originals.");
+            return Refused("Specify an output, or use --in-place to overwrite the input files.");
         if (arguments.InPlace && arguments.Input == ConvertArguments.Standard)
-            return Refused("What comes by stdin has no place to stay in: leave --in-place out.");
+            return Refused("--in-place cannot be used when the input is stdin.");
         if (arguments.Input == ConvertArguments.Standard || File.Exists(arguments.Input))
             return OfFile(arguments, transform);
-        if (!Directory.Exists(arguments.Input)) return Refused($"'{arguments.Input}' is neither a file nor a folder.");
+        if (!Directory.Exists(arguments.Input)) return Refused($"'{arguments.Input}' is not a file or directory.");
         if (arguments.Output == ConvertArguments.Standard || File.Exists(arguments.Output))
-            return Refused("A folder of images is converted into a folder; name one as output.");
+            return Refused("The output must be a directory when the input is a directory.");
         return OfFolder(arguments, transform);
     }
 
@@ -80,17 +80,18 @@ internal sealed record WorkList(IReadOnlyList<WorkItem> Items, string? Refusal)
                 ? InPlace(path, transform)
                 : Path.Combine(target, Renamed(Path.GetRelativePath(root, path), path, transform))))
             .ToList();
-        if (items.Count == 0) return Refused($"There is no image in '{arguments.Input}'.");
+        if (items.Count == 0) return Refused($"No images were found in '{arguments.Input}'.");
         IReadOnlyList<WorkItem> namesakes = isInPlace ? [] : ToldApart(items);
         var twice = items.GroupBy(item => item.Output).FirstOrDefault(group => group.Count() > 1);
         return twice is null
             ? new WorkList(items, null) { Content = content, Namesakes = namesakes }
             : Refused(
-                $"'{twice.First().Input}' and '{twice.Last().Input}' would both become '{twice.Key}'; rename one.");
+                $"'{twice.First().Input}' and '{twice.Last().Input}' would both be written to '{twice.Key}'. "
+                + "Rename one of them.");
     }
 
-    // Phones save IMG_1.HEIC beside IMG_1.JPG. Which of two names is changed hangs on those two alone, so that it is
-    // the same the next time: a result that has its image's own name keeps it.
+    // Resolves output name collisions, such as IMG_1.HEIC and IMG_1.JPG from a phone. The choice depends only on the
+    // colliding names, so it is stable across runs: an output that has the same name as its input keeps that name.
     private static List<WorkItem> ToldApart(List<WorkItem> items)
     {
         var groups = items.CountBy(item => Key(item.Output)).ToDictionary();
@@ -105,7 +106,7 @@ internal sealed record WorkList(IReadOnlyList<WorkItem> Items, string? Refusal)
         }
         return namesakes;
 
-        // Some systems tell no capitals apart, and extensions come in both.
+        // Extensions occur in both upper and lower case, and some file systems are case-insensitive.
         static string Key(string path) =>
             Path.ChangeExtension(path, Path.GetExtension(path).ToLowerInvariant());
     }
@@ -117,16 +118,16 @@ internal sealed record WorkList(IReadOnlyList<WorkItem> Items, string? Refusal)
         foreach (var item in items)
         {
             if (watermark.At(item.Output) is { } mark)
-                return $"The watermark '{mark}' would be replaced by a result; name another output.";
+                return $"An output file would overwrite the watermark '{mark}'. Specify a different output.";
             if (arguments.InPlace && !IsSame(item.Output, item.Input))
             {
-                return $"'{item.Input}' would become '{item.Output}', but --in-place keeps every image where it is, in "
-                    + "its own format: leave out --in-place, or the output and --format.";
+                return $"'{item.Input}' would be written to '{item.Output}', but --in-place cannot change a file's "
+                    + "location or format. Remove --in-place, or remove the output and --format.";
             }
             if (!arguments.InPlace && originals.At(item.Output) is { } lost)
             {
-                return $"'{lost}' would be replaced by the result of '{item.Input}', and the original lost. Name "
-                    + "another output; or say --in-place if that is wanted.";
+                return $"The result of '{item.Input}' would overwrite the input file '{lost}'. Specify a different "
+                    + "output, or use --in-place to overwrite the input files.";
             }
         }
         return null;
@@ -137,7 +138,7 @@ internal sealed record WorkList(IReadOnlyList<WorkItem> Items, string? Refusal)
 
     private static string Whole(string path) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
 
-    // What is read and not written becomes another format, and has its name.
+    // A read-only format is converted to a writable format, so the output takes that format's extension.
     private static string Renamed(string name, string source, Transform transform)
     {
         var format = CanonicalTransform.Explicit(transform.Format);
@@ -146,7 +147,7 @@ internal sealed record WorkList(IReadOnlyList<WorkItem> Items, string? Refusal)
         return format is { } written ? Path.ChangeExtension(name, written.Extension()) : name;
     }
 
-    // The file that a link leads to, not the link. An extension that says the same format in other letters stays.
+    // Resolves symbolic links so that the target is replaced. An equivalent extension, such as .jpeg, is preserved.
     private static string InPlace(string path, Transform transform)
     {
         var file = File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path;

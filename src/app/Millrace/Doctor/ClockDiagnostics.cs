@@ -3,16 +3,15 @@ using System.Globalization;
 namespace Millrace.Doctor;
 
 /// <summary>
-/// Holds this machine's clock against others': by the date that every answer over HTTP has, also one that refuses.
-/// Object stores take no request whose time is off by minutes, and say nothing of clocks.
+/// Compares the local clock with a server's clock by using the Date header, which error responses also include. Object
+/// stores reject requests when the clock is off by several minutes, often without mentioning the clock.
 /// </summary>
-/// <param name="time">The clock that is compared.</param>
 internal sealed class ClockDiagnostics(TimeProvider time) : IDisposable
 {
     private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Poor = TimeSpan.FromSeconds(3);
 
-    // From here on Amazon's stores refuse what is signed.
+    // Amazon's services reject signed requests at this clock skew or more.
     private static readonly TimeSpan Bad = TimeSpan.FromMinutes(5);
 
     private readonly HttpClient _client = new(new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false })
@@ -20,8 +19,8 @@ internal sealed class ClockDiagnostics(TimeProvider time) : IDisposable
         Timeout = TimeLimit,
     };
 
-    /// <summary>Asks one.</summary>
-    /// <returns>Null when it does not answer, or tells no time: other findings say so.</returns>
+    /// <summary>Measures the clock skew against one server.</summary>
+    /// <returns>Null if the server does not respond, which other checks report, or sends no Date header.</returns>
     public async Task<Finding?> RunAsync(string name, Uri address, CancellationToken cancellationToken)
     {
         try
@@ -37,18 +36,19 @@ internal sealed class ClockDiagnostics(TimeProvider time) : IDisposable
         }
     }
 
-    /// <summary>How a clock is that is so far ahead of this one.</summary>
+    /// <summary>Grades a clock skew.</summary>
+    /// <param name="ahead">How far the remote clock is ahead of the local clock.</param>
     public static Finding Judge(string part, TimeSpan ahead)
     {
         var off = ahead.Duration();
         var seen = string.Create(
             CultureInfo.InvariantCulture,
-            $"this machine's clock is {off.TotalSeconds:0} s {(ahead > TimeSpan.Zero ? "behind" : "ahead of")} it");
-        if (off <= Poor) return Finding.Well(part, "as this machine's");
+            $"the local clock is {off.TotalSeconds:0} s {(ahead > TimeSpan.Zero ? "behind" : "ahead of")} the server");
+        if (off <= Poor) return Finding.Well(part, "in sync with the local clock");
         return off < Bad
-            ? Finding.Poor(part, $"{seen}: have both follow a time server")
-            : Finding.Bad(part, $"{seen}: stores refuse what is signed at another time. 'timedatectl' says whether "
-                + "this machine follows a time server; 'timedatectl set-ntp true' has it do so");
+            ? Finding.Poor(part, $"{seen}. Synchronize both clocks with NTP")
+            : Finding.Bad(part, $"{seen}. Object stores reject signed requests with this much clock skew. Check time "
+                + "synchronization with 'timedatectl', and enable it with 'timedatectl set-ntp true'");
     }
 
     public void Dispose() => _client.Dispose();

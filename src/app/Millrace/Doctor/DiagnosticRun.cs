@@ -13,14 +13,15 @@ using Millrace.Queue.Rabbit;
 
 namespace Millrace.Doctor;
 
-/// <summary>Everything that is looked at, one after the other: an examination that hangs is given up.</summary>
-/// <param name="arguments">What is to be looked at.</param>
-/// <param name="members">Running members.</param>
+/// <summary>
+/// Runs the diagnostic checks in sequence, with a timeout so that a hanging check does not block the rest.
+/// </summary>
+/// <param name="members">The URLs of running Millrace processes to check.</param>
 internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri> members)
 {
     private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(1);
 
-    // Recorders that have been silent for longer were given up.
+    // Recorders that have been inactive for longer than this are considered abandoned.
     private static readonly TimeSpan Remembered = TimeSpan.FromDays(7);
 
     private static readonly (string Name, string Setting)[] Folders =
@@ -32,7 +33,7 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
     private static readonly (string Name, string Setting)[] Clocks =
         [("store", "Storage:S3:Endpoint"), ("ledger", "Ledger:Dynamo:Endpoint")];
 
-    /// <summary>Looks at all of it.</summary>
+    /// <summary>Runs all checks and returns each finding as it becomes available.</summary>
     public async IAsyncEnumerable<Finding> RunAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
         yield return MachineDiagnostics.Library();
@@ -84,7 +85,7 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
         }
     }
 
-    // What does not hang on the settings is looked at all the same.
+    // Reports invalid settings as findings, so that the checks that do not depend on the settings still run.
     private (WebApplicationBuilder? Builder, IReadOnlyList<Finding> Wrong) TryCompose()
     {
         try
@@ -169,10 +170,10 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
             var now = TimeProvider.System.GetUtcNow();
             var epochs = await ledger.EpochsAsync(now - Remembered, cancellationToken).ToListAsync(cancellationToken);
             var freshness = UsageFreshness.Of(epochs, now);
-            var seen = $"{freshness.Recorders} recorders deliver to it";
+            var seen = $"{freshness.Recorders} recorders are reporting usage";
             return freshness.Behind.Count == 0
                 ? [Finding.Well("ledger", seen)]
-                : [Finding.Poor("ledger", $"{seen}; behind are "
+                : [Finding.Poor("ledger", $"{seen}; these recorders are lagging: "
                     + string.Join(", ", freshness.Behind.Select(one => one.Recorder)))];
         }
         catch (UsageLedgerException exception)
@@ -211,7 +212,7 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return [Finding.Bad(part, $"It did not answer within {TimeLimit.TotalSeconds:0} s.")];
+            return [Finding.Bad(part, $"The check timed out after {TimeLimit.TotalSeconds:0} s.")];
         }
     }
 }

@@ -6,8 +6,8 @@ using Millrace.Roles;
 namespace Millrace.Doctor;
 
 /// <summary>
-/// <c>millrace doctor</c>: looks at what a member stands on, before it is started or while others run, and says what is
-/// not as it should be and what to do.
+/// The <c>millrace doctor</c> command, which checks a deployment's dependencies, before startup or while it runs, and
+/// reports problems with suggested fixes.
 /// </summary>
 internal static class DoctorCommand
 {
@@ -15,39 +15,40 @@ internal static class DoctorCommand
 
     private static readonly Option<DirectoryInfo?> Data = new("--data")
     {
-        Description = "Folder of a server on this machine (millrace serve).",
+        Description = "Data directory of a server on this machine (serve --data).",
     };
 
     private static readonly Option<string?> Brokers = new("--brokers")
     {
-        Description = "Every RabbitMQ node, as members are given them; their queues are looked at too.",
+        Description = "URLs of all RabbitMQ nodes, separated by semicolons. The nodes and their queues are checked.",
     };
 
     private static readonly Option<string?> Management = new("--management")
     {
-        Description = "Where management is, several divided by commas; with --secret-file its feed is asked.",
+        Description = "Management URLs, separated by commas. With --secret-file, the feed of tenants and keys is also "
+            + "checked.",
     };
 
     private static readonly Option<FileInfo?> SecretFile = new("--secret-file")
     {
-        Description = "File with the secret of the region.",
+        Description = "File that contains the region's shared secret.",
     };
 
     private static readonly Option<string?> Members = new("--members")
     {
-        Description = "Addresses of members that run, several divided by commas: edges, and the health addresses of "
-            + "workers, senders, management and billing.",
+        Description = "URLs of running Millrace processes to check, separated by commas: edges, and the health URLs of "
+            + "workers, webhook senders, management and billing.",
     };
 
     private static readonly Option<string?> Urls = new("--urls")
     {
-        Description = "Addresses that a role is to listen at, separated by semicolons: whether each is free.",
+        Description = "Listen URLs to check for availability, separated by semicolons.",
     };
 
     public static Command Create()
     {
         var command = new Command(
-            "doctor", "Looks at engines, disks, clocks, sandbox and members, and says what is not well.")
+            "doctor", "Checks stores, queues, disks, clocks, the sandbox and running processes, and reports problems.")
         {
             SettingsFile, Data, Brokers, Management, SecretFile, Members, Urls,
         };
@@ -69,9 +70,9 @@ internal static class DoctorCommand
             Urls = parsed.GetValue(Urls),
         };
         if (arguments.Data is { } data && !Directory.Exists(data))
-            return RoleHost.Refuse($"--data: there is no folder '{data}'.");
+            return RoleHost.Refuse($"--data: The directory '{data}' does not exist.");
         if (arguments.MemberAddresses() is not { } members)
-            return RoleHost.Refuse("--members: each must be http://host:port or https://host:port.");
+            return RoleHost.Refuse("--members, --management: Each URL must be http://host:port or https://host:port.");
         var worst = Grade.Well;
         await foreach (var finding in new DiagnosticRun(arguments, members).RunAsync(cancellationToken))
         {
@@ -89,31 +90,33 @@ internal static class DoctorCommand
     };
 }
 
-/// <summary>What is to be looked at.</summary>
+/// <summary>The command-line arguments of <c>millrace doctor</c>. Options that are not given are null.</summary>
 internal sealed record DoctorArguments
 {
-    /// <summary>JSON with settings; null: none.</summary>
+    /// <summary>The path of the JSON settings file.</summary>
     public string? SettingsPath { get; init; }
 
-    /// <summary>Folder of a server; null: none.</summary>
+    /// <summary>The data directory of a local server.</summary>
     public string? Data { get; init; }
 
-    /// <summary>Nodes of RabbitMQ, with semicolons between; null: none.</summary>
+    /// <summary>The RabbitMQ node URLs, separated by semicolons.</summary>
     public string? Brokers { get; init; }
 
-    /// <summary>Addresses of management, with commas between; null: none.</summary>
+    /// <summary>The management URLs, separated by commas.</summary>
     public string? Management { get; init; }
 
-    /// <summary>File of the region's secret; null: none.</summary>
+    /// <summary>The path of the file that contains the region's shared secret.</summary>
     public string? SecretPath { get; init; }
 
-    /// <summary>Addresses of members, with commas between; null: none.</summary>
+    /// <summary>The URLs of running processes, separated by commas.</summary>
     public string? Members { get; init; }
 
-    /// <summary>Addresses to listen at, with semicolons between; null: none.</summary>
+    /// <summary>The listen URLs to check, separated by semicolons.</summary>
     public string? Urls { get; init; }
 
-    /// <summary>All members', management's too; null when one is no address.</summary>
+    /// <summary>
+    /// Returns the URLs of all processes to check, including management, or null if any URL is invalid.
+    /// </summary>
     public IReadOnlyList<Uri>? MemberAddresses()
     {
         var addresses = new List<Uri>();
@@ -126,7 +129,7 @@ internal sealed record DoctorArguments
         return addresses;
     }
 
-    /// <summary>The parts of a list with commas.</summary>
+    /// <summary>Splits a comma-separated list.</summary>
     public static IReadOnlyList<string> Parts(string? text) =>
         text?.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? [];
 }

@@ -7,12 +7,14 @@ using Millrace.Storage.S3;
 namespace Millrace.Doctor;
 
 /// <summary>
-/// Looks at settings of engines as far as they tell them; of one that should be another there is the command that
-/// repairs it.
+/// Checks the configuration of external backends, to the extent that they expose it. A finding about a misconfiguration
+/// includes the command that fixes it.
 /// </summary>
 internal static class EngineDiagnostics
 {
-    /// <summary>Those of the object store, of the ledger, and of management's database, where there are such.</summary>
+    /// <summary>
+    /// Returns the checks for the object store, the usage ledger and the management database, if they are configured.
+    /// </summary>
     public static IEnumerable<(string Part, Func<CancellationToken, Task<IReadOnlyList<Finding>>> Examine)> Settings(
         IServiceProvider services)
     {
@@ -25,7 +27,7 @@ internal static class EngineDiagnostics
             yield return ("database", token => DatabaseAsync(database, settings["PasswordFile"], token));
     }
 
-    /// <summary>The nodes of the broker, and their queues.</summary>
+    /// <summary>Checks the broker nodes and their queues.</summary>
     public static async Task<IReadOnlyList<Finding>> QueueAsync(
         RabbitDiagnostics brokers, CancellationToken cancellationToken)
     {
@@ -37,7 +39,7 @@ internal static class EngineDiagnostics
             .. nodes.Select(Of),
             .. misfits.Select(misfit => Finding.Bad("queue", misfit)),
             .. fit == 0 ? Array.Empty<Finding>() : [Finding.Well(
-                "queue", $"{fit} queues are of the type and the settings that members declare")],
+                "queue", $"{fit} queues have the expected type and settings")],
             .. letters is null ? Array.Empty<Finding>() : [Finding.Poor("dead letters", letters)],
         ];
     }
@@ -58,7 +60,7 @@ internal static class EngineDiagnostics
         }
         catch (UsageLedgerException)
         {
-            // The examination of the ledger itself says why.
+            // The ledger check already reports this error.
             return [];
         }
     }

@@ -1,29 +1,28 @@
 namespace Millrace.Doctor;
 
-/// <summary>What an examination came to.</summary>
-/// <param name="Part">What was looked at, for example <c>store</c>.</param>
-/// <param name="Grade">How it is.</param>
-/// <param name="Text">What was seen, with figures; of what is not well, what to do.</param>
+/// <summary>The result of a diagnostic check.</summary>
+/// <param name="Part">The component that was checked, for example <c>store</c>.</param>
+/// <param name="Text">The observation with any measurements and, for a problem, the suggested fix.</param>
 internal sealed record Finding(string Part, Grade Grade, string Text)
 {
     public static Finding Well(string part, string text) => new(part, Grade.Well, text);
 
-    /// <summary>It works, and not as it should.</summary>
+    /// <summary>Creates a warning for a component that works but needs attention.</summary>
     public static Finding Poor(string part, string text) => new(part, Grade.Poor, text);
 
-    /// <summary>It does not work.</summary>
+    /// <summary>Creates an error for a component that does not work.</summary>
     public static Finding Bad(string part, string text) => new(part, Grade.Bad, text);
 }
 
-/// <summary>How something is.</summary>
+/// <summary>The severity of a finding.</summary>
 internal enum Grade
 {
-    /// <summary>As it should be.</summary>
+    /// <summary>The component works as expected.</summary>
     Well,
 
-    /// <summary>It works, and should be looked at.</summary>
+    /// <summary>The component works but needs attention.</summary>
     Poor,
 
-    /// <summary>It does not work.</summary>
+    /// <summary>The component does not work.</summary>
     Bad,
 }

@@ -2,28 +2,25 @@ using System.Globalization;
 
 namespace Millrace.Doctor;
 
-/// <summary>
-/// Looks at a folder: whether it can be written, how long its disk takes, and how much room there is.
-/// </summary>
+/// <summary>Checks a directory's write access, flush latency and free space.</summary>
 internal static class FolderDiagnostics
 {
     private const int Writes = 32;
     private const int WriteBytes = 4096;
     private const long RoomBytes = 1L << 30;
 
-    // ENOSPC and EDQUOT, which .NET passes on.
+    // The errno values ENOSPC and EDQUOT, which .NET reports in HResult.
     private const int NoSpace = 28;
     private const int NoQuota = 122;
 
-    // A usage record is on the disk within a second, and a ticket before its acknowledgement: docs/guarantees.md.
+    // Flushes must be fast: usage records must reach the disk within a second, and tickets before they are
+    // acknowledged.
     private static readonly TimeSpan SlowMedian = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan SlowWorst = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Writes and flushes a file there, and removes it.</summary>
-    /// <param name="name">What the folder is.</param>
-    /// <param name="path">Made if need be.</param>
-    /// <param name="time">Measures.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <summary>Writes, flushes and deletes a test file in the directory.</summary>
+    /// <param name="name">The directory's label in the finding.</param>
+    /// <param name="path">The directory, which is created if it does not exist.</param>
     public static async Task<Finding> RunAsync(
         string name, string path, TimeProvider time, CancellationToken cancellationToken)
     {
@@ -36,24 +33,24 @@ internal static class FolderDiagnostics
             var (median, worst) = (took[took.Count / 2], took[^1]);
             var seen = string.Create(
                 CultureInfo.InvariantCulture,
-                $"{path}: a flush takes {median.TotalMilliseconds:0.0} ms, the worst of {Writes} "
-                + $"{worst.TotalMilliseconds:0.0} ms; {room / RoomBytes} GiB are free");
-            if (room < RoomBytes) return Finding.Poor(part, seen + ": make room");
+                $"{path}: median flush time {median.TotalMilliseconds:0.0} ms, slowest of {Writes} flushes "
+                + $"{worst.TotalMilliseconds:0.0} ms; {room / RoomBytes} GiB free");
+            if (room < RoomBytes) return Finding.Poor(part, seen + ". Free up disk space");
             return median > SlowMedian || worst > SlowWorst
-                ? Finding.Poor(part, seen + ": its disk is slow, or busy with something else")
+                ? Finding.Poor(part, seen + ". The disk is slow or under heavy load")
                 : Finding.Well(part, seen);
         }
         catch (UnauthorizedAccessException exception)
         {
             var user = Environment.UserName;
-            return Finding.Bad(part, $"{path} cannot be written by '{user}': {exception.Message} As root: "
+            return Finding.Bad(part, $"{path} is not writable by '{user}': {exception.Message} Run as root: "
                 + $"install -d -o {user} '{path}'");
         }
         catch (IOException exception)
         {
             return Finding.Bad(part, exception.HResult is NoSpace or NoQuota
-                ? $"{path}: its disk is full; make room, or take a folder on another one"
-                : $"{path} cannot be written: {exception.Message}");
+                ? $"{path}: the disk is full. Free up space or use a directory on another disk"
+                : $"{path} is not writable: {exception.Message}");
         }
     }
 

@@ -7,10 +7,10 @@ using Millrace.Worker.Pool;
 
 namespace Millrace.Doctor;
 
-/// <summary>Starts one kernel in its sandbox, and has it convert its warm-up image.</summary>
+/// <summary>Checks that a kernel starts in its sandbox and converts its warm-up image.</summary>
 internal static class KernelDiagnostics
 {
-    /// <summary>Starts it, asks it, ends it.</summary>
+    /// <summary>Starts a kernel, reports its supported formats and stops it.</summary>
     public static async Task<Finding> RunAsync(CancellationToken cancellationToken)
     {
         var builder = Settings.Builder();
@@ -24,7 +24,7 @@ internal static class KernelDiagnostics
         {
             await pool.StartAsync(cancellationToken);
             return Finding.Well(
-                "kernel", $"{pool.Build} converts, and its sandbox is complete{Formats([pool.Build])}");
+                "kernel", $"{pool.Build} converts images and is fully sandboxed{Formats([pool.Build])}");
         }
         catch (KernelStartException exception)
         {

@@ -4,14 +4,14 @@ using Millrace.Ledger.Sqlite;
 
 namespace Millrace.Doctor;
 
-/// <summary>Looks at how much room the embedded usage ledger has left.</summary>
+/// <summary>Checks the remaining capacity of the embedded usage ledger.</summary>
 internal static class LedgerDiagnostics
 {
     private const long Mebibyte = 1L << 20;
     private const int PercentPoor = 75;
 
-    /// <summary>Reads the size of its file; whoever writes it meanwhile.</summary>
-    /// <returns>Nothing where there is no file yet.</returns>
+    /// <summary>Checks the size of the ledger file. Safe to call while another process writes to the file.</summary>
+    /// <returns>An empty list if the file does not exist yet.</returns>
     public static IReadOnlyList<Finding> Run(SqliteLedger ledger)
     {
         try
@@ -20,7 +20,7 @@ internal static class LedgerDiagnostics
         }
         catch (UsageLedgerException)
         {
-            // The examination of the ledger itself says why.
+            // The ledger check already reports this error.
             return [];
         }
     }
@@ -30,10 +30,10 @@ internal static class LedgerDiagnostics
         var percent = room.BytesUsed * 100 / room.BytesMax;
         var seen = string.Create(
             CultureInfo.InvariantCulture,
-            $"{room.BytesUsed / Mebibyte} of {room.BytesMax / Mebibyte} MiB are used, {percent} %");
+            $"{room.BytesUsed / Mebibyte} of {room.BytesMax / Mebibyte} MiB used ({percent}%)");
         return percent < PercentPoor
             ? Finding.Well("room of ledger", seen)
-            : Finding.Poor("room of ledger", seen + ": when it is full, usage of later days cannot be looked at. Raise "
-                + "Ledger:Sqlite:FileBytesMax, or shorten Ledger:Sqlite:Keep");
+            : Finding.Poor("room of ledger", seen + ". When the ledger is full, new usage cannot be queried. Increase "
+                + "Ledger:Sqlite:FileBytesMax or reduce Ledger:Sqlite:Keep");
     }
 }

@@ -4,12 +4,12 @@ using System.Runtime.InteropServices;
 
 namespace Millrace.Doctor;
 
-/// <summary>Looks at what a machine must give before a role can start: C library, and addresses to listen at.</summary>
+/// <summary>Checks the host prerequisites for starting a role: the C library and the listen addresses.</summary>
 internal static partial class MachineDiagnostics
 {
     private static readonly string[] Everywhere = ["*", "+", "0.0.0.0", "[::]"];
 
-    /// <summary>The C library.</summary>
+    /// <summary>Checks the glibc version.</summary>
     public static Finding Library()
     {
         try
@@ -22,8 +22,8 @@ internal static partial class MachineDiagnostics
         }
     }
 
-    /// <summary>Takes each address for a moment, as a role would.</summary>
-    /// <param name="urls">As <c>--urls</c> of a role has them.</param>
+    /// <summary>Checks that each listen URL is available by binding to it briefly.</summary>
+    /// <param name="urls">URLs in the format of a role's <c>--urls</c> option.</param>
     public static IEnumerable<Finding> Addresses(IEnumerable<string> urls) => urls.Select(url =>
     {
         try
@@ -32,7 +32,7 @@ internal static partial class MachineDiagnostics
         }
         catch (FormatException)
         {
-            return Finding.Bad("address", $"'{url}' is none; write for example http://0.0.0.0:8080");
+            return Finding.Bad("address", $"'{url}' is not a valid listen URL. Example: http://0.0.0.0:8080");
         }
     });
 
@@ -57,10 +57,11 @@ internal static partial class MachineDiagnostics
     private static string ReasonOf(SocketException exception, int port) => exception.SocketErrorCode switch
     {
         SocketError.AddressAlreadyInUse =>
-            $"is taken by another process: ss -ltnp 'sport = :{port}' names it; end it, or take another port",
-        SocketError.AccessDenied => "is for root alone: take a port from 1024 on, and put a proxy before it",
-        SocketError.AddressNotAvailable => "is no address of this machine; ip address lists them, 0.0.0.0 is all",
-        _ => $"cannot be listened at: {exception.Message}",
+            $"is in use. Find the process with \"ss -ltnp 'sport = :{port}'\" and stop it, or use another port",
+        SocketError.AccessDenied => "requires root. Use port 1024 or higher behind a reverse proxy",
+        SocketError.AddressNotAvailable =>
+            "is not a local address. List the addresses with 'ip address', or use 0.0.0.0 for all interfaces",
+        _ => $"could not be bound: {exception.Message}",
     };
 
     [LibraryImport("libc.so.6", EntryPoint = "gnu_get_libc_version")]

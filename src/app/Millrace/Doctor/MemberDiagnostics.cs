@@ -4,15 +4,13 @@ using Millrace.Core.Identity;
 
 namespace Millrace.Doctor;
 
-/// <summary>
-/// Looks at running members by what they say of themselves: what they are, whether they are ready, their clock.
-/// </summary>
+/// <summary>Checks the role, readiness and clock that running Millrace processes report over HTTP.</summary>
 internal sealed class MemberDiagnostics : IDisposable
 {
     private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ClockPoor = TimeSpan.FromSeconds(3);
-    private const string Differs = "durable jobs wait there for nobody. Its log names them (event 3046); give all "
-        + "members the same settings under Storage";
+    private const string Differs = "those workers cannot process durable jobs. The edge's log lists them (event 3046). "
+        + "Use the same Storage settings for all processes";
 
     private readonly HttpClient _client = new(new SocketsHttpHandler { UseProxy = false, UseCookies = false })
     {
@@ -21,12 +19,9 @@ internal sealed class MemberDiagnostics : IDisposable
 
     private readonly TimeProvider _time;
 
-    /// <summary>Dials nobody yet.</summary>
     public MemberDiagnostics(TimeProvider time) => _time = time;
 
-    /// <summary>Asks a member.</summary>
-    /// <param name="address">Where it answers.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <summary>Checks the process at the given URL.</summary>
     public async Task<Finding> RunAsync(Uri address, CancellationToken cancellationToken)
     {
         var part = $"member {address.Authority}";
@@ -39,7 +34,7 @@ internal sealed class MemberDiagnostics : IDisposable
             var seen = $"{service.GetProperty("role")} {service.GetProperty("version")}";
             if (!ready.IsSuccessStatusCode) return Finding.Bad(part, $"{seen} is not ready: {reason}");
             if (StoresOf(service) == "differs")
-                return Finding.Bad(part, $"{seen} has workers with another object store, or none: {Differs}");
+                return Finding.Bad(part, $"{seen} has workers with a different or missing object store: {Differs}");
             if (ready.Headers.Date is { } told
                 && ClockDiagnostics.Judge(part, told - _time.GetUtcNow()) is { Grade: Grade.Bad } off)
             {
@@ -52,15 +47,15 @@ internal sealed class MemberDiagnostics : IDisposable
         catch (Exception exception) when (exception is HttpRequestException or JsonException or KeyNotFoundException
             or InvalidOperationException || IsLate(exception, cancellationToken))
         {
-            return Finding.Bad(part, $"It does not answer as a member: {exception.Message}");
+            return Finding.Bad(part, $"No valid response from a Millrace process: {exception.Message}");
         }
     }
 
-    /// <summary>Whether a member follows management, as far as it tells what it knows.</summary>
-    /// <param name="address">Where it answers.</param>
-    /// <param name="feed">Management's.</param>
-    /// <param name="cancellationToken">Ends it.</param>
-    /// <returns>Nothing when it does, or when one of the two does not answer, which other findings tell.</returns>
+    /// <summary>Checks that a process's tenant data is consistent with the management feed.</summary>
+    /// <returns>
+    /// An empty list if the data is consistent, or if the process or management does not respond, which other checks
+    /// report.
+    /// </returns>
     public async Task<IReadOnlyList<Finding>> FollowingAsync(
         Uri address, IIdentityFeed feed, CancellationToken cancellationToken)
     {
@@ -71,11 +66,11 @@ internal sealed class MemberDiagnostics : IDisposable
             if (!service.RootElement.TryGetProperty("identity", out var identity)) return [];
             var known = identity.GetProperty("revision").GetInt64();
             var head = (await feed.DigestAsync(new("doctor", IdentityRole.Sender), cancellationToken)).Revision;
-            // Who knows more than management has followed another history of it, and still does.
+            // A process that is ahead of management is still using data from a different feed history.
             return known <= head ? [] : [Finding.Bad($"member {address.Authority}", string.Create(
                 CultureInfo.InvariantCulture,
-                $"It does not follow management: it knows tenants and keys as of revision {known}, and management is "
-                + $"at {head}. Its log says why"))];
+                $"The process is out of sync with management: its tenants and keys are at revision {known}, but "
+                + $"management is at revision {head}. See the process's log for details"))];
         }
         catch (Exception exception) when (exception is HttpRequestException or JsonException or KeyNotFoundException
             or InvalidOperationException or IdentityFeedException || IsLate(exception, cancellationToken))
@@ -91,7 +86,7 @@ internal sealed class MemberDiagnostics : IDisposable
         if (told is not { } theirs) return null;
         var off = (theirs - _time.GetUtcNow()).Duration();
         return off > ClockPoor
-            ? string.Create(CultureInfo.InvariantCulture, $"its clock is {off.TotalSeconds:0} s off this one")
+            ? string.Create(CultureInfo.InvariantCulture, $"its clock is off by {off.TotalSeconds:0} s")
             : null;
     }
 
@@ -99,14 +94,14 @@ internal sealed class MemberDiagnostics : IDisposable
         service.TryGetProperty("workerStores", out var stores) ? stores.GetString() : null;
 
     private static string? Unverified(JsonElement service) => StoresOf(service) == "unverified"
-        ? "a worker has not said yet which object store it has: see that it is the edge's"
+        ? "a worker has not reported its object store yet. Check that it uses the same store as the edge"
         : null;
 
     private static string? Identity(JsonElement service)
     {
         if (!service.TryGetProperty("identity", out var identity)) return null;
         var state = identity.GetProperty("state").GetString();
-        return state == "fresh" ? null : $"what it knows of tenants is {state}: is management there?";
+        return state == "fresh" ? null : $"its tenant data is {state}. Check that management is reachable";
     }
 
     private static bool IsLate(Exception exception, CancellationToken cancellationToken) =>

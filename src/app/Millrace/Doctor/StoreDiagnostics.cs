@@ -4,15 +4,15 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Doctor;
 
-/// <summary>Looks at the object store: its one promise, that a name is created once, and its clock.</summary>
-/// <param name="store">The store.</param>
-/// <param name="time">Measures, and is the clock that is compared.</param>
+/// <summary>
+/// Checks the object store's clock and its create-only guarantee: only one write to a new key succeeds.
+/// </summary>
 internal sealed class StoreDiagnostics(IObjectStore store, TimeProvider time)
 {
     private const int Racers = 8;
     private static readonly TimeSpan ClockPoor = TimeSpan.FromSeconds(3);
 
-    /// <summary>Creates, reads and deletes objects under <c>doctor/</c>.</summary>
+    /// <summary>Creates, reads and deletes a test object under <c>doctor/</c>.</summary>
     public async Task<IReadOnlyList<Finding>> RunAsync(CancellationToken cancellationToken)
     {
         var key = ObjectKey.Of("doctor/" + Guid.CreateVersion7(time.GetUtcNow()).ToString("N"));
@@ -41,7 +41,7 @@ internal sealed class StoreDiagnostics(IObjectStore store, TimeProvider time)
             Once(winners, later, took),
             head is { } stored
                 ? Clock(stored.ModifiedAt - before, took)
-                : Finding.Bad("store", "What was stored is not there a moment later."),
+                : Finding.Bad("store", "An object was not found immediately after it was written."),
         ];
     }
 
@@ -55,23 +55,23 @@ internal sealed class StoreDiagnostics(IObjectStore store, TimeProvider time)
     {
         var seen = string.Create(
             CultureInfo.InvariantCulture,
-            $"of {Racers} create-only puts at once {winners} were told that they created it, in "
+            $"{winners} of {Racers} concurrent create-only writes succeeded in "
             + $"{took.TotalMilliseconds:0} ms");
         if (later != PutOutcome.Exists || winners == 0)
-            return Finding.Bad("store", seen + "; one that came later did too: it does not keep create-only puts");
+            return Finding.Bad("store", seen + ". The store does not handle create-only writes correctly");
         return winners == 1
             ? Finding.Well("store", seen)
-            : Finding.Poor("store", seen + ": only with Storage:S3:AllowRacingCreates may it be used");
+            : Finding.Poor("store", seen + ". This store can be used only with Storage:S3:AllowRacingCreates");
     }
 
     private static Finding Clock(TimeSpan ahead, TimeSpan took)
     {
-        // Some stores tell whole seconds.
+        // Some stores report timestamps in whole seconds.
         var off = ahead < TimeSpan.Zero ? -ahead : ahead > took ? ahead - took : TimeSpan.Zero;
         var seen = string.Create(
-            CultureInfo.InvariantCulture, $"the store's clock is {off.TotalSeconds:0.0} s off this one");
+            CultureInfo.InvariantCulture, $"the object store's clock is off by {off.TotalSeconds:0.0} s");
         return off > ClockPoor
-            ? Finding.Poor("clock", seen + ": have both follow a time server")
+            ? Finding.Poor("clock", seen + ". Synchronize both clocks with NTP")
             : Finding.Well("clock", seen);
     }
 }

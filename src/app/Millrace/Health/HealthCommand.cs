@@ -4,20 +4,19 @@ using Millrace.Roles;
 
 namespace Millrace.Health;
 
-/// <summary>
-/// <c>millrace health</c>: asks a member whether it is ready, for health checks of containers and scripts.
-/// </summary>
+/// <summary>The <c>millrace health</c> command, a readiness check for containers and scripts.</summary>
 internal static class HealthCommand
 {
     private static readonly Option<Uri> Server = RoleOptions.Address(
-        "--server", "The member: where it answers clients, or its health.", "http://127.0.0.1:8080");
+        "--server", "URL of the process to check: its client URL or its health URL.", "http://127.0.0.1:8080");
 
     private static readonly Option<int> Timeout = RoleOptions.Whole(
-        "--timeout", "Seconds that it may take to answer, 1 to 60.", otherwise: 3, least: 1, most: 60);
+        "--timeout", "Response timeout in seconds, from 1 to 60.", otherwise: 3, least: 1, most: 60);
 
     public static Command Create()
     {
-        var command = new Command("health", "Asks a member whether it is ready: exit code 0, or 1 with its reason.")
+        var command = new Command(
+            "health", "Checks whether a process is ready. Exits with 0 if it is, or prints the reason and exits with 1.")
         {
             Server, Timeout,
         };
@@ -42,11 +41,11 @@ internal static class HealthCommand
         }
         catch (HttpRequestException exception)
         {
-            Console.Error.WriteLine($"{server} does not answer: {exception.Message}");
+            Console.Error.WriteLine($"{server} is unreachable: {exception.Message}");
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            Console.Error.WriteLine($"{server} does not answer within {timeout.TotalSeconds:0} s.");
+            Console.Error.WriteLine($"{server} did not respond within {timeout.TotalSeconds:0} s.");
         }
         return ExitCode.Failed;
     }

@@ -3,11 +3,9 @@ using System.Text.Json;
 namespace Millrace.Init;
 
 /// <summary>
-/// What a host's <c>/etc</c> gets: the settings that the package has as examples (<c>packaging/etc</c>), with the names
-/// and secrets of a region in place of theirs.
+/// Generates a host's <c>/etc</c> files by substituting the region's host names and secrets into the sample settings
+/// from <c>packaging/etc</c>.
 /// </summary>
-/// <param name="region">Its hosts and stores.</param>
-/// <param name="secrets">Its secrets.</param>
 internal sealed class HostSettings(RegionHosts region, RegionSecrets secrets)
 {
     private const string ExampleBrokers = "amqp://queue-1:5672;amqp://queue-2:5672;amqp://queue-3:5672";
@@ -22,8 +20,8 @@ internal sealed class HostSettings(RegionHosts region, RegionSecrets secrets)
     private static readonly string[] WithBroker = ["edge", "worker", "webhooks"];
     private static readonly string[] WithDatabase = ["bill", "manage"];
 
-    /// <summary>A file that the program brings along.</summary>
-    /// <param name="name">Of <c>packaging/etc</c> or <c>packaging/region</c>.</param>
+    /// <summary>Reads an embedded sample file.</summary>
+    /// <param name="name">A file name from <c>packaging/etc</c> or <c>packaging/region</c>.</param>
     public static string Sample(string name)
     {
         using var stream = typeof(HostSettings).Assembly.GetManifestResourceStream("region." + name)!;
@@ -31,7 +29,7 @@ internal sealed class HostSettings(RegionHosts region, RegionSecrets secrets)
         return reader.ReadToEnd();
     }
 
-    /// <summary>Paths below <c>/etc</c>, with what stands there.</summary>
+    /// <summary>Returns the contents of a host's files, keyed by path relative to <c>/etc</c>.</summary>
     public IReadOnlyDictionary<string, string> Of(string host)
     {
         var files = new SortedDictionary<string, string>(StringComparer.Ordinal);
@@ -52,8 +50,10 @@ internal sealed class HostSettings(RegionHosts region, RegionSecrets secrets)
         return files;
     }
 
-    /// <summary>Settings of a proxy before the edges: the example's line of an edge, for each edge.</summary>
-    /// <param name="name">Of <c>packaging/proxy</c>.</param>
+    /// <summary>
+    /// Generates a reverse proxy configuration by repeating the sample's upstream line for each edge.
+    /// </summary>
+    /// <param name="name">A file name from <c>packaging/proxy</c>.</param>
     public string Proxy(string name) => string.Join('\n', Sample(name).Split('\n')
         .Where(line => !line.Contains("edge-2:", StringComparison.Ordinal))
         .SelectMany(line => line.Contains("edge-1:", StringComparison.Ordinal)
@@ -92,7 +92,7 @@ internal sealed class HostSettings(RegionHosts region, RegionSecrets secrets)
         $$"""{ "Endpoint": {{Quoted(store.GetLeftPart(UriPartial.Authority))}}, "Bucket": """
         + $$"""{{Quoted(store.AbsolutePath.Trim('/'))}}, "Region": "{{Zone(store)}}" }""";
 
-    // Amazon's addresses have the region that requests are signed for; all others take the usual one.
+    // AWS host names contain the signing region. All other services use the default region.
     private static string Zone(Uri address) =>
         address.Host.Split('.') is [_, var zone, "amazonaws", "com"] ? zone : "us-east-1";
 
@@ -103,7 +103,7 @@ internal sealed class HostSettings(RegionHosts region, RegionSecrets secrets)
     private static string WithoutUsage(string text) =>
         Without(text, "Metering").TrimEnd().TrimEnd('}') + "  \"Metering\": { \"Enabled\": false }\n}\n";
 
-    // A section of an example with the comment above it: it begins and ends at two spaces.
+    // Removes a top-level section and its preceding comment from a sample. Top-level lines are indented by two spaces.
     private static string Without(string text, string section)
     {
         var lines = text.Split('\n').ToList();
@@ -120,5 +120,5 @@ internal sealed class HostSettings(RegionHosts region, RegionSecrets secrets)
     private static string Put(string text, string example, string own) =>
         text.Contains(example, StringComparison.Ordinal)
             ? text.Replace(example, own, StringComparison.Ordinal)
-            : throw new InvalidOperationException($"The example of settings has no '{example}' any more.");
+            : throw new InvalidOperationException($"The sample settings do not contain the expected text '{example}'.");
 }

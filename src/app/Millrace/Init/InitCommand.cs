@@ -4,32 +4,33 @@ using Millrace.Hosting.Roles;
 
 namespace Millrace.Init;
 
-/// <summary><c>millrace init</c>: writes what one begins with.</summary>
+/// <summary>The <c>millrace init</c> command, which generates the initial configuration of a deployment.</summary>
 internal static class InitCommand
 {
     private static readonly Option<string?> Hosts = new("--hosts")
     {
-        Description = "Which host has which role, and the stores: the list itself or a file that has it. Needed are "
-            + "edge, worker, queue (RabbitMQ), manage, database (PostgreSQL) and store (S3's interface, or none); "
-            + "webhooks, bill, ledger (DynamoDB's interface) and region (its name) may be. "
-            + $"For example: '{RegionHosts.Example}'",
+        Description = "Hosts for each role and the store URLs, as ROLE=VALUE pairs or a file that contains them. "
+            + "Required: edge, worker, queue (RabbitMQ), manage, database (PostgreSQL) and store (S3-compatible URL, "
+            + "or none). Optional: webhooks, bill, ledger (DynamoDB-compatible URL) and region (the region's name). "
+            + $"Example: '{RegionHosts.Example}'",
     };
 
     private static readonly Option<DirectoryInfo> Out = new("--out")
     {
-        Description = "Folder that it is written into. What is there stays: the hosts are added to those that it has.",
+        Description = "Output directory. Existing settings and secrets are preserved, and the hosts are added to those "
+            + "already in the directory.",
         DefaultValueFactory = _ => new DirectoryInfo("region"),
     };
 
     public static Command Create()
     {
         var region = new Command(
-            "region", "Writes settings, secrets and commands for a region of many machines, a folder for each host.")
+            "region", "Generates the secrets, setup commands and per-host settings for a multi-machine region.")
         {
             Hosts, Out,
         };
         region.SetAction((parsed, _) => RoleHost.GuardAsync(() => Task.FromResult(Write(parsed))));
-        return new Command("init", "Writes what a region of many machines begins with.") { region };
+        return new Command("init", "Generates the initial configuration for a multi-machine deployment.") { region };
     }
 
     private static int Write(ParseResult parsed)
@@ -39,12 +40,12 @@ internal static class InitCommand
         var region = folder.Join(Read(parsed.GetValue(Hosts)));
         var (added, kept) = folder.Write(region);
         Console.Out.WriteLine(added.Count == 0
-            ? $"{path}: it has all {region.All.Count} hosts already"
-            : $"{path}: settings and secrets for {string.Join(", ", added)}");
+            ? $"{path}: all {region.All.Count} hosts are already configured"
+            : $"{path}: wrote settings and secrets for {string.Join(", ", added)}");
         foreach (var file in kept)
-            Console.Out.WriteLine($"kept: {file}; what it would be now is in {file}.new");
+            Console.Out.WriteLine($"kept: {file}; the updated version is in {file}.new");
         foreach (var note in region.Notes()) Console.Out.WriteLine("note: " + note);
-        Console.Out.WriteLine($"next: the commands in {Path.Combine(path, "steps.sh")}, line by line");
+        Console.Out.WriteLine($"next: run the commands in {Path.Combine(path, "steps.sh")}, one at a time");
         return ExitCode.Done;
     }
 
@@ -52,6 +53,6 @@ internal static class InitCommand
     {
         if (hosts is null || hosts.Contains('=', StringComparison.Ordinal)) return hosts;
         return File.Exists(hosts) ? File.ReadAllText(hosts) : throw new InvalidDataException(
-            $"--hosts: there is no file '{hosts}', and it is no list such as '{RegionHosts.Example}'.");
+            $"--hosts: '{hosts}' is neither an existing file nor a host list such as '{RegionHosts.Example}'.");
     }
 }

@@ -4,16 +4,16 @@ using Millrace.Hosting.Secrets;
 namespace Millrace.Init;
 
 /// <summary>
-/// The folder from which a region is set up: a folder for each host with what goes to its <c>/etc</c>, the secrets, and
-/// the commands. What stands there is not written over, as somebody may have changed it.
+/// The setup directory of a region. It contains the secrets, the setup commands, and one subdirectory per host with the
+/// files for that host's <c>/etc</c>. Existing files are not overwritten, because the operator might have edited them.
 /// </summary>
-/// <param name="path">Made if need be.</param>
+/// <param name="path">The directory, which is created if it does not exist.</param>
 internal sealed class RegionFolder(string path)
 {
     private const string HostsName = "hosts";
     private const string Beside = ".new";
-    private const string ListHead = "# Hosts of a region by their roles, and its stores: read by millrace init region.";
-    private const string VariablesHead = "# Made of 'hosts' each time, for the commands of steps.sh: change that file.";
+    private const string ListHead = "# The region's hosts by role, and its stores. Read by 'millrace init region'.";
+    private const string VariablesHead = "# Generated from 'hosts' for use by steps.sh. Do not edit; change 'hosts'.";
     private const UnixFileMode OwnerFolder =
         UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
@@ -22,20 +22,21 @@ internal sealed class RegionFolder(string path)
     private static readonly string[] Firsts = ["edge", "manage", "queue"];
     private static readonly string[] Roles = ["edge", "worker", "webhooks", "bill", "queue", "manage", "database"];
 
-    /// <summary>The hosts that are there, with those that are given now.</summary>
-    /// <param name="given">As <see cref="RegionHosts.Read"/> takes it; null: as it is.</param>
-    /// <exception cref="IOException">There are none, or they cannot be a region.</exception>
+    /// <summary>Merges the hosts saved in the directory with the given hosts.</summary>
+    /// <param name="given">Hosts in the format of <see cref="RegionHosts.Read"/>, or null to add none.</param>
+    /// <exception cref="IOException">No hosts are specified, or they do not form a valid region.</exception>
     public RegionHosts Join(string? given)
     {
         var known = File.Exists(In(HostsName)) ? File.ReadAllText(In(HostsName)) : "";
         if (known.Length + (given ?? "").Length == 0)
-            throw new InvalidDataException($"Say which hosts there are: --hosts '{RegionHosts.Example}'");
+            throw new InvalidDataException($"Specify the hosts, for example: --hosts '{RegionHosts.Example}'");
         return RegionHosts.Read($"{known}\n{given}");
     }
 
-    /// <summary>Writes what is missing.</summary>
-    /// <param name="region">The hosts.</param>
-    /// <returns>Hosts that are new, and files that are kept and would be others now.</returns>
+    /// <summary>Writes the files that do not exist yet.</summary>
+    /// <returns>
+    /// The new hosts, and the existing files that were preserved but differ from the generated content.
+    /// </returns>
     public (IReadOnlyList<string> Hosts, IReadOnlyList<string> Kept) Write(RegionHosts region)
     {
         MakePrivate(path);
@@ -54,7 +55,7 @@ internal sealed class RegionFolder(string path)
         foreach (var name in new[] { "standard.json", "steps.sh" }) Keep(name, HostSettings.Sample(name));
         kept.AddRange(Proxies.Select(name => $"proxy/{name}").Where(
             name => !Keep(name, settings.Proxy(Path.GetFileName(name)))));
-        // These two follow from the hosts, and nobody changes them by hand.
+        // These two files are derived from the host list and are always regenerated.
         File.WriteAllText(In(HostsName), Listed(region));
         File.WriteAllText(In("region.env"), Variables(region));
         return (added, kept);
@@ -66,7 +67,7 @@ internal sealed class RegionFolder(string path)
         else Directory.CreateDirectory(folder, OwnerFolder);
     }
 
-    // Whether it says that now; else the new text stands beside it.
+    // Writes the file if it does not exist. If it exists with different content, writes FILE.new and returns false.
     private bool Keep(string name, string text)
     {
         var file = In(name);
@@ -78,7 +79,7 @@ internal sealed class RegionFolder(string path)
         return isNew;
     }
 
-    // On the host, the group millrace reads what stands in its folder; RabbitMQ's settings have no secret.
+    // On the host, the millrace group must be able to read /etc/millrace. The RabbitMQ settings contain no secrets.
     private static UnixFileMode ModeOf(string name) => name.Contains("/millrace/", StringComparison.Ordinal)
         ? WholeFile.OwnerOnly | UnixFileMode.GroupRead
         : WholeFile.Readable;

@@ -1,27 +1,28 @@
 namespace Millrace.Core.Webhooks;
 
 /// <summary>
-/// Whether an endpoint that keeps failing is tried at all for now. One sender's own view, in memory: it keeps a dead
-/// receiver from holding the places of others. Pure: state in, state out.
+/// Immutable circuit breaker state of a webhook endpoint. Each sender keeps its own state in memory, so that an
+/// unreachable receiver does not occupy slots that other receivers need.
 /// </summary>
-/// <param name="Failures">One after the other, up to now.</param>
-/// <param name="OpenUntil">Until when nothing is sent; null while it is closed.</param>
-/// <param name="IsProbing">Whether the one try that may close it again is under way.</param>
+/// <param name="Failures">Number of consecutive failures.</param>
+/// <param name="OpenUntil">Time until which no messages are sent, or null if the circuit is closed.</param>
+/// <param name="IsProbing">Whether the single probe request that can close the circuit is in flight.</param>
 public readonly record struct EndpointCircuit(int Failures, DateTimeOffset? OpenUntil, bool IsProbing)
 {
-    /// <summary>Failures in a row that open it.</summary>
+    /// <summary>Number of consecutive failures that opens the circuit.</summary>
     public const int FailuresMax = 5;
 
-    /// <summary>How long it is open first; twice as long after each probe that failed.</summary>
+    /// <summary>Initial time for which the circuit stays open. The time doubles after each failed probe.</summary>
     public static readonly TimeSpan OpenFirst = TimeSpan.FromSeconds(30);
 
-    /// <summary>Longest time for which it is open.</summary>
+    /// <summary>Maximum time for which the circuit stays open.</summary>
     public static readonly TimeSpan OpenMax = TimeSpan.FromMinutes(10);
 
     private const int DoublingsMax = 5;
 
     /// <summary>
-    /// Whether a message may go now; if so, call <see cref="After"/> or <see cref="Abandoned"/> then.
+    /// Determines whether a message can be sent now. If so, the caller must later call <see cref="After"/> or
+    /// <see cref="Abandoned"/>.
     /// </summary>
     public (bool May, EndpointCircuit Next) Enter(DateTimeOffset now)
     {
@@ -29,20 +30,18 @@ public readonly record struct EndpointCircuit(int Failures, DateTimeOffset? Open
         return now < until || IsProbing ? (false, this) : (true, this with { IsProbing = true });
     }
 
-    /// <summary>How long a message that may not go waits, at least a second.</summary>
+    /// <summary>Returns how long to defer a message that the circuit blocks. The minimum is one second.</summary>
     public TimeSpan Wait(DateTimeOffset now)
     {
         var left = (OpenUntil ?? now) - now;
         return left > TimeSpan.FromSeconds(1) ? left : TimeSpan.FromSeconds(1);
     }
 
-    /// <summary>The circuit after a try.</summary>
-    /// <param name="isDelivered">What it came to.</param>
-    /// <param name="now">When.</param>
+    /// <summary>Returns the state after a completed delivery attempt.</summary>
     public EndpointCircuit After(bool isDelivered, DateTimeOffset now)
     {
         if (isDelivered) return default;
-        // A try that began before it opened tells nothing new.
+        // Ignore attempts that started before the circuit opened.
         if (OpenUntil is not null && !IsProbing) return this;
         var failures = Math.Min(Failures + 1, FailuresMax + DoublingsMax);
         if (failures < FailuresMax) return new(failures, null, false);
@@ -50,6 +49,6 @@ public readonly record struct EndpointCircuit(int Failures, DateTimeOffset? Open
         return new(failures, now + (open < OpenMax ? open : OpenMax), false);
     }
 
-    /// <summary>The circuit after a try that was broken off by ourselves.</summary>
+    /// <summary>Returns the state after the sender aborted a delivery attempt.</summary>
     public EndpointCircuit Abandoned() => this with { IsProbing = false };
 }

@@ -1,35 +1,34 @@
 namespace Millrace.Core.Webhooks;
 
 /// <summary>
-/// What is remembered of an endpoint between messages; all of it is stored, nothing is derived from tries. Pure: state
-/// in, state out.
+/// Immutable, persisted health state of a webhook endpoint. The state is stored in full and is not derived from the
+/// delivery log.
 /// </summary>
-/// <param name="Url">The URL that it is remembered of: another URL begins again.</param>
-/// <param name="FailingSince">The first failure after the last success; null while there is none.</param>
-/// <param name="OffSince">When it was turned off; null while it is on.</param>
-/// <param name="OffReason">Why, for its tenant; empty while it is on.</param>
+/// <param name="Url">The URL that the state applies to. Changing the endpoint's URL resets the state.</param>
+/// <param name="FailingSince">Time of the first failure after the last success, or null if there is none.</param>
+/// <param name="OffSince">Time at which the endpoint was disabled, or null if it is enabled.</param>
+/// <param name="OffReason">Reason for disabling the endpoint, shown to the tenant. Empty if it is enabled.</param>
 public sealed record EndpointState(
     string Url, DateTimeOffset? FailingSince, DateTimeOffset? OffSince, string OffReason)
 {
-    /// <summary>Whether messages are sent to it.</summary>
+    /// <summary>Whether the endpoint is enabled.</summary>
     public bool IsOn => OffSince is null;
 
-    /// <summary>An endpoint that nothing is remembered of.</summary>
+    /// <summary>Creates the initial state of an endpoint.</summary>
     public static EndpointState New(string url) => new(url, null, null, "");
 
-    /// <summary>The state after a try; the same instance when nothing changed.</summary>
-    /// <param name="result">What it came to.</param>
-    /// <param name="now">When.</param>
-    /// <param name="offAfter">How long it may fail without a success between.</param>
+    /// <summary>Returns the state after a delivery attempt, or the same instance if nothing changed.</summary>
+    /// <param name="offAfter">How long the endpoint can fail continuously before it is disabled.</param>
     public EndpointState After(WebhookResult result, DateTimeOffset now, TimeSpan offAfter)
     {
         if (result == WebhookResult.Delivered) return FailingSince is null && IsOn ? this : New(Url);
         if (!IsOn) return this;
-        if (result == WebhookResult.Gone) return Off(now, "It answered 410 Gone.");
+        if (result == WebhookResult.Gone) return Off(now, "The endpoint returned 410 Gone.");
         if (FailingSince is not { } since) return this with { FailingSince = now };
         return now - since < offAfter
             ? this
-            : Off(now, FormattableString.Invariant($"It has failed since {since.UtcDateTime:yyyy-MM-dd HH:mm} UTC."));
+            : Off(now, FormattableString.Invariant(
+                $"All deliveries have failed since {since.UtcDateTime:yyyy-MM-dd HH:mm} UTC."));
     }
 
     private EndpointState Off(DateTimeOffset now, string reason) =>

@@ -8,14 +8,14 @@ using Millrace.Imaging.Formats;
 namespace Millrace.Core.Webhooks;
 
 /// <summary>
-/// The body of a message: <c>{type, timestamp, data}</c>, the same bytes for every try, as it is made of what never
-/// changes. Pure.
+/// Serializes the body of a webhook message: <c>{type, timestamp, data}</c>. The body is built from immutable data, so
+/// every delivery attempt sends the same bytes.
 /// </summary>
 public static class WebhookBody
 {
     private const string TimeForm = "yyyy-MM-ddTHH:mm:ss.fffZ";
 
-    /// <summary>The body of a job's event, as UTF-8.</summary>
+    /// <summary>Serializes the event for a finished job as UTF-8 JSON.</summary>
     public static byte[] Write(JobRecord record, JobOutcome outcome)
     {
         var json = new ArrayBufferWriter<byte>(1024);
@@ -40,7 +40,7 @@ public static class WebhookBody
         writer.WriteString("expiresAt", Text(record.ExpiresAt));
         writer.WriteNumber("attempts", outcome.Attempts);
 
-        // Its type is job.failed, as receivers know no other that would fit.
+        // An expired job is reported as job.failed, because receivers know no event type that fits better.
         if (outcome.IsExpired) writer.WriteString("state", JobState.Expired.Name());
         writer.WriteStartArray("transforms");
         foreach (var transform in outcome.Transforms) WriteTransform(writer, transform);
@@ -79,17 +79,21 @@ public static class WebhookBody
         time.UtcDateTime.ToString(TimeForm, System.Globalization.CultureInfo.InvariantCulture);
 }
 
-/// <summary>The stable types of failures, the same as those of the problems that the edge answers with. Pure.</summary>
+/// <summary>
+/// Maps conversion failures to stable error codes. The edge uses the same codes in its error responses.
+/// </summary>
 public static class FailureCode
 {
-    /// <summary>For example <c>urn:millrace:problem:too-many-pixels</c>.</summary>
+    /// <summary>Returns the problem type URI, for example <c>urn:millrace:problem:too-many-pixels</c>.</summary>
     public static string Type(ConversionFailure failure) => "urn:millrace:problem:" + Of(failure);
 
-    /// <summary>The failure's name in lower case with hyphens; <c>unknown</c> for one of a newer build.</summary>
+    /// <summary>
+    /// Returns the failure name in kebab case, or <c>unknown</c> for a value defined by a newer build.
+    /// </summary>
     public static string Of(ConversionFailure failure)
     {
         if (!Enum.IsDefined(failure)) return "unknown";
-        // The one whose problem speaks of the request, not of the image.
+        // This error code describes the request body rather than the image.
         if (failure == ConversionFailure.Empty) return "empty-body";
         var code = new StringBuilder();
         foreach (var letter in failure.ToString())

@@ -1,48 +1,47 @@
 namespace Millrace.Core.Webhooks;
 
 /// <summary>
-/// What became of a job's message up to now: the delivery log that its tenant reads, and what senders know of earlier
-/// tries. One object for each job, replaced after each try.
+/// The delivery status and attempt history of a job's webhook message. Tenants read it as the delivery log, and senders
+/// use it to schedule retries. One object is stored per job and is replaced after each attempt.
 /// </summary>
 public sealed record WebhookDelivery
 {
-    /// <summary>Tries that are kept, the latest.</summary>
+    /// <summary>Maximum number of attempts retained in the log.</summary>
     public const int LogMax = 24;
 
-    /// <summary>The job's id, which is the delivery's.</summary>
+    /// <summary>The job ID, which also identifies the delivery.</summary>
     public required Guid Id { get; init; }
 
-    /// <summary>Whose it is.</summary>
+    /// <summary>The tenant that owns the job.</summary>
     public required string Tenant { get; init; }
 
-    /// <summary>The <c>webhook-id</c>.</summary>
+    /// <summary>The value of the <c>webhook-id</c> header.</summary>
     public required string MessageId { get; init; }
 
-    /// <summary>The message's type, for example <c>job.succeeded</c>.</summary>
+    /// <summary>The event type, for example <c>job.succeeded</c>.</summary>
     public required string Type { get; init; }
 
-    /// <summary>The endpoint's name; empty when there is none.</summary>
+    /// <summary>The endpoint name, or empty if no endpoint matches the job's webhook.</summary>
     public required string Endpoint { get; init; }
 
-    /// <summary>Where it stands.</summary>
     public required DeliveryState State { get; init; }
 
-    /// <summary>Why it stands there, one sentence; empty while it waits and when it is delivered.</summary>
+    /// <summary>The reason that the delivery failed. Empty if the delivery is pending or succeeded.</summary>
     public string Reason { get; init; } = "";
 
-    /// <summary>When its tries began: first, or with the last replay.</summary>
+    /// <summary>The time at which delivery started, or was last restarted by a replay.</summary>
     public required DateTimeOffset BegunAt { get; init; }
 
-    /// <summary>Tries since then.</summary>
+    /// <summary>The number of attempts since <see cref="BegunAt"/>.</summary>
     public int Tries { get; init; }
 
-    /// <summary>When it is tried next; null when it is not.</summary>
+    /// <summary>The time of the next attempt, or null if none is scheduled.</summary>
     public DateTimeOffset? NextAt { get; init; }
 
-    /// <summary>The latest tries, oldest first, at most <see cref="LogMax"/>.</summary>
+    /// <summary>The most recent attempts, oldest first. Contains at most <see cref="LogMax"/> entries.</summary>
     public IReadOnlyList<WebhookTry> Log { get; init; } = [];
 
-    /// <summary>With one more try in the log.</summary>
+    /// <summary>Returns a copy with the attempt appended to the log.</summary>
     public WebhookDelivery With(WebhookTry one) => this with
     {
         Tries = Tries + 1,
@@ -50,29 +49,29 @@ public sealed record WebhookDelivery
     };
 }
 
-/// <summary>Where a message stands. The numbers stand in stored deliveries.</summary>
+/// <summary>The status of a webhook delivery. The numeric values are persisted and must not change.</summary>
 public enum DeliveryState
 {
-    /// <summary>It will be tried.</summary>
+    /// <summary>The message is waiting for a delivery attempt.</summary>
     Pending = 0,
 
-    /// <summary>The receiver has it.</summary>
+    /// <summary>The receiver accepted the message.</summary>
     Delivered = 1,
 
-    /// <summary>It was given up; a replay begins again.</summary>
+    /// <summary>Delivery failed permanently. A replay restarts it.</summary>
     Failed = 2,
 }
 
-/// <summary>One try. What the receiver answered is not kept: it is nobody's business but the receiver's.</summary>
-/// <param name="At">When it began.</param>
-/// <param name="DurationMs">How long it took.</param>
-/// <param name="Status">Of the answer; null when there was none.</param>
-/// <param name="Reason">Why there was none, or what is wrong with the status; empty when it was delivered.</param>
+/// <summary>A single delivery attempt. The response body is private to the receiver and is not stored.</summary>
+/// <param name="At">Start time of the attempt.</param>
+/// <param name="Status">HTTP status code, or null if no response was received.</param>
+/// <param name="Reason">Why the attempt failed. Empty if it succeeded.</param>
 public sealed record WebhookTry(DateTimeOffset At, long DurationMs, int? Status, string Reason);
 
-/// <summary>A try that is to be made later, stored until then: a lease could not be held for so long.</summary>
-/// <param name="Tenant">Whose.</param>
-/// <param name="Job">Of which job.</param>
-/// <param name="At">When, to the millisecond.</param>
-/// <param name="IsReplay">Whether the tenant asked for it: it is sent whatever came before.</param>
+/// <summary>
+/// A scheduled delivery attempt. It is kept in the object store until it is due, because a queue lease cannot be held
+/// that long.
+/// </summary>
+/// <param name="At">Due time, with millisecond precision.</param>
+/// <param name="IsReplay">Whether the tenant requested a replay, which is sent regardless of earlier results.</param>
 public sealed record WebhookDue(string Tenant, Guid Job, DateTimeOffset At, bool IsReplay);

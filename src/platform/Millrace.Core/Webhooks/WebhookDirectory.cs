@@ -4,8 +4,8 @@ using Millrace.Core.Outbound;
 namespace Millrace.Core.Webhooks;
 
 /// <summary>
-/// The endpoints of all tenants. Both who accepts a job's webhook and who sends it look here, so that nothing is
-/// accepted that cannot be sent. Pure; unchanging.
+/// An immutable lookup table of the tenants' webhook endpoints. Edges and senders both use it, so that an edge does not
+/// accept a webhook that a sender cannot deliver.
 /// </summary>
 public sealed class WebhookDirectory
 {
@@ -25,16 +25,14 @@ public sealed class WebhookDirectory
         }
     }
 
-    /// <summary>Without any endpoint.</summary>
+    /// <summary>A directory with no endpoints.</summary>
     public static WebhookDirectory Empty { get; } = new([]);
 
-    /// <summary>
-    /// All that is wrong with the settings, a sentence each, without secrets; empty when all is well.
-    /// </summary>
+    /// <summary>Validates the settings and returns one message per error. The messages contain no secrets.</summary>
     public static IReadOnlyList<string> Failures(WebhookSettings settings, OutboundRules rules)
     {
         if (settings.Endpoints.Count > WebhookSettings.EndpointsMax)
-            return [$"Webhooks:Endpoints has more than {WebhookSettings.EndpointsMax} entries."];
+            return [$"Webhooks:Endpoints must not have more than {WebhookSettings.EndpointsMax} entries."];
         var names = new HashSet<(string, string)>();
         var failures = new List<string>();
         foreach (var (index, endpoint) in settings.Endpoints.Index())
@@ -42,13 +40,13 @@ public sealed class WebhookDirectory
             var place = FormattableString.Invariant($"Webhooks:Endpoints:{index}");
             failures.AddRange(Failures(endpoint, rules).Select(failure => $"{place}: {failure}"));
             if (!names.Add((endpoint.Tenant, endpoint.Name)))
-                failures.Add($"{place}: '{endpoint}' is there twice.");
+                failures.Add($"{place}: The endpoint '{endpoint}' is defined more than once.");
         }
         return failures;
     }
 
-    /// <summary>A directory of settings in which nothing is wrong.</summary>
-    /// <exception cref="ArgumentException">Something is.</exception>
+    /// <summary>Creates a directory from the settings.</summary>
+    /// <exception cref="ArgumentException">The settings are invalid.</exception>
     public static WebhookDirectory Of(WebhookSettings settings, OutboundRules rules)
     {
         if (Failures(settings, rules) is [var first, ..]) throw new ArgumentException(first, nameof(settings));
@@ -57,8 +55,8 @@ public sealed class WebhookDirectory
     }
 
     /// <summary>
-    /// A directory of one tenant's endpoints, as management tells of them. Of one that may not be dialled by these
-    /// rules its name is known, and why.
+    /// Creates a directory from the endpoints that management reports for one tenant. If the outbound rules block an
+    /// endpoint's URL, only the endpoint's name and the reason are retained.
     /// </summary>
     public static WebhookDirectory Of(string tenant, IReadOnlyList<TenantEndpoint> endpoints, OutboundRules rules)
     {
@@ -72,46 +70,43 @@ public sealed class WebhookDirectory
         return directory;
     }
 
-    /// <summary>
-    /// What a job's webhook stands for: the name of one of the tenant's endpoints, or a URL that is one of them or lies
-    /// below it.
-    /// </summary>
-    /// <param name="tenant">Whose job.</param>
-    /// <param name="webhook">As the job names it.</param>
-    /// <param name="rules">What may be dialled.</param>
+    /// <summary>Resolves a job's webhook to an endpoint and a target URL.</summary>
+    /// <param name="webhook">
+    /// The name of one of the tenant's endpoints, or a URL equal to or under an endpoint's URL.
+    /// </param>
     public WebhookChoice Find(string tenant, string webhook, OutboundRules rules)
     {
         if (_byName.TryGetValue((tenant, webhook), out var named)) return new(named, named.Url, "");
         if (_refused.TryGetValue((tenant, webhook), out var why))
-            return new(null, null, $"The URL of the webhook endpoint '{webhook}' is refused. {why}");
+            return new(null, null, $"The URL of the webhook endpoint '{webhook}' is not allowed. {why}");
         if (IsName(webhook)) return new(null, null, $"There is no webhook endpoint named '{webhook}'.");
         var verdict = OutboundUrl.Check(webhook, rules);
         if (verdict.Url is not { } url)
-            return new(null, null, "The webhook's URL is refused. " + verdict.Refusal!.Value.Told());
+            return new(null, null, "The webhook URL is not allowed. " + verdict.Refusal!.Value.Told());
         var above = _byTenant.GetValueOrDefault(tenant)?.Where(each => each.Covers(url))
             .MaxBy(each => each.Url.AbsolutePath.Length);
         return above is not null
             ? new(above, url, "")
-            : new(null, null, "The webhook's URL is none of this tenant's endpoints, and lies below none.");
+            : new(null, null, "The webhook URL must equal or be under the URL of one of the tenant's endpoints.");
     }
 
     private static IEnumerable<string> Failures(WebhookEndpointSettings endpoint, OutboundRules rules)
     {
-        if (endpoint.Tenant.Length == 0) yield return "Tenant is missing.";
-        if (!IsName(endpoint.Name)) yield return $"Name must be 1 to {NameLengthMax} of a-z, 0-9 and '-'.";
+        if (endpoint.Tenant.Length == 0) yield return "Tenant is required.";
+        if (!IsName(endpoint.Name)) yield return $"Name must be 1 to {NameLengthMax} characters from a-z, 0-9 and '-'.";
         var verdict = OutboundUrl.Check(endpoint.Url, rules);
-        if (verdict.Refusal is { } refusal) yield return "Url is refused. " + refusal.Told();
-        else if (verdict.Url!.Fragment.Length > 0) yield return "Url must have no fragment.";
+        if (verdict.Refusal is { } refusal) yield return "Url is not allowed. " + refusal.Told();
+        else if (verdict.Url!.Fragment.Length > 0) yield return "Url must not contain a fragment.";
         foreach (var type in endpoint.Types.Where(type => WebhookEvents.OfType(type) is null))
         {
             var known = string.Join(", ", WebhookEvents.All.Select(each => each.Type()));
-            yield return $"Types: '{type}' is none of {known}.";
+            yield return $"Types: '{type}' is not a valid event type. Valid types: {known}.";
         }
         var secrets = endpoint.Secrets.Count + endpoint.SecretFiles.Count;
         if (secrets is 0 or > WebhookSignature.SecretsMax)
-            yield return $"Secrets and SecretFiles must be 1 to {WebhookSignature.SecretsMax} together.";
+            yield return $"Secrets and SecretFiles must have 1 to {WebhookSignature.SecretsMax} entries in total.";
         if (endpoint.Secrets.Any(secret => WebhookSecret.Read(secret) is null))
-            yield return $"Secrets: each must be {WebhookSecret.Allowed}.";
+            yield return $"Secrets: each secret must be {WebhookSecret.Allowed}.";
     }
 
     private static IReadOnlyList<WebhookEvent> EventsOf(IReadOnlyList<string> types) =>
@@ -124,16 +119,13 @@ public sealed class WebhookDirectory
         && name.All(letter => char.IsAsciiLetterLower(letter) || char.IsAsciiDigit(letter) || letter == '-');
 }
 
-/// <summary>An endpoint, without its secrets.</summary>
-/// <param name="Tenant">Whose.</param>
-/// <param name="Name">Its name.</param>
-/// <param name="Url">Where it is.</param>
-/// <param name="Events">What it is told.</param>
+/// <summary>A webhook endpoint, without its secrets.</summary>
+/// <param name="Events">The events that the endpoint subscribes to.</param>
 public sealed record WebhookEndpoint(string Tenant, string Name, Uri Url, IReadOnlyList<WebhookEvent> Events)
 {
     /// <summary>
-    /// Whether a URL is this one or lies below it: same scheme, host and port, and a path that begins with this one's
-    /// whole segments.
+    /// Determines whether a URL equals or is under the endpoint's URL. The scheme, host and port must match, and the
+    /// path must start with all segments of the endpoint's path.
     /// </summary>
     public bool Covers(Uri url)
     {
@@ -145,15 +137,15 @@ public sealed record WebhookEndpoint(string Tenant, string Name, Uri Url, IReadO
             || url.AbsolutePath.StartsWith(folder + "/", StringComparison.Ordinal);
     }
 
-    // Some servers decode these before they take the path apart.
+    // Some servers decode these escapes before splitting the path, which would allow path traversal.
     private static bool HidesDots(Uri url) =>
         url.AbsolutePath.Contains("%2e", StringComparison.OrdinalIgnoreCase)
         || url.AbsolutePath.Contains("%2f", StringComparison.OrdinalIgnoreCase)
         || url.AbsolutePath.Contains("%5c", StringComparison.OrdinalIgnoreCase);
 }
 
-/// <summary>What a job's webhook stands for.</summary>
-/// <param name="Endpoint">Null when it is refused.</param>
-/// <param name="Url">Where to send; null when it is refused.</param>
-/// <param name="Refusal">One sentence for the caller; empty when it is not refused.</param>
+/// <summary>The result of resolving a job's webhook.</summary>
+/// <param name="Endpoint">The matching endpoint, or null if the webhook is rejected.</param>
+/// <param name="Url">The target URL, or null if the webhook is rejected.</param>
+/// <param name="Refusal">The error message for the client. Empty on success.</param>
 public readonly record struct WebhookChoice(WebhookEndpoint? Endpoint, Uri? Url, string Refusal);

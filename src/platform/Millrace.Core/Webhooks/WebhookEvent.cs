@@ -3,26 +3,27 @@ using Millrace.Core.Jobs;
 
 namespace Millrace.Core.Webhooks;
 
-/// <summary>What is told of a job. A job ends once, so it is told of once.</summary>
+/// <summary>
+/// The event that a webhook reports for a job. Each job produces exactly one event, when it finishes.
+/// </summary>
 public enum WebhookEvent
 {
-    /// <summary>Every transform has a result.</summary>
+    /// <summary>All transforms succeeded.</summary>
     Succeeded,
 
-    /// <summary>Some transforms have a result, some failed.</summary>
+    /// <summary>Some transforms succeeded and some failed.</summary>
     Partial,
 
-    /// <summary>No transform has a result.</summary>
+    /// <summary>No transform succeeded.</summary>
     Failed,
 
-    /// <summary>Its caller cancelled it before it was begun.</summary>
+    /// <summary>The client canceled the job before it started.</summary>
     Cancelled,
 }
 
-/// <summary>Names of events and messages. Pure.</summary>
+/// <summary>Converts between webhook events, event type names and message IDs.</summary>
 public static class WebhookEvents
 {
-    /// <summary>All of them.</summary>
     public static IReadOnlyList<WebhookEvent> All { get; } = Enum.GetValues<WebhookEvent>();
 
     public static WebhookEvent Of(JobOutcome outcome)
@@ -33,10 +34,10 @@ public static class WebhookEvents
         return results == 0 ? WebhookEvent.Failed : WebhookEvent.Partial;
     }
 
-    /// <summary>The <c>type</c> of a message, for example <c>job.succeeded</c>.</summary>
+    /// <summary>Returns the <c>type</c> field of a message, for example <c>job.succeeded</c>.</summary>
     public static string Type(this WebhookEvent told) => "job." + Name(told);
 
-    /// <summary>The event of a type; null when there is none.</summary>
+    /// <summary>Returns the event for a type name, or null if the name is unknown.</summary>
     public static WebhookEvent? OfType(string? type)
     {
         foreach (var each in All)
@@ -47,8 +48,8 @@ public static class WebhookEvents
     }
 
     /// <summary>
-    /// The <c>webhook-id</c>: the same for every try and every replay of a job's event, and of nothing else, so that a
-    /// receiver that has seen it need do nothing.
+    /// Returns the <c>webhook-id</c> header value. The value is unique to a job's event and is the same for every retry
+    /// and replay, so receivers can use it to discard duplicates.
     /// </summary>
     public static string MessageId(Guid job, WebhookEvent told) =>
         string.Create(CultureInfo.InvariantCulture, $"msg_{job:N}_{Name(told)}");
@@ -59,6 +60,6 @@ public static class WebhookEvents
         WebhookEvent.Partial => "partial",
         WebhookEvent.Failed => "failed",
         WebhookEvent.Cancelled => "cancelled",
-        _ => throw new ArgumentOutOfRangeException(nameof(told), told, "not an event"),
+        _ => throw new ArgumentOutOfRangeException(nameof(told), told, "Unknown webhook event."),
     };
 }

@@ -7,20 +7,22 @@ using Millrace.Core.Objects;
 namespace Millrace.Core.Webhooks;
 
 /// <summary>
-/// Where the objects of webhooks stand in the object store. Pure.
+/// Builds and parses the object store keys for webhooks.
 /// <list type="bullet">
-/// <item><c>webhooks/deliveries/{tenant}/{id}</c>: newest job first, as jobs stand;</item>
-/// <item><c>webhooks/due/{yyyyMMddHHmm}/{milliseconds}-{job}-{t|r}/{tenant}</c>: tries to come, earliest first;</item>
-/// <item><c>webhooks/broken/…</c>: what stood there and could not be read;</item>
-/// <item><c>webhooks/endpoints/{tenant}/{endpoint}</c>: what is remembered of endpoints.</item>
+/// <item><c>webhooks/deliveries/{tenant}/{id}</c>: deliveries, newest job first (the same order as jobs).</item>
+/// <item>
+/// <c>webhooks/due/{yyyyMMddHHmm}/{milliseconds}-{job}-{t|r}/{tenant}</c>: scheduled attempts, earliest first.
+/// </item>
+/// <item><c>webhooks/broken/…</c>: scheduled attempts that could not be parsed.</item>
+/// <item><c>webhooks/endpoints/{tenant}/{endpoint}</c>: endpoint states.</item>
 /// </list>
 /// </summary>
 public static class WebhookKeys
 {
-    /// <summary>Prefix of all deliveries.</summary>
+    /// <summary>The key prefix of all deliveries.</summary>
     public const string Deliveries = "webhooks/deliveries/";
 
-    /// <summary>Prefix of all tries to come.</summary>
+    /// <summary>The key prefix of all scheduled attempts.</summary>
     public const string Due = "webhooks/due/";
 
     private const string Broken = "webhooks/broken/";
@@ -28,21 +30,23 @@ public static class WebhookKeys
     private const int TimeDigits = 14;
     private const string MinuteForm = "yyyyMMddHHmm";
 
-    /// <summary>Prefix of a tenant's deliveries.</summary>
+    /// <summary>Returns the key prefix of a tenant's deliveries.</summary>
     public static string DeliveriesOf(string tenant) => $"{Deliveries}{JobKeys.Tenant(tenant)}/";
 
-    /// <summary>A job's <see cref="WebhookDelivery"/>.</summary>
+    /// <summary>Returns the key of a job's <see cref="WebhookDelivery"/>.</summary>
     public static ObjectKey Delivery(string tenant, Guid job) =>
         ObjectKey.Of(DeliveriesOf(tenant) + JobKeys.Id(job));
 
-    /// <summary>The job of a delivery's key; null when it is none.</summary>
+    /// <summary>Returns the job ID in a delivery key, or null if the key is invalid.</summary>
     public static Guid? JobOf(ObjectKey delivery)
     {
         var text = delivery.ToString();
         return JobKeys.ReadId(text[(text.LastIndexOf('/') + 1)..]);
     }
 
-    /// <summary>The key of a try to come: equal ones have equal keys, and keys sort by time.</summary>
+    /// <summary>
+    /// Returns the key of a scheduled attempt. Equal attempts have equal keys, and keys sort by due time.
+    /// </summary>
     public static ObjectKey Of(WebhookDue due)
     {
         var minute = due.At.UtcDateTime.ToString(MinuteForm, CultureInfo.InvariantCulture);
@@ -52,7 +56,7 @@ public static class WebhookKeys
         return ObjectKey.Of($"{Due}{minute}/{time}-{due.Job:N}-{kind}/{tenant}");
     }
 
-    /// <summary>When a try to come is due, by its key; null when it is none.</summary>
+    /// <summary>Returns the due time in the key of a scheduled attempt, or null if the key is invalid.</summary>
     public static DateTimeOffset? TimeOf(ObjectKey due)
     {
         var parts = due.ToString().Split('/');
@@ -64,11 +68,11 @@ public static class WebhookKeys
                 : null;
     }
 
-    /// <summary>Where what cannot be read is put aside.</summary>
+    /// <summary>Returns the key to which an unreadable object is moved.</summary>
     public static ObjectKey Aside(ObjectKey key) =>
         ObjectKey.Of(Broken + Hash(key.ToString()));
 
-    /// <summary>What is remembered of an endpoint.</summary>
+    /// <summary>Returns the key of an endpoint's <see cref="EndpointState"/>.</summary>
     public static ObjectKey Endpoint(string tenant, string name) =>
         ObjectKey.Of($"{Endpoints}{JobKeys.Tenant(tenant)}/{name}");
 

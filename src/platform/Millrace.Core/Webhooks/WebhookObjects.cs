@@ -3,30 +3,33 @@ using Millrace.Core.Objects;
 namespace Millrace.Core.Webhooks;
 
 /// <summary>
-/// The texts about webhooks in an object store, read and written. Every member throws
-/// <see cref="ObjectStoreException"/> when the store cannot.
+/// Reads and writes webhook state in the object store. All methods throw <see cref="ObjectStoreException"/> if the
+/// store fails.
 /// </summary>
 public sealed class WebhookObjects(IObjectStore store)
 {
     /// <summary>
-    /// The delivery of a job; null when there is none, or none that can be read: it is then begun again, as messages
-    /// may come twice.
+    /// Returns a job's delivery, or null if it is missing or cannot be parsed. In that case delivery starts again,
+    /// which is safe because messages are delivered at least once.
     /// </summary>
     public async Task<WebhookDelivery?> DeliveryAsync(string tenant, Guid job, CancellationToken cancellationToken) =>
         await ReadAsync(WebhookKeys.Delivery(tenant, job), cancellationToken) is { } text
             ? WebhookText.ReadDelivery(text)
             : null;
 
-    /// <summary>Stores what became of a job's message.</summary>
+    /// <summary>Creates or replaces a job's delivery.</summary>
     public Task PutAsync(WebhookDelivery delivery, CancellationToken cancellationToken) => store.PutAsync(
         WebhookKeys.Delivery(delivery.Tenant, delivery.Id), WebhookText.Write(delivery), PutMode.Replace,
         cancellationToken);
 
-    /// <summary>Stores a try to come; the same one twice is one.</summary>
+    /// <summary>Stores a scheduled attempt. This operation is idempotent.</summary>
     public Task PutAsync(WebhookDue due, CancellationToken cancellationToken) => store.PutAsync(
         WebhookKeys.Of(due), WebhookText.Write(due), PutMode.Replace, cancellationToken);
 
-    /// <summary>What is remembered of an endpoint; what is of another URL, or cannot be read, is forgotten.</summary>
+    /// <summary>
+    /// Returns an endpoint's state. If the stored state belongs to a different URL or cannot be parsed, returns the
+    /// initial state.
+    /// </summary>
     public async Task<EndpointState> EndpointAsync(WebhookEndpoint endpoint, CancellationToken cancellationToken)
     {
         var url = endpoint.Url.AbsoluteUri;
@@ -36,17 +39,17 @@ public sealed class WebhookObjects(IObjectStore store)
             : EndpointState.New(url);
     }
 
-    /// <summary>Stores what is remembered of an endpoint.</summary>
+    /// <summary>Creates or replaces an endpoint's state.</summary>
     public Task PutAsync(WebhookEndpoint endpoint, EndpointState state, CancellationToken cancellationToken) =>
         store.PutAsync(
             WebhookKeys.Endpoint(endpoint.Tenant, endpoint.Name), WebhookText.Write(state), PutMode.Replace,
             cancellationToken);
 
-    /// <summary>The try to come at a key; null when there is none, or it cannot be read.</summary>
+    /// <summary>Returns the scheduled attempt stored at a key, or null if it is missing or cannot be parsed.</summary>
     public async Task<WebhookDue?> DueAsync(ObjectKey key, CancellationToken cancellationToken) =>
         await ReadAsync(key, cancellationToken) is { } text ? WebhookText.ReadDue(text) : null;
 
-    /// <summary>Moves what cannot be read out of the way; it is kept for operators.</summary>
+    /// <summary>Moves an unreadable object to <c>webhooks/broken/</c>, where operators can inspect it.</summary>
     public async Task PutAsideAsync(ObjectKey key, CancellationToken cancellationToken)
     {
         var text = await ReadAsync(key, cancellationToken) ?? [];

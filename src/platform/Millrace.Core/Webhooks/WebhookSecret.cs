@@ -4,12 +4,11 @@ using System.Text;
 namespace Millrace.Core.Webhooks;
 
 /// <summary>
-/// What a receiver and this service share, as Standard Webhooks has it: <c>whsec_</c> and base64 of 24 to 64 bytes.
-/// Never written anywhere: its text is not the secret.
+/// A signing secret shared with a webhook receiver, in the Standard Webhooks format: <c>whsec_</c> followed by 24 to 64
+/// bytes in Base64. <see cref="ToString"/> does not reveal the secret.
 /// </summary>
 public sealed class WebhookSecret
 {
-    /// <summary>How its text begins.</summary>
     public const string Prefix = "whsec_";
 
     private const int BytesMin = 24;
@@ -20,10 +19,10 @@ public sealed class WebhookSecret
 
     private WebhookSecret(byte[] key) => _key = key;
 
-    /// <summary>What a secret must look like, for a person.</summary>
-    public static string Allowed => $"'{Prefix}' and base64 of {BytesMin} to {BytesMax} bytes";
+    /// <summary>A description of the required format, for use in error messages.</summary>
+    public static string Allowed => $"'{Prefix}' followed by {BytesMin} to {BytesMax} bytes in Base64";
 
-    /// <summary>Reads a secret; null when the text is none.</summary>
+    /// <summary>Parses a secret. Returns null if the text is not a valid secret.</summary>
     public static WebhookSecret? Read(string? text)
     {
         if (text is null || text.Length > TextMax || !text.StartsWith(Prefix, StringComparison.Ordinal)) return null;
@@ -34,10 +33,10 @@ public sealed class WebhookSecret
                 : null;
     }
 
-    /// <summary>The signature of a message by this secret.</summary>
-    /// <param name="id">The message's id, without a full stop, so that where it ends is beyond doubt.</param>
-    /// <param name="sentAt">When it is sent; whole seconds count.</param>
-    /// <param name="body">As it is sent.</param>
+    /// <summary>Computes the signature of a message.</summary>
+    /// <param name="id">The message ID. It must not contain a period, which separates the signed fields.</param>
+    /// <param name="sentAt">The send time. Fractions of a second are ignored.</param>
+    /// <param name="body">The exact bytes of the request body.</param>
     internal string Sign(string id, DateTimeOffset sentAt, ReadOnlySpan<byte> body)
     {
         using var hash = IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, _key);
@@ -47,17 +46,21 @@ public sealed class WebhookSecret
         return "v1," + Convert.ToBase64String(hash.GetHashAndReset());
     }
 
-    /// <summary>Not the secret.</summary>
+    /// <summary>Returns a placeholder that does not contain the secret.</summary>
     public override string ToString() => Prefix + "…";
 }
 
-/// <summary>Signs messages. Pure.</summary>
+/// <summary>Signs webhook messages.</summary>
 public static class WebhookSignature
 {
-    /// <summary>Secrets of an endpoint at once: the new one and the old one, while it rotates.</summary>
+    /// <summary>
+    /// Maximum number of secrets per endpoint. During rotation, the old and the new secret are both active.
+    /// </summary>
     public const int SecretsMax = 2;
 
-    /// <summary>The header <c>webhook-signature</c>: one signature for each secret, separated by a space.</summary>
+    /// <summary>
+    /// Computes the <c>webhook-signature</c> header value: one signature per secret, separated by spaces.
+    /// </summary>
     /// <inheritdoc cref="WebhookSecret.Sign"/>
     public static string Of(
         IReadOnlyList<WebhookSecret> secrets, string id, DateTimeOffset sentAt, ReadOnlySpan<byte> body)

@@ -1,41 +1,44 @@
 namespace Millrace.Core.Webhooks;
 
 /// <summary>
-/// Where tenants have their jobs' ends told where everybody is served without keys: there is no management to ask then.
-/// Configuration section <c>Webhooks</c>; edges and senders are given the same.
+/// Webhook endpoints for deployments that run without API keys and therefore have no management service. Configuration
+/// section: <c>Webhooks</c>. Edges and senders must use the same settings.
 /// </summary>
 public sealed record WebhookSettings
 {
-    /// <summary>Most endpoints in all.</summary>
+    /// <summary>Maximum number of endpoints across all tenants.</summary>
     public const int EndpointsMax = 10_000;
 
-    /// <summary>Endpoints of edges and senders that run with <c>--open</c>. At most 10,000; default none.</summary>
+    /// <summary>
+    /// Webhook endpoints for edges and senders that run with <c>--open</c>. Maximum: 10,000 entries. Default: none.
+    /// </summary>
     public IReadOnlyList<WebhookEndpointSettings> Endpoints { get; init; } = [];
 }
 
-/// <summary>One endpoint as it is written in the settings.</summary>
+/// <summary>The settings of one webhook endpoint.</summary>
 public sealed record WebhookEndpointSettings
 {
-    /// <summary>Whose it is. Required.</summary>
+    /// <summary>Tenant that owns the endpoint. Required.</summary>
     public string Tenant { get; init; } = "";
 
-    /// <summary>Its name: 1 to 64 of <c>a-z 0-9 -</c>, different from the tenant's others. Required.</summary>
+    /// <summary>Endpoint name, unique within the tenant: 1 to 64 characters from <c>a-z 0-9 -</c>. Required.</summary>
     public string Name { get; init; } = "";
 
-    /// <summary>Where it is. Required.</summary>
+    /// <summary>URL that receives the webhook requests. Required.</summary>
     public string Url { get; init; } = "";
 
     /// <summary>
-    /// One or two secrets; each signs. Prefer files. Only senders read them, and need at least one here or in a file.
+    /// Signing secrets. Each message is signed with every secret. <c>Secrets</c> and <c>SecretFiles</c> must have one
+    /// or two entries in total; prefer <c>SecretFiles</c>. Only senders use the secrets.
     /// </summary>
     public IReadOnlyList<string> Secrets { get; init; } = [];
 
-    /// <summary>Files with one secret each.</summary>
+    /// <summary>Paths of files that each contain one signing secret.</summary>
     public IReadOnlyList<string> SecretFiles { get; init; } = [];
 
-    /// <summary>What is told, for example <c>job.failed</c>. Default: all.</summary>
+    /// <summary>Event types to send to the endpoint, for example <c>job.failed</c>. Default: all types.</summary>
     public IReadOnlyList<string> Types { get; init; } = [];
 
-    /// <summary>Tells neither secrets nor where they are.</summary>
+    /// <summary>Returns the tenant and name only, without secrets or their file paths.</summary>
     public override string ToString() => $"{Tenant}/{Name}";
 }

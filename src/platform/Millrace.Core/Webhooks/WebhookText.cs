@@ -5,33 +5,31 @@ using System.Text.Json.Serialization.Metadata;
 namespace Millrace.Core.Webhooks;
 
 /// <summary>
-/// The JSON forms of what stands in the object store about webhooks; versions as those of <see cref="Jobs.JobText"/>.
+/// Serializes the webhook state in the object store as JSON. Versioning works as in <see cref="Jobs.JobText"/>.
 /// </summary>
 public static class WebhookText
 {
-    /// <summary>The version that this build writes and reads.</summary>
+    /// <summary>The format version that this build reads and writes.</summary>
     public const int Version = 1;
 
-    /// <summary>Longest text read.</summary>
+    /// <summary>Maximum size of a serialized object that is read, in bytes.</summary>
     public const int BytesMax = 64 * 1024;
 
     public static byte[] Write(WebhookDelivery delivery) =>
         Write(delivery, WebhookJson.Default.VersionedWebhookDelivery);
 
-    /// <summary>Writes a try to come.</summary>
     public static byte[] Write(WebhookDue due) => Write(due, WebhookJson.Default.VersionedWebhookDue);
 
-    /// <summary>Writes an endpoint's state.</summary>
     public static byte[] Write(EndpointState state) => Write(state, WebhookJson.Default.VersionedEndpointState);
 
-    /// <summary>Reads a delivery; null when it is none. Never throws.</summary>
+    /// <summary>Deserializes a delivery. Returns null if the data is invalid; never throws.</summary>
     public static WebhookDelivery? ReadDelivery(ReadOnlySpan<byte> text) =>
         Read(text, WebhookJson.Default.VersionedWebhookDelivery);
 
-    /// <summary>Reads a try to come; null when it is none. Never throws.</summary>
+    /// <summary>Deserializes a scheduled attempt. Returns null if the data is invalid; never throws.</summary>
     public static WebhookDue? ReadDue(ReadOnlySpan<byte> text) => Read(text, WebhookJson.Default.VersionedWebhookDue);
 
-    /// <summary>Reads an endpoint's state; null when it is none. Never throws.</summary>
+    /// <summary>Deserializes an endpoint state. Returns null if the data is invalid; never throws.</summary>
     public static EndpointState? ReadState(ReadOnlySpan<byte> text) =>
         Read(text, WebhookJson.Default.VersionedEndpointState);
 
@@ -54,11 +52,11 @@ public static class WebhookText
     }
 }
 
-/// <summary>A stored value and the version of its form.</summary>
+/// <summary>A stored value with its format version.</summary>
 internal sealed record Versioned<T>(int V, T? Value)
     where T : class;
 
-/// <summary>Source-generated reading and writing; what a form lacks is refused.</summary>
+/// <summary>Source-generated JSON serialization. Objects with missing required properties are rejected.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, RespectNullableAnnotations = true,
     RespectRequiredConstructorParameters = true)]

@@ -4,17 +4,16 @@ using Millrace.Core.Tickets;
 namespace Millrace.Core.Webhooks;
 
 /// <summary>
-/// Writes tickets for tries to come; those for first tries are <see cref="JobTickets.Webhook"/>. Pure.
+/// Creates tickets for scheduled delivery attempts. Tickets for first attempts are created by
+/// <see cref="JobTickets.Webhook"/>.
 /// </summary>
 public static class WebhookTickets
 {
     private const string Replay = "replay";
     private static readonly string NoHash = new('0', 64);
 
-    /// <summary>The ticket that has a try made now.</summary>
-    /// <param name="due">Whose time has come.</param>
-    /// <param name="cell">Whose queue it goes to.</param>
-    /// <param name="now">By the clock of whoever writes it.</param>
+    /// <summary>Creates the ticket for a scheduled attempt that is now due.</summary>
+    /// <param name="cell">The cell whose queue receives the ticket.</param>
     public static Ticket Of(WebhookDue due, int cell, DateTimeOffset now) => new()
     {
         Id = due.Job,
@@ -27,6 +26,6 @@ public static class WebhookTickets
         Deadline = now,
     };
 
-    /// <summary>Whether the tenant asked for this try.</summary>
+    /// <summary>Determines whether the ticket is for a replay that the tenant requested.</summary>
     public static bool IsReplay(Ticket ticket) => ticket.Transform == Replay;
 }

@@ -1,35 +1,36 @@
 namespace Millrace.Core.Webhooks;
 
-/// <summary>What a try came to.</summary>
+/// <summary>The result of a delivery attempt.</summary>
 public enum WebhookResult
 {
-    /// <summary>The receiver has it.</summary>
+    /// <summary>The receiver accepted the message.</summary>
     Delivered,
 
-    /// <summary>The receiver wants no more of anything: 410.</summary>
+    /// <summary>The receiver returned 410 Gone and accepts no further messages.</summary>
     Gone,
 
-    /// <summary>Another try may do.</summary>
+    /// <summary>The attempt failed and can be retried.</summary>
     Failed,
 }
 
-/// <summary>A try, judged.</summary>
-/// <param name="Result">What it came to.</param>
-/// <param name="Wait">How long the receiver wants to be left alone; null when it does not say.</param>
+/// <summary>The classification of a receiver's response.</summary>
+/// <param name="Wait">The retry delay that the receiver requested, or null if it requested none.</param>
 public readonly record struct WebhookVerdict(WebhookResult Result, TimeSpan? Wait)
 {
-    /// <summary>Longest wait that a receiver can ask for: else it could have messages kept for ever.</summary>
+    /// <summary>
+    /// Maximum retry delay that a receiver can request. Without a limit, a receiver could keep messages pending
+    /// indefinitely.
+    /// </summary>
     public static readonly TimeSpan WaitMax = TimeSpan.FromHours(1);
 
-    /// <summary>A try without an answer.</summary>
+    /// <summary>The verdict for an attempt that received no response.</summary>
     public static WebhookVerdict NoAnswer { get; } = new(WebhookResult.Failed, null);
 
     /// <summary>
-    /// A try that was answered: 2xx is delivered, 410 gone, all else failed, a redirect too, as it leads where nobody
-    /// was asked about.
+    /// Classifies a response: 2xx means delivered, 410 means gone, and any other status means failed. Redirects count
+    /// as failures because the redirect target is not a registered endpoint.
     /// </summary>
-    /// <param name="status">Of the answer.</param>
-    /// <param name="retryAfter">As the answer has it; heard with 429 and 503 only.</param>
+    /// <param name="retryAfter">The Retry-After header value. Honored only with status 429 or 503.</param>
     public static WebhookVerdict Of(int status, TimeSpan? retryAfter)
     {
         if (status is >= 200 and < 300) return new(WebhookResult.Delivered, null);
@@ -40,8 +41,8 @@ public readonly record struct WebhookVerdict(WebhookResult Result, TimeSpan? Wai
 }
 
 /// <summary>
-/// When a message is tried again: for more than three days, so that a receiver that breaks on a Friday evening can be
-/// repaired on Monday. The schedule is that of the Standard Webhooks specification. Pure.
+/// The retry schedule of the Standard Webhooks specification. Retries continue for more than three days, so a receiver
+/// that fails on Friday evening can be repaired on Monday without losing messages.
 /// </summary>
 public static class WebhookRetries
 {
@@ -52,16 +53,16 @@ public static class WebhookRetries
         TimeSpan.FromHours(24),
     ];
 
-    /// <summary>Tries of one message, the first and one after each wait.</summary>
+    /// <summary>Maximum number of delivery attempts per message, including the first.</summary>
     public static int TriesMax => Waits.Length + 1;
 
-    /// <summary>Beyond a wait, at most this share of it is added by chance.</summary>
+    /// <summary>Maximum random jitter added to a retry delay, as a fraction of the delay.</summary>
     public const double JitterMax = 0.2;
 
-    /// <summary>The wait after a try that failed; null when it was the last.</summary>
-    /// <param name="tries">How many there were, at least 1.</param>
-    /// <param name="verdict">Of the last; what the receiver asks for is a lower bound.</param>
-    /// <param name="chance">0 to 1.</param>
+    /// <summary>Returns the delay before the next retry, or null if no retries remain.</summary>
+    /// <param name="tries">Number of attempts so far. At least 1.</param>
+    /// <param name="verdict">Verdict of the last attempt. A delay requested by the receiver is a lower bound.</param>
+    /// <param name="chance">A random number from 0 to 1.</param>
     public static TimeSpan? After(int tries, WebhookVerdict verdict, double chance)
     {
         if (tries > Waits.Length) return null;

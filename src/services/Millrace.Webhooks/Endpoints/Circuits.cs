@@ -3,17 +3,19 @@ using Millrace.Core.Webhooks;
 namespace Millrace.Webhooks.Endpoints;
 
 /// <summary>
-/// This sender's circuits: one for each endpoint that failed lately, so never more than there are endpoints. Safe for
-/// any number of threads.
+/// The sender's circuit breakers. An entry exists only for an endpoint that failed recently, so the number of entries
+/// is bounded by the number of endpoints. Thread-safe.
 /// </summary>
 internal sealed class Circuits(TimeProvider time)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<(string Tenant, string Name), EndpointCircuit> _circuits = [];
 
-    /// <summary>Whether a message may go now; if so, <see cref="After"/> or <see cref="Abandoned"/> follows.</summary>
-    /// <param name="endpoint">To which.</param>
-    /// <param name="wait">How long one that may not go is put off.</param>
+    /// <summary>
+    /// Determines whether a message can be sent now. If so, the caller must later call <see cref="After"/> or
+    /// <see cref="Abandoned"/>.
+    /// </summary>
+    /// <param name="wait">How long to defer the message if the circuit is open.</param>
     public bool MayEnter(WebhookEndpoint endpoint, out TimeSpan wait)
     {
         var now = time.GetUtcNow();
@@ -26,13 +28,13 @@ internal sealed class Circuits(TimeProvider time)
         }
     }
 
-    /// <summary>A message that went has ended.</summary>
+    /// <summary>Records the result of a completed delivery attempt.</summary>
     public void After(WebhookEndpoint endpoint, bool isDelivered)
     {
         lock (_lock) Set(endpoint, Of(endpoint).After(isDelivered, time.GetUtcNow()));
     }
 
-    /// <summary>A message that was to go did not come to an end.</summary>
+    /// <summary>Records that an admitted delivery attempt was aborted.</summary>
     public void Abandoned(WebhookEndpoint endpoint)
     {
         lock (_lock) Set(endpoint, Of(endpoint).Abandoned());

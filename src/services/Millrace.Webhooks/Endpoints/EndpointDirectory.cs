@@ -6,13 +6,14 @@ using Millrace.Outbound;
 namespace Millrace.Webhooks.Endpoints;
 
 /// <summary>
-/// The endpoints with their secrets: as management tells, or by the settings where everybody is served without keys.
+/// Provides webhook endpoints and their secrets. They come from management, or from the settings if the service runs
+/// without API keys.
 /// </summary>
 public sealed class EndpointDirectory
 {
     private const int SecretFileBytesMax = 1024;
 
-    // By so much the clocks of an edge and a sender may differ.
+    // Tolerated clock skew between an edge and a sender.
     private static readonly TimeSpan ClockMargin = TimeSpan.FromSeconds(10);
 
     private readonly Dictionary<(string, string), IReadOnlyList<WebhookSecret>> _secrets = [];
@@ -20,9 +21,9 @@ public sealed class EndpointDirectory
     private readonly ITenantDirectory? _tenants;
     private readonly TimeProvider _time;
 
-    /// <summary>Reads the secrets' files.</summary>
+    /// <summary>Initializes the directory and reads the secret files.</summary>
     /// <exception cref="InvalidDataException">
-    /// One is missing or holds no secret; the message names the file.
+    /// A file is missing or contains no valid secret. The message names the file.
     /// </exception>
     public EndpointDirectory(
         IOptions<WebhookSettings> settings, WebhookDestinations destinations, TimeProvider time,
@@ -36,19 +37,18 @@ public sealed class EndpointDirectory
         }
     }
 
-    /// <summary>What a job's webhook stands for, and what signs it.</summary>
-    /// <param name="tenant">Whose job.</param>
-    /// <param name="webhook">As the job names it.</param>
-    /// <param name="acceptedAt">When an edge accepted it, and therefore knew it.</param>
+    /// <summary>Resolves a job's webhook to an endpoint and its signing secrets.</summary>
+    /// <param name="webhook">The endpoint name or URL given in the job.</param>
+    /// <param name="acceptedAt">The time at which an edge accepted the job. The endpoint existed at that time.</param>
     internal EndpointChoice Find(string tenant, string webhook, DateTimeOffset acceptedAt)
     {
-        // Before the look: what comes in between is looked at by a later one.
+        // Check freshness before the lookup, so that an update arriving in between cannot make a stale result final.
         var isSettled = _tenants is null || _time.GetUtcNow() - _tenants.WholeAge > acceptedAt + ClockMargin;
         var choice = _destinations.Find(tenant, webhook);
         var secrets = choice.Endpoint is { } endpoint ? SecretsOf(endpoint) : [];
         return choice.Endpoint is null || secrets.Count > 0
             ? new(choice, secrets, isSettled)
-            : new(new(null, null, "The webhook endpoint has no secret to sign with."), [], isSettled);
+            : new(new(null, null, "The webhook endpoint has no signing secret."), [], isSettled);
     }
 
     private IReadOnlyList<WebhookSecret> SecretsOf(WebhookEndpoint endpoint)
@@ -65,21 +65,22 @@ public sealed class EndpointDirectory
             var file = new FileInfo(path);
             var text = file.Length <= SecretFileBytesMax ? File.ReadAllText(path).Trim() : "";
             return WebhookSecret.Read(text) ?? throw new InvalidDataException(
-                $"Webhooks:Endpoints: '{path}' does not hold {WebhookSecret.Allowed}.");
+                $"Webhooks:Endpoints: The file '{path}' must contain {WebhookSecret.Allowed}.");
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException
             && exception is not InvalidDataException)
         {
-            var reason = $"Webhooks:Endpoints: '{path}' cannot be read: {exception.Message}";
+            var reason = $"Webhooks:Endpoints: The file '{path}' could not be read: {exception.Message}";
             throw new InvalidDataException(reason, exception);
         }
     }
 }
 
-/// <summary>What a job's webhook stands for, and what signs it.</summary>
-/// <param name="Webhook">Where it goes, or why nowhere.</param>
-/// <param name="Secrets">One or two; none when it goes nowhere.</param>
+/// <summary>A resolved webhook with its signing secrets.</summary>
+/// <param name="Webhook">The target, or the reason that the webhook is rejected.</param>
+/// <param name="Secrets">One or two secrets. Empty if the webhook is rejected.</param>
 /// <param name="IsSettled">
-/// Whether a refusal will hold: not while management may have told the edge of an endpoint, and this process not yet.
+/// Whether a rejection is final. False while the edge might know an endpoint that this process has not yet received
+/// from management.
 /// </param>
 internal sealed record EndpointChoice(WebhookChoice Webhook, IReadOnlyList<WebhookSecret> Secrets, bool IsSettled);

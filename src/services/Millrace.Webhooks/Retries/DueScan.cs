@@ -6,30 +6,32 @@ using Millrace.Core.Webhooks;
 namespace Millrace.Webhooks.Retries;
 
 /// <summary>
-/// Turns tries whose time has come into tickets. Any number of senders may do so at once: two tickets of one message
-/// are one message, sent twice at worst. A try is deleted after its ticket is stored, so a crash between doubles it and
-/// never loses it.
+/// Enqueues tickets for scheduled delivery attempts that are due. Multiple senders can scan concurrently; at worst, a
+/// message is sent twice. A scheduled attempt is deleted only after its ticket is stored, so a crash can duplicate the
+/// attempt but cannot lose it.
 /// </summary>
 internal sealed partial class DueScan(
     IObjectStore store, WebhookObjects objects, TicketWriter tickets, IOptions<SenderOptions> options,
     TimeProvider time, ILogger<DueScan> logger)
 {
-    /// <summary>Looks once.</summary>
-    /// <returns>Tries that were taken up.</returns>
-    /// <exception cref="IOException">Store or queue cannot; what was not taken up stands where it stood.</exception>
+    /// <summary>Runs one scan.</summary>
+    /// <returns>The number of scheduled attempts that were processed.</returns>
+    /// <exception cref="IOException">
+    /// The object store or the queue failed. Unprocessed attempts remain stored.
+    /// </exception>
     public async Task<int> LookAsync(CancellationToken cancellationToken)
     {
         var taken = 0;
         await foreach (var head in store.ListAsync(WebhookKeys.Due, after: null, cancellationToken))
         {
-            // They come in the order of their times.
+            // Keys are listed in order of due time.
             if (WebhookKeys.TimeOf(head.Key) is { } at && at > time.GetUtcNow()) break;
             if (!await TakeAsync(head.Key, cancellationToken) || ++taken >= options.Value.LookMax) break;
         }
         return taken;
     }
 
-    /// <returns>False when the queue has no room.</returns>
+    /// <returns>False if the queue is full.</returns>
     private async Task<bool> TakeAsync(ObjectKey key, CancellationToken cancellationToken)
     {
         if (await objects.DueAsync(key, cancellationToken) is { } due)
@@ -46,6 +48,6 @@ internal sealed partial class DueScan(
     }
 
     [LoggerMessage(6030, LogLevel.Error,
-        "The try to come '{Key}' cannot be read; it is put aside under webhooks/broken/")]
+        "Scheduled webhook attempt '{Key}' could not be parsed; moving it to webhooks/broken/")]
     private partial void LogBroken(ObjectKey key);
 }

@@ -6,7 +6,7 @@ using Millrace.Core.Webhooks;
 namespace Millrace.Webhooks.Retries;
 
 /// <summary>
-/// Deletes deliveries that have stood in the log for long; goes on where it ended. Not safe for threads.
+/// Deletes expired entries from the delivery log. Each sweep resumes where the previous one stopped. Not thread-safe.
 /// </summary>
 internal sealed class LogSweep(IObjectStore store, IOptions<SenderOptions> options, TimeProvider time)
 {
@@ -15,9 +15,9 @@ internal sealed class LogSweep(IObjectStore store, IOptions<SenderOptions> optio
     private readonly SweepWalk _deliveries = new(store, WebhookKeys.Deliveries);
     private readonly SweepLimits _limits = new(options.Value.SweepMax, CallsMax);
 
-    /// <summary>Looks at as many old deliveries as a sweep may.</summary>
-    /// <returns>Whether there are more.</returns>
-    /// <exception cref="IOException">The store cannot.</exception>
+    /// <summary>Examines up to <see cref="SenderOptions.SweepMax"/> deliveries and deletes the expired ones.</summary>
+    /// <returns>True if more deliveries remain to be examined.</returns>
+    /// <exception cref="IOException">The object store failed.</exception>
     public async Task<bool> SweepAsync(CancellationToken cancellationToken) =>
         !await _deliveries.DeleteAsync(time.GetUtcNow() - options.Value.LogKeep, _limits, cancellationToken);
 }

@@ -5,12 +5,12 @@ using Millrace.Core.Retries;
 
 namespace Millrace.Webhooks.Retries;
 
-/// <summary>Looks for tries to come, and now and then sweeps the log, for as long as the host runs.</summary>
+/// <summary>A background service that enqueues due retries and periodically cleans up the delivery log.</summary>
 internal sealed partial class RetryScheduler(
     DueScan due, LogSweep sweep, Jitter jitter, IOptions<SenderOptions> options, TimeProvider time,
     ILogger<RetryScheduler> logger) : BackgroundService
 {
-    // While the store is away: it is not asked more often than this.
+    // Minimum polling interval while the object store or the queue is unavailable.
     private static readonly TimeSpan FaultInterval = TimeSpan.FromSeconds(10);
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => Task.WhenAll(
@@ -19,7 +19,7 @@ internal sealed partial class RetryScheduler(
             stoppingToken),
         RepeatAsync(sweep.SweepAsync, options.Value.SweepInterval, stoppingToken));
 
-    // Where there was as much as fits into one go, there is more, and the next comes at once.
+    // A full batch indicates that more work remains, so the next pass starts immediately.
     private async Task RepeatAsync(
         Func<CancellationToken, Task<bool>> hasMore, TimeSpan interval, CancellationToken stopping)
     {
@@ -55,6 +55,7 @@ internal sealed partial class RetryScheduler(
         }
     }
 
-    [LoggerMessage(6031, LogLevel.Warning, "Tries to come and the log wait for store or queue: {Reason}")]
+    [LoggerMessage(6031, LogLevel.Warning,
+        "Webhook retries or delivery log cleanup are delayed by an object store or queue error: {Reason}")]
     private partial void LogFault(string reason);
 }

@@ -10,30 +10,32 @@ using Millrace.Webhooks.Endpoints;
 namespace Millrace.Webhooks.Sending;
 
 /// <summary>
-/// Takes one ticket from hand to its end. The ticket leaves the queue only when what follows from it is stored: that it
-/// is delivered or given up, or the try to come. So a crash at any step has the message tried again, with the same id.
-/// Safe for any number of threads.
+/// Processes webhook tickets. A ticket leaves the queue only after the result (delivered, failed or retry scheduled) is
+/// stored, so a crash at any step causes the message to be sent again with the same ID. Thread-safe.
 /// </summary>
 internal sealed partial class DeliveryHandler(
     JobObjects jobs, WebhookObjects objects, EndpointDirectory book, Circuits circuits, TenantPlaces places, Post post,
     SenderMetrics metrics, Jitter jitter, IOptions<SenderOptions> options, TimeProvider time,
     ILogger<DeliveryHandler> logger)
 {
-    // Clocks of senders differ by less; a message that comes this much early is not sent back.
+    // Tolerated clock skew between senders. A message that arrives early by up to this time is not rescheduled.
     private static readonly TimeSpan EarlyMax = TimeSpan.FromSeconds(2);
 
     private readonly SenderOptions _options = options.Value;
     private readonly ConcurrentDictionary<(string, Guid), bool> _underWay = new();
 
-    /// <summary>Works on a ticket.</summary>
-    /// <param name="ticket">Of the lane webhook.</param>
-    /// <param name="cancellationToken">Breaks it off; what was sent may have been heard.</param>
-    /// <returns>Whether it is done with; otherwise it is to be given back.</returns>
-    /// <exception cref="IOException">The store cannot; nothing is lost, the ticket is to be given back.</exception>
+    /// <summary>Processes a ticket from the webhook lane.</summary>
+    /// <param name="cancellationToken">
+    /// Cancels processing. The receiver might already have received the message.
+    /// </param>
+    /// <returns>True if the ticket is complete; false if the caller must requeue it.</returns>
+    /// <exception cref="IOException">
+    /// The object store failed. Nothing is lost, and the caller must requeue the ticket.
+    /// </exception>
     public async Task<bool> HandleAsync(Ticket ticket, CancellationToken cancellationToken)
     {
         var key = (ticket.Tenant, ticket.Id);
-        // Two tickets of one message, of which one may be a replay: one after the other.
+        // A message can have two tickets, one of which may be a replay. Process them one at a time.
         if (!_underWay.TryAdd(key, true)) return false;
         try
         {
@@ -53,8 +55,8 @@ internal sealed partial class DeliveryHandler(
         var outcome = record is null ? null : await jobs.OutcomeAsync(tenant, id, cancellationToken);
         if (record?.Webhook is not { } webhook || outcome is null)
         {
-            // Not stored before its ticket, or swept since: there is nothing to tell, now or ever.
-            LogNothingToTell(id, record is null ? "its record" : outcome is null ? "its outcome" : "a webhook");
+            // The job was not stored before its ticket, or has been deleted. The message can never be built.
+            LogNothingToTell(id, record is null ? "record" : outcome is null ? "outcome" : "webhook");
             metrics.Ended("nothing");
             return null;
         }
@@ -78,7 +80,7 @@ internal sealed partial class DeliveryHandler(
 
     private async Task DoAsync(PendingDelivery pending, CancellationToken cancellationToken)
     {
-        // A second ticket of a message that has come to its end.
+        // Ignore a duplicate ticket for a delivery that has already finished.
         if (pending.Delivery.State != DeliveryState.Pending) return;
         if (pending.Choice.Webhook.Endpoint is not { } endpoint)
         {
@@ -94,13 +96,13 @@ internal sealed partial class DeliveryHandler(
         await SendAsync(pending, endpoint, cancellationToken);
     }
 
-    // An edge may have been told of an endpoint that this process is not told of yet.
+    // The edge might know an endpoint that this process has not received yet, so defer unless the rejection is final.
     private Task RefuseAsync(PendingDelivery pending, CancellationToken cancellationToken) =>
         pending.Choice.IsSettled || time.GetUtcNow() - pending.Delivery.BegunAt > _options.MessageAgeMax
             ? EndAsync(pending.Delivery, pending.Choice.Webhook.Refusal, cancellationToken)
             : PutOffAsync(pending, "endpoint", jitter.Around(_options.PutOff), cancellationToken);
 
-    /// <returns>Whether nothing is sent now; what follows is stored.</returns>
+    /// <returns>True if the message must not be sent now. It has then been rescheduled or marked as failed.</returns>
     private async Task<bool> WaitsAsync(
         PendingDelivery pending, WebhookEndpoint endpoint, CancellationToken cancellationToken)
     {
@@ -108,18 +110,19 @@ internal sealed partial class DeliveryHandler(
         var now = time.GetUtcNow();
         if (delivery.NextAt is { } next && next - now > EarlyMax)
         {
-            // Another ticket of it, or another clock: the same try once more costs nothing, and is never missed.
+            // The ticket is early because it is a duplicate or the clocks differ. Storing the scheduled attempt again
+            // is idempotent and ensures that the attempt is not lost.
             await objects.PutAsync(Due(pending, next, isReplay: false), cancellationToken);
             return true;
         }
         if (now - delivery.BegunAt > _options.MessageAgeMax)
         {
-            await EndAsync(delivery, "It was tried for as long as a message is.", cancellationToken);
+            await EndAsync(delivery, "The message exceeded the maximum age for delivery.", cancellationToken);
             return true;
         }
         var state = await objects.EndpointAsync(endpoint, cancellationToken);
         if (state.IsOn) return false;
-        await EndAsync(delivery, "The endpoint is off. " + state.OffReason, cancellationToken);
+        await EndAsync(delivery, "The endpoint is disabled. " + state.OffReason, cancellationToken);
         return true;
     }
 
@@ -133,7 +136,7 @@ internal sealed partial class DeliveryHandler(
         }
         if (!circuits.MayEnter(endpoint, out var wait))
         {
-            // They come again one after the other, the first of them as the probe.
+            // Jitter spreads out the deferred messages. The first one to return serves as the circuit's probe.
             var spread = wait + jitter.Around(_options.PutOff);
             await PutOffAsync(pending, "circuit", spread, cancellationToken);
             return;
@@ -173,7 +176,8 @@ internal sealed partial class DeliveryHandler(
         await RememberAsync(endpoint, verdict, cancellationToken);
     }
 
-    // First the try to come, then the log: a log that tells of a try that is not stored would lose it.
+    // Store the scheduled attempt before updating the log. In the reverse order, a crash in between could lose the
+    // retry.
     private async Task RetryAsync(PendingDelivery pending, TimeSpan wait, CancellationToken cancellationToken)
     {
         var due = Due(pending, time.GetUtcNow() + wait, isReplay: false);
@@ -216,7 +220,7 @@ internal sealed partial class DeliveryHandler(
         LogTurnedOff(endpoint.Tenant, endpoint.Name, next.OffReason);
     }
 
-    // To the millisecond, as its key tells it.
+    // Truncate to milliseconds to match the precision of the object key.
     private static WebhookDue Due(PendingDelivery pending, DateTimeOffset at, bool isReplay) => new(
         pending.Record.Tenant, pending.Record.Id,
         DateTimeOffset.FromUnixTimeMilliseconds(at.ToUnixTimeMilliseconds()), isReplay);
@@ -224,16 +228,17 @@ internal sealed partial class DeliveryHandler(
     private static string Told(WebhookVerdict verdict) => verdict.Result switch
     {
         WebhookResult.Delivered => "",
-        WebhookResult.Gone => "The endpoint answered 410 Gone.",
-        _ => "Its last try failed.",
+        WebhookResult.Gone => "The endpoint returned 410 Gone.",
+        _ => "All delivery attempts failed.",
     };
 
-    [LoggerMessage(6010, LogLevel.Error, "Job {Job} has a webhook's ticket, and {Missing} is missing; nothing is told")]
+    [LoggerMessage(6010, LogLevel.Error, "Discarding the webhook ticket for job {Job}: the job has no {Missing}")]
     private partial void LogNothingToTell(Guid job, string missing);
 
-    [LoggerMessage(6011, LogLevel.Warning, "The message of job {Job} to endpoint {Endpoint} is given up: {Reason}")]
+    [LoggerMessage(6011, LogLevel.Warning,
+        "Webhook delivery for job {Job} to endpoint {Endpoint} failed permanently: {Reason}")]
     private partial void LogGivenUp(Guid job, string endpoint, string reason);
 
-    [LoggerMessage(6012, LogLevel.Warning, "The endpoint {Tenant}/{Endpoint} is turned off: {Reason}")]
+    [LoggerMessage(6012, LogLevel.Warning, "Webhook endpoint {Tenant}/{Endpoint} was disabled: {Reason}")]
     private partial void LogTurnedOff(string tenant, string endpoint, string reason);
 }

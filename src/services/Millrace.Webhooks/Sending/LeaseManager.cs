@@ -7,22 +7,23 @@ using Millrace.Core.Tickets;
 namespace Millrace.Webhooks.Sending;
 
 /// <summary>
-/// Ends every lease, whatever becomes of its ticket: completed when that is done with, else given back.
+/// Processes leases and ensures that each one ends: the lease is completed if its ticket was processed, and released
+/// otherwise.
 /// </summary>
 internal sealed partial class LeaseManager(
     DeliveryHandler handler, TicketWriter tickets, SenderMetrics metrics, Jitter jitter,
     IOptions<SenderOptions> options, ILogger<LeaseManager> logger)
 {
-    /// <summary>Longest time for which nobody gets a ticket back.</summary>
+    /// <summary>Maximum redelivery delay of a released ticket.</summary>
     internal static readonly TimeSpan DelayMax = TimeSpan.FromSeconds(30);
 
-    // A broker parks what it hands out too often, by default 20 times: before that, the ticket goes back as a new one.
+    // The broker dead-letters a message after too many deliveries (20 by default). To avoid that, the ticket is
+    // enqueued as a new message after this many deliveries.
     private const int RenewAfter = 8;
 
-    /// <summary>Works on a lease; never throws.</summary>
-    /// <param name="lease">Of the lane webhook.</param>
-    /// <param name="stopping">Breaks the work off and gives the ticket back.</param>
-    [SuppressMessage("Design", "CA1031", Justification = "A bug on one ticket must not end the work on all others.")]
+    /// <summary>Processes a lease from the webhook lane. Never throws.</summary>
+    /// <param name="stopping">Cancels processing and releases the ticket.</param>
+    [SuppressMessage("Design", "CA1031", Justification = "A failure on one ticket must not stop the other tickets.")]
     public async Task KeepAsync(ILease lease, CancellationToken stopping)
     {
         try
@@ -32,12 +33,12 @@ internal sealed partial class LeaseManager(
         }
         catch (Exception exception)
         {
-            // The lease is lost then, and the queue hands the ticket out again.
+            // The lease is lost, so the queue will redeliver the ticket.
             LogLost(lease.Ticket.Id, exception);
         }
     }
 
-    [SuppressMessage("Design", "CA1031", Justification = "A bug on one ticket must not end the work on all others.")]
+    [SuppressMessage("Design", "CA1031", Justification = "A failure on one ticket must not stop the other tickets.")]
     private async Task<bool> IsDoneAsync(ILease lease, CancellationToken stopping)
     {
         try
@@ -82,15 +83,15 @@ internal sealed partial class LeaseManager(
         }
         catch (Exception exception) when (exception is IOException or TimeoutException or OperationCanceledException)
         {
-            // It may be stored all the same: two tickets of a message are one.
+            // The ticket might have been stored anyway. Duplicate tickets for a message are harmless.
             return false;
         }
     }
 
     [LoggerMessage(6020, LogLevel.Warning,
-        "The webhook of job {Job} is given back after delivery {Deliveries}; it comes again")]
+        "Processing the webhook for job {Job} failed on queue delivery {Deliveries}; it will be retried")]
     private partial void LogFault(Guid job, int deliveries, Exception exception);
 
-    [LoggerMessage(6021, LogLevel.Warning, "The lease on the webhook of job {Job} was lost; it comes again")]
+    [LoggerMessage(6021, LogLevel.Warning, "The lease on the webhook for job {Job} was lost; it will be retried")]
     private partial void LogLost(Guid job, Exception exception);
 }

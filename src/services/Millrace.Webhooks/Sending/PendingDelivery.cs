@@ -4,22 +4,22 @@ using Millrace.Webhooks.Endpoints;
 
 namespace Millrace.Webhooks.Sending;
 
-/// <summary>What a ticket asks for, as store and settings have it.</summary>
-/// <param name="Record">Of the job.</param>
-/// <param name="Outcome">Of the job.</param>
-/// <param name="Choice">Where its end is told.</param>
-/// <param name="Delivery">What is known of earlier tries, or a new one.</param>
-/// <param name="IsReplay">Whether the tenant asked for it.</param>
+/// <summary>
+/// The data needed to process a webhook ticket, loaded from the object store and the endpoint directory.
+/// </summary>
+/// <param name="Choice">The resolved endpoint and its secrets.</param>
+/// <param name="Delivery">The stored delivery, or a new one if there were no earlier attempts.</param>
+/// <param name="IsReplay">Whether the tenant requested a replay.</param>
 internal sealed record PendingDelivery(
     JobRecord Record, JobOutcome Outcome, EndpointChoice Choice, WebhookDelivery Delivery, bool IsReplay)
 {
-    /// <summary>What is told.</summary>
+    /// <summary>The event to report.</summary>
     public WebhookEvent Event { get; } = WebhookEvents.Of(Outcome);
 
     public Message ToMessage() => new(
         Delivery.MessageId, WebhookBody.Write(Record, Outcome), Choice.Webhook.Url!, Choice.Secrets);
 
-    /// <summary>A delivery that nothing is known of.</summary>
+    /// <summary>Creates a pending delivery with no attempts.</summary>
     public static WebhookDelivery New(JobRecord record, JobOutcome outcome, WebhookChoice choice)
     {
         var told = WebhookEvents.Of(outcome);

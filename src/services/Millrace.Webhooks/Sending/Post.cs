@@ -6,16 +6,17 @@ using Millrace.Outbound;
 
 namespace Millrace.Webhooks.Sending;
 
-/// <summary>Makes one try: signs, sends, judges the answer. The answer's body is not read.</summary>
+/// <summary>
+/// Performs a single delivery attempt: signs the message, sends it and classifies the response. The response body is
+/// not read.
+/// </summary>
 internal sealed class Post(
     GuardedClient client, SenderMetrics metrics, IOptions<SenderOptions> options, TimeProvider time)
 {
     private static readonly ProductInfoHeaderValue Agent = new(
         "Millrace", typeof(Post).Assembly.GetName().Version?.ToString(3) ?? "0");
 
-    /// <summary>Sends a message.</summary>
-    /// <param name="message">What, and where.</param>
-    /// <param name="cancellationToken">Breaks it off; it may have been heard.</param>
+    /// <summary>Sends a message. If the call is canceled, the receiver might still have received the message.</summary>
     public async Task<(WebhookVerdict Verdict, WebhookTry Try)> SendAsync(
         Message message, CancellationToken cancellationToken)
     {
@@ -56,15 +57,15 @@ internal sealed class Post(
     {
         WebhookResult.Delivered => "",
         _ when answer.Fault is { } fault => fault.Reason,
-        _ when status is >= 300 and < 400 => "It redirects; redirects are not followed.",
-        WebhookResult.Gone => "It wants no more messages.",
-        _ => "It did not answer with 2xx.",
+        _ when status is >= 300 and < 400 => "The endpoint returned a redirect. Redirects are not followed.",
+        WebhookResult.Gone => "The endpoint no longer accepts messages.",
+        _ => "The endpoint did not return a 2xx status.",
     };
 }
 
-/// <summary>A message and where it goes.</summary>
-/// <param name="Id">The <c>webhook-id</c>.</param>
-/// <param name="Body">As it is signed and sent.</param>
-/// <param name="Url">The endpoint's, or one below it.</param>
-/// <param name="Secrets">The endpoint's; each signs.</param>
+/// <summary>A webhook message and its destination.</summary>
+/// <param name="Id">The value of the <c>webhook-id</c> header.</param>
+/// <param name="Body">The exact bytes to sign and send.</param>
+/// <param name="Url">The endpoint's URL, or a URL under it.</param>
+/// <param name="Secrets">The endpoint's secrets. The message is signed with each one.</param>
 internal sealed record Message(string Id, byte[] Body, Uri Url, IReadOnlyList<WebhookSecret> Secrets);

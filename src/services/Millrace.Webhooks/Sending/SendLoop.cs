@@ -9,8 +9,8 @@ using Millrace.Core.Tickets;
 namespace Millrace.Webhooks.Sending;
 
 /// <summary>
-/// The sender's role: leases webhooks for as long as the host runs, each handled on its own. A stream of leases that
-/// breaks is opened again. A stop takes no more, lets what is under way end for a while, and gives back the rest.
+/// A hosted service that leases webhook tickets and processes them concurrently. If the lease stream fails, it is
+/// reopened. On shutdown, the service stops leasing, waits briefly for messages in flight, and releases the rest.
 /// </summary>
 internal sealed partial class SendLoop : IHostedService, IDisposable
 {
@@ -45,20 +45,20 @@ internal sealed partial class SendLoop : IHostedService, IDisposable
         metrics.Observe(() => InFlight);
     }
 
-    /// <summary>Messages in progress.</summary>
+    /// <summary>The number of messages in progress.</summary>
     internal int InFlight => _held.Count;
 
-    /// <summary>Begins to lease.</summary>
+    /// <summary>Starts leasing tickets.</summary>
     public Task StartAsync(CancellationToken cancellationToken)
     {
         _running = RunAsync(_stop.Token);
         return Task.CompletedTask;
     }
 
-    /// <summary>Takes no more, and waits for what is under way.</summary>
+    /// <summary>Stops leasing tickets and waits for the messages in flight.</summary>
     public async Task StopAsync(CancellationToken cancellationToken)
     {
-        _health.Broken("It is stopping.");
+        _health.Broken("The webhook sender is shutting down.");
         await _stop.CancelAsync();
         await _running;
         var rest = Task.WhenAll(_held.Keys.Select(held => held.Task));
@@ -67,7 +67,10 @@ internal sealed partial class SendLoop : IHostedService, IDisposable
         await EndsAsync(rest, CleanupTimeout, CancellationToken.None);
     }
 
-    /// <summary>Ends the stream where the host did not: it never came up, and the queue goes next.</summary>
+    /// <summary>
+    /// Cancels the lease stream if the host did not stop the service. This happens when startup fails, and the queue is
+    /// disposed next.
+    /// </summary>
     public void Dispose()
     {
         if (!_stop.IsCancellationRequested) _stop.Cancel();
@@ -88,8 +91,8 @@ internal sealed partial class SendLoop : IHostedService, IDisposable
         }
     }
 
-    /// <returns>Whether anything was leased before the stream ended.</returns>
-    [SuppressMessage("Design", "CA1031", Justification = "The role's outermost loop: whatever broke, it starts anew.")]
+    /// <returns>True if at least one ticket was leased before the stream ended.</returns>
+    [SuppressMessage("Design", "CA1031", Justification = "The outermost loop must restart after any failure.")]
     private async Task<bool> StreamAsync(CancellationToken stopping)
     {
         var leased = false;
@@ -101,11 +104,11 @@ internal sealed partial class SendLoop : IHostedService, IDisposable
                 leased = true;
                 Begin(lease);
             }
-            if (!stopping.IsCancellationRequested) Break("The stream of leases ended by itself.", null);
+            if (!stopping.IsCancellationRequested) Break("The webhook lease stream ended unexpectedly.", null);
         }
         catch (Exception exception)
         {
-            if (!stopping.IsCancellationRequested) Break("The stream of leases broke.", exception);
+            if (!stopping.IsCancellationRequested) Break("The webhook lease stream failed.", exception);
         }
         return leased;
     }
@@ -137,16 +140,16 @@ internal sealed partial class SendLoop : IHostedService, IDisposable
         }
         catch (Exception late) when (late is TimeoutException or OperationCanceledException)
         {
-            // The caller goes on all the same.
+            // The caller continues after a timeout or cancellation.
         }
     }
 
-    /// <summary>One lease's work, awaited by the stop.</summary>
+    /// <summary>Holds the task that processes a lease, so that shutdown can await it.</summary>
     private sealed class Held
     {
         public Task Task { get; set; } = Task.CompletedTask;
     }
 
-    [LoggerMessage(6022, LogLevel.Error, "{Reason} It is opened again")]
+    [LoggerMessage(6022, LogLevel.Error, "{Reason} Reopening the stream")]
     private partial void LogBroken(string reason, Exception? exception);
 }

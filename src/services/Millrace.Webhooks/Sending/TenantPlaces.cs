@@ -3,17 +3,16 @@ using Microsoft.Extensions.Options;
 namespace Millrace.Webhooks.Sending;
 
 /// <summary>
-/// So many messages of a tenant on their way, so many waiting behind, first come, first served. Safe for any number of
-/// threads.
+/// Limits the number of concurrent webhook requests per tenant, with a bounded FIFO wait queue. Thread-safe.
 /// </summary>
 internal sealed class TenantPlaces(IOptions<SenderOptions> options)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Line> _lines = [];
 
-    /// <summary>A place; null when the tenant has as many under way and waiting as it may.</summary>
-    /// <param name="tenant">Whose.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <summary>
+    /// Acquires a slot, waiting if necessary. Returns null if the tenant's slots and wait queue are both full.
+    /// </summary>
     public async Task<IDisposable?> EnterAsync(string tenant, CancellationToken cancellationToken)
     {
         TaskCompletionSource turn;
@@ -43,7 +42,7 @@ internal sealed class TenantPlaces(IOptions<SenderOptions> options)
         }
     }
 
-    // A place goes to the next who waits; a line without anybody is forgotten.
+    // Transfers the slot to the next waiter. A tenant with no slots in use is removed.
     private void Leave(string tenant)
     {
         lock (_lock)
