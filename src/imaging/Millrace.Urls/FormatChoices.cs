@@ -3,32 +3,33 @@ using Millrace.Imaging.Transforms;
 
 namespace Millrace.Urls;
 
-/// <summary>How colours are coded in a WebP.</summary>
+/// <summary>The WebP compression mode.</summary>
 public enum WebpCompression
 {
-    /// <summary>By quality.</summary>
+    /// <summary>Lossy compression, controlled by the quality setting.</summary>
     Lossy,
 
-    /// <summary>Lossless but for small changes before.</summary>
+    /// <summary>Lossless compression after a preprocessing step that slightly adjusts pixel values.</summary>
     NearLossless,
 
-    /// <summary>Every pixel stays.</summary>
+    /// <summary>Lossless compression.</summary>
     Lossless,
 }
 
 /// <summary>
-/// What a URL asks of single encoders, held until it is known which one is used: all of them know some of it.
+/// Format-specific encoder options from a URL. They are stored separately until the output format is known, because
+/// several encoders share the corresponding <see cref="Transform"/> properties.
 /// </summary>
-/// <param name="ProgressiveJpeg">Whether a JPEG is progressive.</param>
-/// <param name="InterlacedPng">Whether a PNG is interlaced.</param>
-/// <param name="JpegSubsampling">Whether a JPEG has fewer colours than brightnesses.</param>
-/// <param name="AvifSubsampling">The same of an AVIF.</param>
-/// <param name="Webp">How a WebP is coded.</param>
+/// <param name="ProgressiveJpeg">Whether JPEG output is progressive.</param>
+/// <param name="InterlacedPng">Whether PNG output is interlaced.</param>
+/// <param name="JpegSubsampling">The chroma subsampling mode for JPEG output.</param>
+/// <param name="AvifSubsampling">The chroma subsampling mode for AVIF output.</param>
+/// <param name="Webp">The compression mode for WebP output.</param>
 public readonly record struct FormatChoices(
     bool ProgressiveJpeg, bool InterlacedPng, Subsampling JpegSubsampling, Subsampling AvifSubsampling,
     WebpCompression Webp)
 {
-    /// <summary>The transform with what was asked of this format.</summary>
+    /// <summary>Returns the transform with the options for the given output format applied.</summary>
     internal Transform Apply(Transform transform, ImageFormat format) => format switch
     {
         _ when this == default => transform,

@@ -5,94 +5,95 @@ using Millrace.Urls.Signing;
 namespace Millrace.Urls;
 
 /// <summary>
-/// What a picture's URL asks for. Its signature is not checked yet (<see cref="UrlSignature"/>), nor whether its time
-/// is over, nor whether its source may be fetched.
+/// A parsed image URL. Parsing does not verify the signature (see <see cref="UrlSignature"/>), the expiration time, or
+/// whether the source is allowed.
 /// </summary>
 public sealed record PictureUrl
 {
-    // One for all: each URL is read in a thousand bytes.
+    // Shared empty collections keep the allocations for parsing a URL at about 1,000 bytes.
     internal static readonly IReadOnlyDictionary<ImageFormat, int> NoQualities = new Dictionary<ImageFormat, int>();
     internal static readonly IReadOnlyList<string> NoTags = [];
     internal static readonly IReadOnlyList<ImageFormat> NoFormats = [];
 
     /// <summary>
-    /// Where the image is: <c>https://…</c>, <c>local:///…</c>, <c>s3://bucket/key</c> or another scheme, decoded, with
-    /// replacements and base URL applied. No control characters; nothing else is checked.
+    /// The decoded source URL, such as <c>https://…</c>, <c>local:///…</c> or <c>s3://bucket/key</c>, with replacements
+    /// and the base URL applied. The value has a scheme and no control characters, but is not otherwise validated.
     /// </summary>
     public required string Source { get; init; }
 
     /// <summary>
-    /// What is done with it, in normal form. Its format is <see cref="OutputFormat.Auto"/> where the Accept header may
-    /// choose; <see cref="For"/> makes it whole.
+    /// The canonical transform. Its format is <see cref="OutputFormat.Auto"/> if the format is negotiated through the
+    /// Accept header. Call <see cref="For"/> to get the final transform.
     /// </summary>
     public required Transform Transform { get; init; }
 
-    /// <summary>The format that the URL or its presets name; null: that of the source.</summary>
+    /// <summary>The output format set by the URL or its presets, or null to use the source format.</summary>
     public ImageFormat? Format { get; init; }
 
     /// <summary>
-    /// Formats that the Accept header may choose instead, the best first; empty: it has no say, and answers do not
-    /// vary.
+    /// The formats that the Accept header can select, in order of preference. If empty, the response does not depend on
+    /// the Accept header.
     /// </summary>
     public IReadOnlyList<ImageFormat> Negotiable { get; init; } = [];
 
-    /// <summary>Quality by format, where the URL or its presets name any; else empty.</summary>
+    /// <summary>The per-format qualities set by the URL or its presets.</summary>
     public IReadOnlyDictionary<ImageFormat, int> Qualities { get; init; } = NoQualities;
 
-    /// <summary>Name that the picture is saved under, without extension; null: that of the source.</summary>
+    /// <summary>The download file name without its extension, or null to use the source file name.</summary>
     public string? FileName { get; init; }
 
-    /// <summary>Whether a browser is to save it instead of showing it.</summary>
+    /// <summary>Whether browsers should download the image instead of displaying it.</summary>
     public bool IsAttachment { get; init; }
 
-    /// <summary>From when on the URL counts as not found; null: never.</summary>
+    /// <summary>The time after which the URL returns 404, or null if the URL does not expire.</summary>
     public DateTimeOffset? ExpiresAt { get; init; }
 
-    /// <summary>Whether the source is answered as it is, whatever it is.</summary>
+    /// <summary>Whether the source file is returned unprocessed, even if it is not an image.</summary>
     public bool IsRaw { get; init; }
 
-    /// <summary>Whether the result cache is neither read nor written.</summary>
+    /// <summary>Whether the request neither reads from nor writes to the result cache.</summary>
     public bool BypassesCache { get; init; }
 
-    /// <summary>Names under which the result can be purged.</summary>
+    /// <summary>The tags that can be used to purge the result from the cache.</summary>
     public IReadOnlyList<string> CacheTags { get; init; } = [];
 
-    /// <summary>
-    /// Sources of these formats are answered as they are, where the result would have the same format.
-    /// </summary>
+    /// <summary>The source formats that are returned unprocessed if the output format is the same.</summary>
     public IReadOnlyList<ImageFormat> SkipFormats { get; init; } = [];
 
-    /// <summary>Source of the picture that is shown where this one cannot be; null: none is named.</summary>
+    /// <summary>The source URL of the fallback image, or null if the URL does not specify one.</summary>
     public string? FallbackSource { get; init; }
 
-    /// <summary>Source of the picture that is the watermark; null: the server's own.</summary>
+    /// <summary>The source URL of the watermark image, or null to use the server's watermark.</summary>
     public string? WatermarkSource { get; init; }
 
-    /// <summary>The hash that the source must have; null: any.</summary>
+    /// <summary>The expected checksum of the source file, or null to skip the check.</summary>
     public SourceHash? Hash { get; init; }
 
-    /// <summary>What the source may be.</summary>
+    /// <summary>The limits that the URL sets for the source image.</summary>
     public SourceLimits Limits { get; init; }
 
-    /// <summary>What is asked of single encoders; <see cref="For"/> applies it.</summary>
+    /// <summary>The format-specific encoder options, which <see cref="For"/> applies.</summary>
     public FormatChoices Choices { get; init; }
 
-    /// <summary>Whether the smallest of several formats is taken: <see cref="Settle"/> says of which.</summary>
+    /// <summary>
+    /// Whether to return the smallest result among several formats. <see cref="Settle"/> selects the formats.
+    /// </summary>
     public bool IsBest { get; init; }
 
     /// <summary>
-    /// What decides beside the transform whether there is a picture, or which; empty: nothing. Equal for equal.
+    /// The part of the cache key for options that affect the response but are not in the transform. Empty if there are
+    /// no such options.
     /// </summary>
     public string Terms => Choices == default && Hash is null && Limits == default && !IsBest
         ? ""
         : $"&{Choices}&{Hash}&{Limits}&{IsBest}";
 
     /// <summary>
-    /// The transform for a source: with the format of <see cref="ChooseFormat"/>, or with those of which the smallest
-    /// is taken.
+    /// Returns the final transform for a source image. The transform has either the format from
+    /// <see cref="ChooseFormat"/> or, for <c>format:best</c>, the list of candidate formats.
     /// </summary>
-    /// <param name="accept">The Accept header; null or malformed parts are ignored.</param>
-    /// <param name="source">What the source claims to be.</param>
+    /// <param name="accept">The Accept header, or null. Malformed entries are ignored.</param>
+    /// <param name="source">The probed header of the source image.</param>
     public Transform Settle(string? accept, ImageHeader source)
     {
         var isAnimated = source.Frames > 1 && source.Format.HoldsAnimation() && Transform.FramesMax is null or > 1;
@@ -106,11 +107,11 @@ public sealed record PictureUrl
     }
 
     /// <summary>
-    /// The format of the result: the first negotiable one that the client names, else the URL's, else the source's.
+    /// Selects the output format: the first negotiable format that the client accepts, otherwise the format in the URL,
+    /// otherwise the source format.
     /// </summary>
-    /// <param name="accept">The Accept header; null or malformed parts are ignored.</param>
-    /// <param name="source">Format of the source.</param>
-    /// <param name="isAnimated">Whether the source has more than one frame, which not all formats hold.</param>
+    /// <param name="accept">The Accept header, or null. Malformed entries are ignored.</param>
+    /// <param name="isAnimated">If true, formats that do not support animation are not negotiated.</param>
     public ImageFormat ChooseFormat(string? accept, ImageFormat source, bool isAnimated)
     {
         foreach (var format in Negotiable)
@@ -120,7 +121,9 @@ public sealed record PictureUrl
         return Format ?? source.AsWritten();
     }
 
-    /// <summary>The transform once the result's format is known: that format, and the quality asked for it.</summary>
+    /// <summary>
+    /// Returns the transform for an output format, with the quality and encoder options for that format.
+    /// </summary>
     public Transform For(ImageFormat format)
     {
         var quality = Transform.Quality ?? (Qualities.TryGetValue(format, out var named) ? named : null);

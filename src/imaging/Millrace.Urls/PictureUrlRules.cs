@@ -2,50 +2,59 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Urls;
 
-/// <summary>What a server, or a tenant, has settled about the URLs of its pictures.</summary>
+/// <summary>The server or tenant settings that control how image URLs are parsed.</summary>
 public sealed record PictureUrlRules
 {
-    /// <summary>Nothing but the defaults.</summary>
     public static PictureUrlRules Default { get; } = new();
 
-    /// <summary>What stands before the signature, for example <c>/images</c>; empty: nothing.</summary>
+    /// <summary>The path prefix before the signature, for example <c>/images</c>. Default: empty.</summary>
     public string PathPrefix { get; init; } = "";
 
-    /// <summary>Options that hold for every URL, before all others, as they stand in a URL. Default empty.</summary>
+    /// <summary>Options in URL syntax that apply to every URL before any other options. Default: empty.</summary>
     public string Defaults { get; init; } = "";
 
     /// <summary>
-    /// Options by name, as they stand in a URL (<c>rs:fill:300:200/q:70</c>), or as a query string of the API
-    /// (<c>width=300&amp;quality=70</c>). The one named <c>default</c> holds for every URL, before its own options.
+    /// Presets by name, in URL syntax (<c>rs:fill:300:200/q:70</c>) or as an API query string
+    /// (<c>width=300&amp;quality=70</c>). The preset named <c>default</c> applies to every URL, before the URL's own
+    /// options.
     /// </summary>
     public IReadOnlyDictionary<string, string> Presets { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>Whether URLs hold names of presets in place of options. Default false.</summary>
+    /// <summary>Whether URLs contain only preset names instead of options. Default: false.</summary>
     public bool OnlyPresets { get; init; }
 
-    /// <summary>Options that URLs may name, by any of their names; presets may name all. Empty: all.</summary>
+    /// <summary>
+    /// The long or short names of the options allowed in URLs. An empty set allows all options. Presets can use any
+    /// option.
+    /// </summary>
     public IReadOnlySet<string> AllowedOptions { get; init; } = new HashSet<string>();
 
     /// <summary>
-    /// Formats that an Accept header may choose where a URL names none, the best first. Default none.
+    /// The formats that the Accept header can select if the URL has no format, in order of preference. Default: none.
     /// </summary>
     public IReadOnlyList<ImageFormat> AutoFormats { get; init; } = [];
 
-    /// <summary>Formats that an Accept header may choose in place of the one that a URL names. Default none.</summary>
+    /// <summary>
+    /// The formats that the Accept header can select even if the URL specifies a format. Default: none.
+    /// </summary>
     public IReadOnlyList<ImageFormat> EnforcedFormats { get; init; } = [];
 
-    /// <summary>Whether URLs may name limits of their source, which presets always may. Default false.</summary>
+    /// <summary>
+    /// Whether URLs can set limits for the source image. Presets can always set limits. Default: false.
+    /// </summary>
     public bool AllowsLimits { get; init; }
 
-    /// <summary>What the opacity of each watermark is multiplied by, 0 to 1. Default 1.</summary>
+    /// <summary>The multiplier for the opacity of every watermark, from 0 to 1. Default: 1.</summary>
     public double WatermarkOpacity { get; init; } = 1;
 
-    /// <summary>Opens sources that URLs hold encrypted; null, the default: they may not.</summary>
+    /// <summary>
+    /// The key for decrypting encrypted source URLs. If null (the default), encrypted source URLs are rejected.
+    /// </summary>
     public SourceKey? SourceKey { get; init; }
 
-    /// <summary>Put before a source that does not begin with it. Default empty.</summary>
+    /// <summary>The prefix added to any source URL that does not already start with it. Default: empty.</summary>
     public string BaseUrl { get; init; } = "";
 
-    /// <summary>Applied to each source in turn, before the base URL.</summary>
+    /// <summary>The replacements applied to each source URL, in order, before the base URL is added.</summary>
     public IReadOnlyList<SourceReplacement> Replacements { get; init; } = [];
 }

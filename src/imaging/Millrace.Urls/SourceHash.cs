@@ -3,9 +3,9 @@ using System.Security.Cryptography;
 
 namespace Millrace.Urls;
 
-/// <summary>The hash that the bytes of a source must have.</summary>
-/// <param name="Name">md5, sha1, sha256 or sha512.</param>
-/// <param name="Digits">In hex, lower case.</param>
+/// <summary>The expected checksum of a source file.</summary>
+/// <param name="Name">The algorithm: md5, sha1, sha256 or sha512.</param>
+/// <param name="Digits">The checksum in lowercase hexadecimal.</param>
 public readonly record struct SourceHash(string Name, string Digits)
 {
     private static readonly SearchValues<char> HexDigits = SearchValues.Create("0123456789abcdefABCDEF");
@@ -13,7 +13,7 @@ public readonly record struct SourceHash(string Name, string Digits)
     private static readonly (string Name, int Digits)[] Kinds =
         [("md5", 32), ("sha1", 40), ("sha256", 64), ("sha512", 128)];
 
-    /// <summary>Reads both; null: there is no such hash, or it has another number of digits.</summary>
+    /// <summary>Parses a checksum. Returns null if the algorithm is unknown or the digits are invalid for it.</summary>
     public static SourceHash? Parse(ReadOnlySpan<char> name, ReadOnlySpan<char> digits)
     {
         foreach (var kind in Kinds)
@@ -24,7 +24,7 @@ public readonly record struct SourceHash(string Name, string Digits)
         return null;
     }
 
-    /// <summary>Whether bytes have it.</summary>
+    /// <summary>Returns whether the bytes have this checksum.</summary>
     public bool IsOf(ReadOnlySpan<byte> bytes)
     {
         var name = new HashAlgorithmName(Name.ToUpperInvariant());

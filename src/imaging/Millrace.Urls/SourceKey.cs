@@ -3,9 +3,9 @@ using System.Security.Cryptography;
 namespace Millrace.Urls;
 
 /// <summary>
-/// The key of sources that URLs hold encrypted: AES in CBC mode with PKCS #7 padding, behind an initialisation vector
-/// of 16 bytes. Its text does not tell it. It hides sources and does not protect them: signatures do, and are to be
-/// checked first.
+/// The key for encrypted source URLs, which consist of a 16-byte initialization vector followed by AES-CBC ciphertext
+/// with PKCS #7 padding. Encryption hides the source URL but does not authenticate it, so the signature must be
+/// verified first. <see cref="ToString"/> does not reveal the key.
 /// </summary>
 public sealed class SourceKey
 {
@@ -15,13 +15,16 @@ public sealed class SourceKey
 
     private SourceKey(byte[] key) => _key = key;
 
-    /// <summary>Reads a key of 16, 24 or 32 bytes in hexadecimal digits; null: it is none.</summary>
+    /// <summary>Parses a hexadecimal key of 16, 24 or 32 bytes. Returns null if the text is not a valid key.</summary>
     public static SourceKey? Parse(string text) =>
         text.Length is 32 or 48 or 64 && text.All(char.IsAsciiHexDigit) ? new(Convert.FromHexString(text)) : null;
 
-    /// <summary>Encrypts a source as URLs hold it, in URL-safe base64 behind <c>enc/</c>.</summary>
-    /// <param name="source">The source.</param>
-    /// <param name="vector">16 bytes; the same for the same source keeps its URL the same.</param>
+    /// <summary>
+    /// Encrypts a source URL and returns the URL-safe Base64 text that follows <c>enc/</c> in an image URL.
+    /// </summary>
+    /// <param name="vector">
+    /// The 16-byte initialization vector. Use the same vector for the same source URL to keep the image URL stable.
+    /// </param>
     public string Encrypt(string source, ReadOnlySpan<byte> vector)
     {
         using var aes = Aes.Create();
@@ -32,7 +35,7 @@ public sealed class SourceKey
 
     public override string ToString() => "a key";
 
-    /// <summary>The decrypted text; null: another key encrypted it, or none.</summary>
+    /// <summary>Decrypts a source URL. Returns null if the data was not encrypted with this key.</summary>
     internal string? Decrypt(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length < 2 * VectorBytes || bytes.Length % VectorBytes != 0) return null;
@@ -44,7 +47,7 @@ public sealed class SourceKey
         }
         catch (CryptographicException)
         {
-            // Padding is all that tells a wrong key.
+            // Invalid padding is the only indication of a wrong key.
             return null;
         }
     }

@@ -2,17 +2,21 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Urls;
 
-/// <summary>What a URL allows its source to be; 0: what the server allows.</summary>
-/// <param name="BytesMax">Bytes of the file.</param>
-/// <param name="PixelsMax">Pixels, of all frames together unless <paramref name="FramePixelsMax"/> is there.</param>
-/// <param name="FramePixelsMax">Pixels of a frame of an animation.</param>
+/// <summary>The limits that a URL sets for its source image. A value of 0 selects the server's limit.</summary>
+/// <param name="BytesMax">The maximum file size in bytes.</param>
+/// <param name="PixelsMax">
+/// The maximum number of pixels, summed over all frames unless <paramref name="FramePixelsMax"/> is set.
+/// </param>
+/// <param name="FramePixelsMax">The maximum number of pixels in each animation frame.</param>
 public readonly record struct SourceLimits(int BytesMax, long PixelsMax, long FramePixelsMax)
 {
-    /// <summary>The smaller of both, for a source before it is known.</summary>
+    /// <summary>
+    /// Returns the server limits, lowered to the URL's file size limit. Used before the source image is probed.
+    /// </summary>
     public ImageLimits Within(ImageLimits limits) =>
         BytesMax == 0 ? limits : limits with { BytesMax = Math.Min(BytesMax, limits.BytesMax) };
 
-    /// <summary>The smaller of both, for a source that claims to be this.</summary>
+    /// <summary>Returns the lower of the URL's limits and the server limits for a probed source image.</summary>
     public ImageLimits Within(ImageLimits limits, ImageHeader source)
     {
         var isByFrame = source.Frames > 1 && FramePixelsMax > 0;

@@ -2,25 +2,27 @@ using System.Text.RegularExpressions;
 
 namespace Millrace.Urls;
 
-/// <summary>The beginning of sources, in which <c>*</c> stands for anything but a slash.</summary>
+/// <summary>
+/// A prefix pattern for source URLs, in which <c>*</c> matches any sequence of characters except a slash.
+/// </summary>
 public sealed class SourcePattern
 {
     private readonly Regex _regex;
 
-    /// <summary>Makes it from its text, for example <c>https://*.example.com/</c>.</summary>
+    /// <summary>Creates a pattern from text such as <c>https://*.example.com/</c>.</summary>
     public SourcePattern(string text)
     {
         Text = text;
-        // Linear in the source's length, whatever the pattern.
+        // NonBacktracking keeps the matching time linear in the URL length for any pattern.
         _regex = new Regex(
             "^" + string.Join("([^/]*)", text.Split('*').Select(Regex.Escape)),
             RegexOptions.NonBacktracking | RegexOptions.CultureInvariant);
     }
 
-    /// <summary>As it was written.</summary>
+    /// <summary>The original pattern text.</summary>
     public string Text { get; }
 
-    /// <summary>Whether a source begins like this.</summary>
+    /// <summary>Returns whether a source URL starts with this pattern.</summary>
     public bool Covers(string source) => _regex.IsMatch(source);
 
     public override string ToString() => Text;
@@ -28,12 +30,12 @@ public sealed class SourcePattern
     internal string Replace(string source, string replacement) => _regex.Replace(source, replacement, count: 1);
 }
 
-/// <summary>What is put in the place of a source's beginning.</summary>
-/// <param name="Pattern">The beginning.</param>
-/// <param name="Replacement">Its substitute, in which <c>${1}</c> is what the first <c>*</c> stood for.</param>
+/// <summary>A rule that replaces the prefix of a source URL.</summary>
+/// <param name="Pattern">The prefix to replace.</param>
+/// <param name="Replacement">The new prefix, in which <c>${1}</c> is the text matched by the first <c>*</c>.</param>
 public sealed record SourceReplacement(SourcePattern Pattern, string Replacement)
 {
-    // To the regex a dollar sign means more than ${1}.
+    // Escape every dollar sign except in ${N}, because Regex.Replace supports other substitutions too.
     private readonly string _substitute = Regex.Replace(Replacement, @"\$(?!\{[0-9]+\})", "$$$$");
 
     internal string Apply(string source) => Pattern.Replace(source, _substitute);

@@ -5,10 +5,10 @@ using System.Text.Unicode;
 
 namespace Millrace.Urls;
 
-/// <summary>Decodes the part of a path that names the source, strictly: null stands for what is malformed.</summary>
+/// <summary>Strict decoders for the source URL in an image URL. The methods return null for malformed input.</summary>
 internal static class SourceText
 {
-    /// <summary>What a URL's scheme is made of.</summary>
+    /// <summary>The characters allowed in a URL scheme.</summary>
     public static readonly SearchValues<char> SchemeLetters = SearchValues.Create(
         "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789+-.");
 
@@ -18,7 +18,7 @@ internal static class SourceText
 
     private const int StackMax = 512;
 
-    /// <summary>Percent escapes decoded once; a plus sign is one.</summary>
+    /// <summary>Decodes percent escapes once. A plus sign is not converted to a space.</summary>
     public static string? Unescape(ReadOnlySpan<char> text)
     {
         if (!text.Contains('%')) return text.ToString();
@@ -39,21 +39,21 @@ internal static class SourceText
         return FromUtf8(bytes[..written]);
     }
 
-    /// <summary>URL-safe base64 decoded, with or without padding; slashes in it are skipped.</summary>
+    /// <summary>Decodes URL-safe Base64, with or without padding, to a string. Slashes are ignored.</summary>
     public static string? FromBase64(ReadOnlySpan<char> text)
     {
         var bytes = text.Length <= StackMax ? stackalloc byte[StackMax] : new byte[text.Length];
         return Decode(text, bytes) is { } length ? FromUtf8(bytes[..length]) : null;
     }
 
-    /// <summary>As <see cref="FromBase64"/>, for what is no text.</summary>
+    /// <summary>Like <see cref="FromBase64"/>, but returns the raw bytes.</summary>
     public static byte[]? BytesFromBase64(ReadOnlySpan<char> text)
     {
         var bytes = new byte[text.Length];
         return Decode(text, bytes) is { } length ? bytes[..length] : null;
     }
 
-    // How many bytes there are.
+    // Returns the number of decoded bytes, or null if the input is invalid.
     private static int? Decode(ReadOnlySpan<char> text, Span<byte> bytes)
     {
         var letters = text.Length <= StackMax ? stackalloc char[StackMax] : new char[text.Length];
@@ -64,7 +64,7 @@ internal static class SourceText
         }
         letters = letters[..length];
         if (length == 0 || length % 4 == 1 || letters.ContainsAnyExcept(Base64Letters)) return null;
-        // The last letter may hold bits that belong to no byte; builders leave some there, and the decoder none.
+        // Clear the unused bits of the last character. Some URL builders leave them set, which the decoder rejects.
         var unused = (length % 4) switch { 2 => 15, 3 => 3, _ => 0 };
         letters[^1] = Base64Alphabet[Base64Alphabet.IndexOf(letters[^1], StringComparison.Ordinal) & ~unused];
         return Base64Url.DecodeFromChars(letters, bytes);

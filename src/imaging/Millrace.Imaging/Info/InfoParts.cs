@@ -1,60 +1,89 @@
 namespace Millrace.Imaging.Info;
 
-/// <summary>What can be told of a picture by name alone.</summary>
+/// <summary>The items of image metadata that an info request can enable with a boolean option.</summary>
 [Flags]
 public enum InfoParts
 {
-    /// <summary>Nothing.</summary>
     None = 0,
 
-    /// <summary>Bytes of the file.</summary>
+    /// <summary>The file size in bytes.</summary>
     Size = 1 << 0,
 
-    /// <summary>Format and media type.</summary>
+    /// <summary>The image format and media type.</summary>
     Format = 1 << 1,
 
-    /// <summary>Width, height and orientation.</summary>
+    /// <summary>The width, height and orientation.</summary>
     Dimensions = 1 << 2,
 
     Exif = 1 << 3,
 
-    /// <summary>The names of EXIF's fields as the standard has them.</summary>
+    /// <summary>Uses the field names from the EXIF standard.</summary>
     ExifNames = 1 << 4,
 
     Iptc = 1 << 5,
 
     Xmp = 1 << 6,
 
-    /// <summary>The colour space.</summary>
     ColorSpace = 1 << 7,
 
-    /// <summary>Number of channels.</summary>
+    /// <summary>The number of channels.</summary>
     Bands = 1 << 8,
 
-    /// <summary>Kind of number that a sample is.</summary>
+    /// <summary>The numeric format of the pixel samples.</summary>
     SampleFormat = 1 << 9,
 
-    /// <summary>Number of pages or frames.</summary>
+    /// <summary>The number of pages or frames.</summary>
     Pages = 1 << 10,
 
-    /// <summary>Whether there is an alpha channel.</summary>
+    /// <summary>Whether the image has an alpha channel.</summary>
     Alpha = 1 << 11,
 
-    /// <summary>Whether any pixel lets light through.</summary>
+    /// <summary>Whether any pixel is fully or partly transparent.</summary>
     Transparency = 1 << 12,
 
-    /// <summary>The average colour.</summary>
+    /// <summary>The average color.</summary>
     Average = 1 << 13,
 
-    /// <summary>Transparent pixels have no part in the average.</summary>
+    /// <summary>Excludes transparent pixels from the average color.</summary>
     OpaqueAverage = 1 << 14,
 
-    /// <summary>Dominant colours.</summary>
     DominantColors = 1 << 15,
 
-    /// <summary>Dominant colours that the picture does not have are made of the others.</summary>
+    /// <summary>Derives missing dominant colors from the colors that were found.</summary>
     AllDominantColors = 1 << 16,
 
-    /// <summary>A ThumbHash.</summary>
+    /// <summary>A ThumbHash placeholder for the image.</summary>
     Thumbhash = 1 << 17,
 }
+
+/// <summary>
+/// A parsed info URL of the form <c>/info/signature/options/source</c>. Parsing does not verify the signature.
+/// </summary>
+public sealed record PictureInfoUrl
+{
+    /// <summary>The signature and the signed part of the path.</summary>
+    public required SignedPath Path { get; init; }
+
+    /// <inheritdoc cref="PictureUrl.Source"/>
+    public required string Source { get; init; }
+
+    /// <inheritdoc cref="PictureUrl.ExpiresAt"/>
+    public DateTimeOffset? ExpiresAt { get; init; }
+
+    /// <summary>The metadata items to return.</summary>
+    public InfoParts Parts { get; init; }
+
+    /// <summary>The maximum number of palette colors, from 2 to 256, or 0 to omit the palette.</summary>
+    public int PaletteMax { get; init; }
+
+    /// <summary>
+    /// The number of horizontal and vertical BlurHash components, each from 1 to 9, or 0 to omit the BlurHash.
+    /// </summary>
+    public (int X, int Y) Blurhash { get; init; }
+
+    /// <summary>The checksums to compute for the source file: md5, sha1, sha256 or sha512.</summary>
+    public IReadOnlyList<string> Hashes { get; init; } = [];
+}
+
+/// <summary>The result of parsing an info URL: either the parsed URL or the first error.</summary>
+public readonly record struct PictureInfoReading(PictureInfoUrl? Url, PictureUrlRefusal? Refusal);

@@ -4,27 +4,33 @@ using Millrace.Imaging.Formats;
 namespace Millrace.Imaging.Transforms;
 
 /// <summary>
-/// Chooses the format for <see cref="OutputFormat.Auto"/> from an Accept header (RFC 9110, 12.5.1). WebP and AVIF are
-/// chosen only where the header names them: clients that show neither send wildcards too. Between the two WebP wins
-/// unless AVIF has the higher weight: at its fastest, 1024 pixels wide, an AVIF takes 133 ms (53 KB) where a WebP takes
-/// 83 ms (83 KB). Where the header weighs the plain format above both, that is taken.
+/// Selects the format for <see cref="OutputFormat.Auto"/> from an Accept header (RFC 9110, section 12.5.1).
 /// </summary>
+/// <remarks>
+/// WebP and AVIF are selected only if the header lists them explicitly, because clients that support neither also send
+/// wildcards. WebP is preferred unless AVIF has a higher weight, because WebP encodes faster: at a width of 1024 pixels
+/// and the fastest setting, AVIF takes 133 ms (53 KB) and WebP takes 83 ms (83 KB). The fallback format is selected if
+/// its weight is higher than both.
+/// </remarks>
 public static class AcceptNegotiation
 {
-    /// <summary>Longest header that is read, in characters; a longer one counts as absent. Browsers send 150.</summary>
+    /// <summary>
+    /// The maximum header length, in characters. A longer header is ignored. Browsers send about 150 characters.
+    /// </summary>
     public const int AcceptLengthMax = 2_048;
 
     private const int WeightMax = 1_000;
 
     /// <summary>
-    /// The format to encode. The plain format, for clients that name neither WebP nor AVIF, is JPEG for an opaque
-    /// photograph, GIF for a GIF or an animation, else PNG, which loses nothing. PNG takes the place of JPEG where the
-    /// header names it and weighs it higher.
+    /// Selects the output format. For clients that accept neither WebP nor AVIF, the fallback format is JPEG for an
+    /// opaque photograph, GIF for a GIF or an animation, and PNG otherwise. PNG replaces JPEG if the header lists PNG
+    /// with a higher weight.
     /// </summary>
-    /// <param name="accept">The header; null or malformed parts are ignored.</param>
-    /// <param name="source">Format of the source.</param>
-    /// <param name="animated">Whether more than one frame will be kept: AVIF cannot.</param>
-    /// <param name="photograph">Whether it is a photograph without transparency; a JPEG always is.</param>
+    /// <param name="accept">The Accept header, or null. Malformed entries are ignored.</param>
+    /// <param name="animated">Whether the output has more than one frame, which rules out AVIF.</param>
+    /// <param name="photograph">
+    /// Whether the source is a photograph without transparency. A JPEG source always counts as one.
+    /// </param>
     public static ImageFormat Choose(
         string? accept, ImageFormat source, bool animated = false, bool photograph = false)
     {
@@ -40,7 +46,7 @@ public static class AcceptNegotiation
         return avif > webp ? ImageFormat.Avif : ImageFormat.Webp;
     }
 
-    /// <summary>Whether a header names a format, with a weight above 0.</summary>
+    /// <summary>Returns whether the header explicitly lists a format with a weight above 0.</summary>
     public static bool Names(string? accept, ImageFormat format) =>
         accept is { Length: <= AcceptLengthMax } && Weights(accept).GetValueOrDefault(format.MediaType()) > 0;
 
@@ -57,12 +63,12 @@ public static class AcceptNegotiation
         return isNamed && png > PlainWeight(weights, plain) ? ImageFormat.Png : plain;
     }
 
-    // The most specific range that fits decides.
+    // The most specific matching media range determines the weight.
     private static int PlainWeight(Dictionary<string, int> weights, ImageFormat plain) =>
         weights.TryGetValue(plain.MediaType(), out var weight) || weights.TryGetValue("image/*", out weight)
             || weights.TryGetValue("*/*", out weight) ? weight : 0;
 
-    // Weights in thousandths by media range; of a range named twice the first counts.
+    // Returns the weight of each media range, in thousandths. If a range is repeated, the first entry applies.
     private static Dictionary<string, int> Weights(string accept)
     {
         var weights = new Dictionary<string, int>(StringComparer.OrdinalIgnoreCase);
@@ -74,7 +80,7 @@ public static class AcceptNegotiation
         return weights;
     }
 
-    // Null: the weight is malformed, and with it the part.
+    // Returns null if the weight is malformed, in which case the entry is ignored.
     private static int? Weight(ReadOnlySpan<string> parameters)
     {
         foreach (var parameter in parameters)

@@ -2,10 +2,10 @@ using Millrace.Imaging.Transforms;
 
 namespace Millrace.Urls.Imgproxy;
 
-/// <summary>The short names of gravity in URLs.</summary>
+/// <summary>Maps the short gravity names used in image URLs to <see cref="Gravity"/> values.</summary>
 internal static class GravityNames
 {
-    /// <summary>What a name stands for; null: none has it.</summary>
+    /// <summary>Returns the gravity for a name, or null if the name is unknown.</summary>
     public static Gravity? Find(ReadOnlySpan<char> name) => name switch
     {
         "ce" => Gravity.Center,

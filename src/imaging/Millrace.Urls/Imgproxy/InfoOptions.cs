@@ -3,7 +3,7 @@ using static Millrace.Urls.Imgproxy.PictureOption;
 
 namespace Millrace.Urls.Imgproxy;
 
-/// <summary>What the options of an info URL have said so far.</summary>
+/// <summary>The option values collected while parsing an info URL.</summary>
 internal struct InfoDraft()
 {
     public InfoParts Parts = InfoParts.Size | InfoParts.Format | InfoParts.Dimensions | InfoParts.Exif
@@ -15,54 +15,66 @@ internal struct InfoDraft()
     public List<string>? Hashes;
 }
 
-/// <summary>The catalogue of what URLs below <c>/info/</c> may hold.</summary>
+/// <summary>The catalogue of options for <c>/info/</c> URLs.</summary>
 public static class InfoOptions
 {
-    private const string Switch = "1, t or true; everything else is false";
+    private const string Switch = "1, t or true to enable (any other value disables)";
     private static readonly string[] HashNames = ["md5", "sha1", "sha256", "sha512"];
 
-    /// <summary>Every option, in the order of the documentation.</summary>
+    /// <summary>All options, in documentation order.</summary>
     public static IReadOnlyList<PictureOption> All { get; } =
     [
-        Part("size", ["s"], "Bytes of the file; on unless it is turned off.", InfoParts.Size),
-        Part("format", ["f"], "Format and media type; on unless it is turned off.", InfoParts.Format),
-        Part("dimensions", ["d"], "Width, height, orientation; on unless it is turned off.", InfoParts.Dimensions),
-        Part("exif", [], "EXIF, and whether its fields have the standard's names; on unless it is turned off.",
+        Part("size", ["s"], "Returns the file size in bytes. Enabled by default.", InfoParts.Size),
+        Part("format", ["f"], "Returns the image format and media type. Enabled by default.", InfoParts.Format),
+        Part("dimensions", ["d"], "Returns the width, height and orientation. Enabled by default.",
+            InfoParts.Dimensions),
+        Part("exif", [],
+            "Returns EXIF metadata. Enabled by default. A second boolean argument selects the field names from the "
+            + "EXIF standard.",
             InfoParts.Exif, InfoParts.ExifNames),
-        Part("iptc", [], "IPTC; on unless it is turned off.", InfoParts.Iptc),
-        Part("xmp", [], "XMP; on unless it is turned off.", InfoParts.Xmp),
-        Part("colorspace", ["cs"], "The colour space.", InfoParts.ColorSpace),
-        Part("bands", ["b"], "Number of channels.", InfoParts.Bands),
-        Part("sample_format", ["sf"], "Kind of number that a sample is.", InfoParts.SampleFormat),
-        Part("pages_number", ["pn"], "Number of pages or frames.", InfoParts.Pages),
-        Part("alpha", ["a"], "Whether there is an alpha channel, and whether any pixel uses it.",
+        Part("iptc", [], "Returns IPTC metadata. Enabled by default.", InfoParts.Iptc),
+        Part("xmp", [], "Returns XMP metadata. Enabled by default.", InfoParts.Xmp),
+        Part("colorspace", ["cs"], "Returns the color space.", InfoParts.ColorSpace),
+        Part("bands", ["b"], "Returns the number of channels.", InfoParts.Bands),
+        Part("sample_format", ["sf"], "Returns the numeric format of the pixel samples.", InfoParts.SampleFormat),
+        Part("pages_number", ["pn"], "Returns the number of pages or frames.", InfoParts.Pages),
+        Part("alpha", ["a"],
+            "Returns whether the image has an alpha channel. A second boolean argument also checks whether any pixel "
+            + "is transparent.",
             InfoParts.Alpha, InfoParts.Transparency),
-        Of("palette", ["p"], "0 or a whole number from 2 to 256", "The colours that make up the picture.",
+        Of("palette", ["p"], "0 (disabled) or an integer from 2 to 256",
+            "Returns a palette with at most this many colors.",
             (ref d, ref a) => a.Whole(ref d.Info.PaletteMax, 0, 256) && d.Info.PaletteMax != 1),
-        Part("average", ["avg"], "The average colour, and whether transparent pixels have no part in it.",
+        Part("average", ["avg"],
+            "Returns the average color. A second boolean argument, enabled by default, ignores transparent pixels.",
             InfoParts.Average, InfoParts.OpaqueAverage),
-        Part("dominant_colors", ["dc"], "Dominant colours, and whether missing ones are made of the others.",
+        Part("dominant_colors", ["dc"],
+            "Returns the dominant colors. A second boolean argument derives missing colors from the colors that were "
+            + "found.",
             InfoParts.DominantColors, InfoParts.AllDominantColors),
-        Of("blurhash", ["bh"], "X:Y, both from 1 to 9 or both 0", "A BlurHash of so many components.", Blurhash),
-        Part("thumbhash", ["thumb_hash", "th"], "A ThumbHash.", InfoParts.Thumbhash),
-        Of("calc_hashsums", ["chs"], "md5, sha1, sha256 and sha512, with colons between them",
-            "Hashes of the source.", Hashes),
+        Of("blurhash", ["bh"], "X:Y, where both are integers from 1 to 9, or 0:0 to disable",
+            "Returns a BlurHash with X horizontal and Y vertical components.", Blurhash),
+        Part("thumbhash", ["thumb_hash", "th"], "Returns a ThumbHash.", InfoParts.Thumbhash),
+        Of("calc_hashsums", ["chs"], "a colon-separated list of md5, sha1, sha256 and sha512",
+            "Returns checksums of the source file.", Hashes),
         PictureOptions.Find("cachebuster")!,
         PictureOptions.Find("expires")!,
         .. Unserved(
             ("crop", ["c"], ""), ("page", ["pg"], ""), ("hashsum", ["hs"], ""), ("preset", ["pr"], ""),
-            ("perceptual_hash", ["phash", "ph"], ""), ("classify", ["cl"], "Needs a trained model."),
+            ("perceptual_hash", ["phash", "ph"], ""), ("classify", ["cl"], "Requires a machine learning model."),
             ("max_src_resolution", ["msr"], ""), ("max_src_file_size", ["msfs"], ""),
-            ("detect_objects", ["do"], "Needs a trained model."),
-            ("objects_position", ["obj_pos", "op"], "Needs a trained model."),
-            ("video_meta", ["vm"], "Millrace reads no videos."),
-            ("video_thumbnail_second", ["vts"], "Millrace reads no videos."),
-            ("video_thumbnail_keyframes", ["vtk"], "Millrace reads no videos.")),
+            ("detect_objects", ["do"], "Requires a machine learning model."),
+            ("objects_position", ["obj_pos", "op"], "Requires a machine learning model."),
+            ("video_meta", ["vm"], "Video is not supported."),
+            ("video_thumbnail_second", ["vts"], "Video is not supported."),
+            ("video_thumbnail_keyframes", ["vtk"], "Video is not supported.")),
     ];
 
     internal static readonly OptionCatalogue Catalogue = new(All);
 
-    /// <summary>The option of a long or short name, which is case-sensitive; null: there is none.</summary>
+    /// <summary>
+    /// Finds an option by its case-sensitive long or short name. Returns null if the name is unknown.
+    /// </summary>
     public static PictureOption? Find(ReadOnlySpan<char> name) => Catalogue.Find(name);
 
     private static PictureOption Part(

@@ -2,21 +2,24 @@ using Millrace.Imaging.Transforms;
 
 namespace Millrace.Urls.Imgproxy;
 
-/// <summary>What the options of a URL have said of its watermark so far.</summary>
+/// <summary>The watermark option values collected while parsing a URL.</summary>
 internal struct MarkDraft()
 {
-    /// <summary>What the server's watermarks have at most.</summary>
+    /// <summary>The server's base watermark opacity, which multiplies <see cref="Opacity"/>.</summary>
     public double OpacityMax = 1;
 
-    /// <summary>0: there is none.</summary>
+    /// <summary>The opacity, from 0 to 1. A value of 0 disables the watermark.</summary>
     public double Opacity;
 
-    /// <summary>With offsets; in tiles, these are the gaps.</summary>
+    /// <summary>The position and offsets. For a tiled watermark, the offsets are the gaps between tiles.</summary>
     public Gravity Position = Gravity.Center;
 
     public bool IsTiled;
 
-    /// <summary>0: by <see cref="Width"/> and <see cref="Height"/>, or its own size.</summary>
+    /// <summary>
+    /// The size as a fraction of the image size. If 0, <see cref="Width"/> and <see cref="Height"/> apply, or the
+    /// watermark keeps its original size.
+    /// </summary>
     public double Scale;
 
     public int Width;
@@ -26,7 +29,7 @@ internal struct MarkDraft()
     public string? Url;
     public string? Text;
 
-    /// <summary>The watermark; null: there is none.</summary>
+    /// <summary>Builds the watermark, or returns null if the effective opacity is 0.</summary>
     public readonly Watermark? Make()
     {
         var percent = decimal.Round((decimal)(Opacity * OpacityMax * 100), 2);

@@ -5,17 +5,17 @@ using Millrace.Imaging.Transforms;
 namespace Millrace.Urls.Imgproxy;
 
 /// <summary>
-/// What stands behind an option's name, taken one after another; false: an argument is not allowed. An argument that is
-/// empty or absent leaves the value as it was.
+/// Reads the colon-separated arguments of a URL option in order. The read methods return false for an invalid argument.
+/// An empty or missing argument leaves the value unchanged.
 /// </summary>
 internal ref struct OptionArguments(ReadOnlySpan<char> text)
 {
     private ReadOnlySpan<char> _rest = text;
 
-    /// <summary>Whether every argument was taken.</summary>
+    /// <summary>Whether all arguments have been read.</summary>
     public bool IsAtEnd { get; private set; }
 
-    /// <summary>The next argument; empty at the end.</summary>
+    /// <summary>Returns the next argument, or an empty span if no arguments remain.</summary>
     public ReadOnlySpan<char> Take()
     {
         var colon = _rest.IndexOf(':');
@@ -25,7 +25,7 @@ internal ref struct OptionArguments(ReadOnlySpan<char> text)
         return taken;
     }
 
-    /// <summary>True for 1, t and true, as imgproxy has it; false for everything else.</summary>
+    /// <summary>Reads a boolean. As in imgproxy, 1, t and true are true, and any other value is false.</summary>
     public bool Switch(ref bool value)
     {
         var taken = Take();
@@ -33,7 +33,7 @@ internal ref struct OptionArguments(ReadOnlySpan<char> text)
         return true;
     }
 
-    /// <summary>A whole number.</summary>
+    /// <summary>Reads an integer within an inclusive range.</summary>
     public bool Whole(ref int value, int min, int max)
     {
         var taken = Take();
@@ -51,13 +51,15 @@ internal ref struct OptionArguments(ReadOnlySpan<char> text)
         const NumberStyles Style = NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint
             | NumberStyles.AllowExponent;
         var read = double.TryParse(taken, Style, CultureInfo.InvariantCulture, out var number);
-        // Not a number compares as false.
+        // The negated comparison also rejects NaN.
         if (!read || !(number >= min && number <= max)) return false;
         value = number;
         return true;
     }
 
-    /// <summary>Zero for none, or a number within a range, kept to two decimals.</summary>
+    /// <summary>
+    /// Reads a sigma value, rounded to two decimal places. The value must be 0 (disabled) or within the range.
+    /// </summary>
     public bool Sigma(ref decimal value, double min, double max)
     {
         var number = (double)value;
@@ -66,7 +68,7 @@ internal ref struct OptionArguments(ReadOnlySpan<char> text)
         return value == 0 || value >= (decimal)min;
     }
 
-    /// <summary>A format that Millrace writes.</summary>
+    /// <summary>Reads the name of a supported output format.</summary>
     public bool Format(ref ImageFormat? value)
     {
         var taken = Take();
@@ -75,9 +77,9 @@ internal ref struct OptionArguments(ReadOnlySpan<char> text)
         return value is not null;
     }
 
-    /// <summary>A compass point, a focus point or smart.</summary>
-    /// <param name="value">What it stands in.</param>
-    /// <param name="takesSmart">Whether smart is allowed.</param>
+    /// <summary>
+    /// Reads a gravity: a compass point, a focus point or, if <paramref name="takesSmart"/> is true, smart gravity.
+    /// </summary>
     public bool Gravity(ref Gravity value, bool takesSmart = true)
     {
         var taken = Take();
@@ -93,7 +95,7 @@ internal ref struct OptionArguments(ReadOnlySpan<char> text)
         return true;
     }
 
-    /// <summary>A colour: three numbers from 0 to 255, or 3 or 6 hex digits.</summary>
+    /// <summary>Reads a color written as three integers from 0 to 255, or as 3 or 6 hex digits.</summary>
     public bool Color(ref Color? value)
     {
         var taken = Take();
@@ -104,7 +106,7 @@ internal ref struct OptionArguments(ReadOnlySpan<char> text)
             && Set(ref value, new Color(red, green, blue));
     }
 
-    /// <summary>3 or 6 hex digits; nothing for no colour.</summary>
+    /// <summary>Parses a color of 3 or 6 hex digits. Empty input sets the color to null.</summary>
     public static bool HexColor(ReadOnlySpan<char> digits, ref Color? value)
     {
         value = null;
@@ -116,7 +118,6 @@ internal ref struct OptionArguments(ReadOnlySpan<char> text)
             : Set(ref value, new Color(Twice(number >> 8), Twice(number >> 4), Twice(number)));
     }
 
-    /// <summary>Whether a text means true.</summary>
     public static bool IsTrue(ReadOnlySpan<char> text) => text is "1" or "t" or "T" or "true" or "TRUE" or "True";
 
     private static byte Twice(uint digit) => (byte)((digit & 15) * 17);
@@ -130,13 +131,15 @@ internal ref struct OptionArguments(ReadOnlySpan<char> text)
     private bool Focus(ref Gravity value)
     {
         var (x, y) = (double.NaN, double.NaN);
-        // Both must be there.
+        // Both coordinates are required.
         if (!Number(ref x, 0, 1) || !Number(ref y, 0, 1) || !double.IsFinite(x + y)) return false;
         value = new Gravity(GravityKind.Point, Share(x), Share(y), Focus: true);
         return true;
     }
 
-    /// <summary>A distance: from 1 on in pixels, below as a share.</summary>
+    /// <summary>
+    /// Converts an offset. Absolute values of 1 or more are pixels; smaller values are a fraction of the image size.
+    /// </summary>
     public static Extent Offset(double length)
     {
         var isShare = Math.Abs(length) < 1;

@@ -2,7 +2,7 @@ using System.Collections.Frozen;
 
 namespace Millrace.Urls.Imgproxy;
 
-/// <summary>Finds options by any of their names, without making a text of them.</summary>
+/// <summary>Looks up URL options by long or short name without allocating a string.</summary>
 internal sealed class OptionCatalogue(IReadOnlyList<PictureOption> all)
 {
     private readonly FrozenDictionary<string, PictureOption>.AlternateLookup<ReadOnlySpan<char>> _byName =
@@ -10,6 +10,6 @@ internal sealed class OptionCatalogue(IReadOnlyList<PictureOption> all)
             .ToFrozenDictionary(each => each.name, each => each.option, StringComparer.Ordinal)
             .GetAlternateLookup<ReadOnlySpan<char>>();
 
-    /// <summary>The option of a name, which is case-sensitive; null: there is none.</summary>
+    /// <summary>Finds an option by its case-sensitive name. Returns null if the name is unknown.</summary>
     public PictureOption? Find(ReadOnlySpan<char> name) => _byName.TryGetValue(name, out var option) ? option : null;
 }

@@ -2,25 +2,27 @@ using Millrace.Imaging.Transforms;
 
 namespace Millrace.Urls.Imgproxy;
 
-/// <summary>Takes the options of a path into a draft, and those of the presets that hold for it.</summary>
+/// <summary>Parses the options in a URL path into a draft, including the server defaults and any presets.</summary>
 internal struct OptionReader(PictureUrlRules rules, OptionCatalogue catalogue)
 {
-    /// <summary>Most options of one URL, those of its presets counted each time.</summary>
+    /// <summary>
+    /// The maximum number of options per URL. The options in a preset count each time the preset is applied.
+    /// </summary>
     public const int OptionsMax = 1_000;
 
-    /// <summary>Most presets of which each names the next.</summary>
+    /// <summary>The maximum nesting depth of presets.</summary>
     public const int DepthMax = 32;
 
     private const string DefaultPreset = "default";
 
-    private static readonly string TooMany = $"at most {OptionsMax} options, those of presets included";
+    private static readonly string TooMany = $"at most {OptionsMax} options, including the options in presets";
 
     private int _count;
 
-    // Those being applied, of which each named the next.
+    // The stack of presets that are currently being applied.
     private List<string>? _presets;
 
-    /// <summary>Reads up to the source, which is left.</summary>
+    /// <summary>Parses the options and advances <paramref name="path"/> to the start of the source URL.</summary>
     public PictureUrlRefusal? Read(ref ReadOnlySpan<char> path, ref PictureDraft draft)
     {
         if (ReadAll(rules.Defaults, ref draft) is { } wrongDefault) return wrongDefault;
@@ -34,7 +36,7 @@ internal struct OptionReader(PictureUrlRules rules, OptionCatalogue catalogue)
         return null;
     }
 
-    // The first segment without a colon begins the source.
+    // The source URL starts at the first path segment that has no colon.
     private static bool NextOption(scoped ref ReadOnlySpan<char> path, out ReadOnlySpan<char> option)
     {
         var rest = path;
@@ -79,14 +81,14 @@ internal struct OptionReader(PictureUrlRules rules, OptionCatalogue catalogue)
         return (option.MayBeEmpty || !values.IsEmpty) && option.Read!(ref draft, ref arguments) && arguments.IsAtEnd;
     }
 
-    // What to use where an option may not stand; null: it may.
+    // Returns the suggested alternative for the error message if the option is not allowed, or null if it is allowed.
     private readonly string? InsteadOf(PictureOption? option, bool isPreset)
     {
-        if (option is null) return "an option that docs/imgproxy.md lists";
-        if (!isPreset && !IsAllowed(option)) return "the options that this server allows in URLs, or a preset";
+        if (option is null) return "a supported option (see the URL option reference)";
+        if (!isPreset && !IsAllowed(option)) return "a preset, or an option that this server allows in URLs";
         if (option.IsLimit && !isPreset && !rules.AllowsLimits)
-            return "a URL without it, as this server lets no URL name limits (Pictures:Url:AllowLimits)";
-        return option.IsServed ? null : "a URL without it, as Millrace does not serve this option";
+            return "a URL without this option, or enable Pictures:Url:AllowLimits on the server";
+        return option.IsServed ? null : "a URL without this option, which Millrace does not support";
     }
 
     private readonly bool IsAllowed(PictureOption option) => rules.AllowedOptions.Count == 0
@@ -104,12 +106,13 @@ internal struct OptionReader(PictureUrlRules rules, OptionCatalogue catalogue)
     private PictureUrlRefusal? ReadPreset(string name, ref PictureDraft draft)
     {
         if (!rules.Presets.TryGetValue(name, out var options))
-            return PictureUrlRefusal.Of(PictureOptions.Preset.Name, name, "the name of a preset that is there");
+            return PictureUrlRefusal.Of(PictureOptions.Preset.Name, name, "the name of an existing preset");
         _presets ??= [];
-        // One that names itself, also through others, is applied once.
+        // Ignore direct and indirect recursive references, so that the preset is applied only once.
         if (_presets.Contains(name)) return null;
         if (_presets.Count == DepthMax)
-            return PictureUrlRefusal.Of(PictureOptions.Preset.Name, name, $"presets within presets {DepthMax} deep");
+            return PictureUrlRefusal.Of(PictureOptions.Preset.Name, name,
+                $"presets that are nested at most {DepthMax} deep");
         _presets.Add(name);
         var refusal = IsQuery(options) ? ReadQuery(options, ref draft) : ReadAll(options, ref draft);
         _presets.RemoveAt(_presets.Count - 1);
@@ -123,8 +126,9 @@ internal struct OptionReader(PictureUrlRules rules, OptionCatalogue catalogue)
     {
         var parsing = TransformParser.Parse(query);
         if (parsing.Refusal is { } refusal) return new(refusal.Parameter, refusal.Value, refusal.Allowed);
-        // Its image would have to come with the request.
-        if (parsing.Transform!.Watermark is { } mark) return new("watermark", mark.Source, "a preset without it");
+        // An API watermark must be uploaded with the request, which is not possible with an image URL.
+        if (parsing.Transform!.Watermark is { } mark) return new("watermark", mark.Source,
+            "a preset without a watermark");
         TransformPreset.Apply(parsing.Transform, ref draft);
         return null;
     }

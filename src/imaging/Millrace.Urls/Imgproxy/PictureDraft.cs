@@ -3,37 +3,48 @@ using Millrace.Imaging.Transforms;
 
 namespace Millrace.Urls.Imgproxy;
 
-/// <summary>How a picture meets the size asked for, as URLs have it.</summary>
+/// <summary>The resizing types available in image URLs.</summary>
 internal enum ResizingType
 {
-    /// <summary>Whole, within the size.</summary>
+    /// <summary>Scales the image to fit within the requested size, preserving the aspect ratio.</summary>
     Fit,
 
-    /// <summary>Covers the size; the rest is cropped.</summary>
+    /// <summary>Scales the image to cover the requested size and crops the excess.</summary>
     Fill,
 
-    /// <summary>Stretched to the size; what may not grow shrinks the other side alike.</summary>
+    /// <summary>
+    /// Stretches the image to the requested size. If enlarging is disabled, both dimensions are reduced by the same
+    /// factor until neither exceeds the source.
+    /// </summary>
     Force,
 
-    /// <summary>Covers the size, or has its ratio where the picture is smaller.</summary>
+    /// <summary>
+    /// Like <see cref="Fill"/>, but an image smaller than the requested size is cropped to the requested aspect ratio.
+    /// </summary>
     FillDown,
 
-    /// <summary>Fill where picture and size are both wide or both tall, else fit.</summary>
+    /// <summary>
+    /// Uses <see cref="Fill"/> if the image and the requested size have the same orientation, and <see cref="Fit"/>
+    /// otherwise.
+    /// </summary>
     Auto,
 
-    /// <summary>Stretched, each side capped by itself: what presets in the API's form mean by fill.</summary>
+    /// <summary>
+    /// Stretches the image and limits each dimension independently. Corresponds to <c>fit=fill</c> in a query-string
+    /// preset.
+    /// </summary>
     Stretch,
 }
 
 /// <summary>
-/// What the options of a URL have said so far. Fields of a struct that goes by reference: options set them in place,
-/// and a URL costs no object for it.
+/// The option values collected while parsing an image URL. This is a mutable struct passed by reference, so options set
+/// its fields in place and parsing does not allocate a draft object.
 /// </summary>
 internal struct PictureDraft()
 {
     public ResizingType Resizing;
 
-    /// <summary>0: follows the other side. As <see cref="Height"/>, before <see cref="Dpr"/>.</summary>
+    /// <summary>The width before <see cref="Dpr"/> is applied. If 0, the width is derived from the height.</summary>
     public int Width;
 
     public int Height;
@@ -55,18 +66,18 @@ internal struct PictureDraft()
     public bool Thumbnail;
     public Crop? Crop;
 
-    /// <summary>0: its own.</summary>
+    /// <summary>The aspect ratio of the crop area. If 0, the crop area is not adjusted.</summary>
     public double CropRatio;
 
     public bool CropGrows;
 
-    /// <summary>Null: that of <see cref="Gravity"/>.</summary>
+    /// <summary>The gravity of the crop area. If null, <see cref="Gravity"/> applies.</summary>
     public Gravity? CropGravity;
 
-    /// <summary>0: none.</summary>
+    /// <summary>The trim threshold. A value of 0 disables trimming.</summary>
     public int Trim;
 
-    /// <summary>Null: that of the top left pixel.</summary>
+    /// <summary>The border color to trim. If null, the color of the top-left pixel is used.</summary>
     public Color? TrimColor;
 
     public bool TrimsEqualSides;
@@ -88,25 +99,25 @@ internal struct PictureDraft()
     public ProgressiveBlur? ProgressiveBlur;
     public bool Grayscale;
 
-    /// <summary>Null: colours stay as they are.</summary>
+    /// <summary>The color adjustments, or null if there are none.</summary>
     public Tones? Tones;
 
-    /// <summary>0: by format.</summary>
+    /// <summary>The encoder quality. If 0, the quality depends on the output format.</summary>
     public int Quality;
 
     public Dictionary<ImageFormat, int>? Qualities;
 
-    /// <summary>0: any.</summary>
+    /// <summary>The maximum output size in bytes, or 0 for no limit.</summary>
     public int BytesMax;
 
     public AutoQuality? AutoQuality;
 
-    /// <summary>0: the format's default.</summary>
+    /// <summary>The output resolution in dots per inch, or 0 for the format's default.</summary>
     public int Dpi;
 
     public JpegDetails? Jpeg;
 
-    /// <summary>0: all.</summary>
+    /// <summary>The maximum number of PNG palette colors, or 0 for no limit.</summary>
     public int Colors;
 
     public bool NearLossless;
@@ -115,12 +126,12 @@ internal struct PictureDraft()
 
     public ImageFormat? Format;
 
-    /// <summary>Whether the smallest of several formats is taken.</summary>
+    /// <summary>Whether to encode in several formats and return the smallest result.</summary>
     public bool IsBest;
 
     public FormatSet OrFormats;
 
-    /// <summary>Whether a preset leaves the format to the Accept header.</summary>
+    /// <summary>Whether a preset selects the output format from the Accept header.</summary>
     public bool IsNegotiated;
 
     public bool Progressive;
@@ -149,6 +160,6 @@ internal struct PictureDraft()
     public double FramePixelsMax;
     public MarkDraft Mark = new();
 
-    /// <summary>What is told of a picture instead of showing it.</summary>
+    /// <summary>The options of an info URL, which returns metadata instead of an image.</summary>
     public InfoDraft Info = new();
 }

@@ -4,18 +4,23 @@ using Millrace.Urls.Signing;
 
 namespace Millrace.Urls.Imgproxy;
 
-/// <summary>Reads URLs that ask about a picture, as <see cref="PictureUrlReader"/> reads those that show one.</summary>
+/// <summary>
+/// Parses info URLs, which request image metadata. See <see cref="PictureUrlReader"/> for image URLs.
+/// </summary>
 public static class PictureInfoReader
 {
-    /// <summary>What stands before the signature.</summary>
+    /// <summary>The path prefix that precedes the signature.</summary>
     public const string Prefix = "/info";
 
     private static readonly string QueryAllowed =
-        "some of " + string.Join(", ", InfoOptions.All.Where(option => option.IsServed).Select(option => option.Name));
+        "any of the options " + string.Join(", ",
+            InfoOptions.All.Where(option => option.IsServed).Select(option => option.Name));
 
-    /// <summary>Reads a path.</summary>
-    /// <param name="path">What stood behind <see cref="Prefix"/>.</param>
-    /// <param name="rules">Presets and allowed options are those of pictures, and have no say here.</param>
+    /// <summary>Parses the path of an info URL.</summary>
+    /// <param name="path">The path after <see cref="Prefix"/>.</param>
+    /// <param name="rules">
+    /// The rules for resolving the source URL. Presets and the list of allowed options do not apply to info URLs.
+    /// </param>
     public static PictureInfoReading Read(SignedPath path, PictureUrlRules rules)
     {
         if (path.Path.Length > PictureUrlReader.LengthMax)
@@ -28,12 +33,13 @@ public static class PictureInfoReader
         if (new OptionReader(PictureUrlRules.Default, InfoOptions.Catalogue).Read(ref rest, ref draft) is { } option)
             return new(null, option);
         if (SourceReader.Read(rest, rules, out var source, out var format) is { } refusal) return new(null, refusal);
-        if (!format.IsEmpty) return new(null, PictureUrlRefusal.Of("format", format, "a source without a format"));
+        if (!format.IsEmpty) return new(null, PictureUrlRefusal.Of("format", format,
+            "a source URL without an output format suffix"));
         return new(Made(path, source, in draft), null);
     }
 
-    /// <summary>Reads the same options from a query, for an image that comes with the request.</summary>
-    /// <param name="query">Options as parameters: <c>palette=5&amp;blurhash=4:3</c>.</param>
+    /// <summary>Parses info options from a query string, for an image uploaded in the request body.</summary>
+    /// <param name="query">The options as query parameters, for example <c>palette=5&amp;blurhash=4:3</c>.</param>
     public static PictureInfoReading ReadQuery(string query)
     {
         if (query.Length > PictureUrlReader.LengthMax)

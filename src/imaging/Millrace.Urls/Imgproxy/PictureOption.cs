@@ -1,31 +1,38 @@
 namespace Millrace.Urls.Imgproxy;
 
-/// <summary>Takes an option's arguments into a draft; false: they are not allowed.</summary>
+/// <summary>Parses an option's arguments into a draft. Returns false if the arguments are invalid.</summary>
 internal delegate bool ReadOption(ref PictureDraft draft, ref OptionArguments arguments);
 
-/// <summary>One option of picture URLs: what parser, refusals and documentation say of it.</summary>
-/// <param name="Name">Its long name.</param>
-/// <param name="ShortNames">Its other names.</param>
-/// <param name="Arguments">What may stand behind it; follows the word use in a refusal.</param>
-/// <param name="Description">What it does, in one sentence.</param>
+/// <summary>Defines an image URL option for the parser, error messages and generated documentation.</summary>
+/// <param name="Name">The long name.</param>
+/// <param name="ShortNames">The aliases.</param>
+/// <param name="Arguments">The argument syntax. Error messages insert this text after the word "use".</param>
+/// <param name="Description">The description for the user reference.</param>
 public sealed record PictureOption(string Name, IReadOnlyList<string> ShortNames, string Arguments, string Description)
 {
-    /// <summary>What is otherwise than in imgproxy, or why it is not served; empty: nothing.</summary>
+    /// <summary>
+    /// How the option differs from imgproxy, or why it is unsupported. Empty if there is no difference.
+    /// </summary>
     public string Difference { get; init; } = "";
 
-    /// <summary>Whether URLs may hold it; one that they may not is refused by name.</summary>
+    /// <summary>
+    /// Whether the option is supported. A URL with an unsupported option is rejected with an error that names the
+    /// option.
+    /// </summary>
     public bool IsServed => Read is not null;
 
-    /// <summary>Whether it is about limits, which the rules have to allow.</summary>
+    /// <summary>
+    /// Whether the option sets a source limit, which requires <see cref="PictureUrlRules.AllowsLimits"/>.
+    /// </summary>
     public bool IsLimit { get; init; }
 
-    /// <summary>Whether a name without arguments means something.</summary>
+    /// <summary>Whether the option is valid without arguments.</summary>
     internal bool MayBeEmpty { get; init; }
 
-    /// <summary>Null: not served.</summary>
+    /// <summary>The argument parser, or null if the option is unsupported.</summary>
     internal ReadOption? Read { get; init; }
 
-    /// <summary>One that is served.</summary>
+    /// <summary>Creates a supported option.</summary>
     internal static PictureOption Of(
         string name, string[] shortNames, string arguments, string description, ReadOption read,
         string difference = "", bool mayBeEmpty = false) =>
@@ -36,7 +43,9 @@ public sealed record PictureOption(string Name, IReadOnlyList<string> ShortNames
             MayBeEmpty = mayBeEmpty,
         };
 
-    /// <summary>Those that are known and not served, each with the reason that a refusal gives.</summary>
+    /// <summary>
+    /// Creates options that imgproxy defines but Millrace does not support, each with a reason for the documentation.
+    /// </summary>
     internal static PictureOption[] Unserved(params (string Name, string[] ShortNames, string Reason)[] options) =>
         [.. options.Select(each => new PictureOption(each.Name, each.ShortNames, "", "") { Difference = each.Reason })];
 }

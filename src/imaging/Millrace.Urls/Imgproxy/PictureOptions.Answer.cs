@@ -7,40 +7,50 @@ namespace Millrace.Urls.Imgproxy;
 
 public static partial class PictureOptions
 {
-    private const string Base64 = "URL-safe base64";
-    private const string Millionth = "a number from 0 to 1000, 0 for the server's limit";
-    private const string NeedsModel = "Needs a trained model: 404.";
-    private const string NoVideo = "Millrace reads no videos.";
+    private const string Base64 = "URL-safe Base64";
+    private const string Millionth = "a number from 0 to 1000, where 0 selects the server's limit";
+    private const string NeedsModel = "Requires a machine learning model.";
+    private const string NoVideo = "Video is not supported.";
 
     private static PictureOption[] Answer() =>
     [
-        Of("skip_processing", ["skp", "sp"], "formats, with colons between them",
-            "Sources of these formats are answered as they are, where the result would have the same format.", Skip),
-        Of("raw", [], Switch, "Whether the source is answered as it is.", (ref d, ref a) => a.Switch(ref d.IsRaw)),
-        Of("cachebuster", ["cb"], "any text", "Changes nothing but the URL.",
+        Of("skip_processing", ["skp", "sp"], "a colon-separated list of formats",
+            "Returns the source image unprocessed if its format is in the list and the output format is the "
+            + "same.", Skip),
+        Of("raw", [], Switch, "Returns the source file unprocessed. Default: false.",
+            (ref d, ref a) => a.Switch(ref d.IsRaw)),
+        Of("cachebuster", ["cb"], "any text",
+            "Changes the URL without affecting the result, so that browsers and CDNs fetch the image again.",
             Text, mayBeEmpty: true),
-        Of("expires", ["exp"], "a Unix time in seconds", "When the URL ends.", Expires),
-        Of("filename", ["fn"], $"a name, percent-encoded, or NAME:1 in {Base64}",
-            "Name that the picture is saved under, without extension.", FileName, mayBeEmpty: true),
-        Of("return_attachment", ["att"], Switch, "Whether browsers save the picture.",
+        Of("expires", ["exp"], "a Unix timestamp in seconds",
+            "Expiration time of the URL. Requests for an expired URL return 404.", Expires),
+        Of("filename", ["fn"], $"a percent-encoded name, or NAME:1 with NAME in {Base64}",
+            "File name for the Content-Disposition header, without the extension. Default: the source file name.",
+            FileName, mayBeEmpty: true),
+        Of("return_attachment", ["att"], Switch,
+            "Sets Content-Disposition to attachment, so that browsers download the image. Default: false.",
             (ref d, ref a) => a.Switch(ref d.IsAttachment)),
-        Of("fallback_image_url", ["fiu"], $"a URL in {Base64}", "The picture that is shown where this one cannot be.",
+        Of("fallback_image_url", ["fiu"], $"a URL in {Base64}",
+            "URL of the image to return if the source image cannot be fetched or processed.",
             Fallback, mayBeEmpty: true),
-        Of("bypass_cache", ["bc"], Switch, "Whether the result cache is passed by.",
+        Of("bypass_cache", ["bc"], Switch, "Neither reads from nor writes to the result cache. Default: false.",
             (ref d, ref a) => a.Switch(ref d.BypassesCache)),
-        Of("cache_tags", ["ct"], "names, with colons between them", "Names by which the result can be purged.",
+        Of("cache_tags", ["ct"], "a colon-separated list of tags",
+            "Tags that can be used to purge the result from the cache.",
             Tags),
-        Of("hashsum", ["hs"], "none, or md5, sha1, sha256 or sha512 and the hash in hex digits, with a colon between",
-            "Refuses a source whose bytes have another hash.", Hash),
+        Of("hashsum", ["hs"],
+            "none or ALGORITHM:HASH, where ALGORITHM is md5, sha1, sha256 or sha512 and HASH is hexadecimal",
+            "Expected checksum of the source file. If the checksum differs, the request fails with 422.", Hash),
     ];
 
     private static PictureOption[] Limits() =>
     [
-        Limit("max_src_resolution", "msr", Millionth, "Most million pixels of the source.",
+        Limit("max_src_resolution", "msr", Millionth, "Maximum resolution of the source image, in megapixels.",
             (ref d, ref a) => Millions(ref d.PixelsMax, ref a)),
-        Limit("max_src_file_size", "msfs", "a whole number, 0 for the server's limit", "Most bytes of the source.",
+        Limit("max_src_file_size", "msfs", "a non-negative integer, where 0 selects the server's limit",
+            "Maximum size of the source file, in bytes.",
             (ref d, ref a) => a.Whole(ref d.SourceBytesMax, 0, int.MaxValue)),
-        Limit("max_animation_frames", "maf", "a whole number from 1 on", "Most frames that are kept of an animation.",
+        Limit("max_animation_frames", "maf", "an integer of 1 or more", "Maximum number of animation frames to keep.",
             (ref d, ref a) =>
         {
             var frames = 0;
@@ -48,15 +58,16 @@ public static partial class PictureOptions
             d.FramesMax = Math.Min(frames, TransformValues.FramesMax);
             return true;
         }),
-        Limit("max_animation_frame_resolution", "mafr", Millionth, "Most million pixels of a frame of an animation, in "
-            + "place of max_src_resolution for all of them.",
+        Limit("max_animation_frame_resolution", "mafr", Millionth,
+            "Maximum resolution of each animation frame, in megapixels. For animations, this option replaces "
+            + "max_src_resolution, which limits the total of all frames.",
             (ref d, ref a) => Millions(ref d.FramePixelsMax, ref a)),
     ];
 
     private static PictureOption Limit(
         string name, string shortName, string arguments, string description, ReadOption read) =>
         Of(name, [shortName], arguments, description, read,
-            "Lowers the server's limit and never raises it. Only where Pictures:Url:AllowLimits is true.") with
+            "Can lower the server's limit but cannot raise it. Requires Pictures:Url:AllowLimits=true.") with
         {
             IsLimit = true,
         };
@@ -75,7 +86,7 @@ public static partial class PictureOptions
         draft.Hash = null;
         if (name is "none")
         {
-            // What stands behind it has no meaning.
+            // The hash argument is ignored when the algorithm is "none".
             arguments.Take();
             return true;
         }
@@ -84,8 +95,8 @@ public static partial class PictureOptions
     }
 
     private static PictureOption[] NotServed() => Unserved(
-        ("style", ["st"], "Drawings are shown as they are."),
-        ("color_profile", ["cp", "icc"], "Results are in sRGB, or in the source's own profile."),
+        ("style", ["st"], "Custom styles for SVG images are not supported."),
+        ("color_profile", ["cp", "icc"], "The output uses sRGB or the color profile of the source image."),
         ("blur_detections", ["bd"], NeedsModel),
         ("draw_detections", ["dd"], NeedsModel),
         ("objects_position", ["obj_pos", "op"], NeedsModel),

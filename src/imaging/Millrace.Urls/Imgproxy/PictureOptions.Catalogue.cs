@@ -6,121 +6,162 @@ namespace Millrace.Urls.Imgproxy;
 
 public static partial class PictureOptions
 {
-    private const string Pixels = "a whole number of pixels from 0 to 65535";
+    private const string Pixels = "an integer from 0 to 65535";
     private static readonly Color Magenta = new(255, 0, 255);
 
-    private const string Switch = "1, t or true; everything else is false";
-    private const string Point = "no, so, ea, we, noea, nowe, soea, sowe or ce, each with offsets :X:Y, from 1 on in "
-        + "pixels, below 1 as a share; or fp:X:Y with shares from 0 to 1";
+    private const string Switch = "1, t or true to enable (any other value disables)";
+    private const string Point = "no, so, ea, we, noea, nowe, soea, sowe or ce, optionally followed by the offsets "
+        + ":X:Y (values of 1 or more are pixels; smaller values are a fraction of the image size), or a focus point "
+        + "fp:X:Y with coordinates from 0 to 1";
 
     private static PictureOption[] Size() =>
     [
-        Of("resize", ["rs"], "TYPE:WIDTH:HEIGHT:ENLARGE:EXTEND:GRAVITY as in resizing_type and size",
-            "Type and size in one.",
+        Of("resize", ["rs"],
+            "TYPE:WIDTH:HEIGHT:ENLARGE:EXTEND:GRAVITY, with the values described for resizing_type and size",
+            "Shorthand for resizing_type and size.",
             (ref d, ref a) => Resizing(ref d, ref a) && BoxSize(ref d, ref a), mayBeEmpty: true),
-        Of("size", ["s"], "WIDTH:HEIGHT:ENLARGE:EXTEND:GRAVITY as in the options of these names",
-            "All of the size in one.", BoxSize, mayBeEmpty: true),
-        Of("resizing_type", ["rt"], "fit, fill, fill-down, force or auto", "How the picture meets the size: within it, "
-            + "covering it and cropped, the same with the size's ratio where the picture is smaller, stretched, or "
-            + "fill where both are wide or both are tall and else fit.", Resizing),
+        Of("size", ["s"],
+            "WIDTH:HEIGHT:ENLARGE:EXTEND:GRAVITY, with the values described for width, height, enlarge and extend",
+            "Shorthand for width, height, enlarge and extend.", BoxSize, mayBeEmpty: true),
+        Of("resizing_type", ["rt"], "fit, fill, fill-down, force or auto",
+            "How the image is resized. fit (the default) scales the image to fit within the requested size. fill "
+            + "scales the image to cover the size and crops the excess. fill-down is like fill, but crops a smaller "
+            + "image to the requested aspect ratio. force stretches the image to the size. auto uses fill if the image "
+            + "and the size have the same orientation (landscape or portrait), and fit otherwise.", Resizing),
         Of("resizing_algorithm", ["ra"], "nearest, linear, cubic, lanczos2 or lanczos3",
-            "How pixels are mixed where the picture is scaled.", Algorithm),
-        Of("width", ["w"], Pixels, "Width of the result; 0 follows the height.",
+            "Resampling algorithm used for resizing. Default: lanczos3.", Algorithm),
+        Of("width", ["w"], Pixels,
+            "Output width in pixels. If 0 (the default), the width is calculated from the height and the aspect ratio.",
             (ref d, ref a) => a.Whole(ref d.Width, 0, Transform.SideMax)),
-        Of("height", ["h"], Pixels, "Height of the result; 0 follows the width.",
+        Of("height", ["h"], Pixels,
+            "Output height in pixels. If 0 (the default), the height is calculated from the width and the aspect "
+            + "ratio.",
             (ref d, ref a) => a.Whole(ref d.Height, 0, Transform.SideMax)),
-        Of("min-width", ["mw"], Pixels, "Least width; what is then larger than the size is cropped.",
+        Of("min-width", ["mw"], Pixels,
+            "Minimum width in pixels. The image is scaled up to this width if necessary, and any part that exceeds the "
+            + "requested size is cropped. Default: 0 (no minimum).",
             (ref d, ref a) => a.Whole(ref d.MinWidth, 0, Transform.SideMax)),
-        Of("min-height", ["mh"], Pixels, "Least height, as min-width.",
+        Of("min-height", ["mh"], Pixels, "Minimum height in pixels. Works like min-width. Default: 0 (no minimum).",
             (ref d, ref a) => a.Whole(ref d.MinHeight, 0, Transform.SideMax)),
-        Of("max_result_dimension", ["mrd"], Pixels, "Longest side of the result; all is scaled down together to it.",
+        Of("max_result_dimension", ["mrd"], Pixels,
+            "Maximum width and height of the output, in pixels. A larger result is scaled down proportionally, "
+            + "including its padding. Default: 0 (no limit).",
             (ref d, ref a) => a.Whole(ref d.SideLimit, 0, Transform.SideMax),
-            "Always allowed; the limits of the server hold beside it."),
-        Of("zoom", ["z"], "one number from 0.01 to 100, or X:Y", "Multiplies the sides after fitting.", Zoom,
-            "Four decimals count."),
-        Of("dpr", [], "a number above 0 and up to 8", "Multiplies size, padding and offsets.",
-            (ref d, ref a) => a.Number(ref d.Dpr, 0.01, 8), "Not above 8."),
-        Of("enlarge", ["el"], Switch, "Whether a smaller picture is scaled up.",
+            "Always allowed in URLs. The server's limits also apply."),
+        Of("zoom", ["z"], "a number from 0.01 to 100, or two such numbers as X:Y",
+            "Multiplies the image dimensions after resizing. Does not affect padding or offsets. Default: 1.", Zoom,
+            "Rounded to four decimal places."),
+        Of("dpr", [], "a number from 0.01 to 8",
+            "Device pixel ratio. Multiplies the size, padding and offsets. Default: 1.",
+            (ref d, ref a) => a.Number(ref d.Dpr, 0.01, 8), "The maximum is 8."),
+        Of("enlarge", ["el"], Switch, "Enlarges an image that is smaller than the requested size. Default: false.",
             (ref d, ref a) => a.Switch(ref d.Enlarge)),
-        Of("extend", ["ex"], $"1 or 0, and where the picture stands: {Point}",
-            "Whether a result smaller than the size is extended to it.", Extend),
-        Of("extend_aspect_ratio", ["extend_ar", "exar"], "as extend", "Whether the result is extended to the ratio of "
-            + "the size.", (ref d, ref a) => a.Switch(ref d.ExtendRatio)
+        Of("extend", ["ex"], $"EXTEND:GRAVITY, where EXTEND is 1 or 0 and GRAVITY is {Point}",
+            "Extends the canvas to the requested size if the resized image is smaller. GRAVITY positions the image on "
+            + "the canvas. Default: 0:ce.", Extend),
+        Of("extend_aspect_ratio", ["extend_ar", "exar"], "EXTEND:GRAVITY, with the values described for extend",
+            "Extends the canvas to the aspect ratio of the requested size. Default: 0:ce.",
+            (ref d, ref a) => a.Switch(ref d.ExtendRatio)
                 && a.Gravity(ref d.ExtendRatioGravity, takesSmart: false)),
     ];
 
     private static PictureOption[] Shape() =>
     [
-        Of("page", ["pg"], "a whole number from 0 to 99999", "Page of a PDF or TIFF, or frame of an animation whose "
-            + "result does not move, counted from 0.", (ref d, ref a) => a.Whole(ref d.Page, 0, 99_999),
-            "Of an animated PNG always the first frame."),
-        Of("pages", ["pgs"], "a whole number from 1 to 100", "How many of them are used, one below the other.",
-            (ref d, ref a) => a.Whole(ref d.Pages, 1, 100), "One of a PDF."),
-        Of("enforce_thumbnail", ["eth"], Switch, "Whether the thumbnail is taken that an AVIF holds.",
-            (ref d, ref a) => a.Switch(ref d.Thumbnail), "Not that of a HEIC."),
-        Of("gravity", ["g"], $"sm, {Point}", "Which part of the picture stays where it is cropped.",
+        Of("page", ["pg"], "an integer from 0 to 99999",
+            "Zero-based index of the PDF or TIFF page to use. For an animation with still output, selects the frame. "
+            + "Default: 0.", (ref d, ref a) => a.Whole(ref d.Page, 0, 99_999),
+            "Animated PNG images always use the first frame."),
+        Of("pages", ["pgs"], "an integer from 1 to 100",
+            "Number of pages or frames to use, starting at page. The pages are stacked vertically. Default: 1.",
+            (ref d, ref a) => a.Whole(ref d.Pages, 1, 100), "Only one page of a PDF is used."),
+        Of("enforce_thumbnail", ["eth"], Switch,
+            "Uses the embedded thumbnail of an AVIF image, if present, instead of the main image. Default: false.",
+            (ref d, ref a) => a.Switch(ref d.Thumbnail), "HEIC thumbnails are not used."),
+        Of("gravity", ["g"], $"sm, {Point}",
+            "Selects the part of the image to keep when cropping. sm (smart) detects the most interesting region. "
+            + "Default: ce (center).",
             (ref d, ref a) => a.Gravity(ref d.Gravity)),
-        Of("crop", ["c"], "WIDTH:HEIGHT:GRAVITY, from 1 on in pixels, below 1 as a share, 0 for the whole side",
-            "The part of the source that is used.", Crop),
+        Of("crop", ["c"],
+            "WIDTH:HEIGHT:GRAVITY, where sizes of 1 or more are pixels, smaller sizes are a fraction of the source "
+            + "size, and 0 is the full width or height",
+            "Crops the source image before resizing. GRAVITY defaults to the value of the gravity option.", Crop),
         Of("crop_aspect_ratio", ["crop_ar", "car"],
-            "RATIO:ENLARGE, a number from 0.01 to 100 or 0 for none, and 1 or 0",
-            "Width divided by height of what crop keeps: it is cut to it, or enlarged as far as the source allows.",
+            "RATIO:ENLARGE, where RATIO is 0 (disabled) or a number from 0.01 to 100, and ENLARGE is 1 or 0",
+            "Adjusts the crop area to an aspect ratio (width divided by height). The area shrinks by default. If "
+            + "ENLARGE is 1, the area grows as far as the source image allows.",
             CropRatio),
-        Of("trim", ["t"], "THRESHOLD:COLOR:EQUAL_HOR:EQUAL_VER, a whole number from 1 to 255, 3 or 6 hex digits, "
-            + "1 or 0, 1 or 0", "Cuts off a border of this colour, else of that of the top left pixel, and of colours "
-            + "as near to it as the threshold; equal sides lose only what both can. Not for animations.",
-            Trim, "ff00ff stands for transparent pixels alone."),
-        Of("padding", ["pd"], "TOP:RIGHT:BOTTOM:LEFT, each from 0 to 10000", "A border around the result.",
+        Of("trim", ["t"],
+            "THRESHOLD:COLOR:EQUAL_HOR:EQUAL_VER, where THRESHOLD is an integer from 1 to 255, COLOR is 3 or 6 hex "
+            + "digits, and EQUAL_HOR and EQUAL_VER are 1 or 0",
+            "Removes borders whose color differs from COLOR by at most THRESHOLD. COLOR defaults to the color of the "
+            + "top-left pixel. EQUAL_HOR and EQUAL_VER remove the same amount from opposite edges. Animations are not "
+            + "trimmed.",
+            Trim, "The color ff00ff matches only transparent pixels."),
+        Of("padding", ["pd"], "TOP:RIGHT:BOTTOM:LEFT, each an integer from 0 to 10000",
+            "Adds padding around the output, in pixels. Omitted values follow the CSS shorthand rules. Default: 0.",
             PaddingSides),
-        Of("auto_rotate", ["ar"], Switch, "Whether the picture is turned upright.",
+        Of("auto_rotate", ["ar"], Switch, "Rotates the image according to its EXIF orientation. Default: true.",
             (ref d, ref a) => a.Switch(ref d.AutoRotate)),
-        Of("rotate", ["rot"], "a multiple of 90", "Degrees to turn clockwise.",
+        Of("rotate", ["rot"], "a multiple of 90", "Rotates the image clockwise by this many degrees. Default: 0.",
             (ref d, ref a) => a.Whole(ref d.Rotate, -36_000, 36_000) && d.Rotate % 90 == 0),
-        Of("flip", ["fl"], "HORIZONTAL:VERTICAL, each 1 or 0", "Mirrors the picture.",
+        Of("flip", ["fl"], "HORIZONTAL:VERTICAL, each 1 or 0",
+            "Flips the image horizontally, vertically or both. Default: 0:0.",
             (ref d, ref a) => a.Switch(ref d.FlipHorizontal) && a.Switch(ref d.FlipVertical)),
-        Of("background", ["bg"], "R:G:B, 3 or 6 hex digits, or nothing for none",
-            "Fill for transparent pixels, extension and padding.",
+        Of("background", ["bg"],
+            "R:G:B with values from 0 to 255, 3 or 6 hex digits, or an empty value for no background",
+            "Background color for transparent pixels, the extended canvas and padding. Default: transparent, or white "
+            + "if the output format does not support transparency.",
             (ref d, ref a) => a.Color(ref d.Background), mayBeEmpty: true),
-        Of("background_alpha", ["bga"], "a number from 0 to 1", "How opaque the background is.",
+        Of("background_alpha", ["bga"], "a number from 0 to 1", "Opacity of the background color. Default: 1.",
             (ref d, ref a) => a.Number(ref d.BackgroundAlpha, 0, 1)),
     ];
 
     private static PictureOption[] Look() =>
     [
-        Of("blur", ["bl"], "0 or a number from 0.3 to 100", "Gaussian blur, sigma in pixels of the result.",
+        Of("blur", ["bl"], "0 or a number from 0.3 to 100",
+            "Applies a Gaussian blur with this sigma, in output pixels. Default: 0 (disabled).",
             (ref d, ref a) => a.Sigma(ref d.Blur, 0.3, 100)),
-        Of("sharpen", ["sh"], "0 or a number from 0.3 to 10", "Sharpening, sigma in pixels of the result.",
+        Of("sharpen", ["sh"], "0 or a number from 0.3 to 10",
+            "Sharpens the image with this sigma, in output pixels. Default: 0 (disabled).",
             (ref d, ref a) => a.Sigma(ref d.Sharpen, 0.3, 10)),
-        Of("pixelate", ["pix"], "a whole number from 0 to 1000", "Side of the squares of a mosaic.",
+        Of("pixelate", ["pix"], "an integer from 0 to 1000",
+            "Pixelates the image with blocks of this size, in output pixels. Default: 0 (disabled).",
             (ref d, ref a) => a.Whole(ref d.Pixelate, 0, 1_000)),
     ];
 
     private static PictureOption[] Encoding() =>
     [
-        Of("quality", ["q"], "a whole number from 0 to 100", "Quality of the encoder; 0: that of the format.",
+        Of("quality", ["q"], "an integer from 0 to 100",
+            "Encoder quality. If 0 (the default), format_quality or the default quality of the output format applies.",
             (ref d, ref a) => a.Whole(ref d.Quality, 0, 100)),
-        Of("format_quality", ["fq"], "FORMAT:QUALITY, as often as needed", "Quality by format.", Qualities),
-        Of("max_bytes", ["mb"], "a whole number from 0 to 999999999", "Most bytes of a JPEG, WebP or AVIF: the "
-            + "quality is lowered until it fits.",
+        Of("format_quality", ["fq"], "one or more FORMAT:QUALITY pairs separated by colons, with QUALITY from 1 to 100",
+            "Encoder quality for each output format. Applies if quality is not set.", Qualities),
+        Of("max_bytes", ["mb"], "an integer from 0 to 999999999",
+            "Maximum size of JPEG, WebP or AVIF output, in bytes. The quality is reduced until the output fits or the "
+            + "lowest quality is reached. Default: 0 (no limit).",
             (ref d, ref a) => a.Whole(ref d.BytesMax, 0, TransformValues.WholeMax),
-            "For AVIF too, and not for TIFF, which is lossless."),
-        Of("dpi", [], "a whole number from 0 to 65535", "Dots in an inch that the file names.",
+            "Also applies to AVIF. Does not apply to TIFF, which is always lossless."),
+        Of("dpi", [], "an integer from 0 to 65535",
+            "Resolution to record in the output metadata, in dots per inch. Default: 0 (the format's default).",
             (ref d, ref a) => a.Whole(ref d.Dpi, 0, ushort.MaxValue)),
         Of("format", ["f", "ext"], "jpg, png, webp, avif, gif, tiff, heic, jxl or best",
-            "Format of the result; a format behind the source comes first. Best is the smallest of JPEG, PNG and what "
-            + "the Accept header chooses from.",
-            (ref d, ref a) => Format(ref d, a.Take()), "No svg, ico and bmp."),
-        Of("disable_animation", ["da"], Switch, "Whether the first frame of an animation is all of it.",
+            "Output format. A format suffix on the source URL takes precedence. best returns the smallest result among "
+            + "JPEG, PNG and the formats negotiated through the Accept header. Default: the source format.",
+            (ref d, ref a) => Format(ref d, a.Take()), "svg, ico and bmp output is not supported."),
+        Of("disable_animation", ["da"], Switch, "Uses only the first frame of an animation. Default: false.",
             (ref d, ref a) => a.Switch(ref d.IsStill)),
-        Of("strip_metadata", ["sm"], Switch, "Whether EXIF, XMP and IPTC are dropped.",
+        Of("strip_metadata", ["sm"], Switch, "Removes EXIF, XMP and IPTC metadata. Default: true.",
             (ref d, ref a) => a.Switch(ref d.StripMetadata)),
-        Of("keep_copyright", ["kcr"], Switch, "Whether copyright and artist stay then.",
+        Of("keep_copyright", ["kcr"], Switch,
+            "Keeps the copyright and artist fields when strip_metadata is enabled. Default: true.",
             (ref d, ref a) => a.Switch(ref d.KeepCopyright)),
-        Of("strip_color_profile", ["scp"], Switch, "Whether colours become sRGB, without a profile.",
+        Of("strip_color_profile", ["scp"], Switch,
+            "Converts the image to sRGB and removes the color profile. Default: true.",
             (ref d, ref a) => a.Switch(ref d.StripColorProfile)),
-        Of("preserve_hdr", ["ph"], Switch, "Whether a PNG, TIFF or AVIF has more than 8 bits a channel where the "
-            + "source does.", (ref d, ref a) => a.Switch(ref d.KeepsDepth),
-            "Not together with filters, trim, padding, extension, background and watermark."),
+        Of("preserve_hdr", ["ph"], Switch,
+            "Keeps more than 8 bits per channel in PNG, TIFF or AVIF output if the source has a higher bit depth. "
+            + "Default: false.", (ref d, ref a) => a.Switch(ref d.KeepsDepth),
+            "Has no effect in combination with filters, trim, padding, extend, background or watermark."),
     ];
 
     private static bool Resizing(ref PictureDraft draft, ref OptionArguments arguments)
@@ -161,7 +202,7 @@ public static partial class PictureOptions
         && arguments.Switch(ref draft.Enlarge)
         && Extend(ref draft, ref arguments);
 
-    // One number stands for both.
+    // A single number applies to both axes.
     private static bool Zoom(ref PictureDraft draft, ref OptionArguments arguments)
     {
         if (!arguments.Number(ref draft.ZoomX, 0.01, 100)) return false;
@@ -207,7 +248,7 @@ public static partial class PictureOptions
         _ => new Extent((int)length),
     };
 
-    // As in CSS: a side that is not named is that of the opposite one, or of the top.
+    // As in CSS, an omitted side takes the value of the opposite side, or of the top if only one value is given.
     private static bool PaddingSides(ref PictureDraft draft, ref OptionArguments arguments)
     {
         for (var index = 0; index < 4; index++)
@@ -226,7 +267,7 @@ public static partial class PictureOptions
         return true;
     }
 
-    /// <summary>Takes the name of a format; nothing leaves what was there.</summary>
+    /// <summary>Parses an output format name into the draft. An empty name leaves the format unchanged.</summary>
     internal static bool Format(ref PictureDraft draft, ReadOnlySpan<char> name)
     {
         if (name.IsEmpty) return true;

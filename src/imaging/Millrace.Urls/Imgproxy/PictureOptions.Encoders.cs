@@ -7,16 +7,27 @@ public static partial class PictureOptions
 {
     private static PictureOption[] Encoders() =>
     [
-        Of("autoquality", ["aq"], "METHOD:TARGET:MIN:MAX:ERROR, none, size or dssim, the bytes or (1 - SSIM) / 2 aimed "
-            + "at, two qualities from 1 to 100, and how near is near enough",
-            "Chooses the quality by the result.", Quality, "No ml, which needs a trained model."),
-        Of("jpeg_options", ["jpgo"], "PROGRESSIVE:NO_SUBSAMPLE:TRELLIS_QUANT:OVERSHOOT_DERINGING:OPTIMIZE_SCANS:"
-            + "QUANT_TABLE, five times 1 or 0, and a whole number from 0 to 8", "How a JPEG is encoded.", Jpeg),
-        Of("png_options", ["pngo"], "INTERLACED:QUANTIZE:COLORS, 1 or 0, 1 or 0, and a whole number from 2 to 256",
-            "How a PNG is encoded: quantised, it has a palette of 2, 4, 16 or 256 colours.", Png),
-        Of("webp_options", ["webpo"], "lossy, near_lossless or lossless", "How a WebP is encoded.",
+        Of("autoquality", ["aq"],
+            "METHOD:TARGET:MIN:MAX:ERROR, where METHOD is none, size or dssim, TARGET is a size in bytes or a DSSIM "
+            + "from 0.0001 to 0.5, MIN and MAX are qualities from 1 to 100, and ERROR is the allowed deviation from "
+            + "the DSSIM target",
+            "Selects the quality automatically to reach a target file size or a target DSSIM, calculated as (1 - SSIM) "
+            + "/ 2. For dssim, TARGET defaults to 0.02 and ERROR to 0.001.", Quality,
+            "The ml method is not supported because it requires a machine learning model."),
+        Of("jpeg_options", ["jpgo"],
+            "PROGRESSIVE:NO_SUBSAMPLE:TRELLIS_QUANT:OVERSHOOT_DERINGING:OPTIMIZE_SCANS:QUANT_TABLE, where QUANT_TABLE "
+            + "is an integer from 0 to 8 and the other arguments are 1 or 0",
+            "JPEG encoder options: progressive encoding, disabled chroma subsampling, trellis quantization, overshoot "
+            + "deringing, scan optimization and the quantization table. Each defaults to 0.", Jpeg),
+        Of("png_options", ["pngo"],
+            "INTERLACED:QUANTIZE:COLORS, where INTERLACED and QUANTIZE are 1 or 0, and COLORS is an integer from 2 to "
+            + "256",
+            "PNG encoder options. QUANTIZE converts the image to a palette. COLORS is rounded up to 2, 4, 16 or 256. "
+            + "Default: 0:0:256.", Png),
+        Of("webp_options", ["webpo"], "lossy, near_lossless or lossless", "WebP compression mode. Default: lossy.",
             (ref d, ref a) => Webp(ref d.Choices, a.Take())),
-        Of("avif_options", ["avifo"], "auto, on or off", "Whether an AVIF stores colours at half the sides.",
+        Of("avif_options", ["avifo"], "auto, on or off",
+            "Chroma subsampling for AVIF output. auto (the default) enables subsampling below quality 90.",
             (ref d, ref a) => Avif(ref d.Choices, a.Take())),
     ];
 
@@ -41,7 +52,7 @@ public static partial class PictureOptions
             : new AutoQuality(QualityMeasure.Dssim, decimal.Round(target, 4), least, most, decimal.Round(error, 4));
     }
 
-    // 0 stands for none.
+    // A value of 0 means that the bound is not set.
     private static bool AreInOrder(int min, int max) => min == 0 || max == 0 || min <= max;
 
     private static bool Jpeg(ref PictureDraft draft, ref OptionArguments arguments)
@@ -76,7 +87,7 @@ public static partial class PictureOptions
         var read = arguments.Switch(ref isInterlaced) && arguments.Switch(ref isQuantised)
             && arguments.Whole(ref colors, 2, 256);
         draft.Choices = draft.Choices with { InterlacedPng = isInterlaced };
-        // As many as whole bits of an index hold.
+        // PNG palette indexes have 1, 2, 4 or 8 bits, so round up to the next matching palette size.
         draft.Colors = !isQuantised ? 0 : colors switch { 2 => 2, <= 4 => 4, <= 16 => 16, _ => 256 };
         return read;
     }

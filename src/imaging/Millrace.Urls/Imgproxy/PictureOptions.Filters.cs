@@ -5,18 +5,27 @@ namespace Millrace.Urls.Imgproxy;
 
 public static partial class PictureOptions
 {
-    private const string Way = "down, left, up, right or degrees clockwise from down, and two shares of the way";
+    private const string Way = "DIRECTION is down, left, up, right or an angle in degrees clockwise from down, and "
+        + "START and STOP are positions from 0 to 1 with START less than STOP";
 
     private static PictureOption[] Filters() =>
     [
-        Of("unsharp_masking", ["ush"], "MODE:WEIGHT:DIVIDER, auto, none or always, and two numbers above 0 up to 1000",
-            "Sharpens what was scaled down and has no sharpen, or all; the more the larger the weight and the smaller "
-            + "the divider.", Unsharp, "Only where a URL asks for it."),
-        Of("blur_areas", ["ba"], $"SIGMA and up to {BlurAreas.AreasMax} times :LEFT:TOP:WIDTH:HEIGHT, 0 or a number "
-            + "from 0.3 to 100, and shares of the upright source's sides", "Blurs parts of the source.", Areas,
-            $"Not more than {BlurAreas.AreasMax} areas."),
-        Of("progressive_blur", ["pbl"], $"SIGMA:DIRECTION:START:STOP, 0 or a number from 0.3 to 100, {Way}",
-            "Blurs more and more along a way.", ProgressiveBlur),
+        Of("unsharp_masking", ["ush"],
+            "MODE:WEIGHT:DIVIDER, where MODE is auto, none or always, and WEIGHT and DIVIDER are numbers from 0.0001 "
+            + "to 1000",
+            "Applies an unsharp mask. In auto mode, the mask applies only if the image was scaled down and sharpen is "
+            + "not set. A higher WEIGHT (default 1) or a lower DIVIDER (default 24) sharpens more.", Unsharp,
+            "Disabled unless the URL enables it."),
+        Of("blur_areas", ["ba"],
+            $"SIGMA followed by up to {BlurAreas.AreasMax} groups of :LEFT:TOP:WIDTH:HEIGHT, where SIGMA is 0 or a "
+            + "number from 0.3 to 100, and the other values are fractions from 0 to 1",
+            "Blurs rectangular areas. The coordinates are relative to the size of the source image after EXIF "
+            + "orientation is applied.", Areas,
+            $"At most {BlurAreas.AreasMax} areas are allowed."),
+        Of("progressive_blur", ["pbl"],
+            $"SIGMA:DIRECTION:START:STOP, where SIGMA is 0 or a number from 0.3 to 100, {Way}",
+            "Applies a blur that increases from zero at START to SIGMA at STOP. By default, the blur increases from "
+            + "the top edge to the bottom edge.", ProgressiveBlur),
     ];
 
     private static bool Unsharp(ref PictureDraft draft, ref OptionArguments arguments)
@@ -37,7 +46,7 @@ public static partial class PictureOptions
         while (!arguments.IsAtEnd)
         {
             if (areas.Count == BlurAreas.AreasMax || !Area(ref arguments, out var area)) return false;
-            // One without an inside blurs nothing.
+            // Skip empty areas, which have no effect.
             if (area.Width > 0 && area.Height > 0) areas.Add(area);
         }
         draft.BlurAreas = sigma == 0 || areas.Count == 0 ? null : new BlurAreas(sigma, areas);
@@ -61,7 +70,7 @@ public static partial class PictureOptions
         return true;
     }
 
-    // Down from edge to edge where nothing is said.
+    // By default, the fade runs from the top edge to the bottom edge.
     private static bool Fade(ref OptionArguments arguments, out Fade fade)
     {
         fade = default;

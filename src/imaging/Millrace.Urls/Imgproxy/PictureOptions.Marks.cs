@@ -7,26 +7,32 @@ public static partial class PictureOptions
 {
     private static PictureOption[] Marks() =>
     [
-        Of("watermark", ["wm"], "OPACITY:POSITION:X:Y:SCALE, from 0 to 1, ce, no, so, ea, we, noea, nowe, soea, sowe "
-            + "or re, two offsets, from 1 on in pixels, below 1 as a share, and a number from 0 to 10",
-            "Lays the server's watermark over the picture, once or, with re, in tiles with gaps X and Y; SCALE is a "
-            + "share of the picture's sides, 0 its own size.",
-            Mark, "Refused where no watermark is set."),
-        Of("watermark_url", ["wmu"], $"a URL in {Base64}", "The picture that is the watermark.",
+        Of("watermark", ["wm"],
+            "OPACITY:POSITION:X:Y:SCALE, where OPACITY is from 0 to 1, POSITION is ce, no, so, ea, we, noea, nowe, "
+            + "soea, sowe or re, X and Y are offsets (values of 1 or more are pixels; smaller values are a fraction of "
+            + "the image size), and SCALE is from 0 to 10",
+            "Adds a watermark. POSITION defaults to ce (center); re tiles the watermark with gaps of X and Y. SCALE is "
+            + "the watermark size relative to the output; 0 (the default) keeps the original size.",
+            Mark, "The request is rejected if no watermark is configured."),
+        Of("watermark_url", ["wmu"], $"a URL in {Base64}", "URL of an image to use instead of the server's watermark.",
             (ref d, ref a) => MarkText(ref d.Mark.Url, ref a), mayBeEmpty: true),
         Of("watermark_text", ["wmt"], $"up to {Watermark.TextLengthMax} characters in {Base64}",
-            "The text that is the watermark, in Pango's markup.",
+            "Text to use as the watermark. The text can contain Pango markup.",
             (ref d, ref a) => MarkText(ref d.Mark.Text, ref a)
                 && (d.Mark.Text is null || WatermarkValues.IsDrawable(d.Mark.Text)),
-            $"The font is sans, plain or bold; of the markup there are {WatermarkMarkup.Allowed}.", mayBeEmpty: true),
-        Of("watermark_size", ["wms"], "WIDTH:HEIGHT in pixels from 0 to 65535", "The box that the watermark fits in, "
-            + "where SCALE is 0; 0 follows the other side.",
+            $"The font is sans-serif, regular or bold. The supported markup tags are {WatermarkMarkup.Allowed}.",
+            mayBeEmpty: true),
+        Of("watermark_size", ["wms"], "WIDTH:HEIGHT, each an integer from 0 to 65535",
+            "Scales the watermark to fit within this size in pixels. Applies only if SCALE is 0. A dimension of 0 is "
+            + "calculated from the aspect ratio.",
             (ref d, ref a) => a.Whole(ref d.Mark.Width, 0, Transform.SideMax)
                 && a.Whole(ref d.Mark.Height, 0, Transform.SideMax)),
-        Of("watermark_rotate", ["wmr", "wm_rot"], "whole degrees", "Turns the watermark clockwise.",
+        Of("watermark_rotate", ["wmr", "wm_rot"], "an integer angle in degrees",
+            "Rotates the watermark clockwise. Default: 0.",
             (ref d, ref a) => a.Whole(ref d.Mark.Rotate, -36_000, 36_000)),
-        Of("watermark_shadow", ["wmsh"], "0 or a number from 0.3 to 100", "A black shadow behind the watermark, sigma "
-            + "in pixels.", (ref d, ref a) => a.Sigma(ref d.Mark.Shadow, 0.3, 100)),
+        Of("watermark_shadow", ["wmsh"], "0 or a number from 0.3 to 100",
+            "Adds a black shadow behind the watermark, blurred with this sigma in pixels. Default: 0 (no shadow).",
+            (ref d, ref a) => a.Sigma(ref d.Mark.Shadow, 0.3, 100)),
     ];
 
     private static bool Mark(ref PictureDraft draft, ref OptionArguments arguments)

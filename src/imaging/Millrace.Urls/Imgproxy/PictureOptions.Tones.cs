@@ -6,7 +6,7 @@ namespace Millrace.Urls.Imgproxy;
 public static partial class PictureOptions
 {
     private const string Factor = "a number from 0 to 10";
-    private const string OwnPalette = "Colours may differ by shades: how imgproxy mixes them is not public.";
+    private const string OwnPalette = "Colors may differ slightly because imgproxy's formula is not published.";
 
     private static readonly Color Black = new(0, 0, 0);
     private static readonly Color White = new(255, 255, 255);
@@ -14,19 +14,29 @@ public static partial class PictureOptions
 
     private static PictureOption[] Tone() =>
     [
-        Of("adjust", ["a"], "BRIGHTNESS:CONTRAST:SATURATION as in the options of these names", "All three in one.",
+        Of("adjust", ["a"], "BRIGHTNESS:CONTRAST:SATURATION, with the values described for those options",
+            "Shorthand for brightness, contrast and saturation.",
             (ref d, ref a) => Brightness(ref d, ref a) && Contrast(ref d, ref a) && Saturation(ref d, ref a)),
-        Of("brightness", ["br"], "a whole number from -255 to 255", "Added to each channel.", Brightness, OwnPalette),
-        Of("contrast", ["co"], Factor, "Multiplies how far colours are from middle grey.", Contrast, OwnPalette),
-        Of("saturation", ["sa"], Factor, "Multiplies how far colours are from grey.", Saturation, OwnPalette),
-        Of("monochrome", ["mc"], "INTENSITY:COLOR, from 0 to 1 and hex digits", "Shades of one colour.",
+        Of("brightness", ["br"], "an integer from -255 to 255",
+            "Adjusts brightness by adding this value to each color channel. Default: 0.", Brightness, OwnPalette),
+        Of("contrast", ["co"], Factor, "Contrast multiplier. Default: 1 (unchanged).", Contrast, OwnPalette),
+        Of("saturation", ["sa"], Factor, "Saturation multiplier. Default: 1 (unchanged).", Saturation, OwnPalette),
+        Of("monochrome", ["mc"], "INTENSITY:COLOR, where INTENSITY is from 0 to 1 and COLOR is 3 or 6 hex digits",
+            "Converts the image to shades of one color. COLOR defaults to b3b3b3.",
             Monochrome, OwnPalette),
-        Of("duotone", ["dt"], "INTENSITY:DARK:LIGHT, from 0 to 1 and hex digits", "Shades from one colour to another.",
+        Of("duotone", ["dt"],
+            "INTENSITY:DARK:LIGHT, where INTENSITY is from 0 to 1 and each color is 3 or 6 hex digits",
+            "Maps shadows to the color DARK (default 000000) and highlights to the color LIGHT (default ffffff).",
             Duotone, OwnPalette),
-        Of("colorize", ["col"], "OPACITY:COLOR:KEEP_ALPHA, from 0 to 1, hex digits, and 1 or 0",
-            "Lays a colour over the picture.", Colorize),
-        Of("gradient", ["gr"], $"OPACITY:COLOR:DIRECTION:START:STOP, from 0 to 1, hex digits, {Way}",
-            "Lays a colour over the picture that fades in.", Gradient),
+        Of("colorize", ["col"],
+            "OPACITY:COLOR:KEEP_ALPHA, where OPACITY is from 0 to 1, COLOR is 3 or 6 hex digits, and KEEP_ALPHA is 1 "
+            + "or 0",
+            "Overlays the image with a color (default 000000). KEEP_ALPHA preserves the original "
+            + "transparency.", Colorize),
+        Of("gradient", ["gr"],
+            $"OPACITY:COLOR:DIRECTION:START:STOP, where OPACITY is from 0 to 1, COLOR is 3 or 6 hex digits, {Way}",
+            "Overlays a gradient from transparent at START to COLOR (default 000000) at STOP. By default, the gradient "
+            + "runs from the top edge to the bottom edge.", Gradient),
     ];
 
     private static bool Brightness(ref PictureDraft draft, ref OptionArguments arguments)

@@ -1,19 +1,21 @@
 namespace Millrace.Urls.Imgproxy;
 
 /// <summary>
-/// The catalogue of every option that URLs may hold or that imgproxy knows: parser, refusals and documentation read it,
-/// so that an option is added here and nowhere else.
+/// The catalogue of image URL options, including the imgproxy options that Millrace does not support. The parser, error
+/// messages and documentation all use this catalogue, so a new option is defined only here.
 /// </summary>
 public static partial class PictureOptions
 {
-    /// <summary>The option that names presets: it alone needs the rules.</summary>
-    internal static readonly PictureOption Preset = new("preset", ["pr"], "names of presets, with colons between them",
-        "Takes over the options of presets, in their order.")
+    /// <summary>
+    /// The <c>preset</c> option. <see cref="OptionReader"/> handles it separately because it needs the URL rules.
+    /// </summary>
+    internal static readonly PictureOption Preset = new("preset", ["pr"], "a colon-separated list of preset names",
+        "Applies the options of the named presets, in order.")
     {
         Read = (ref _, ref _) => true,
     };
 
-    /// <summary>Every option, in the order of the documentation.</summary>
+    /// <summary>All options, in documentation order.</summary>
     public static IReadOnlyList<PictureOption> All { get; } =
         [
             .. Size(), .. Shape(), .. Look(), .. Filters(), .. Tone(), .. Marks(), .. Encoding(), .. Encoders(),
@@ -22,6 +24,8 @@ public static partial class PictureOptions
 
     internal static readonly OptionCatalogue Catalogue = new(All);
 
-    /// <summary>The option of a long or short name, which is case-sensitive; null: there is none.</summary>
+    /// <summary>
+    /// Finds an option by its case-sensitive long or short name. Returns null if the name is unknown.
+    /// </summary>
     public static PictureOption? Find(ReadOnlySpan<char> name) => Catalogue.Find(name);
 }

@@ -3,10 +3,10 @@ using Millrace.Imaging.Transforms;
 
 namespace Millrace.Urls.Imgproxy;
 
-/// <summary>Makes the transform that a draft stands for.</summary>
+/// <summary>Converts parsed URL options to a <see cref="Transform"/>.</summary>
 internal static class PictureTransform
 {
-    /// <summary>The transform in normal form.</summary>
+    /// <summary>Builds the canonical transform for a draft.</summary>
     public static Transform Make(in PictureDraft draft, bool isNegotiable) => CanonicalTransform.Of(new Transform
     {
         Width = Unless(draft.Width, 0),
@@ -100,7 +100,7 @@ internal static class PictureTransform
         ? color with { Alpha = (byte)Math.Round(color.Alpha * draft.BackgroundAlpha) }
         : null;
 
-    // More decimals change no side by a pixel.
+    // Additional decimal places do not change the output size by a whole pixel.
     private static decimal Factor(double value) => decimal.Round((decimal)value, 4);
 
     private static Zoom? Zoomed(double x, double y) => x == 1 && y == 1 ? null : new Zoom(Factor(x), Factor(y));

@@ -4,26 +4,26 @@ using Millrace.Urls.Signing;
 namespace Millrace.Urls.Imgproxy;
 
 /// <summary>
-/// Reads the URLs of pictures that imgproxy's builders make: <c>/signature/option:argument/…/source</c>. Never throws
-/// for what a caller wrote: the first thing wrong is refused by name, with what is allowed. Time and memory grow with
-/// the length of the URL and of the presets that it names, which both have limits.
+/// Parses imgproxy-compatible image URLs of the form <c>/signature/option:argument/…/source</c>. Invalid input never
+/// throws; the result identifies the first invalid part and its allowed values. Time and memory use are bounded by the
+/// limits on URL length and preset expansion.
 /// </summary>
 public static class PictureUrlReader
 {
     /// <summary>
-    /// Longest request target that is read, in characters: what servers take as a request's first line.
+    /// The maximum length of a request target, in characters. Matches the usual request line limit of HTTP servers.
     /// </summary>
     public const int LengthMax = 8_192;
 
-    // photo@2x.jpg is a usual name.
-    private const string NameHint = ", and write %40 for an '@' of the source's own name";
+    // File names such as photo@2x.jpg are common, and the '@' is then mistaken for a format separator.
+    private const string NameHint = ", and encode any '@' in the source URL as %40";
 
-    // What format=auto means in a preset; WebP is the quicker one to make.
+    // The formats for format=auto in a preset. WebP is preferred because it encodes faster.
     private static readonly ImageFormat[] Negotiated = [ImageFormat.Webp, ImageFormat.Avif];
 
-    /// <summary>Reads a request target as it was sent, not decoded.</summary>
-    /// <param name="rawTarget">From the first slash on; a query is skipped.</param>
-    /// <param name="rules">Those of the server, or of the tenant whose URL it is.</param>
+    /// <summary>Parses a raw request target that has not been percent-decoded.</summary>
+    /// <param name="rawTarget">The request target, starting with a slash. The query string is ignored.</param>
+    /// <param name="rules">The URL rules of the server, or of the tenant that owns the URL.</param>
     public static PictureUrlReading Read(string rawTarget, PictureUrlRules rules)
     {
         if (rawTarget.Length > LengthMax) return Refused("path", rawTarget, $"at most {LengthMax} characters");
@@ -32,9 +32,9 @@ public static class PictureUrlReader
             : Refused("path", rawTarget, $"{rules.PathPrefix}/SIGNATURE/OPTIONS/SOURCE");
     }
 
-    /// <summary>Reads a path, of which the signature was checked or need not be.</summary>
-    /// <param name="path">Longer ones than <see cref="LengthMax"/> are refused.</param>
-    /// <param name="rules">As above.</param>
+    /// <summary>
+    /// Parses a path without verifying its signature. Paths longer than <see cref="LengthMax"/> are rejected.
+    /// </summary>
     public static PictureUrlReading Read(SignedPath path, PictureUrlRules rules)
     {
         if (path.Path.Length > LengthMax) return Refused("path", path.Path, $"at most {LengthMax} characters");
@@ -50,7 +50,7 @@ public static class PictureUrlReader
         return new(Made(source, in draft, Negotiable(in draft, rules)), null);
     }
 
-    // A raw source has no other format than its own.
+    // A raw source is returned unprocessed, so the format suffix is ignored.
     private static bool TakeFormat(ReadOnlySpan<char> name, ref PictureDraft draft)
     {
         if (name.IsEmpty || draft.IsRaw) return true;

@@ -2,32 +2,32 @@ using Millrace.Urls.Signing;
 
 namespace Millrace.Urls.Imgproxy;
 
-/// <summary>Reads the last part of a path: the source, and the format behind it.</summary>
+/// <summary>Parses the last part of an image URL: the source URL and its optional format suffix.</summary>
 internal static class SourceReader
 {
     private const string Plain = SignedPath.Plain + "/";
     private const string Encrypted = "enc/";
 
     private const string PlainAllowed =
-        "plain/ and a URL in percent encoding, with at most one '@' and a format behind it";
+        "plain/ followed by a percent-encoded URL and an optional @FORMAT suffix";
 
     private const string EncodedAllowed =
-        "a URL in URL-safe base64, with at most one '.' and a format behind it, or plain/ and the URL";
+        "a URL in URL-safe Base64 with an optional .FORMAT suffix, or plain/ followed by the URL";
 
-    private const string EncryptedAllowed = "enc/ and a URL encrypted with the key that this server has";
+    private const string EncryptedAllowed = "enc/ followed by a URL encrypted with this server's key";
 
-    private const string WholeAllowed = "a URL with its scheme and without control characters";
+    private const string WholeAllowed = "an absolute URL without control characters";
 
-    /// <summary>Reads it; the format is empty where none is named.</summary>
+    /// <summary>Parses the source URL. <paramref name="format"/> is empty if there is no format suffix.</summary>
     public static PictureUrlRefusal? Read(
         ReadOnlySpan<char> text, PictureUrlRules rules, out string source, out ReadOnlySpan<char> format)
     {
         var (decoded, allowed) = Decode(text, rules, out format);
         source = string.IsNullOrEmpty(decoded) ? "" : Whole(decoded, rules);
         if (IsWhole(source)) return null;
-        // One refusal for all that is wrong with an encrypted one: another would tell that its padding was right.
+        // Return the same error for every failure of an encrypted URL. Distinct errors would create a padding oracle.
         if (text.StartsWith(Encrypted)) return PictureUrlRefusal.Of("enc", text, EncryptedAllowed);
-        // As it was written: what stands before it here is the server's own affair.
+        // Report the URL as the client wrote it, so that the server's base URL and replacements stay private.
         return source.Length == 0
             ? PictureUrlRefusal.Of("source", text, allowed)
             : PictureUrlRefusal.Of("source", decoded, WholeAllowed);
@@ -62,7 +62,7 @@ internal static class SourceReader
         return source.StartsWith(rules.BaseUrl, StringComparison.Ordinal) ? source : rules.BaseUrl + source;
     }
 
-    // A scheme, something behind it, and no control characters.
+    // A valid source URL has a scheme, a non-empty remainder and no control characters.
     private static bool IsWhole(string source)
     {
         var scheme = source.IndexOf("://", StringComparison.Ordinal);
@@ -71,7 +71,7 @@ internal static class SourceReader
             && !source.AsSpan().ContainsAnyInRange('\0', '\u001f') && !source.Contains('\u007f');
     }
 
-    // False: there are two formats.
+    // Returns false if the format separator occurs more than once.
     private static bool Split(
         ReadOnlySpan<char> text, char mark, out ReadOnlySpan<char> format, out ReadOnlySpan<char> url)
     {

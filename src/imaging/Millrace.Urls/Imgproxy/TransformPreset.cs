@@ -2,7 +2,9 @@ using Millrace.Imaging.Transforms;
 
 namespace Millrace.Urls.Imgproxy;
 
-/// <summary>Applies a preset that is a transform of the API: what it does not name stays as it was.</summary>
+/// <summary>
+/// Applies a preset written as an API query string. Options that the preset does not set are unchanged.
+/// </summary>
 internal static class TransformPreset
 {
     public static void Apply(Transform t, ref PictureDraft draft)

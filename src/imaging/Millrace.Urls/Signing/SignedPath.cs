@@ -1,30 +1,30 @@
 namespace Millrace.Urls.Signing;
 
 /// <summary>
-/// A picture's request target cut into its signature and what that is over. Whoever checks signatures does so before
-/// anything else is read, so that strangers learn nothing from refusals.
+/// The request target of an image URL, split into the signature and the signed path. Callers must verify the signature
+/// before parsing the path, so that error messages reveal nothing to unauthenticated clients.
 /// </summary>
-/// <param name="Signature">The first segment as written, in the target that it was read from; never empty.</param>
-/// <param name="Path">The rest from its slash on, with what proxies broke in it repaired.</param>
+/// <param name="Signature">The first path segment, as a slice of the request target. Never empty.</param>
+/// <param name="Path">The rest of the path, starting with a slash, with common proxy rewrites reverted.</param>
 public readonly record struct SignedPath(ReadOnlyMemory<char> Signature, string Path)
 {
-    /// <summary>Puts both together.</summary>
     public SignedPath(string signature, string path)
         : this(signature.AsMemory(), path)
     {
     }
 
-    /// <summary>The segment after which a source stands as it is.</summary>
+    /// <summary>The path segment that introduces a plain (not Base64-encoded) source URL.</summary>
     internal const string Plain = "plain";
 
     private const string PlainSegment = "/" + Plain + "/";
     private const string Colon = "%3A";
 
     /// <summary>
-    /// Cuts the query and the prefix off, then the signature; null: there is none, or nothing behind it.
+    /// Removes the query string and the prefix, then splits off the signature. Returns null if the signature or the
+    /// path after it is missing.
     /// </summary>
-    /// <param name="rawTarget">The request target as it was sent, not decoded.</param>
-    /// <param name="prefix">What stands before the signature; empty: nothing.</param>
+    /// <param name="rawTarget">The request target, not percent-decoded.</param>
+    /// <param name="prefix">The path prefix before the signature, or an empty string.</param>
     public static SignedPath? Read(string rawTarget, string prefix = "")
     {
         var path = rawTarget.AsMemory();
@@ -36,7 +36,7 @@ public readonly record struct SignedPath(ReadOnlyMemory<char> Signature, string 
         return end <= 0 || end == path.Length - 1 ? null : new(path[..end], Repaired(path.Span[end..]));
     }
 
-    // Proxies write %3A for a colon, and one slash for two.
+    // Some proxies encode colons as %3A and merge consecutive slashes.
     private static string Repaired(ReadOnlySpan<char> rest)
     {
         var plain = rest.IndexOf(PlainSegment);
@@ -49,7 +49,7 @@ public readonly record struct SignedPath(ReadOnlyMemory<char> Signature, string 
         return string.Concat(mended, source[..scheme], slashes, source[scheme..]);
     }
 
-    // What is missing between "/plain/scheme:" and "/x".
+    // Returns the slashes that a proxy removed after "/plain/scheme:".
     private static string MissingSlashes(ReadOnlySpan<char> source)
     {
         if (source.Length <= PlainSegment.Length) return "";

@@ -6,23 +6,22 @@ using Millrace.Imaging.Signing;
 namespace Millrace.Urls.Signing;
 
 /// <summary>
-/// Signs paths and checks signatures: HMAC-SHA256 over salt and path, in URL-safe base64 without padding.
+/// Creates and verifies URL signatures. A signature is the HMAC-SHA256 of the salt and the path, encoded as URL-safe
+/// Base64 without padding.
 /// </summary>
 public static class UrlSignature
 {
-    /// <summary>Bytes of a signature that is not cut.</summary>
+    /// <summary>The length of an untruncated signature, in bytes.</summary>
     public const int BytesMax = HMACSHA256.HashSizeInBytes;
 
     private const int StackMax = 1_024;
 
     /// <summary>
-    /// Whether any of the pairs made the path's signature. False without any: whether unsigned URLs are served is for
-    /// the caller to say. Takes as long for a wrong signature as for a right one.
+    /// Returns whether the signature is trusted or matches any of the key and salt pairs. The comparison runs in
+    /// constant time. The caller decides whether to accept unsigned URLs; an empty list of pairs matches nothing.
     /// </summary>
-    /// <param name="path">The URL, before anything of it is read.</param>
-    /// <param name="pairs">Each is tried.</param>
-    /// <param name="size">To how many bytes signatures are cut, 1 to 32.</param>
-    /// <param name="trusted">Signatures that pass unchecked.</param>
+    /// <param name="size">The length to which signatures are truncated, from 1 to 32 bytes.</param>
+    /// <param name="trusted">Signatures that are accepted for any path.</param>
     public static bool IsValid(
         SignedPath path, IReadOnlyList<UrlSigningPair> pairs, int size = BytesMax,
         IReadOnlyList<string>? trusted = null)
@@ -41,10 +40,9 @@ public static class UrlSignature
         return found;
     }
 
-    /// <summary>The signature of a path.</summary>
-    /// <param name="path">Options and source, from the slash behind the signature's place on.</param>
-    /// <param name="pair">Signs it.</param>
-    /// <param name="size">To how many bytes the signature is cut, 1 to 32.</param>
+    /// <summary>Computes the signature of a path.</summary>
+    /// <param name="path">The options and source URL, starting with the slash that follows the signature.</param>
+    /// <param name="size">The length to which the signature is truncated, from 1 to 32 bytes.</param>
     public static string Sign(string path, UrlSigningPair pair, int size = BytesMax)
     {
         Span<char> signature = stackalloc char[Base64Url.GetEncodedLength(BytesMax)];

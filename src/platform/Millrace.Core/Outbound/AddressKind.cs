@@ -3,46 +3,50 @@ using System.Net.Sockets;
 
 namespace Millrace.Core.Outbound;
 
-/// <summary>What an IP address is for. Only <see cref="Public"/> ones are dialled for strangers.</summary>
+/// <summary>The purpose of an IP address. Untrusted URLs may connect only to <see cref="Public"/> addresses.</summary>
 public enum AddressKind
 {
-    /// <summary>A host of the internet.</summary>
+    /// <summary>A publicly routable internet address.</summary>
     Public,
 
-    /// <summary>This host or this network: 0.0.0.0/8, ::.</summary>
+    /// <summary>The unspecified address or the current network: 0.0.0.0/8 and ::.</summary>
     Unspecified,
 
-    /// <summary>This host.</summary>
+    /// <summary>A loopback address: 127.0.0.0/8 and ::1.</summary>
     Loopback,
 
-    /// <summary>Of a private network: RFC 1918, unique local and site-local.</summary>
+    /// <summary>A private network address: RFC 1918, unique local or site-local.</summary>
     Private,
 
-    /// <summary>On this wire; where clouds serve their credentials.</summary>
+    /// <summary>A link-local address. Cloud providers serve instance credentials in this range.</summary>
     LinkLocal,
 
-    /// <summary>Behind a carrier's translation: 100.64.0.0/10.</summary>
+    /// <summary>The shared address space for carrier-grade NAT: 100.64.0.0/10.</summary>
     Shared,
 
-    /// <summary>Many hosts.</summary>
+    /// <summary>A multicast address.</summary>
     Multicast,
 
-    /// <summary>All hosts of a wire.</summary>
+    /// <summary>The limited broadcast address, 255.255.255.255.</summary>
     Broadcast,
 
-    /// <summary>Of documents and benchmarks.</summary>
+    /// <summary>An address reserved for documentation or benchmarking.</summary>
     Documentation,
 
-    /// <summary>An IPv4 address within an IPv6 one: mapped, compatible, 6to4, NAT64, Teredo, ISATAP.</summary>
+    /// <summary>
+    /// An IPv4 address embedded in an IPv6 address: mapped, compatible, 6to4, NAT64, Teredo or ISATAP.
+    /// </summary>
     Translated,
 
-    /// <summary>Set aside for protocols, for later, or for one cloud's own use.</summary>
+    /// <summary>
+    /// An address reserved for protocols, for future use, or for a cloud provider's internal services.
+    /// </summary>
     Reserved,
 }
 
 /// <summary>
-/// Tells what an address is for, by IANA's registries of special addresses (IPv4: RFC 6890 and its successors; IPv6:
-/// only 2000::/3 is public, and not all of it). Pure.
+/// Classifies IP addresses according to the IANA special-purpose address registries (RFC 6890 and its successors). In
+/// IPv6, only addresses in 2000::/3 can be public.
 /// </summary>
 public static class AddressKinds
 {
@@ -53,7 +57,7 @@ public static class AddressKinds
         Block("10.0.0.0/8", AddressKind.Private),
         Block("100.64.0.0/10", AddressKind.Shared),
         Block("127.0.0.0/8", AddressKind.Loopback),
-        // Azure's own services for its machines, a public address by its number.
+        // Azure uses this address for internal platform services, although the address is in a public range.
         Block("168.63.129.16/32", AddressKind.Reserved),
         Block("169.254.0.0/16", AddressKind.LinkLocal),
         Block("172.16.0.0/12", AddressKind.Private),
@@ -93,7 +97,7 @@ public static class AddressKinds
 
     private static readonly IPNetwork Assigned = IPNetwork.Parse("2000::/3");
 
-    /// <summary>What an address is for; one that no registry names is <see cref="AddressKind.Reserved"/>.</summary>
+    /// <summary>Classifies an address. An unassigned address is <see cref="AddressKind.Reserved"/>.</summary>
     public static AddressKind Of(IPAddress address) => address.AddressFamily switch
     {
         AddressFamily.InterNetwork => Listed(Four, address) ?? AddressKind.Public,
@@ -103,9 +107,9 @@ public static class AddressKinds
 
     private static AddressKind OfSix(IPAddress address)
     {
-        // Before the blocks: the framework holds a mapped address against them as the IPv4 address that it maps.
+        // Check this before the address blocks, because IPNetwork.Contains treats a mapped address as IPv4.
         if (address.IsIPv4MappedToIPv6) return AddressKind.Translated;
-        // Public addresses have no scope, and one with a scope is another on every wire.
+        // Public addresses have no scope ID. A scoped address refers to a different host on each link.
         if (address.ScopeId != 0) return AddressKind.LinkLocal;
         if (Listed(Six, address) is { } kind) return kind;
         if (IsIsatap(address)) return AddressKind.Translated;
@@ -121,7 +125,7 @@ public static class AddressKinds
         return null;
     }
 
-    // Any prefix, then 0000:5efe or 0200:5efe, then the IPv4 address (RFC 5214).
+    // An ISATAP address consists of any prefix, 0000:5efe or 0200:5efe, and the IPv4 address (RFC 5214).
     private static bool IsIsatap(IPAddress address)
     {
         Span<byte> bytes = stackalloc byte[16];

@@ -1,51 +1,53 @@
 namespace Millrace.Core.Outbound;
 
-/// <summary>Why a URL is not dialled.</summary>
+/// <summary>The reason why an outbound URL is rejected.</summary>
 public enum OutboundRefusal
 {
-    /// <summary>It is no URL, or has letters that must be encoded, or could be read in two ways.</summary>
+    /// <summary>The URL is malformed or ambiguous, or contains characters that must be percent-encoded.</summary>
     NotAUrl,
 
-    /// <summary>It is longer than <see cref="OutboundUrl.LengthMax"/>.</summary>
+    /// <summary>The URL is longer than <see cref="OutboundUrl.LengthMax"/>.</summary>
     TooLong,
 
-    /// <summary>Its scheme is not https, nor http where that is allowed.</summary>
+    /// <summary>The scheme is not allowed. URLs must use https, or http if http is enabled.</summary>
     Scheme,
 
-    /// <summary>It has a user or a password in it.</summary>
+    /// <summary>The URL contains a user name or password.</summary>
     UserInfo,
 
-    /// <summary>Its host is no name as DNS has them.</summary>
+    /// <summary>The host is not a valid DNS name.</summary>
     Host,
 
-    /// <summary>Its host is an address in another form than the plain one: octal, hexadecimal, one number, …</summary>
+    /// <summary>
+    /// The host is an IP address in a non-canonical form, such as octal, hexadecimal or a single integer.
+    /// </summary>
     OddAddress,
 
-    /// <summary>Its host is an address that is not public.</summary>
+    /// <summary>The host is a non-public IP address.</summary>
     AddressForbidden,
 
-    /// <summary>Its port is not allowed.</summary>
+    /// <summary>The port is not allowed.</summary>
     Port,
 
-    /// <summary>Its host is not among those allowed.</summary>
+    /// <summary>The host is not in the list of allowed hosts.</summary>
     HostNotListed,
 }
 
-/// <summary>What to tell of a refusal.</summary>
+/// <summary>Provides error messages for <see cref="OutboundRefusal"/> values.</summary>
 public static class OutboundRefusals
 {
-    /// <summary>One sentence for whoever gave the URL.</summary>
+    /// <summary>Returns a one-sentence message for the client that supplied the URL.</summary>
     public static string Told(this OutboundRefusal refusal) => refusal switch
     {
-        OutboundRefusal.NotAUrl => "It is not a plain absolute URL.",
-        OutboundRefusal.TooLong => $"It is longer than {OutboundUrl.LengthMax} characters.",
-        OutboundRefusal.Scheme => "Its scheme must be https.",
-        OutboundRefusal.UserInfo => "It must not hold a user or password.",
-        OutboundRefusal.Host => "Its host is no DNS name.",
-        OutboundRefusal.OddAddress => "Its host is an address in an unusual form.",
-        OutboundRefusal.AddressForbidden => "Its address is not a public one.",
-        OutboundRefusal.Port => "Its port is not allowed.",
-        OutboundRefusal.HostNotListed => "Its host is not among those allowed.",
-        _ => throw new ArgumentOutOfRangeException(nameof(refusal), refusal, "not a refusal"),
+        OutboundRefusal.NotAUrl => "The URL must be a valid absolute URL with special characters percent-encoded.",
+        OutboundRefusal.TooLong => $"The URL is longer than {OutboundUrl.LengthMax} characters.",
+        OutboundRefusal.Scheme => "The URL scheme must be https.",
+        OutboundRefusal.UserInfo => "The URL must not contain a user name or password.",
+        OutboundRefusal.Host => "The host in the URL is not a valid DNS name.",
+        OutboundRefusal.OddAddress => "The IP address in the URL must be written in canonical form.",
+        OutboundRefusal.AddressForbidden => "The IP address in the URL is not a public address.",
+        OutboundRefusal.Port => "The port in the URL is not allowed.",
+        OutboundRefusal.HostNotListed => "The host in the URL is not in the list of allowed hosts.",
+        _ => throw new ArgumentOutOfRangeException(nameof(refusal), refusal, "Unknown outbound URL error."),
     };
 }

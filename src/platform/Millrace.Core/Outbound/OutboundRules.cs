@@ -4,44 +4,43 @@ using System.Net.Sockets;
 namespace Millrace.Core.Outbound;
 
 /// <summary>
-/// Where this service dials for strangers. The same for every tenant; a tenant's own rules narrow it.
+/// Defines the destinations that untrusted URLs may connect to. The rules apply to all tenants; a tenant's own rules
+/// can only restrict them further.
 /// </summary>
 public sealed record OutboundRules
 {
-    /// <summary>Lowest of the ports that need no privilege, which are allowed with every scheme.</summary>
+    /// <summary>The lowest unprivileged port. By default, unprivileged ports are allowed with any scheme.</summary>
     public const int FreePortMin = 1024;
 
-    /// <summary>The prefix that most NAT64 have (RFC 6052).</summary>
+    /// <summary>The well-known NAT64 prefix (RFC 6052).</summary>
     public static readonly IPNetwork Nat64Usual = IPNetwork.Parse("64:ff9b::/96");
 
-    // The eighth byte of an address holds no part of the one within.
+    // RFC 6052 reserves the byte at index 8, so that byte is not part of the embedded IPv4 address.
     private const int Nat64Gap = 8;
 
-    /// <summary>Whether <c>http</c> is allowed beside <c>https</c>. Default false.</summary>
+    /// <summary>Whether <c>http</c> is allowed in addition to <c>https</c>. Default: false.</summary>
     public bool AllowsHttp { get; init; }
 
-    /// <summary>
-    /// Networks that are dialled although they are not public: of one's own premises, and of tests. Default none.
-    /// </summary>
+    /// <summary>Non-public networks that are allowed, such as on-premises or test networks. Default: none.</summary>
     public IReadOnlyList<IPNetwork> Networks { get; init; } = [];
 
     /// <summary>
-    /// Prefixes behind which an IPv4 address stands, as DNS64 tells them in networks that have IPv6 only: that address
-    /// must be allowed. Default <see cref="Nat64Usual"/>.
+    /// NAT64 prefixes that DNS64 returns in IPv6-only networks. An address with such a prefix is allowed only if the
+    /// embedded IPv4 address is allowed. Default: <see cref="Nat64Usual"/>.
     /// </summary>
     public IReadOnlyList<IPNetwork> Nat64Prefixes { get; init; } = [Nat64Usual];
 
     /// <summary>
-    /// Hosts that may be named: each stands for itself and all names below it. Empty: every host. Lower case.
+    /// The allowed hosts, in lowercase. Each entry also allows its subdomains. An empty list allows all hosts.
     /// </summary>
     public IReadOnlyList<string> Hosts { get; init; } = [];
 
     /// <summary>
-    /// Ports that may be named. Empty: 443 with https, 80 with http, and all from <see cref="FreePortMin"/>.
+    /// The allowed ports. An empty list allows 443 for https, 80 for http, and <see cref="FreePortMin"/> or higher.
     /// </summary>
     public IReadOnlyList<int> Ports { get; init; } = [];
 
-    /// <summary>Whether an address may be dialled.</summary>
+    /// <summary>Returns whether connections to an IP address are allowed.</summary>
     public bool Allows(IPAddress address)
     {
         if (address.IsIPv4MappedToIPv6) return false;
@@ -66,8 +65,8 @@ public sealed record OutboundRules
         return null;
     }
 
-    /// <summary>Whether a host may be named.</summary>
-    /// <param name="host">Lower case, without brackets.</param>
+    /// <summary>Returns whether a host is allowed.</summary>
+    /// <param name="host">The host in lowercase, without IPv6 brackets.</param>
     public bool AllowsHost(string host)
     {
         if (Hosts.Count == 0) return true;
@@ -79,9 +78,7 @@ public sealed record OutboundRules
         return false;
     }
 
-    /// <summary>Whether a port may be named.</summary>
-    /// <param name="isHttps">The scheme; otherwise it is http.</param>
-    /// <param name="port">1 to 65,535.</param>
+    /// <summary>Returns whether a port is allowed for the given scheme.</summary>
     public bool AllowsPort(bool isHttps, int port) =>
         Ports.Count > 0 ? Ports.Contains(port) : port == (isHttps ? 443 : 80) || port >= FreePortMin;
 }

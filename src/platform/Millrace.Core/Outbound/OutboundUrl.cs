@@ -6,12 +6,12 @@ using System.Net.Sockets;
 namespace Millrace.Core.Outbound;
 
 /// <summary>
-/// Reads URLs that strangers give. What two readers might take for two hosts is refused, not repaired: this reader and
-/// the one that dials agree on every URL that passes. Pure.
+/// Parses and validates untrusted URLs. A URL whose host could be interpreted differently by two parsers is rejected
+/// instead of repaired, so this class and the HTTP client agree on the host of every accepted URL.
 /// </summary>
 public static class OutboundUrl
 {
-    /// <summary>Longest URL in characters.</summary>
+    /// <summary>The maximum URL length, in characters.</summary>
     public const int LengthMax = 2048;
 
     private const string Https = "https://";
@@ -20,7 +20,7 @@ public static class OutboundUrl
     private const int NameLengthMax = 253;
     private const int LabelLengthMax = 63;
 
-    /// <summary>Reads a URL and holds it against the rules. Never throws.</summary>
+    /// <summary>Parses a URL and validates it against the rules. Never throws.</summary>
     public static OutboundVerdict Check(string? text, OutboundRules rules)
     {
         if (text is null or "" || !IsPlain(text)) return new(OutboundRefusal.NotAUrl);
@@ -50,7 +50,7 @@ public static class OutboundUrl
             return CheckAddress(six, host[1..^1], rules);
         }
         if (!IsName(host)) return OutboundRefusal.Host;
-        // What ends in a number is an address to some readers, whatever else it looks like.
+        // Some parsers treat any host that ends in a number as an IPv4 address.
         if (EndsInNumber(host))
         {
             if (ReadFour(host) is not { } four) return OutboundRefusal.OddAddress;
@@ -79,7 +79,7 @@ public static class OutboundUrl
             : null;
     }
 
-    // The framework's own reader must have found the same host and port.
+    // System.Uri must parse the same host and port as this class.
     private static Uri? Agreed(string text, (string Host, int Port) parts) =>
         Uri.TryCreate(text, UriKind.Absolute, out var url) && url.UserInfo.Length == 0 && url.Port == parts.Port
         && (url.IdnHost == parts.Host || $"[{url.IdnHost}]" == parts.Host)
@@ -90,7 +90,8 @@ public static class OutboundUrl
     {
         foreach (var letter in text)
         {
-            // A backslash is a slash to browsers; the rest is to be percent-encoded, or, in a host, Punycode.
+            // Browsers treat a backslash as a slash. The other characters must be percent-encoded, or written as
+            // Punycode in a host name.
             if (letter is <= ' ' or >= '\x7F' or '\\') return false;
         }
         return true;
@@ -131,18 +132,19 @@ public static class OutboundUrl
             : null;
 }
 
-/// <summary>A URL that may be dialled, or why not.</summary>
+/// <summary>The result of validating a URL: either the parsed URL or the reason for rejecting it.</summary>
 public readonly record struct OutboundVerdict
 {
     internal OutboundVerdict(Uri url) => Url = url;
 
     internal OutboundVerdict(OutboundRefusal refusal) => Refusal = refusal;
 
-    /// <summary>Null when refused.</summary>
+    /// <summary>The parsed URL, or null if the URL was rejected.</summary>
     public Uri? Url { get; }
 
     /// <summary>
-    /// Null when it may be dialled, as far as its text tells: a name's addresses are checked when dialled.
+    /// The reason for rejection, or null if the URL is allowed. The IP addresses of a host name are checked later, when
+    /// the connection is opened.
     /// </summary>
     public OutboundRefusal? Refusal { get; }
 }
