@@ -9,15 +9,15 @@ using Millrace.Core.Outbound;
 namespace Millrace.Outbound;
 
 /// <summary>
-/// The one way to addresses that strangers give: no proxy but the one that is set, no cookies, no credentials, no
-/// redirect that was not checked like the first URL, no body longer than allowed. Safe for any number of threads.
+/// The HTTP client for all requests to untrusted URLs. The client uses only the configured proxy, sends no cookies or
+/// credentials, validates every redirect like the original URL, and limits the response size. Thread-safe.
 /// </summary>
 public sealed partial class GuardedClient : IDisposable
 {
     private readonly HttpMessageInvoker _http;
     private readonly TimeProvider _time;
 
-    /// <summary>A client; tells loudly when it may dial what is not public.</summary>
+    /// <summary>Creates the client and logs a warning for each setting that weakens the default restrictions.</summary>
     public GuardedClient(
         IOptions<OutboundOptions> options, ResolveHost resolve, TimeProvider time, ILogger<GuardedClient> logger)
     {
@@ -29,13 +29,14 @@ public sealed partial class GuardedClient : IDisposable
         if (options.Value.Proxy is { } proxy) LogProxy(logger, proxy);
     }
 
-    /// <summary>What may be dialled.</summary>
+    /// <summary>The rules for allowed destinations.</summary>
     public OutboundRules Rules { get; }
 
-    /// <summary>Calls a URL.</summary>
-    /// <param name="call">What to ask for.</param>
-    /// <param name="cancellationToken">Abandons it; what was sent may have been heard.</param>
-    /// <exception cref="OperationCanceledException">Cancelled by the caller, not by the call's timeout.</exception>
+    /// <summary>Sends a request to an untrusted URL.</summary>
+    /// <param name="cancellationToken">Cancels the request. The server may already have received it.</param>
+    /// <exception cref="OperationCanceledException">
+    /// The caller canceled the request. A timeout is returned as a fault instead.
+    /// </exception>
     public async Task<OutboundAnswer> SendAsync(OutboundCall call, CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(call.Timeout, _time);
@@ -46,7 +47,7 @@ public sealed partial class GuardedClient : IDisposable
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            var reason = $"There was no whole answer within {call.Timeout.TotalSeconds:0.###} s.";
+            var reason = $"The server did not respond within {call.Timeout.TotalSeconds:0.###} s.";
             return OutboundAnswer.Of(OutboundFaultKind.TimedOut, reason);
         }
         catch (HttpRequestException exception)
@@ -75,7 +76,8 @@ public sealed partial class GuardedClient : IDisposable
             if (redirects >= call.RedirectsMax)
             {
                 return OutboundAnswer.Of(
-                    OutboundFaultKind.TooManyRedirects, $"It was redirected more than {call.RedirectsMax} times.");
+                    OutboundFaultKind.TooManyRedirects,
+                    $"The request was redirected more than {call.RedirectsMax} times.");
             }
             text = next;
         }
@@ -100,21 +102,22 @@ public sealed partial class GuardedClient : IDisposable
         for (Exception? cause = exception; cause is not null; cause = cause.InnerException)
         {
             if (cause is ForbiddenAddressException)
-                return OutboundAnswer.Of(OutboundFaultKind.Refused, "Its host has no public address.");
+                return OutboundAnswer.Of(OutboundFaultKind.Refused, "The host has no public IP address.");
             if (cause is AuthenticationException)
-                return OutboundAnswer.Of(OutboundFaultKind.Tls, "Its certificate is not trusted, or it speaks no TLS.");
+                return OutboundAnswer.Of(OutboundFaultKind.Tls, "The TLS handshake or certificate check failed.");
             if (cause is SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData })
-                return OutboundAnswer.Of(OutboundFaultKind.Unreachable, "Its name is unknown.");
+                return OutboundAnswer.Of(OutboundFaultKind.Unreachable, "The host name could not be resolved.");
         }
         return exception.HttpRequestError is HttpRequestError.ConnectionError or HttpRequestError.ProxyTunnelError
-            ? OutboundAnswer.Of(OutboundFaultKind.Unreachable, "It could not be connected to.")
-            : OutboundAnswer.Of(OutboundFaultKind.Broken, "The connection broke, or what came is no HTTP.");
+            ? OutboundAnswer.Of(OutboundFaultKind.Unreachable, "Could not connect to the server.")
+            : OutboundAnswer.Of(OutboundFaultKind.Broken,
+                "The connection was interrupted, or the response was not valid HTTP.");
     }
 
     private static SocketsHttpHandler Handler(
         OutboundOptions options, OutboundRules rules, ResolveHost resolve, TimeProvider time)
     {
-        // With a proxy nothing else is dialled, and it may stand on a private address.
+        // With a proxy, the client connects only to the proxy, which may have a private address.
         var allows = options.Proxy is null ? rules.Allows : (Func<IPAddress, bool>)(_ => true);
         var dialler = new GuardedDialler(allows, options.AddressesMax, resolve, time);
         return new SocketsHttpHandler
@@ -126,9 +129,9 @@ public sealed partial class GuardedClient : IDisposable
             UseCookies = false,
             AllowAutoRedirect = false,
             Credentials = null,
-            // A small answer must not unpack to an enormous one.
+            // Disable decompression to prevent decompression bombs.
             AutomaticDecompression = DecompressionMethods.None,
-            // Strangers are not told of traces.
+            // Do not send trace headers to third parties.
             ActivityHeadersPropagator = null,
             ConnectTimeout = options.ConnectTimeout,
             MaxConnectionsPerServer = options.ConnectionsPerHostMax,
@@ -142,7 +145,7 @@ public sealed partial class GuardedClient : IDisposable
         };
     }
 
-    /// <summary>For every host; the framework's own leaves some out.</summary>
+    /// <summary>Sends all requests through the proxy. The built-in WebProxy bypasses some hosts.</summary>
     private sealed class EgressProxy(Uri address) : IWebProxy
     {
         public ICredentials? Credentials { get; set; }
@@ -153,13 +156,15 @@ public sealed partial class GuardedClient : IDisposable
     }
 
     [LoggerMessage(6000, LogLevel.Warning,
-        "Outbound:AllowedNetworks lets strangers reach {Networks}: whoever may name a URL reaches all that is in them")]
+        "Outbound:AllowedNetworks allows connections to {Networks}. Any client that can supply a URL can reach every "
+        + "host in these networks")]
     private static partial void LogNetworks(ILogger logger, string networks);
 
-    [LoggerMessage(6001, LogLevel.Warning, "Outbound:AllowHttp lets bodies go out that anybody on the way can read")]
+    [LoggerMessage(6001, LogLevel.Warning,
+        "Outbound:AllowHttp is enabled. Requests to http URLs are unencrypted and can be read in transit")]
     private static partial void LogHttp(ILogger logger);
 
     [LoggerMessage(6002, LogLevel.Warning,
-        "Outbound:Proxy: {Proxy} looks names up and connects to them, so it must refuse private addresses itself")]
+        "Outbound:Proxy is set to {Proxy}. The proxy resolves host names, so the proxy must block private addresses")]
     private static partial void LogProxy(ILogger logger, string proxy);
 }

@@ -5,27 +5,26 @@ using Millrace.Core.Outbound;
 namespace Millrace.Outbound;
 
 /// <summary>
-/// The addresses of a host, as DNS says now; empty or a <see cref="SocketException"/> when it knows none.
+/// Resolves a host name. For an unknown host, returns an empty array or throws <see cref="SocketException"/>.
 /// </summary>
 public delegate Task<IPAddress[]> ResolveHost(string host, CancellationToken cancellationToken);
 
 /// <summary>
-/// Opens connections to allowed addresses only. A name is resolved once, its addresses are checked, and one of these
-/// very addresses is dialled: a name that changes its mind in between has no in-between.
+/// Opens connections only to allowed IP addresses. The host name is resolved once, and the connection uses one of the
+/// validated addresses, which prevents DNS rebinding.
 /// </summary>
-/// <param name="allows">Which addresses are allowed.</param>
-/// <param name="addressesMax">How many of a name are tried.</param>
-/// <param name="resolve">Asks DNS.</param>
-/// <param name="time">Of the pause between two of them.</param>
+/// <param name="addressesMax">The maximum number of addresses to try per host.</param>
 internal sealed class GuardedDialler(
     Func<IPAddress, bool> allows, int addressesMax, ResolveHost resolve, TimeProvider time)
 {
-    /// <summary>How long an address may be silent until the next is tried beside it (RFC 8305, section 5).</summary>
+    /// <summary>The delay before the next address is tried in parallel (RFC 8305, section 5).</summary>
     private static readonly TimeSpan AttemptDelay = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>Connects to a host; the caller's token is the limit.</summary>
-    /// <exception cref="ForbiddenAddressException">None of its addresses is allowed; nothing was dialled.</exception>
-    /// <exception cref="SocketException">The name is unknown, or none of its addresses answers.</exception>
+    /// <summary>Connects to a host. The only timeout is the caller's cancellation token.</summary>
+    /// <exception cref="ForbiddenAddressException">
+    /// None of the host's addresses is allowed. No connection was attempted.
+    /// </exception>
+    /// <exception cref="SocketException">The host name is unknown, or all connection attempts failed.</exception>
     public async Task<Stream> DialAsync(DnsEndPoint host, CancellationToken cancellationToken)
     {
         var known = IPAddress.TryParse(host.Host.Trim('[', ']'), out var literal)
@@ -37,8 +36,8 @@ internal sealed class GuardedDialler(
         return await DialAnyAsync(allowed, host.Port, cancellationToken);
     }
 
-    // The families alternate, the resolver's first one first: where one of them leads nowhere, the second try is of the
-    // other.
+    // Alternate between IPv4 and IPv6, starting with the resolver's first result. If one address family is unreachable,
+    // the second attempt uses the other.
     private static IEnumerable<IPAddress> InTurn(IEnumerable<IPAddress> addresses) => addresses
         .GroupBy(address => address.AddressFamily).SelectMany(family => family.Index())
         .OrderBy(address => address.Index).Select(address => address.Item);
@@ -74,7 +73,9 @@ internal sealed class GuardedDialler(
         }
     }
 
-    /// <returns>The first attempt that ends; null when it is time for the next one.</returns>
+    /// <summary>
+    /// Waits for the first attempt to finish. Returns null if the delay before the next attempt expires first.
+    /// </summary>
     private async Task<Task<Socket>?> FirstAsync(
         List<Task<Socket>> attempts, bool hasMore, CancellationToken cancellationToken)
     {
@@ -102,7 +103,7 @@ internal sealed class GuardedDialler(
         }
     }
 
-    // Another was first; this one may have come through as well.
+    // Closes an unused attempt, which may also have connected.
     private static async Task CloseAsync(Task<Socket> attempt)
     {
         try
@@ -111,17 +112,15 @@ internal sealed class GuardedDialler(
         }
         catch (Exception exception) when (exception is SocketException or OperationCanceledException)
         {
-            // It did not.
+            // The attempt failed or was canceled, so there is no socket to close.
         }
     }
 }
 
-/// <summary>A host has no address that may be dialled.</summary>
-/// <param name="host">Its name.</param>
-/// <param name="kind">What its first address is for.</param>
+/// <summary>Thrown when a host has no allowed IP address.</summary>
 public sealed class ForbiddenAddressException(string host, AddressKind kind)
-    : IOException($"'{host}' has no address that may be dialled; its first is of kind {kind}.")
+    : IOException($"The host '{host}' has no allowed IP address. Its first address is classified as {kind}.")
 {
-    /// <summary>What its first address is for.</summary>
+    /// <summary>The classification of the host's first IP address.</summary>
     public AddressKind Kind { get; } = kind;
 }

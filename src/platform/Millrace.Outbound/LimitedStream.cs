@@ -1,8 +1,9 @@
 namespace Millrace.Outbound;
 
-/// <summary>A body of which only so many bytes are read: the first beyond them throws, whatever was declared.</summary>
-/// <param name="inner">Where they come from.</param>
-/// <param name="bytesMax">How many.</param>
+/// <summary>
+/// A read-only stream that throws <see cref="TooManyBytesException"/> as soon as the inner stream returns more than
+/// <paramref name="bytesMax"/> bytes, regardless of any declared length.
+/// </summary>
 internal sealed class LimitedStream(Stream inner, long bytesMax) : Stream
 {
     private long _read;
@@ -24,7 +25,7 @@ internal sealed class LimitedStream(Stream inner, long bytesMax) : Stream
     public override async ValueTask<int> ReadAsync(
         Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        // One more than is left, so that a body of exactly the limit passes and the next byte is seen.
+        // Request one byte beyond the limit, to distinguish a body of exactly the limit from a longer one.
         var wanted = (int)Math.Min(buffer.Length, bytesMax - _read + 1);
         return Counted(await inner.ReadAsync(buffer[..wanted], cancellationToken));
     }
@@ -59,7 +60,6 @@ internal sealed class LimitedStream(Stream inner, long bytesMax) : Stream
     }
 }
 
-/// <summary>A stranger's body is longer than allowed.</summary>
-/// <param name="bytesMax">What is allowed.</param>
+/// <summary>Thrown when the response body from an untrusted server exceeds the size limit.</summary>
 public sealed class TooManyBytesException(long bytesMax)
-    : IOException($"More than the {bytesMax} bytes that are allowed came.");
+    : IOException($"The response body exceeds the limit of {bytesMax} bytes.");

@@ -4,15 +4,15 @@ using Millrace.Core.Outbound;
 
 namespace Millrace.Outbound;
 
-/// <summary>How a call to a stranger's address ended: exactly one of the two is not null.</summary>
-/// <param name="response">What was answered; the receiver disposes it.</param>
-/// <param name="fault">Why there is no answer.</param>
+/// <summary>
+/// The result of a request to an untrusted URL: either a response or a fault. The caller must dispose the result.
+/// </summary>
 public sealed class OutboundAnswer(OutboundResponse? response, OutboundFault? fault) : IDisposable
 {
-    /// <summary>What was answered; the receiver disposes it.</summary>
+    /// <summary>The response, or null if the request failed.</summary>
     public OutboundResponse? Response => response;
 
-    /// <summary>Why there is no answer.</summary>
+    /// <summary>The reason for the failure, or null if a response was received.</summary>
     public OutboundFault? Fault => fault;
 
     internal static OutboundAnswer Of(OutboundFaultKind kind, string reason) => new(null, new(kind, reason));
@@ -22,7 +22,7 @@ public sealed class OutboundAnswer(OutboundResponse? response, OutboundFault? fa
     public void Dispose() => Response?.Dispose();
 }
 
-/// <summary>An answer whose head is read.</summary>
+/// <summary>An HTTP response whose headers have been read.</summary>
 public sealed class OutboundResponse : IDisposable
 {
     private readonly HttpResponseMessage _message;
@@ -40,37 +40,42 @@ public sealed class OutboundResponse : IDisposable
     public HttpContentHeaders ContentHeaders => _message.Content.Headers;
 
     /// <summary>
-    /// Its body, as it comes; reading more than was allowed throws <see cref="TooManyBytesException"/>.
+    /// The streamed response body. Reading beyond the size limit throws <see cref="TooManyBytesException"/>.
     /// </summary>
     public Stream Content { get; }
 
-    /// <summary>Ends the exchange; a body that was not read closes the connection.</summary>
+    /// <summary>Releases the response. The connection is closed if the body was not fully read.</summary>
     public void Dispose() => _message.Dispose();
 }
 
-/// <summary>Why a call has no answer.</summary>
-/// <param name="Kind">Its kind.</param>
-/// <param name="Reason">One sentence for whoever gave the URL, without internals.</param>
+/// <summary>Describes why an outbound request received no response.</summary>
+/// <param name="Reason">
+/// A one-sentence message for the client that supplied the URL. Contains no internal details.
+/// </param>
 public sealed record OutboundFault(OutboundFaultKind Kind, string Reason);
 
-/// <summary>Kinds of calls without an answer.</summary>
+/// <summary>The ways in which an outbound request can fail.</summary>
 public enum OutboundFaultKind
 {
-    /// <summary>The URL, or one that was redirected to, or every address of its host, is not allowed.</summary>
+    /// <summary>The URL or a redirect target is not allowed, or the host has no allowed IP address.</summary>
     Refused,
 
-    /// <summary>The name is unknown, or nobody listens.</summary>
+    /// <summary>The host name could not be resolved, or the connection could not be established.</summary>
     Unreachable,
 
-    /// <summary>No TLS: a certificate that is not trusted, or a server that speaks none.</summary>
+    /// <summary>
+    /// The TLS handshake failed because the certificate is untrusted or the server does not support TLS.
+    /// </summary>
     Tls,
 
-    /// <summary>No whole head of an answer within the time given.</summary>
+    /// <summary>The response headers were not received before the timeout.</summary>
     TimedOut,
 
-    /// <summary>Redirected more often than allowed.</summary>
+    /// <summary>The request exceeded the redirect limit.</summary>
     TooManyRedirects,
 
-    /// <summary>The connection broke, or what came is no HTTP, or its head is too long.</summary>
+    /// <summary>
+    /// The connection was interrupted, the response was not valid HTTP, or the response headers were too large.
+    /// </summary>
     Broken,
 }

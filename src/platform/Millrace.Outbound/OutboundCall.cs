@@ -2,39 +2,45 @@ using Millrace.Core.Outbound;
 
 namespace Millrace.Outbound;
 
-/// <summary>One call to a stranger's address.</summary>
+/// <summary>Describes a request to an untrusted URL.</summary>
 public sealed record OutboundCall
 {
-    /// <summary>Most redirects that anybody may follow.</summary>
+    /// <summary>The highest allowed value of <see cref="RedirectsMax"/>.</summary>
     public const int RedirectsLimit = 3;
 
     private readonly int _redirectsMax;
 
-    /// <summary>As the stranger gave it; checked before anything is dialled.</summary>
+    /// <summary>The URL as supplied by the client. The URL is validated before a connection is opened.</summary>
     public required string Url { get; init; }
 
-    /// <summary>Writes the request to a checked URL: the first, or one that was redirected to.</summary>
+    /// <summary>
+    /// Creates the request message for a validated URL. Called for the original URL and for each redirect.
+    /// </summary>
     public required Func<Uri, HttpRequestMessage> Write { get; init; }
 
-    /// <summary>How long it may take until the head of the answer is there, redirects included.</summary>
+    /// <summary>The maximum time until the response headers are received, including redirects.</summary>
     public required TimeSpan Timeout { get; init; }
 
-    /// <summary>Most bytes of the body that can be read. Default 0: only the head matters.</summary>
+    /// <summary>
+    /// The maximum number of response body bytes that can be read. Default: 0, for callers that need only the headers.
+    /// </summary>
     public long BodyBytesMax { get; init; }
 
     /// <summary>
-    /// The tenant's own rules; null for the client's. They narrow which URLs are dialled, never which addresses are
-    /// allowed.
+    /// Tenant-specific rules, or null to use <see cref="GuardedClient.Rules"/>. These rules affect only URL validation,
+    /// not the IP address check when connecting.
     /// </summary>
     public OutboundRules? Rules { get; init; }
 
     /// <summary>
-    /// Whether a URL that the rules allow may be dialled, the first and each that was redirected to; null: every one.
+    /// An additional filter for the original URL and each redirect target, applied after the rules. Null allows all
+    /// URLs.
     /// </summary>
     public Func<Uri, bool>? Allows { get; init; }
 
     /// <summary>
-    /// Redirects that are followed, 0 to <see cref="RedirectsLimit"/>; with 0, the default, a redirect is the answer.
+    /// The maximum number of redirects to follow, from 0 to <see cref="RedirectsLimit"/>. If 0 (the default), a
+    /// redirect is returned as the response.
     /// </summary>
     public int RedirectsMax
     {

@@ -6,59 +6,68 @@ using Millrace.Core.Outbound;
 
 namespace Millrace.Outbound;
 
-/// <summary>How strangers' addresses are dialled. Configuration section <c>Outbound</c>.</summary>
+/// <summary>
+/// Settings for connections to untrusted URLs, such as image sources and webhooks. Configuration section:
+/// <c>Outbound</c>.
+/// </summary>
 public sealed record OutboundOptions
 {
     /// <summary>
-    /// Networks that may be dialled although they are not public, for example <c>10.1.0.0/16</c>. For tests and for
-    /// services of one's own premises: whoever may name a URL reaches all that is in them. Default none. Logged at each
-    /// start.
+    /// Non-public networks to which outbound connections are allowed, for example <c>10.1.0.0/16</c>. Intended for
+    /// tests and on-premises services. Any client that can supply a URL can reach every host in these networks, so a
+    /// warning is logged at startup. Default: none.
     /// </summary>
     public IReadOnlyList<string> AllowedNetworks { get; init; } = [];
 
     /// <summary>
-    /// Whether <c>http</c> is dialled beside <c>https</c>: anybody on the way can read it. Default false. Logged at
-    /// each start.
+    /// Whether <c>http</c> URLs are allowed in addition to <c>https</c>. HTTP traffic is unencrypted, so a warning is
+    /// logged at startup. Default: false.
     /// </summary>
     public bool AllowHttp { get; init; }
 
     /// <summary>
-    /// A proxy that is the only way out, for example <c>http://proxy.internal:3128</c>. It gets the names of hosts and
-    /// looks them up itself, so it must also refuse private addresses, as Smokescreen does. No user or password. Logged
-    /// at each start. Default: none.
+    /// Proxy for all outbound requests, for example <c>http://proxy.internal:3128</c>. The URL must not contain
+    /// credentials. The proxy resolves host names, so the proxy must block private addresses, as Smokescreen does. A
+    /// warning is logged at startup. Default: none.
     /// </summary>
     public string? Proxy { get; init; }
 
     /// <summary>
-    /// Prefixes by which this network's NAT64 reaches IPv4 addresses, beside the usual <c>64:ff9b::/96</c>: the address
-    /// within must be allowed. Default none.
+    /// NAT64 prefixes of this network, in addition to the well-known <c>64:ff9b::/96</c>. An address with such a prefix
+    /// is allowed only if the embedded IPv4 address is allowed. Default: none.
     /// </summary>
     public IReadOnlyList<string> Nat64Prefixes { get; init; } = [];
 
-    /// <summary>How long a connection may take in all, name, addresses and TLS. 100 ms to 1 min; default 5 s.</summary>
+    /// <summary>
+    /// Maximum time to establish a connection, including DNS resolution and the TLS handshake. Range: 100 ms to 1 min.
+    /// Default: 5 s.
+    /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.100", "00:01:00")]
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Addresses of one name that are tried. 1 to 16; default 4. After 250 ms of silence the next is tried in parallel,
-    /// the other family first (RFC 8305).
+    /// Maximum number of IP addresses to try per host. If an attempt has not connected after 250 ms, the next address
+    /// is tried in parallel, alternating between IPv4 and IPv6 (RFC 8305). Range: 1 to 16. Default: 4.
     /// </summary>
     [Range(1, 16)] public int AddressesMax { get; init; } = 4;
 
-    /// <summary>Connections to one host and port at once. 1 to 1,000; default 32.</summary>
+    /// <summary>Maximum number of concurrent connections per host and port. Range: 1 to 1,000. Default: 32.</summary>
     [Range(1, 1_000)] public int ConnectionsPerHostMax { get; init; } = 32;
 
     /// <summary>
-    /// How long a connection is used again before its name is asked for again. 1 s to 1 h; default 2 min.
+    /// Maximum time for which a connection is reused before the host name is resolved again. Range: 1 s to 1 h.
+    /// Default: 2 min.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:01", "01:00:00")]
     public TimeSpan ConnectionLifetime { get; init; } = TimeSpan.FromMinutes(2);
 
-    /// <summary>Longest head of an answer, in KiB. 1 to 64; default 16.</summary>
+    /// <summary>Maximum size of the response headers, in KiB. Range: 1 to 64. Default: 16.</summary>
     [Range(1, 64)] public int HeadKibMax { get; init; } = 16;
 
-    /// <summary>These as rules.</summary>
-    /// <exception cref="FormatException">A network is none; the validator has told so before.</exception>
+    /// <summary>Converts these settings to <see cref="OutboundRules"/>.</summary>
+    /// <exception cref="FormatException">
+    /// A network is invalid. Startup validation normally detects this first.
+    /// </exception>
     public OutboundRules Rules() => new()
     {
         AllowsHttp = AllowHttp,
@@ -67,14 +76,13 @@ public sealed record OutboundOptions
     };
 }
 
-/// <summary>Checks <see cref="OutboundOptions"/> before the host serves.</summary>
 [OptionsValidator]
 internal sealed partial class OutboundRangesValidator : IValidateOptions<OutboundOptions>;
 
-/// <summary>Checks that each network is one, and the proxy an address.</summary>
+/// <summary>Validates the networks, NAT64 prefixes and proxy URL at startup.</summary>
 internal sealed class OutboundNetworksValidator : IValidateOptions<OutboundOptions>
 {
-    // RFC 6052, section 2.2.
+    // The prefix lengths allowed by RFC 6052, section 2.2.
     private static readonly int[] Nat64Lengths = [32, 40, 48, 56, 64, 96];
 
     public ValidateOptionsResult Validate(string? name, OutboundOptions options)
@@ -82,11 +90,13 @@ internal sealed class OutboundNetworksValidator : IValidateOptions<OutboundOptio
         IReadOnlyList<string> wrong =
         [
             .. options.AllowedNetworks.Where(network => !IPNetwork.TryParse(network, out _))
-                .Select(network => $"AllowedNetworks: '{network}' is no network like 10.1.0.0/16."),
+                .Select(network =>
+                    $"AllowedNetworks: '{network}' is not a valid network. Use CIDR notation, such as 10.1.0.0/16."),
             .. options.Nat64Prefixes.Where(prefix => !IsNat64(prefix))
-                .Select(prefix => $"Nat64Prefixes: '{prefix}' is no prefix like 64:ff9b::/96."),
+                .Select(prefix => $"Nat64Prefixes: '{prefix}' is not a valid NAT64 prefix. Use an IPv6 prefix of "
+                    + "length 32, 40, 48, 56, 64 or 96, such as 64:ff9b::/96."),
             .. options.Proxy is { } proxy && !IsProxy(proxy)
-                ? new[] { "Proxy: it must be http://host:port, without a user." }
+                ? new[] { "Proxy: the URL must have the form http://host:port, without credentials." }
                 : [],
         ];
         return wrong.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(wrong);

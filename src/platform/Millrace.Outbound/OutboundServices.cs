@@ -6,13 +6,12 @@ using Millrace.Core.Webhooks;
 
 namespace Millrace.Outbound;
 
-/// <summary>Composition of guarded dialling.</summary>
+/// <summary>Registers the services for outbound requests to untrusted URLs.</summary>
 public static class OutboundServices
 {
     /// <summary>
-    /// Adds the <see cref="GuardedClient"/>, once however many services ask for it; also <see cref="TimeProvider"/> and
-    /// a <see cref="ResolveHost"/> by the system's resolver unless they are there. Options come from the section
-    /// <c>Outbound</c>.
+    /// Registers <see cref="GuardedClient"/> with options from the <c>Outbound</c> section. Also registers
+    /// <see cref="TimeProvider"/> and the system DNS resolver if they are missing. Safe to call more than once.
     /// </summary>
     public static IServiceCollection AddOutbound(this IServiceCollection services)
     {
@@ -24,12 +23,12 @@ public static class OutboundServices
     }
 
     /// <summary>
-    /// Adds the <see cref="WebhookDestinations"/>, without anything that dials. Options come from the sections
-    /// <c>Webhooks</c> and <c>Outbound</c>.
+    /// Registers <see cref="WebhookDestinations"/> without an HTTP client. Options come from the <c>Webhooks</c> and
+    /// <c>Outbound</c> sections.
     /// </summary>
     public static IServiceCollection AddWebhookDestinations(this IServiceCollection services)
     {
-        // Bound twice, a list would have everything twice.
+        // Binding the configuration twice would duplicate every list entry.
         if (services.Any(known => known.ServiceType == typeof(WebhookDestinations))) return services;
         services.AddOutboundOptions();
         services.AddOptions<WebhookSettings>().BindConfiguration("Webhooks").ValidateOnStart();

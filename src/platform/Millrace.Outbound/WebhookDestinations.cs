@@ -7,22 +7,20 @@ using Millrace.Core.Webhooks;
 namespace Millrace.Outbound;
 
 /// <summary>
-/// Where tenants' webhooks may go, the same for the edge that accepts one and the sender that sends: as management
-/// tells, or by the settings where everybody is served without keys. Safe for any number of threads.
+/// Resolves the allowed webhook destinations of tenants, for both the edge and the webhook sender. The destinations
+/// come from the management service, or from the settings in open mode (without API keys). Thread-safe.
 /// </summary>
-/// <param name="settings">The endpoints where there is no management.</param>
-/// <param name="outbound">What may be dialled.</param>
-/// <param name="tenants">What management tells; null without it.</param>
+/// <param name="tenants">The tenant data from the management service, or null in open mode.</param>
 public sealed class WebhookDestinations(
     IOptions<WebhookSettings> settings, IOptions<OutboundOptions> outbound, ITenantDirectory? tenants = null)
 {
     private readonly OutboundRules _rules = outbound.Value.Rules();
     private readonly WebhookDirectory _settled = WebhookDirectory.Of(settings.Value, outbound.Value.Rules());
 
-    // Of each tenant's own, read once for as long as they are what management tells.
+    // Caches each tenant's parsed endpoints until the management service replaces the tenant's data.
     private readonly ConditionalWeakTable<TenantExtras, WebhookDirectory> _told = [];
 
-    /// <summary>What a job's webhook stands for; see <see cref="WebhookDirectory.Find"/>.</summary>
+    /// <summary>Resolves a job's webhook to a destination. See <see cref="WebhookDirectory.Find"/>.</summary>
     public WebhookChoice Find(string tenant, string webhook) =>
         DirectoryOf(tenant).Find(tenant, webhook, _rules);
 
@@ -35,14 +33,13 @@ public sealed class WebhookDestinations(
     }
 }
 
-/// <summary>Checks <see cref="WebhookSettings"/> before the host serves.</summary>
-/// <param name="outbound">What may be dialled.</param>
-/// <param name="tenants">What management tells; null without it.</param>
+/// <summary>Validates <see cref="WebhookSettings"/> at startup.</summary>
+/// <param name="tenants">The tenant data from the management service, or null in open mode.</param>
 internal sealed class WebhookSettingsValidator(IOptions<OutboundOptions> outbound, ITenantDirectory? tenants = null)
     : IValidateOptions<WebhookSettings>
 {
-    private const string Twice = "Webhooks:Endpoints is read with --open only. With keys a tenant's endpoints stand in "
-        + "management: PUT /v1/account/endpoints/NAME, or /admin/v1/tenants/TENANT/endpoints/NAME.";
+    private const string Twice = "Webhooks:Endpoints can be used only with --open. When API keys are required, "
+        + "configure endpoints with PUT /v1/account/endpoints/NAME or PUT /admin/v1/tenants/TENANT/endpoints/NAME.";
 
     public ValidateOptionsResult Validate(string? name, WebhookSettings options)
     {

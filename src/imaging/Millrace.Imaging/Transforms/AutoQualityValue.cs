@@ -1,6 +1,9 @@
 namespace Millrace.Imaging.Transforms;
 
-/// <summary>The value of auto-quality: up to five parts with commas between them; the last may miss.</summary>
+/// <summary>
+/// Parses and formats the auto-quality value: up to five comma-separated fields, of which the trailing fields are
+/// optional.
+/// </summary>
 internal static class AutoQualityValue
 {
     private const string Dssim = "dssim";
@@ -13,8 +16,8 @@ internal static class AutoQualityValue
     private static readonly ParameterValue<int> Qualities = TransformValues.Whole(1, 100);
 
     public static ParameterValue<AutoQuality> Value { get; } = new(
-        $"{Dssim},TARGET,MIN,MAX,ERROR with a target from 0.0001 to 0.5, or {Size},BYTES,MIN,MAX; the last ones may "
-        + "miss", Read);
+        $"{Dssim},TARGET,MIN,MAX,ERROR (TARGET from 0.0001 to 0.5) or {Size},BYTES,MIN,MAX, where the quality bounds "
+        + "MIN and MAX (1 to 100) and the tolerance ERROR are optional", Read);
 
     public static string? Text(AutoQuality? value)
     {

@@ -5,24 +5,26 @@ namespace Millrace.Imaging.Transforms;
 using Placement = TransformPlacement;
 
 /// <summary>
-/// The one form that stands for all transforms giving the same pixels, as far as that is cheap to know: what has no
-/// effect is dropped, and of two ways to say a thing one is chosen. The parser gives nothing else.
+/// Normalizes transforms so that equivalent transforms are equal, as far as equivalence is cheap to detect.
+/// Normalization removes options that have no effect and picks one of several equivalent spellings. The parser returns
+/// only canonical transforms.
 /// </summary>
 public static class CanonicalTransform
 {
     /// <summary>
-    /// The normal form of a transform whose values are within their ranges; applying it twice changes nothing more.
+    /// Returns the canonical form of a transform whose values are in range. The operation is idempotent.
     /// </summary>
     public static Transform Of(Transform t) =>
         Encoding(Marked(Colored(Placement.Of(Sized(Turned(Cropped(Trimmed(t))))))));
 
     /// <summary>
-    /// The transform with its format made explicit and without the options that this format does not have: what the
-    /// edge makes of <see cref="OutputFormat.Auto"/>, equal to what a caller who names the format would have written.
+    /// Sets the output format and removes the options that the format does not support. The edge uses this method to
+    /// resolve <see cref="OutputFormat.Auto"/>, so the result equals the transform of a request with an explicit
+    /// format.
     /// </summary>
     public static Transform For(Transform t, ImageFormat format) => Of(t with { Format = Named(format) });
 
-    /// <summary>The format that a transform names; null for source and auto.</summary>
+    /// <summary>Returns the explicit output format, or null for source and auto.</summary>
     public static ImageFormat? Explicit(OutputFormat format) => format switch
     {
         OutputFormat.Jpeg => ImageFormat.Jpeg,
@@ -36,11 +38,11 @@ public static class CanonicalTransform
         _ => null,
     };
 
-    /// <summary>Whether a watermark's gravity names an edge that a margin can be kept from.</summary>
+    /// <summary>Returns whether a watermark gravity is anchored to an edge, so that a margin has an effect.</summary>
     internal static bool NamesEdge(Gravity gravity) => !Placement.Compass(gravity).Focus
         && (gravity.X, gravity.Y) != (Gravity.Center.X, Gravity.Center.Y);
 
-    /// <summary>Whether a format is named whose results do not move, whatever their source.</summary>
+    /// <summary>Returns whether the format is explicit and cannot produce an animation from any source.</summary>
     internal static bool IsStill(OutputFormat format) =>
         Explicit(format) is { } named && !named.HoldsAnimationOf(named);
 
@@ -78,7 +80,7 @@ public static class CanonicalTransform
 
     private static Extent? ZeroInPixels(Extent? extent) => extent is { Value: 0 } ? new Extent(0) : extent;
 
-    // Turn then mirror is one of eight: a half turn takes part in it as the other mirror.
+    // Rotating and flipping yields one of eight orientations. A flip with a 180° rotation equals the opposite flip.
     private static Transform Turned(Transform t) => (t.Flip, t.Rotate) switch
     {
         (Flip.Both, _) => t with { Flip = Flip.None, Rotate = (t.Rotate + 180) % 360 },
@@ -103,7 +105,7 @@ public static class CanonicalTransform
         ? t
         : t with { Fit = t.Fit == Fit.Stretch ? Fit.Stretch : Fit.Inside, ExtendRatio = false };
 
-    // Contain extends anyway, and what is extended to the box has its ratio.
+    // Fit.Contain already extends the canvas, and a canvas of the target size already has the target aspect ratio.
     private static Transform Extended(Transform t) => t switch
     {
         { Fit: Fit.Contain, Extend: true } or { Fit: Fit.Contain, ExtendRatio: true } =>
@@ -112,7 +114,7 @@ public static class CanonicalTransform
         _ => t,
     };
 
-    // Where nothing but the box follows density, a denser box is a larger one.
+    // If density affects only the target size, multiply the density into the width and height.
     private static Transform Folded(Transform t)
     {
         var isBoxAlone = t.Padding == default && (t.Width ?? t.Height) is not null && t is
@@ -129,7 +131,7 @@ public static class CanonicalTransform
     private static bool IsSide(decimal? side) =>
         side is not { } length || (length <= Transform.SideMax && decimal.IsInteger(length));
 
-    // Without enlarge an image has pixels for no more than its own size.
+    // Without a target size, a density above 1 has no effect unless enlarge or zoom is set.
     private static Transform Boxless(Transform t)
     {
         var density = t is { Enlarge: false, Zoom: null, Density: > 1 } ? 1 : t.Density;
@@ -147,7 +149,7 @@ public static class CanonicalTransform
                 };
     }
 
-    // What is enlarged to its box leaves nothing to extend, unless it is auto, which may leave some.
+    // An enlarged image already reaches the target size, so extend has no effect. Fit.Auto can still leave a gap.
     private static Transform Enlarged(Transform t) => t.Fit switch
     {
         Fit.Auto => t,
@@ -201,7 +203,7 @@ public static class CanonicalTransform
     private static PaletteUse PaletteFor(Transform t, ImageFormat format) =>
         format == ImageFormat.Png ? t.Palette : PaletteUse.Auto;
 
-    // What only one or two encoders know.
+    // Removes the format-specific encoder options that the output format does not support.
     private static Transform Detailed(Transform t, ImageFormat format)
     {
         var alone = FormatSets.Of(format);

@@ -1,6 +1,6 @@
 namespace Millrace.Imaging.Transforms;
 
-/// <summary>The nine compass points and their names.</summary>
+/// <summary>Maps the eight compass points and the center to their names.</summary>
 internal static class Compass
 {
     private static readonly (string Name, Gravity Point)[] Points =
@@ -18,7 +18,7 @@ internal static class Compass
 
     public static IReadOnlyList<string> Names { get; } = [.. Points.Select(p => p.Name)];
 
-    /// <summary>The point of a name; null: no compass point has it.</summary>
+    /// <summary>Returns the gravity for a compass name, or null if the name is unknown.</summary>
     public static Gravity? Find(string name)
     {
         foreach (var point in Points)
@@ -28,7 +28,9 @@ internal static class Compass
         return null;
     }
 
-    /// <summary>The name of a point, whatever its offsets; null: it is no compass point.</summary>
+    /// <summary>
+    /// Returns the compass name of a gravity, ignoring offsets, or null if the gravity is not a compass point.
+    /// </summary>
     public static string? Name(Gravity gravity)
     {
         gravity = gravity with { OffsetX = default, OffsetY = default };

@@ -3,21 +3,21 @@ using Millrace.Imaging.Formats;
 namespace Millrace.Imaging.Transforms;
 
 /// <summary>
-/// How small a decoder may give an image that is scaled afterwards: only a JPEG's can divide both sides by itself.
+/// Calculates the shrink-on-load factor for an image that will be scaled down. Only the JPEG decoder can reduce the
+/// dimensions while decoding.
 /// </summary>
 public static class DecodeSize
 {
     /// <summary>
-    /// How much larger than the result a JPEG is decoded at least. libvips' own thumbnail leaves 2, sharp and imgproxy
-    /// 1; docs/adr/2026-11-23-jpeg-shrink.md has what each costs.
+    /// The minimum ratio of the decoded size to the output size. A higher ratio improves quality but takes longer. The
+    /// libvips thumbnail operation uses 2; sharp and imgproxy use 1.
     /// </summary>
     private const double ReserveMin = 1.25;
 
     private const int ShrinkMax = 8;
 
     /// <summary>
-    /// What becomes of an upright image of these sides, and the sides it is scaled to before the transform's own
-    /// rotation.
+    /// Returns the scale plan for an auto-oriented image, and the scaled dimensions before the transform's rotation.
     /// </summary>
     public static (ScalePlan Plan, (int Width, int Height) Sides) PlanUpright(
         Transform transform, int width, int height)
@@ -28,8 +28,8 @@ public static class DecodeSize
     }
 
     /// <summary>
-    /// By what the decoder divides both sides: 1, 2, 4 or 8. As though the image stood upright: where it does not, the
-    /// sides may ask for another.
+    /// Returns the shrink-on-load factor: 1, 2, 4 or 8. EXIF orientation is ignored, so the actual factor for a rotated
+    /// image can differ.
     /// </summary>
     public static int Shrink(ImageHeader source, Transform transform)
     {
@@ -38,7 +38,7 @@ public static class DecodeSize
         return Shrink(source.Format, (source.Width, source.Height), scaled);
     }
 
-    /// <summary>By what the decoder divides both sides, from these to a result of those: 1, 2, 4 or 8.</summary>
+    /// <summary>Returns the shrink-on-load factor for scaling between two sizes: 1, 2, 4 or 8.</summary>
     public static int Shrink(ImageFormat format, (int Width, int Height) from, (int Width, int Height) to)
     {
         if (format != ImageFormat.Jpeg) return 1;

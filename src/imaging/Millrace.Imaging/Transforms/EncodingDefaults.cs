@@ -2,64 +2,73 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Imaging.Transforms;
 
-/// <summary>How a JPEG is coded: each step costs time and saves bytes without touching what is seen.</summary>
+/// <summary>
+/// The JPEG encoding mode. Each successive mode is slower and produces a smaller file at the same visual quality. The
+/// measurements are for a photograph that is 1024 pixels wide.
+/// </summary>
 public enum JpegCoding
 {
-    /// <summary>Fixed Huffman tables. 23 ms and 115 KB for a 1024 pixel wide photograph.</summary>
+    /// <summary>Uses the standard Huffman tables (23 ms, 115 KB).</summary>
     Plain,
 
-    /// <summary>Huffman tables made for the image. 30 ms and 112 KB for the same.</summary>
+    /// <summary>Uses Huffman tables optimized for the image (30 ms, 112 KB).</summary>
     Optimised,
 
-    /// <summary>Also trellis quantisation and scan search, which makes it progressive. 107 ms and 97 KB.</summary>
+    /// <summary>
+    /// Adds trellis quantization and scan optimization, which makes the output progressive (107 ms, 97 KB).
+    /// </summary>
     Trellis,
 }
 
-/// <summary>What an encoder can be told, and what it is told when the caller says nothing.</summary>
-/// <param name="Quality">Default quality, 1 to 100; null: the format as we write it is lossless or paletted.</param>
-/// <param name="Effort">Default effort, 0 to 9; null: there is none to choose.</param>
-/// <param name="Progressive">Whether it can be progressive or interlaced. Default off.</param>
-/// <param name="Lossless">Whether lossless is a choice; not so where pixels always or never survive.</param>
-/// <param name="AlwaysLossless">Whether pixels always survive, so that asking for lossless changes nothing.</param>
+/// <summary>The options that an encoder supports, and their defaults.</summary>
+/// <param name="Quality">
+/// The default quality, from 1 to 100, or null if the output is lossless or uses a palette.
+/// </param>
+/// <param name="Effort">The default effort, from 0 to 9, or null if the encoder has no effort setting.</param>
+/// <param name="Progressive">Whether progressive or interlaced output is supported.</param>
+/// <param name="Lossless">Whether the encoder has both a lossy and a lossless mode.</param>
+/// <param name="AlwaysLossless">Whether the output is always lossless, so the lossless option has no effect.</param>
 public sealed record EncodingAbilities(
     int? Quality, int? Effort, bool Progressive = false, bool Lossless = false, bool AlwaysLossless = false);
 
 /// <summary>
-/// Abilities and defaults of each encoder, and the map from effort 0 to 9 (fastest to smallest) to each one's own
-/// scale. Qualities look alike across formats (JPEG 80 as most services have it; docs/performance.md). TIFF is written
-/// losslessly (deflate).
+/// Defines the capabilities and defaults of each encoder, and maps effort from 0 (fastest) to 9 (smallest) to each
+/// encoder's native scale. The default qualities are visually similar to JPEG quality 80, which most services use. TIFF
+/// output uses lossless Deflate compression.
 /// </summary>
 public static class EncodingDefaults
 {
-    /// <summary>Least effort.</summary>
+    /// <summary>The minimum encoder effort (fastest).</summary>
     public const int EffortMin = 0;
 
-    /// <summary>Most effort.</summary>
+    /// <summary>The maximum encoder effort (smallest output).</summary>
     public const int EffortMax = 9;
 
     private static readonly EncodingAbilities Jpeg = new(Quality: 80, Effort: 3, Progressive: true);
     private static readonly EncodingAbilities Png =
         new(Quality: null, Effort: 6, Progressive: true, AlwaysLossless: true);
 
-    // WebP of 1024 pixels: 50 ms and 75 KB, against 42 ms and 91 KB at effort 0, 97 ms and 72 KB at effort 5.
+    // At 1024 pixels, effort 3 takes 50 ms (75 KB), effort 0 takes 42 ms (91 KB) and effort 5 takes 97 ms (72 KB).
     private static readonly EncodingAbilities Webp = new(Quality: 79, Effort: 3, Lossless: true);
 
-    // AVIF of 1024 pixels: 83 ms and 63 KB as alike as JPEG 80 (SSIM 0.963 and 0.968; 0.945 at 50). Effort 1 takes
-    // 2.5 times as long and saves 4 %.
+    // At 1024 pixels, these settings take 83 ms (63 KB). Quality 60 has an SSIM of 0.963, close to 0.968 for JPEG
+    // quality 80; quality 50 has 0.945. Effort 1 takes 2.5 times as long and saves 4%.
     private static readonly EncodingAbilities Avif = new(Quality: 60, Effort: 0, Lossless: true);
 
-    // GIF of 300 pixels: 78 ms and 60 KB, against 256 ms and 56 KB at effort 6.
+    // At 300 pixels, effort 3 takes 78 ms (60 KB) and effort 6 takes 256 ms (56 KB).
     private static readonly EncodingAbilities Gif = new(Quality: null, Effort: 3, Progressive: true);
     private static readonly EncodingAbilities Tiff = new(Quality: null, Effort: null, AlwaysLossless: true);
 
-    // HEIC of 1024 pixels: 0.2 s and 53 % of the JPEG as alike; effort 1 takes three times as long and saves 3 %.
+    // At 1024 pixels, encoding takes 0.2 s, and the output is 53% of the size of a JPEG of similar quality. Effort 1
+    // takes three times as long and saves 3%.
     private static readonly EncodingAbilities Heic = new(Quality: 50, Effort: 0, Lossless: true);
 
-    // JPEG XL of 1024 pixels: 0.1 s and 73 % of the JPEG; effort 5 takes twice as long and saves 4 %.
+    // At 1024 pixels, encoding takes 0.1 s, and the output is 73% of the size of a JPEG. Effort 5 takes twice as long
+    // and saves 4%.
     private static readonly EncodingAbilities Jxl = new(Quality: 86, Effort: 3, Lossless: true);
 
-    /// <summary>What the encoder of a format can be told, with its defaults.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">The format is none of the declared ones.</exception>
+    /// <summary>Returns the capabilities and defaults of a format's encoder.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The format is not an output format.</exception>
     public static EncodingAbilities Abilities(ImageFormat format) => format switch
     {
         ImageFormat.Jpeg => Jpeg,
@@ -73,7 +82,7 @@ public static class EncodingDefaults
         _ => throw new ArgumentOutOfRangeException(nameof(format), format, null),
     };
 
-    /// <summary>Longest side that a format holds, in pixels, as its encoder here writes it.</summary>
+    /// <summary>Returns the maximum width or height that the format's encoder supports, in pixels.</summary>
     public static int SideMax(this ImageFormat format) => format switch
     {
         ImageFormat.Webp or ImageFormat.Avif => 16_383,
@@ -82,30 +91,26 @@ public static class EncodingDefaults
         _ => Transform.SideMax,
     };
 
-    /// <summary>Between which qualities one is chosen where the caller does not say.</summary>
+    /// <summary>Returns the default quality range for automatic quality selection.</summary>
     public static (int Min, int Max) QualityRange(ImageFormat format) =>
         format == ImageFormat.Avif ? (40, 50) : (70, 80);
 
-    /// <summary>WebP's own effort, 0 to 6.</summary>
-    /// <param name="effort">0 to 9; what lies outside is clamped.</param>
+    /// <summary>Maps an effort, clamped to 0 to 9, to the WebP effort scale of 0 to 6.</summary>
     public static int WebpEffort(int effort) => Clamped(effort) * 6 / EffortMax;
 
-    /// <summary>PNG's compression level, 0 to 9.</summary>
-    /// <param name="effort">0 to 9; what lies outside is clamped.</param>
+    /// <summary>Maps an effort, clamped to 0 to 9, to the PNG compression level of 0 to 9.</summary>
     public static int PngCompression(int effort) => Clamped(effort);
 
-    /// <summary>AVIF's own effort, 0 to 9.</summary>
-    /// <param name="effort">0 to 9; what lies outside is clamped.</param>
+    /// <summary>Maps an effort, clamped to 0 to 9, to the AVIF effort scale of 0 to 9.</summary>
     public static int AvifEffort(int effort) => Clamped(effort);
 
-    /// <summary>JPEG XL's own effort, 1 to 9.</summary>
-    /// <param name="effort">0 to 9; what lies outside is clamped.</param>
+    /// <summary>Maps an effort, clamped to 0 to 9, to the JPEG XL effort scale of 1 to 9.</summary>
     public static int JxlEffort(int effort) => Math.Max(1, Clamped(effort));
 
     /// <summary>
-    /// How far a JPEG XL may be from its picture, 0 (lossless) to 25, as its own tools have it by quality.
+    /// Maps a quality from 1 to 100 to a JPEG XL distance from 0 (lossless) to 25, with the same formula as the JPEG XL
+    /// tools.
     /// </summary>
-    /// <param name="quality">1 to 100.</param>
     public static double JxlDistance(int quality) => quality switch
     {
         >= 100 => 0,
@@ -113,12 +118,12 @@ public static class EncodingDefaults
         _ => (53.0 / 3_000 * quality * quality) - (23.0 / 20 * quality) + 25,
     };
 
-    /// <summary>GIF's own effort, 1 to 10.</summary>
-    /// <param name="effort">0 to 9; what lies outside is clamped.</param>
+    /// <summary>Maps an effort, clamped to 0 to 9, to the GIF effort scale of 1 to 10.</summary>
     public static int GifEffort(int effort) => Clamped(effort) + 1;
 
-    /// <summary>How a JPEG is coded: 0 to 2 plain, 3 to 6 optimised, 7 to 9 trellis.</summary>
-    /// <param name="effort">0 to 9; what lies outside is clamped.</param>
+    /// <summary>
+    /// Maps an effort to a JPEG encoding mode: 0 to 2 is plain, 3 to 6 is optimized, and 7 to 9 is trellis.
+    /// </summary>
     public static JpegCoding JpegCoding(int effort) => effort switch
     {
         <= 2 => Imaging.Transforms.JpegCoding.Plain,

@@ -2,13 +2,13 @@ using System.Globalization;
 
 namespace Millrace.Imaging.Transforms;
 
-/// <summary>The values of filters: parts with commas between them.</summary>
+/// <summary>Parses and formats the comma-separated values of the blur and sharpening parameters.</summary>
 internal static class FilterValues
 {
     private const string Always = "always";
-    private const string Sigma = "a number from 0.3 to 100 with at most two decimals";
-    private const string FadeAllowed = "down, left, up, right or degrees from 0 to 359, clockwise from down, and two "
-        + "numbers from 0 to 1, the second larger";
+    private const string Sigma = "SIGMA is from 0.3 to 100 with at most two decimal places";
+    private const string FadeAllowed = "DIRECTION is down, left, up, right or an angle from 0 to 359 degrees clockwise "
+        + "from down, and START and STOP are positions from 0 to 1 with START less than STOP";
 
     private static readonly (string Name, int Angle)[] Directions =
         [("down", 0), ("left", 90), ("up", 180), ("right", 270)];
@@ -20,16 +20,17 @@ internal static class FilterValues
     private static readonly ParameterValue<int> Degrees = TransformValues.Whole(0, 359);
 
     public static ParameterValue<Unsharp> Unsharp { get; } =
-        new($"WEIGHT,DIVIDER or WEIGHT,DIVIDER,{Always}, each {Strength.Allowed}", ReadUnsharp);
+        new($"WEIGHT,DIVIDER or WEIGHT,DIVIDER,{Always}, where WEIGHT and DIVIDER are each {Strength.Allowed}",
+            ReadUnsharp);
 
     public static ParameterValue<ProgressiveBlur> ProgressiveBlur { get; } =
-        new($"SIGMA,DIRECTION,START,STOP: {Sigma}, {FadeAllowed}", ReadProgressive);
+        new($"SIGMA,DIRECTION,START,STOP, where {Sigma}, {FadeAllowed}", ReadProgressive);
 
     public static ParameterValue<BlurAreas> BlurAreas { get; } = new(
-        $"SIGMA and 1 to {Imaging.Transforms.BlurAreas.AreasMax} times LEFT,TOP,WIDTH,HEIGHT: {Sigma}, and shares of the "
-        + "source's sides from 0 to 1", ReadAreas);
+        $"SIGMA followed by 1 to {Transforms.BlurAreas.AreasMax} groups of LEFT,TOP,WIDTH,HEIGHT, where {Sigma}, and "
+        + "the other values are fractions of the source size from 0 to 1", ReadAreas);
 
-    /// <summary>What stands for a direction in a refusal.</summary>
+    /// <summary>The description of the direction, start and stop fields, for error messages.</summary>
     public static string FadesAllowed => FadeAllowed;
 
     public static string? Text(Unsharp? value) => value is null
@@ -50,7 +51,7 @@ internal static class FilterValues
         return $"{name ?? fade.Angle.ToString(CultureInfo.InvariantCulture)},{Number(fade.Start)},{Number(fade.Stop)}";
     }
 
-    /// <summary>Reads direction, start and stop.</summary>
+    /// <summary>Parses the direction, start and stop fields.</summary>
     public static bool ReadFade(ReadOnlySpan<string> parts, out Fade fade)
     {
         fade = default;
@@ -60,7 +61,7 @@ internal static class FilterValues
         return start < stop;
     }
 
-    /// <summary>Degrees that a name or a number stands for; null: neither.</summary>
+    /// <summary>Parses a direction name or a number of degrees. Returns null if the text is invalid.</summary>
     public static int? Angle(string text)
     {
         foreach (var direction in Directions)

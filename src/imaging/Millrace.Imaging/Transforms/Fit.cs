@@ -1,79 +1,96 @@
 namespace Millrace.Imaging.Transforms;
 
-/// <summary>How an image meets the box of width and height. Without enlarge no axis grows past the source.</summary>
+/// <summary>
+/// How an image is resized to the target width and height. Unless enlarge is set, neither dimension is scaled beyond
+/// the source size.
+/// </summary>
 public enum Fit
 {
-    /// <summary>Whole image, aspect kept, within the box. <c>scale-down</c> is this without enlarge.</summary>
+    /// <summary>
+    /// Scales the image to fit within the target size, preserving the aspect ratio. <c>scale-down</c> is this mode
+    /// without enlarge.
+    /// </summary>
     Inside,
 
-    /// <summary>Aspect kept, box covered, the rest cropped by gravity.</summary>
+    /// <summary>
+    /// Scales the image to cover the target size, preserving the aspect ratio, and crops the excess according to
+    /// gravity.
+    /// </summary>
     Cover,
 
-    /// <summary>As inside, then extended to exactly the box with the background.</summary>
+    /// <summary>
+    /// Like <see cref="Inside"/>, then extends the canvas to the target size with the background color.
+    /// </summary>
     Contain,
 
-    /// <summary>Stretched to the box, aspect lost.</summary>
+    /// <summary>Stretches the image to the target size, ignoring the aspect ratio.</summary>
     Fill,
 
     /// <summary>
-    /// As fill, but a missing side is the image's own, and what may not grow shrinks the other axis alike.
+    /// Like <see cref="Fill"/>, but a missing dimension keeps the source size. Without enlarge, both dimensions are
+    /// reduced by the same factor until neither exceeds the source.
     /// </summary>
     Stretch,
 
-    /// <summary>As cover; where the image is smaller than the box, its largest part of the box's aspect.</summary>
+    /// <summary>
+    /// Like <see cref="Cover"/>, but an image smaller than the target size is cropped to the target aspect ratio.
+    /// </summary>
     CoverDown,
 
-    /// <summary>Cover where image and box are both wide or both tall, else inside.</summary>
+    /// <summary>
+    /// Uses <see cref="Cover"/> if the image and the target size have the same orientation, and <see cref="Inside"/>
+    /// otherwise.
+    /// </summary>
     Auto,
 }
 
-/// <summary>Mirroring of an image.</summary>
+/// <summary>The direction in which an image is mirrored.</summary>
 public enum Flip
 {
-    /// <summary>None.</summary>
     None,
 
-    /// <summary>Left becomes right.</summary>
+    /// <summary>Mirrors left to right.</summary>
     Horizontal,
 
-    /// <summary>Top becomes bottom.</summary>
+    /// <summary>Mirrors top to bottom.</summary>
     Vertical,
 
-    /// <summary>Both, the same as a half turn.</summary>
+    /// <summary>Mirrors in both directions, which equals a 180° rotation.</summary>
     Both,
 }
 
-/// <summary>Axes of an image.</summary>
+/// <summary>The axes on which trimming removes the same amount from opposite edges.</summary>
 [Flags]
 public enum TrimAxes
 {
-    /// <summary>Neither.</summary>
     None = 0,
 
-    /// <summary>Left and right.</summary>
+    /// <summary>The left and right edges.</summary>
     Horizontal = 1,
 
-    /// <summary>Top and bottom.</summary>
+    /// <summary>The top and bottom edges.</summary>
     Vertical = 2,
 
-    /// <summary>Both pairs of sides, each by itself.</summary>
+    /// <summary>Both axes, independently of each other.</summary>
     Both = Horizontal | Vertical,
 }
 
-/// <summary>Format asked for.</summary>
+/// <summary>The requested output format.</summary>
 public enum OutputFormat
 {
-    /// <summary>The source's own format.</summary>
+    /// <summary>The format of the source image.</summary>
     Source,
 
-    /// <summary>The best that the Accept header allows; resolved at the edge, never reaches a kernel.</summary>
+    /// <summary>
+    /// The best format that the Accept header allows. The edge resolves this value before a kernel receives the
+    /// transform.
+    /// </summary>
     Auto,
 
     Jpeg,
 
     Png,
 
-    /// <summary>WebP.</summary>
     Webp,
 
     Avif,
@@ -88,31 +105,32 @@ public enum OutputFormat
     Jxl,
 }
 
-/// <summary>Which metadata of the source survives.</summary>
+/// <summary>Specifies which source metadata is kept in the output.</summary>
 public enum MetadataPolicy
 {
-    /// <summary>None.</summary>
+    /// <summary>Removes all metadata.</summary>
     Strip,
 
-    /// <summary>EXIF copyright and artist only; nothing in TIFF and GIF, as we write no EXIF there.</summary>
+    /// <summary>Keeps only the EXIF copyright and artist fields. TIFF and GIF output has no EXIF data.</summary>
     Copyright,
 
     /// <summary>
-    /// EXIF, XMP, IPTC, as far as the format holds them (TIFF as we write it: no EXIF). The orientation tag is reset
-    /// when it was applied; a thumbnail goes in any case, as it shows what was cropped or blurred away.
+    /// Keeps the EXIF, XMP and IPTC metadata that the output format supports. TIFF output has no EXIF data. The
+    /// orientation tag is reset once applied. The embedded thumbnail is always removed, because it could reveal cropped
+    /// or blurred content.
     /// </summary>
     Keep,
 }
 
-/// <summary>What happens to colours outside sRGB.</summary>
+/// <summary>Specifies how color profiles are handled.</summary>
 public enum ColorPolicy
 {
-    /// <summary>Converted to sRGB; the profile is dropped.</summary>
+    /// <summary>Converts the image to sRGB and removes the profile.</summary>
     Srgb,
 
     /// <summary>
-    /// RGB and grey stay as they are, in 8 bits, with the source's ICC profile. CMYK becomes sRGB all the same, and so
-    /// does what grayscale leaves without colours.
+    /// Keeps RGB and grayscale images in their color space, at 8 bits, with the source ICC profile. CMYK images, and
+    /// images whose color the grayscale option removes, are still converted to sRGB.
     /// </summary>
     Keep,
 }

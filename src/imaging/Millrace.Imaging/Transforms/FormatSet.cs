@@ -2,25 +2,26 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Imaging.Transforms;
 
-/// <summary>Formats of which the smallest result is taken.</summary>
+/// <summary>
+/// Additional candidate output formats. The image is encoded in each format and the smallest result is returned.
+/// </summary>
 [Flags]
 public enum FormatSet
 {
-    /// <summary>None but the one that is named.</summary>
+    /// <summary>No additional formats.</summary>
     None = 0,
 
-    /// <summary>JPEG, where nothing is transparent.</summary>
+    /// <summary>JPEG. Used only if the image has no transparent pixels.</summary>
     Jpeg = 1,
 
     Png = 2,
 
-    /// <summary>WebP.</summary>
     Webp = 4,
 
     Avif = 8,
 }
 
-/// <summary>Names and members of <see cref="FormatSet"/>.</summary>
+/// <summary>Parses, formats and enumerates <see cref="FormatSet"/> values.</summary>
 public static class FormatSets
 {
     private static readonly (FormatSet One, ImageFormat Format)[] Members =
@@ -30,15 +31,15 @@ public static class FormatSets
     ];
 
     internal static ParameterValue<FormatSet> Value { get; } =
-        new("jpeg, png, webp and avif, as many as needed, with commas between them", Read);
+        new("a comma-separated list of jpeg, png, webp and avif", Read);
 
     public static IEnumerable<ImageFormat> Formats(this FormatSet set) =>
         Members.Where(member => set.HasFlag(member.One)).Select(member => member.Format);
 
-    /// <summary>The set with this format alone; none for one that cannot be in a set.</summary>
+    /// <summary>Returns a set with one format, or an empty set if the format cannot be a candidate.</summary>
     public static FormatSet Of(ImageFormat format)
     {
-        // A search by a delegate would make one for each picture's URL.
+        // A loop avoids the delegate allocation that a predicate search would add to every image URL.
         foreach (var (one, member) in Members)
         {
             if (member == format) return one;

@@ -1,19 +1,22 @@
 namespace Millrace.Imaging.Transforms;
 
 /// <summary>
-/// The arithmetic of a <see cref="Transform"/>: sizes and places in whole pixels. Sizes are rounded half away from zero
-/// and are at least 1; places are rounded down. Sides past <see cref="int.MaxValue"/> saturate. Every width and height
-/// passed in is at least 1.
+/// Calculates the pixel sizes and positions for a <see cref="Transform"/>. Sizes are rounded half away from zero, are
+/// at least 1, and saturate at <see cref="int.MaxValue"/>. Positions are rounded down. All input dimensions must be at
+/// least 1.
 /// </summary>
 public static class Geometry
 {
-    /// <summary>What <see cref="Extent.Value"/> and <see cref="Gravity"/> count as the whole side.</summary>
+    /// <summary>
+    /// The value that represents 100% in <see cref="Extent.Value"/> and <see cref="Gravity"/> coordinates.
+    /// </summary>
     public const int Whole = 10_000;
 
     /// <summary>
-    /// The part of an upright (oriented, trimmed) image that <see cref="Transform.Crop"/> keeps, clamped to the image;
-    /// the whole image without a crop; null when the crop lies wholly outside. Smart gravity counts as the centre.
+    /// Returns the area that <see cref="Transform.Crop"/> keeps from an oriented and trimmed image, clipped to the
+    /// image. Smart gravity is treated as the center.
     /// </summary>
+    /// <returns>The whole image if there is no crop, or null if the crop area is entirely outside the image.</returns>
     public static PixelRectangle? CropRegion(Transform t, int width, int height)
     {
         if (t.Crop is not { } crop) return new PixelRectangle(0, 0, width, height);
@@ -31,11 +34,12 @@ public static class Geometry
         return new PixelRectangle(place.X, place.Y, cropWidth, cropHeight);
     }
 
-    /// <summary>
-    /// How an image, already cropped and rotated, meets the box. Without enlarge no axis grows: inside and contain keep
-    /// the size, cover keeps min(box, image) of each axis, fill caps each axis. Cover and fill with one side missing
-    /// count as inside. Contain gives exactly the box, as does extend where both sides are given.
-    /// </summary>
+    /// <summary>Calculates how a cropped and rotated image is resized to the target size.</summary>
+    /// <remarks>
+    /// Without enlarge, no dimension grows: inside and contain keep the source size, while cover and fill use the
+    /// smaller of the target and the source on each axis. With only one target dimension, cover and fill behave like
+    /// inside. Contain produces exactly the target size, and so does extend if both dimensions are set.
+    /// </remarks>
     public static ScalePlan Scale(Transform t, int width, int height)
     {
         if (ScaleFactors.Decide(t)) return ScaleFactors.Plan(t, width, height);
@@ -53,24 +57,21 @@ public static class Geometry
     }
 
     /// <summary>
-    /// Top left of an inner rectangle in an outer one: the part that a crop keeps, or a smaller image on a canvas.
-    /// A compass point keeps its edge or corner; a focus point stands as near the middle of the inner rectangle as the
-    /// outer one allows; smart counts as the centre. Always within 0 to outer - inner, 0 where inner is larger.
+    /// Returns the top-left position of an inner rectangle within an outer one, such as a crop area in an image or an
+    /// image on a canvas. A compass point aligns the edges. A focus point is centered in the inner rectangle as far as
+    /// the bounds allow. Smart gravity is treated as the center.
     /// </summary>
-    /// <param name="gravity">By what it is placed.</param>
-    /// <param name="outerWidth">Width of the outer rectangle.</param>
-    /// <param name="outerHeight">Height of the outer rectangle.</param>
-    /// <param name="innerWidth">Width of the inner rectangle.</param>
-    /// <param name="innerHeight">Height of the inner rectangle.</param>
-    /// <param name="density">Pixels here in a pixel of gravity's offsets.</param>
+    /// <param name="density">The multiplier for gravity offsets that are given in pixels.</param>
+    /// <returns>Coordinates from 0 to the difference in size, or 0 if the inner rectangle is larger.</returns>
     public static (int X, int Y) Place(
         Gravity gravity, int outerWidth, int outerHeight, int innerWidth, int innerHeight, double density = 1) =>
         (Place(gravity.X, gravity.Focus, Shift(gravity.OffsetX, outerWidth, density), outerWidth, innerWidth),
             Place(gravity.Y, gravity.Focus, Shift(gravity.OffsetY, outerHeight, density), outerHeight, innerHeight));
 
     /// <summary>
-    /// Size of one frame of the result, padding included, for an upright image of the given size, and its pixels; all 0
-    /// when the crop lies outside the image. Trimming is not counted: what it cuts is known only after decoding.
+    /// Returns the pixel count and dimensions of one output frame, including padding, for an oriented image of the
+    /// given size. Returns zeros if the crop area is outside the image. Trimming is ignored, because its effect is
+    /// known only after decoding.
     /// </summary>
     public static (long Pixels, int Width, int Height) ResultSize(Transform t, int width, int height)
     {
@@ -83,14 +84,13 @@ public static class Geometry
     }
 
     /// <summary>
-    /// Where a watermark stands on a result and the size that it is scaled to, aspect kept. It never reaches past the
-    /// result, nor into the margin at an edge that its gravity names; a margin that would leave nothing leaves a pixel.
+    /// Returns the position and scaled size of a watermark, preserving its aspect ratio. The watermark stays within the
+    /// output and outside the margin at the anchored edges. The margin is limited so that at least one pixel remains.
     /// </summary>
-    /// <param name="mark">What was asked for.</param>
-    /// <param name="width">Width of the result, padding included.</param>
-    /// <param name="height">Height of the result, padding included.</param>
-    /// <param name="markWidth">Width of the watermark image as it is.</param>
-    /// <param name="markHeight">Height of the watermark image as it is.</param>
+    /// <param name="width">The output width, including padding.</param>
+    /// <param name="height">The output height, including padding.</param>
+    /// <param name="markWidth">The original width of the watermark image.</param>
+    /// <param name="markHeight">The original height of the watermark image.</param>
     public static PixelRectangle WatermarkRegion(Watermark mark, int width, int height, int markWidth, int markHeight)
     {
         var (left, roomWidth) = Room(mark.Gravity.X, mark, width);
@@ -115,7 +115,7 @@ public static class Geometry
         ({ } boxWidth, { } boxHeight) when t.Fit == Fit.Fill =>
             t.Enlarge ? (boxWidth, boxHeight) : (Math.Min(boxWidth, width), Math.Min(boxHeight, height)),
         ({ } boxWidth, { } boxHeight) =>
-            // Inside ends at the side that is reached first, cover at the one that is reached last.
+            // Inside uses the smaller of the two scale factors, and cover uses the larger.
             (long)boxWidth * height <= (long)boxHeight * width == (t.Fit != Fit.Cover)
                 ? ByWidth(t, boxWidth, width, height)
                 : ByHeight(t, boxHeight, width, height),
@@ -132,7 +132,7 @@ public static class Geometry
         var wanted = (double)ratio.Value;
         if (ratio.Grows)
         {
-            // Out to the ratio, then back to the image.
+            // Expand the area to the aspect ratio, then clip it to the image.
             (width, height) = (Math.Max(width, Side(height * wanted)), Math.Max(height, Side(width / wanted)));
             (width, height) = (Math.Min(width, widthMax), Math.Min(height, heightMax));
         }
@@ -145,7 +145,7 @@ public static class Geometry
     private static int Length(Extent extent, int side) =>
         extent.IsShare ? Scaled(side, extent.Value, Whole) : extent.Value;
 
-    // A share below the whole is never outside the image, whatever the rounding.
+    // Round down, so that an offset below 100% is always inside the image.
     private static int Offset(Extent extent, int side) => !extent.IsShare ? extent.Value
         : extent.Value >= Whole ? side
         : (int)((long)side * extent.Value / Whole);
@@ -153,7 +153,7 @@ public static class Geometry
     private static int Shift(Extent offset, int outer, double density) => (int)Math.Round(
         offset.IsShare ? (double)outer * offset.Value / Whole : offset.Value * density);
 
-    // An offset leads away from the edge that is named.
+    // A positive offset moves away from the anchored edge.
     private static int Place(int point, bool focus, int shift, int outer, int inner)
     {
         var room = Math.Max(0L, (long)outer - inner);
@@ -163,7 +163,7 @@ public static class Geometry
         return (int)Math.Clamp(point == Whole ? place - shift : place + shift, 0, room);
     }
 
-    // The edge is named by a compass point alone; a focus point or the middle of an axis knows no margin.
+    // The margin applies only at an edge selected by a compass point, not to a focus point or a centered axis.
     private static (int Start, int Length) Room(int point, Watermark mark, int side)
     {
         var named = !mark.Gravity.Focus && point is 0 or Whole;

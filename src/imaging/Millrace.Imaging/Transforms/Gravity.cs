@@ -1,39 +1,41 @@
 namespace Millrace.Imaging.Transforms;
 
-/// <summary>The kinds of <see cref="Gravity"/>.</summary>
 public enum GravityKind
 {
-    /// <summary>A point given as shares of width and height; the nine compass names are such points.</summary>
+    /// <summary>
+    /// A point given as fractions of the width and height. The named compass points are also of this kind.
+    /// </summary>
     Point,
 
-    /// <summary>The part that draws attention: edges, skin tones, saturated colours.</summary>
+    /// <summary>The most interesting region, detected from edges, skin tones and saturated colors.</summary>
     Smart,
 }
 
 /// <summary>
-/// Which part of an image matters: a point, in ten thousandths of width and height from the top left, or smart.
+/// The anchor for cropping or positioning an image. Coordinates are in ten-thousandths of the width and height, from
+/// the top left.
 /// </summary>
-/// <param name="Kind">Point or smart.</param>
-/// <param name="X">0 (left) to 10,000 (right); 5,000 for smart.</param>
-/// <param name="Y">0 (top) to 10,000 (bottom); 5,000 for smart.</param>
+/// <param name="X">From 0 (left) to 10,000 (right). Smart gravity uses 5,000.</param>
+/// <param name="Y">From 0 (top) to 10,000 (bottom). Smart gravity uses 5,000.</param>
 /// <param name="Focus">
-/// Whether the point is a focus point, kept as near the middle of a crop as the image allows; otherwise a compass name,
-/// whose edge or corner is kept.
+/// True for a focus point, which is kept as close to the center of a crop as possible. False for a compass point, which
+/// aligns an edge or corner.
 /// </param>
 public readonly record struct Gravity(GravityKind Kind, int X, int Y, bool Focus = false)
 {
     /// <summary>
-    /// How far from the left or right edge that a compass point names, or to the right of the middle. May be negative;
-    /// a share is one of the outer side. Default 0.
+    /// The distance from the anchored left or right edge, or to the right of the center. Can be negative. A percentage
+    /// refers to the width of the outer rectangle. Default: 0.
     /// </summary>
     public Extent OffsetX { get; init; }
 
-    /// <summary>As <see cref="OffsetX"/>, from the top or bottom edge or down from the middle.</summary>
+    /// <summary>
+    /// The distance from the anchored top or bottom edge, or below the center. See <see cref="OffsetX"/>.
+    /// </summary>
     public Extent OffsetY { get; init; }
 
-    /// <summary>The middle.</summary>
     public static Gravity Center { get; } = new(GravityKind.Point, 5_000, 5_000);
 
-    /// <summary>By attention.</summary>
+    /// <summary>The gravity that detects the most interesting region.</summary>
     public static Gravity Smart { get; } = new(GravityKind.Smart, 5_000, 5_000);
 }

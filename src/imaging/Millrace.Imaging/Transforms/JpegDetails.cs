@@ -1,55 +1,64 @@
 namespace Millrace.Imaging.Transforms;
 
-/// <summary>Whether colours are stored at half the sides, in JPEG and AVIF.</summary>
+/// <summary>
+/// The chroma subsampling mode for JPEG, AVIF and HEIC. Subsampling stores color at half the width and height.
+/// </summary>
 public enum Subsampling
 {
-    /// <summary>Below quality 90.</summary>
+    /// <summary>Enables subsampling below quality 90.</summary>
     Auto,
 
-    /// <summary>Always.</summary>
     On,
 
-    /// <summary>Never.</summary>
     Off,
 }
 
-/// <summary>What the encoder of JPEGs can be told beside quality and effort.</summary>
+/// <summary>Advanced JPEG encoder options.</summary>
 public sealed record JpegDetails
 {
-    /// <summary>The encoder's own.</summary>
+    /// <summary>The encoder defaults.</summary>
     public static JpegDetails None { get; } = new();
 
-    /// <summary>Trellis quantisation: smaller, and slower. Default false.</summary>
+    /// <summary>
+    /// Whether to use trellis quantization, which produces smaller files but is slower. Default: false.
+    /// </summary>
     public bool Trellis { get; init; }
 
-    /// <summary>Less ringing beside black letters on white. Default false.</summary>
+    /// <summary>Whether to reduce ringing artifacts around black text on a white background. Default: false.</summary>
     public bool Deringing { get; init; }
 
-    /// <summary>Looks for the smallest scans of a progressive JPEG. Default false.</summary>
+    /// <summary>Whether to optimize the scans of a progressive JPEG for size. Default: false.</summary>
     public bool OptimizeScans { get; init; }
 
-    /// <summary>Quantisation table, 0 to 8, as mozjpeg counts them. Default 0: that of the standard.</summary>
+    /// <summary>
+    /// The mozjpeg quantization table index, from 0 to 8. Default: 0, the table from the JPEG standard.
+    /// </summary>
     public int QuantTable { get; init; }
 }
 
-/// <summary>What a quality is chosen by.</summary>
+/// <summary>The metric for automatic quality selection.</summary>
 public enum QualityMeasure
 {
-    /// <summary>How unlike the result is: (1 − SSIM) ÷ 2 of its brightness.</summary>
+    /// <summary>The structural dissimilarity of the luminance channel: (1 − SSIM) / 2.</summary>
     Dssim,
 
-    /// <summary>The bytes of the result.</summary>
+    /// <summary>The output size in bytes.</summary>
     Size,
 }
 
-/// <summary>A quality that is found by encoding several times.</summary>
-/// <param name="Measure">What it is chosen by.</param>
-/// <param name="Target">What that shall be: 0.0001 to 0.5 with four decimals, or whole bytes.</param>
-/// <param name="Min">Least quality, 1 to 100; null: <see cref="EncodingDefaults.QualityRange"/>.</param>
-/// <param name="Max">Highest quality, as the least.</param>
-/// <param name="Error">How far from the target is near enough; of <see cref="QualityMeasure.Dssim"/> alone.</param>
+/// <summary>
+/// Settings for automatic quality selection, which encodes the image several times to reach a target.
+/// </summary>
+/// <param name="Target">A DSSIM from 0.0001 to 0.5 with up to four decimal places, or a size in bytes.</param>
+/// <param name="Min">
+/// The minimum quality, from 1 to 100, or null to use <see cref="EncodingDefaults.QualityRange"/>.
+/// </param>
+/// <param name="Max">The maximum quality, from 1 to 100, or null to use the default range.</param>
+/// <param name="Error">
+/// The allowed deviation from the target. Applies only to <see cref="QualityMeasure.Dssim"/>.
+/// </param>
 public sealed record AutoQuality(QualityMeasure Measure, decimal Target, int? Min, int? Max, decimal Error)
 {
-    /// <summary>What is near enough where nobody says.</summary>
+    /// <summary>The default allowed deviation from a DSSIM target.</summary>
     public const decimal ErrorDefault = 0.001m;
 }

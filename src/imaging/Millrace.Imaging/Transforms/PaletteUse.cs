@@ -1,12 +1,14 @@
 namespace Millrace.Imaging.Transforms;
 
-/// <summary>When a PNG has a palette, which makes it a third as large.</summary>
+/// <summary>Specifies when PNG output uses a palette, which reduces the file to about a third of its size.</summary>
 public enum PaletteUse
 {
-    /// <summary>Where its colours fit into one, or nearly do and the source had one. The default.</summary>
+    /// <summary>
+    /// Uses a palette if all colors fit, or if nearly all fit and the source has a palette. This is the default.
+    /// </summary>
     Auto,
 
-    /// <summary>Always: other colours are replaced by the nearest.</summary>
+    /// <summary>Always uses a palette. Colors that do not fit are replaced with the nearest palette color.</summary>
     Always,
 
     Never,

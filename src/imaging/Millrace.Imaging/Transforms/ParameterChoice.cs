@@ -3,7 +3,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace Millrace.Imaging.Transforms;
 
 /// <summary>
-/// A kind of value that is one of a few names, in any case; of several names for a value the first is canonical.
+/// A parameter value chosen from a fixed list of case-insensitive names. If a value has several names, the first is
+/// canonical.
 /// </summary>
 internal sealed class ParameterChoice<T>(params (string Name, T Value)[] choices)
 {
@@ -11,7 +12,7 @@ internal sealed class ParameterChoice<T>(params (string Name, T Value)[] choices
 
     public ParameterValue<T> Value => new($"{string.Join(", ", _names[..^1])} or {_names[^1]}", TryRead, _names);
 
-    /// <summary>The canonical name of a value that has one.</summary>
+    /// <summary>Returns the canonical name of a value. The value must be in the list.</summary>
     public string Name(T value) =>
         Array.Find(choices, c => EqualityComparer<T>.Default.Equals(c.Value, value)).Name;
 

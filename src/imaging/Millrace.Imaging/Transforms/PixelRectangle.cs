@@ -1,8 +1,6 @@
 namespace Millrace.Imaging.Transforms;
 
-/// <summary>A rectangle of whole pixels.</summary>
-/// <param name="X">Left edge, from the left of what it stands in.</param>
-/// <param name="Y">Top edge, from the top of what it stands in.</param>
-/// <param name="Width">At least 1.</param>
-/// <param name="Height">At least 1.</param>
+/// <summary>
+/// A rectangle in pixels, positioned from the top left of its container. The width and height are at least 1.
+/// </summary>
 public readonly record struct PixelRectangle(int X, int Y, int Width, int Height);

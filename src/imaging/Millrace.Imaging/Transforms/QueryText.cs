@@ -3,10 +3,13 @@ using System.Text.Unicode;
 
 namespace Millrace.Imaging.Transforms;
 
-/// <summary>Splits and decodes a query string (application/x-www-form-urlencoded), strictly.</summary>
+/// <summary>A strict parser for query strings (application/x-www-form-urlencoded).</summary>
 internal static class QueryText
 {
-    /// <summary>The pairs as written, without leading '?' and empty parts; no '=' means an empty value.</summary>
+    /// <summary>
+    /// Splits a query string into undecoded name-value pairs. A leading '?' and empty parts are skipped. A part without
+    /// '=' has an empty value.
+    /// </summary>
     public static IEnumerable<KeyValuePair<string, string>> Split(string query)
     {
         foreach (var part in query[(query.StartsWith('?') ? 1 : 0)..].Split('&', StringSplitOptions.RemoveEmptyEntries))
@@ -16,7 +19,9 @@ internal static class QueryText
         }
     }
 
-    /// <summary>Percent escapes and '+' decoded; null: an escape is malformed or the bytes are no UTF-8.</summary>
+    /// <summary>
+    /// Decodes percent escapes and '+'. Returns null if an escape is malformed or the result is not valid UTF-8.
+    /// </summary>
     public static string? Decode(string text)
     {
         if (text.AsSpan().IndexOfAny('%', '+') < 0) return text;

@@ -1,19 +1,22 @@
 namespace Millrace.Imaging.Transforms;
 
 /// <summary>
-/// By what an image is multiplied where more than its box decides: zoom, density, least sides, a type of fit that keeps
-/// proportions. What would grow without enlarge is taken back on both axes alike, and density with it.
+/// The scale factors for transforms that depend on more than the target size: zoom, density, size limits or the
+/// advanced fit modes. Without enlarge, both factors and the density are reduced so that the image does not grow.
 /// </summary>
-/// <param name="X">Factor of the width, density included.</param>
-/// <param name="Y">Factor of the height, density included.</param>
-/// <param name="Density">Device pixels in a pixel, as far as the image has them.</param>
+/// <param name="X">The horizontal factor, including density.</param>
+/// <param name="Y">The vertical factor, including density.</param>
+/// <param name="Density">The effective device pixel ratio, limited by the source resolution.</param>
 internal readonly record struct ScaleFactors(double X, double Y, double Density)
 {
-    /// <summary>Whether <see cref="Geometry"/> needs them: the box alone is whole numbers throughout.</summary>
+    /// <summary>
+    /// Returns whether the transform needs floating-point scale factors. Otherwise, <see cref="Geometry"/> uses integer
+    /// arithmetic.
+    /// </summary>
     public static bool Decide(Transform t) => t.Fit > Fit.Fill || t.ExtendRatio || t.Density != 1
         || t.SideLimit is not null || t.Zoom is not null || t.MinWidth is not null || t.MinHeight is not null;
 
-    // The image is cropped and turned already.
+    // The dimensions are those of the image after cropping and rotation.
     private static ScaleFactors Of(Transform t, int width, int height)
     {
         var (x, y) = ToBox(t, width, height);
@@ -25,13 +28,13 @@ internal readonly record struct ScaleFactors(double X, double Y, double Density)
             (x, y) = (x / excess, y / excess);
             density = Math.Min(density, 1 / Math.Max(x, y));
         }
-        // Least sides are kept whatever enlarge says, each by scaling both axes.
+        // The minimum width and height apply even without enlarge. Each scales both axes.
         var growth = Math.Max(1, (t.MinWidth ?? 0) / (x * width));
         growth = Math.Max(growth, (t.MinHeight ?? 0) / (y * height));
         return new ScaleFactors(x * growth * density, y * growth * density, density);
     }
 
-    /// <summary>The sizes from scaling to padding.</summary>
+    /// <summary>Calculates the image sizes for the steps from scaling through padding.</summary>
     public static ScalePlan Plan(Transform t, int width, int height)
     {
         var factors = Of(t, width, height);
@@ -44,7 +47,7 @@ internal readonly record struct ScaleFactors(double X, double Y, double Density)
         return new ScaleFactors(factors.X * down, factors.Y * down, factors.Density * down).Sizes(t, width, height);
     }
 
-    // A product of factors may miss a half by the last bits.
+    // Round to four decimal places first, because floating-point error can leave an exact half slightly too low.
     private static int Side(double length) =>
         (int)Math.Clamp(Math.Round(Math.Round(length, 4), MidpointRounding.AwayFromZero), 1, int.MaxValue);
 
@@ -89,14 +92,14 @@ internal readonly record struct ScaleFactors(double X, double Y, double Density)
     private static bool Covers(Transform t, int width, int height) => t.Fit is Fit.Cover or Fit.CoverDown
         || (t.Fit == Fit.Auto && width >= height == t.Width >= t.Height);
 
-    // The largest part of an image, and not larger than the box, that has the ratio of the box.
+    // Returns the largest area with the target aspect ratio that fits within both the image and the target size.
     private static (int Width, int Height) Within(int width, int height, int boxWidth, int boxHeight)
     {
         var excess = Math.Max(1, Math.Max((double)boxWidth / width, (double)boxHeight / height));
         return (Math.Min(width, Side(boxWidth / excess)), Math.Min(height, Side(boxHeight / excess)));
     }
 
-    // The smallest canvas that has the ratio of the box and holds an image.
+    // Returns the smallest canvas with the target aspect ratio that contains the image.
     private static (int Width, int Height) Around(int width, int height, int boxWidth, int boxHeight)
     {
         var scale = Math.Max((double)width / boxWidth, (double)height / boxHeight);

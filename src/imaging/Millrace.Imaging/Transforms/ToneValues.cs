@@ -1,23 +1,26 @@
 namespace Millrace.Imaging.Transforms;
 
-/// <summary>The values of parameters that change colours: parts with commas between them.</summary>
+/// <summary>Parses and formats the comma-separated values of the color adjustment parameters.</summary>
 internal static class ToneValues
 {
-    private const string Share = "a number above 0 and up to 1 with at most four decimals";
+    private const string Share = "from 0.0001 to 1 with at most four decimal places";
 
     private static readonly ParameterValue<decimal> Opacity = TransformValues.TenThousandths(0.0001m, 1);
 
     public static ParameterValue<Monochrome> Monochrome { get; } =
-        new($"INTENSITY,COLOR: {Share}, and rrggbb", ReadMonochrome);
+        new($"INTENSITY,COLOR, where INTENSITY is {Share} and COLOR is a hex color (rrggbb)", ReadMonochrome);
 
     public static ParameterValue<Duotone> Duotone { get; } =
-        new($"INTENSITY,DARK,LIGHT: {Share}, and twice rrggbb", ReadDuotone);
+        new($"INTENSITY,DARK,LIGHT, where INTENSITY is {Share}, and DARK and LIGHT are hex colors (rrggbb)",
+            ReadDuotone);
 
     public static ParameterValue<Colorize> Colorize { get; } =
-        new($"OPACITY,COLOR or OPACITY,COLOR,keep-alpha: {Share}, and rrggbb", ReadColorize);
+        new($"OPACITY,COLOR or OPACITY,COLOR,keep-alpha, where OPACITY is {Share} and COLOR is a hex color (rrggbb)",
+            ReadColorize);
 
     public static ParameterValue<Gradient> Gradient { get; } = new(
-        $"OPACITY,COLOR,DIRECTION,START,STOP: {Share}, rrggbb, {FilterValues.FadesAllowed}", ReadGradient);
+        $"OPACITY,COLOR,DIRECTION,START,STOP, where OPACITY is {Share}, COLOR is a hex color (rrggbb), "
+        + $"{FilterValues.FadesAllowed}", ReadGradient);
 
     public static string? Text(Monochrome? value) =>
         value is { } v ? $"{TransformText.Factor(v.Intensity)},{TransformText.Color(v.Color)}" : null;

@@ -1,52 +1,57 @@
 namespace Millrace.Imaging.Transforms;
 
-/// <summary>What is done to colours, in the order of the members.</summary>
+/// <summary>Color adjustments, applied in the order in which the properties are declared.</summary>
 public sealed record Tones
 {
-    /// <summary>Changes nothing.</summary>
+    /// <summary>The settings that leave colors unchanged.</summary>
     public static Tones None { get; } = new();
 
-    /// <summary>Added to each channel, -255 to 255. Default 0.</summary>
+    /// <summary>The value added to each channel, from -255 to 255. Default: 0.</summary>
     public int Brightness { get; init; }
 
-    /// <summary>Multiplies the distance from middle grey, 0 to 10, four decimals. Default 1.</summary>
+    /// <summary>
+    /// The multiplier for each channel's distance from mid-gray, from 0 to 10 with up to four decimal places. Default:
+    /// 1.
+    /// </summary>
     public decimal Contrast { get; init; } = 1;
 
-    /// <summary>Multiplies the distance from grey of the same brightness, 0 to 10, four decimals. Default 1.</summary>
+    /// <summary>
+    /// The multiplier for a color's distance from the gray of equal brightness, from 0 to 10 with up to four decimal
+    /// places. Default: 1.
+    /// </summary>
     public decimal Saturation { get; init; } = 1;
 
-    /// <summary>Shades of one colour; null: none.</summary>
+    /// <summary>The monochrome effect, or null if disabled.</summary>
     public Monochrome? Monochrome { get; init; }
 
-    /// <summary>Shades from one colour to another; null: none.</summary>
+    /// <summary>The duotone effect, or null if disabled.</summary>
     public Duotone? Duotone { get; init; }
 
-    /// <summary>A colour over all; null: none.</summary>
+    /// <summary>The color overlay, or null if disabled.</summary>
     public Colorize? Colorize { get; init; }
 
-    /// <summary>A colour that fades in; null: none.</summary>
+    /// <summary>The gradient overlay, or null if disabled.</summary>
     public Gradient? Gradient { get; init; }
 }
 
-/// <summary>Shades from black through a colour to white.</summary>
-/// <param name="Intensity">Above 0 to 1, four decimals: how much is left of the colours that were there.</param>
-/// <param name="Color">Opaque.</param>
+/// <summary>Maps brightness to a scale from black through an opaque color to white.</summary>
+/// <param name="Intensity">The strength of the effect, from 0.0001 to 1.</param>
 public readonly record struct Monochrome(decimal Intensity, Color Color);
 
-/// <summary>Shades from one colour to another.</summary>
-/// <param name="Intensity">As for monochrome.</param>
-/// <param name="Dark">What black becomes. Opaque.</param>
-/// <param name="Light">What white becomes. Opaque.</param>
+/// <summary>Maps brightness to a scale between two opaque colors.</summary>
+/// <param name="Intensity">The strength of the effect, from 0.0001 to 1.</param>
+/// <param name="Dark">The color that replaces black.</param>
+/// <param name="Light">The color that replaces white.</param>
 public readonly record struct Duotone(decimal Intensity, Color Dark, Color Light);
 
-/// <summary>A colour laid over an image.</summary>
-/// <param name="Opacity">Above 0 to 1, four decimals.</param>
-/// <param name="Color">Opaque.</param>
-/// <param name="KeepsAlpha">Whether transparent pixels stay as transparent as they were.</param>
+/// <summary>A solid color overlay.</summary>
+/// <param name="Opacity">The opacity of the overlay, from 0.0001 to 1.</param>
+/// <param name="Color">The overlay color, which must be opaque.</param>
+/// <param name="KeepsAlpha">Whether the original transparency is preserved.</param>
 public readonly record struct Colorize(decimal Opacity, Color Color, bool KeepsAlpha = false);
 
-/// <summary>A colour that fades in from one edge to the other.</summary>
-/// <param name="Opacity">Where it is strongest: above 0 to 1, four decimals.</param>
-/// <param name="Color">Opaque.</param>
-/// <param name="Fade">The way there.</param>
+/// <summary>A color overlay that fades in across the image.</summary>
+/// <param name="Opacity">The maximum opacity of the overlay, from 0.0001 to 1.</param>
+/// <param name="Color">The overlay color, which must be opaque.</param>
+/// <param name="Fade">The direction and range of the gradient.</param>
 public readonly record struct Gradient(decimal Opacity, Color Color, Fade Fade);

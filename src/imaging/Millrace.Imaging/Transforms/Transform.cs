@@ -1,245 +1,269 @@
 namespace Millrace.Imaging.Transforms;
 
 /// <summary>
-/// What to do with an image. Order of work, whatever the order in the query: orient, trim, crop, rotate, flip,
-/// scale, crop to the box, filters (<c>Effects</c> of the kernel has their order), extend, padding, background,
-/// watermark, colour, encode.
-/// A value: two transforms in normal form are equal exactly when <see cref="ToString"/> gives the same text, which is
-/// part of cache keys and fingerprints. Made by <see cref="TransformParser"/>, which checks every range named here;
-/// who makes one in another way passes it through <see cref="CanonicalTransform"/>.
+/// The operations to apply to an image. Regardless of the parameter order, operations run in this order: orient, trim,
+/// crop, rotate, flip, scale, crop to the target size, filters (see <c>Effects</c> in the kernel), extend, padding,
+/// background, watermark, color conversion, encode.
 /// </summary>
+/// <remarks>
+/// Two canonical transforms are equal if and only if <see cref="ToString"/> returns the same text, which is used in
+/// cache keys and fingerprints. <see cref="TransformParser"/> validates all ranges and returns canonical transforms.
+/// Normalize any other instance with <see cref="CanonicalTransform"/>.
+/// </remarks>
 public sealed record Transform
 {
-    /// <summary>Widest side of one axis that can be asked for, in pixels.</summary>
+    /// <summary>The maximum width or height that can be requested, in pixels.</summary>
     public const int SideMax = 65_535;
 
-    /// <summary>No change but auto-orientation, stripped metadata and the source's own format.</summary>
+    /// <summary>
+    /// The default transform, which auto-orients the image, strips metadata and keeps the source format.
+    /// </summary>
     public static Transform None { get; } = new();
 
     /// <summary>
-    /// Width of the box in device pixels (dpr already multiplied in), 1 to <see cref="SideMax"/>; null: follows the
-    /// other side.
+    /// The target width in device pixels (already multiplied by dpr), from 1 to <see cref="SideMax"/>. If null, the
+    /// width is derived from the height.
     /// </summary>
     public int? Width { get; init; }
 
-    /// <summary>Height of the box, as <see cref="Width"/>.</summary>
+    /// <summary>The target height. See <see cref="Width"/>.</summary>
     public int? Height { get; init; }
 
-    /// <summary>How the image meets the box. Default <see cref="Fit.Inside"/>.</summary>
+    /// <summary>How the image is resized to the target size. Default: <see cref="Fit.Inside"/>.</summary>
     public Fit Fit { get; init; }
 
-    /// <summary>Least width in device pixels, whatever enlarge says; what exceeds the box is cropped.</summary>
+    /// <summary>
+    /// The minimum width in device pixels, which applies even without enlarge. Any part that exceeds the target size is
+    /// cropped.
+    /// </summary>
     public int? MinWidth { get; init; }
 
-    /// <summary>Least height, as <see cref="MinWidth"/>.</summary>
+    /// <summary>The minimum height. See <see cref="MinWidth"/>.</summary>
     public int? MinHeight { get; init; }
 
     /// <summary>
-    /// Longest side of the result with its padding, to a pixel of rounding; all is scaled down together to it. Null:
-    /// any.
+    /// The maximum width and height of the output including padding, or null for no limit. A larger result is scaled
+    /// down proportionally, with a rounding error of up to one pixel.
     /// </summary>
     public int? SideLimit { get; init; }
 
-    /// <summary>Multiplies image and box after fitting; null: by 1.</summary>
+    /// <summary>
+    /// The factors that multiply the image size and the target size after fitting, or null for no zoom.
+    /// </summary>
     public Zoom? Zoom { get; init; }
 
     /// <summary>
-    /// Multiplies the result, its padding and the offsets of gravity, 0.01 to 8, four decimals. Without enlarge no more
-    /// than the image has pixels for. Default 1.
+    /// The multiplier for the output size, padding and gravity offsets, from 0.01 to 8 with up to four decimal places.
+    /// Without enlarge, the source resolution limits the effective value. Default: 1.
     /// </summary>
     public decimal Density { get; init; } = 1;
 
-    /// <summary>Whether an image smaller than the box is scaled up. Default false.</summary>
+    /// <summary>Whether an image smaller than the target size is scaled up. Default: false.</summary>
     public bool Enlarge { get; init; }
 
-    /// <summary>Whether a result smaller than the box is extended to it with the background. Default false.</summary>
+    /// <summary>
+    /// Whether a result smaller than the target size is extended with the background color. Default: false.
+    /// </summary>
     public bool Extend { get; init; }
 
-    /// <summary>Whether the result is extended to the aspect of the box, as far as needed. Default false.</summary>
+    /// <summary>Whether the canvas is extended to the aspect ratio of the target size. Default: false.</summary>
     public bool ExtendRatio { get; init; }
 
-    /// <summary>Where an image stands on a larger canvas; null: by <see cref="Gravity"/>.</summary>
+    /// <summary>The position of the image on an extended canvas, or null to use <see cref="Gravity"/>.</summary>
     public Gravity? ExtendGravity { get; init; }
 
-    /// <summary>How pixels are mixed where the image is scaled. Default lanczos3.</summary>
+    /// <summary>The resampling algorithm for scaling. Default: lanczos3.</summary>
     public Interpolation Interpolation { get; init; }
 
     /// <summary>
-    /// Page of a PDF or TIFF, or frame of an animation, that a result is made of which does not move. From 0, the
-    /// default, to 99,999.
+    /// The zero-based index of the PDF or TIFF page, or of the animation frame, used for still output. Range: 0 to
+    /// 99,999. Default: 0.
     /// </summary>
     public int Page { get; init; }
 
     /// <summary>
-    /// How many pages or frames such a result is made of, one below the other, 1 to 100; fewer where there are fewer.
-    /// Default 1.
+    /// The maximum number of pages or frames to stack vertically in still output, from 1 to 100. Default: 1.
     /// </summary>
     public int Pages { get; init; } = 1;
 
-    /// <summary>
-    /// Whether the thumbnail that an AVIF holds is taken for the image, where there is one. Default false.
-    /// </summary>
+    /// <summary>Whether to use the embedded thumbnail of an AVIF image, if present. Default: false.</summary>
     public bool Thumbnail { get; init; }
 
-    /// <summary>The part of the upright source to keep, before anything is scaled; null: all.</summary>
+    /// <summary>The area of the oriented source image to keep before scaling, or null for the whole image.</summary>
     public Crop? Crop { get; init; }
 
-    /// <summary>The ratio that <see cref="Crop"/> is given where gravity places it; null: its own.</summary>
+    /// <summary>
+    /// The aspect ratio for a <see cref="Crop"/> that is positioned by gravity, or null to leave the area unchanged.
+    /// </summary>
     public CropRatio? CropRatio { get; init; }
 
-    /// <summary>What <see cref="Crop"/> is placed by where it has no place; null: <see cref="Gravity"/>.</summary>
+    /// <summary>
+    /// The position of a <see cref="Crop"/> that has no offsets, or null to use <see cref="Gravity"/>.
+    /// </summary>
     public Gravity? CropGravity { get; init; }
 
-    /// <summary>Which part survives a crop, and where an image stands on a larger canvas. Default centre.</summary>
+    /// <summary>The anchor for cropping and for positioning the image on an extended canvas. Default: center.</summary>
     public Gravity Gravity { get; init; } = Gravity.Center;
 
-    /// <summary>Whether the EXIF orientation is applied. Default true.</summary>
+    /// <summary>Whether the EXIF orientation is applied. Default: true.</summary>
     public bool AutoOrient { get; init; } = true;
 
-    /// <summary>Clockwise turn after orientation: 0, 90, 180 or 270 degrees.</summary>
+    /// <summary>The clockwise rotation applied after auto-orientation: 0, 90, 180 or 270 degrees.</summary>
     public int Rotate { get; init; }
 
-    /// <summary>Mirroring after the turn. Default none.</summary>
+    /// <summary>The mirroring applied after rotation. Default: none.</summary>
     public Flip Flip { get; init; }
 
     /// <summary>
-    /// Cuts borders of which every pixel, in every frame, differs from the first top left one by at most this, 1
-    /// to 255; transparent pixels are alike. Null: no trim.
+    /// The trim threshold from 1 to 255, or null to disable trimming. A border is removed if, in every frame, all its
+    /// pixels differ from the first frame's top-left pixel by at most this value. All transparent pixels count as
+    /// equal.
     /// </summary>
     public int? Trim { get; init; }
 
-    /// <summary>The colour that trim cuts; of alpha 0: transparent pixels. Null: that of the top left one.</summary>
+    /// <summary>
+    /// The border color to trim, or null to use the top-left pixel. An alpha of 0 trims transparent pixels.
+    /// </summary>
     public Color? TrimColor { get; init; }
 
-    /// <summary>The axes on which trim cuts as much from one side as from the other.</summary>
+    /// <summary>The axes on which trimming removes the same amount from opposite edges.</summary>
     public TrimAxes TrimEqual { get; init; }
 
-    /// <summary>Whether animations are trimmed too. Default true.</summary>
+    /// <summary>Whether animations are also trimmed. Default: true.</summary>
     public bool TrimAnimations { get; init; } = true;
 
-    /// <summary>Border added around the result, in device pixels, filled with the background.</summary>
+    /// <summary>The padding around the output, in device pixels, filled with the background color.</summary>
     public Padding Padding { get; init; }
 
     /// <summary>
-    /// Fill for extension, padding and transparent pixels; null: transparent where the format can, else white. One that
-    /// lets light through lies on white where the format has no transparency.
+    /// The color for the extended canvas, padding and transparent pixels. If null, the background is transparent. If
+    /// the output format does not support transparency, the background is composited onto white.
     /// </summary>
     public Color? Background { get; init; }
 
-    /// <summary>Gaussian blur, sigma in pixels of the result, 0.3 to 100, two decimals; 0: none.</summary>
+    /// <summary>The Gaussian blur sigma in output pixels, from 0.3 to 100, or 0 to disable blurring.</summary>
     public decimal Blur { get; init; }
 
-    /// <summary>Sharpening, sigma in pixels of the result, 0.3 to 10, two decimals; 0: none.</summary>
+    /// <summary>The sharpening sigma in output pixels, from 0.3 to 10, or 0 to disable sharpening.</summary>
     public decimal Sharpen { get; init; }
 
-    /// <summary>Sharpening of what scaling has softened; null: none.</summary>
+    /// <summary>The unsharp mask that compensates for softening from downscaling, or null if disabled.</summary>
     public Unsharp? Unsharp { get; init; }
 
-    /// <summary>Blur of parts of the source; null: none.</summary>
+    /// <summary>The areas of the source image to blur, or null if there are none.</summary>
     public BlurAreas? BlurAreas { get; init; }
 
-    /// <summary>A blur that grows from one side to the other; null: none.</summary>
+    /// <summary>A blur that increases across the image, or null if disabled.</summary>
     public ProgressiveBlur? ProgressiveBlur { get; init; }
 
-    /// <summary>Side of a mosaic tile in pixels of the result, 2 to 1000; 0: none.</summary>
+    /// <summary>The pixelation block size in output pixels, from 2 to 1,000, or 0 to disable pixelation.</summary>
     public int Pixelate { get; init; }
 
-    /// <summary>Whether colours are dropped. Default false.</summary>
+    /// <summary>Whether the image is converted to grayscale. Default: false.</summary>
     public bool Grayscale { get; init; }
 
-    /// <summary>What is done to colours; null: nothing.</summary>
+    /// <summary>The color adjustments, or null if there are none.</summary>
     public Tones? Tones { get; init; }
 
-    /// <summary>An image laid over the result; null: none.</summary>
+    /// <summary>The watermark to draw on the output, or null if there is none.</summary>
     public Watermark? Watermark { get; init; }
 
-    /// <summary>Format of the result. Default <see cref="OutputFormat.Source"/>: the source's own.</summary>
+    /// <summary>The output format. Default: <see cref="OutputFormat.Source"/>.</summary>
     public OutputFormat Format { get; init; }
 
     /// <summary>
-    /// Further formats in which the result is made; the smallest that holds it is taken. Default none.
+    /// Additional formats to try. The smallest result that can represent the image is returned. Default: none.
     /// </summary>
     public FormatSet OrFormats { get; init; }
 
-    /// <summary>Encoder quality, 1 to 100; null: the format's default, see <see cref="EncodingDefaults"/>.</summary>
+    /// <summary>
+    /// The encoder quality from 1 to 100, or null for the format's default in <see cref="EncodingDefaults"/>.
+    /// </summary>
     public int? Quality { get; init; }
 
     /// <summary>
-    /// Most bytes of the result, 1 to <see cref="int.MaxValue"/>: the highest quality below the one asked for that fits
-    /// is found by at most 8 encodings; where not even the lowest does, that is the result. Null: any.
+    /// The maximum output size in bytes, or null for no limit. The kernel encodes up to 8 times to find the highest
+    /// quality that fits, up to the requested quality. If no quality fits, the kernel returns the result at the lowest
+    /// quality.
     /// </summary>
     public int? BytesMax { get; init; }
 
     /// <summary>
-    /// Chooses the quality by what becomes of it, within at most 8 encodings, in place of <see cref="Quality"/>; null:
-    /// that is what holds.
+    /// The settings for automatic quality selection, which encodes up to 8 times and overrides <see cref="Quality"/>.
+    /// Null disables automatic selection.
     /// </summary>
     public AutoQuality? AutoQuality { get; init; }
 
-    /// <summary>Dots in an inch that the result names, 1 to 65,535; null: the format's default.</summary>
+    /// <summary>
+    /// The resolution to record in the output, from 1 to 65,535 dots per inch, or null for the format's default.
+    /// </summary>
     public int? Dpi { get; init; }
 
-    /// <summary>Progressive JPEG, interlaced PNG or GIF. Default false.</summary>
+    /// <summary>Whether to write a progressive JPEG or an interlaced PNG or GIF. Default: false.</summary>
     public bool Progressive { get; init; }
 
-    /// <summary>Lossless WebP or AVIF, whatever the quality. Default false; PNG and TIFF always are.</summary>
+    /// <summary>
+    /// Whether to use lossless compression regardless of the quality. PNG and TIFF are always lossless. Default: false.
+    /// </summary>
     public bool Lossless { get; init; }
 
     /// <summary>
-    /// WebP that is lossless but for what it changes before, the more the lower the quality. Default false.
+    /// Whether to use near-lossless WebP compression. A lower quality allows larger pixel changes. Default: false.
     /// </summary>
     public bool NearLossless { get; init; }
 
-    /// <summary>Whether a JPEG or AVIF has fewer colours than brightnesses. Default auto.</summary>
+    /// <summary>The chroma subsampling mode for JPEG, AVIF and HEIC. Default: auto.</summary>
     public Subsampling Subsampling { get; init; }
 
-    /// <summary>More for the encoder of JPEGs; null: nothing.</summary>
+    /// <summary>Advanced JPEG encoder options, or null for the defaults.</summary>
     public JpegDetails? Jpeg { get; init; }
 
-    /// <summary>Most colours of a PNG, which then has a palette: 2, 4, 16 or 256; null: all.</summary>
+    /// <summary>The maximum number of PNG palette colors (2, 4, 16 or 256), or null for no limit.</summary>
     public int? Colors { get; init; }
 
     /// <summary>
-    /// Encoder effort, 0 (fastest) to 9 (smallest); null: the format's default, see <see cref="EncodingDefaults"/>.
+    /// The encoder effort from 0 (fastest) to 9 (smallest), or null for the format's default in
+    /// <see cref="EncodingDefaults"/>.
     /// </summary>
     public int? Effort { get; init; }
 
-    /// <summary>Which metadata survives. Default none.</summary>
+    /// <summary>The metadata to keep in the output. Default: none.</summary>
     public MetadataPolicy Metadata { get; init; }
 
-    /// <summary>Whether colours are converted to sRGB or stay in the source's profile. Default converted.</summary>
+    /// <summary>Whether the image is converted to sRGB or keeps its color profile. Default: converted.</summary>
     public ColorPolicy Color { get; init; }
 
     /// <summary>
-    /// Whether a PNG, TIFF or AVIF has more than 8 bits a channel where the source does, and nothing is asked for that
-    /// looks at colours or adds some. Default false.
+    /// Whether PNG, TIFF or AVIF output keeps a source bit depth above 8 bits per channel. Has no effect if another
+    /// operation reads or adds colors. Default: false.
     /// </summary>
     public bool KeepsDepth { get; init; }
 
     /// <summary>
-    /// Most frames to keep of an animation, 1 to 1,000: 1 keeps the first frame; null: all that the result's format
-    /// holds, which is one unless it is WebP or GIF.
+    /// The maximum number of animation frames to keep, from 1 to 1,000. If null, all frames are kept if the output
+    /// format supports animation.
     /// </summary>
     public int? FramesMax { get; init; }
 
     /// <summary>
-    /// Whether an image with missing or broken pixels is made of what there is, and told to be damaged. Default false:
-    /// it is refused.
+    /// Whether an image with missing or corrupt pixel data is converted and marked as damaged. Default: false, which
+    /// rejects the image.
     /// </summary>
     public bool KeepsDamaged { get; init; }
 
-    /// <summary>Whether a PNG has a palette of at most 256 colours.</summary>
+    /// <summary>When PNG output uses a palette of up to 256 colors.</summary>
     public PaletteUse Palette { get; init; }
 
     /// <summary>
-    /// What is told of the image, in the place of a result; null: a result is made. No parameter sets it.
+    /// The encoded metadata request for an info transform, or null for a normal conversion. No query parameter sets
+    /// this property.
     /// </summary>
     public string? Told { get; init; }
 
-    /// <summary>The transform by which an image is told of and not changed.</summary>
-    /// <param name="what">Letters, digits and hyphens.</param>
+    /// <summary>Creates a transform that returns image metadata instead of an image.</summary>
+    /// <param name="what">The encoded metadata request, consisting of letters, digits and hyphens.</param>
     public static Transform Telling(string what) => None with { Format = OutputFormat.Jpeg, Told = what };
 
-    /// <summary>The canonical text: a query string of what differs from the defaults, in fixed order.</summary>
+    /// <summary>Returns the canonical text: a query string of the non-default parameters, in a fixed order.</summary>
     public override string ToString() => TransformText.Write(this);
 }

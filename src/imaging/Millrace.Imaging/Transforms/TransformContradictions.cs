@@ -3,9 +3,9 @@ using Millrace.Imaging.Formats;
 namespace Millrace.Imaging.Transforms;
 
 /// <summary>
-/// What single values cannot show: parameters that contradict each other, or that could have no effect together. A
-/// parameter given its default contradicts nothing. Where the format is not named (source or auto), an encoder's option
-/// is taken, and used if the format has it.
+/// Detects parameters that conflict with each other or have no effect in combination. A parameter set to its default
+/// never conflicts. If the output format is source or auto, encoder options are accepted and applied only if the final
+/// format supports them.
 /// </summary>
 internal static class TransformContradictions
 {
@@ -16,8 +16,9 @@ internal static class TransformContradictions
         new("dpr", "dpr together with width, height, padding or watermark-margin",
             d => d.Dpr != 1 && !d.HasBox && d.Transform is { MinWidth: null, MinHeight: null }
                 && d.Transform.Padding == default && d.Watermark is { Margin: 0, Size: null, Tiles: null }),
-        new("dpr", $"a dpr that leaves width and height within 1 to {Transform.SideMax}, and padding and "
-            + $"watermark-margin within 0 to {TransformValues.BorderMax}", d => !LengthsInRange(d.Folded())),
+        new("dpr",
+            $"a dpr that keeps width and height within 1 to {Transform.SideMax}, and padding and watermark-margin "
+            + $"within 0 to {TransformValues.BorderMax}", d => !LengthsInRange(d.Folded())),
         new("fit", "cover, contain or fill with both width and height",
             d => d.Transform.Fit is Fit.Cover or Fit.Contain or Fit.Fill && !d.HasWholeBox),
         new("fit", "cover-down or auto with both width and height",
@@ -53,7 +54,7 @@ internal static class TransformContradictions
         WatermarkRule("watermark-shadow", w => w.Shadow != 0),
         new("watermark-size", "either watermark-size or watermark-scale and watermark-margin",
             d => d.Watermark is { Size: not null } and not { ScalePercent: 0, Margin: 0 }),
-        new("watermark-margin", "watermark-margin with a watermark-gravity that names an edge, for example south-east",
+        new("watermark-margin", "watermark-margin with a watermark-gravity at an edge or corner, such as south-east",
             d => d.Watermark.Margin != 0 && !CanonicalTransform.NamesEdge(d.Watermark.Gravity)),
         FormatRule("quality", "quality with jpeg, webp, avif, heic or jxl",
             (t, has) => t.Quality is not null && has.Quality is null),
@@ -87,9 +88,9 @@ internal static class TransformContradictions
             d => d.Transform.FramesMax > 1 && CanonicalTransform.IsStill(d.Transform.Format)),
     ];
 
-    /// <summary>The first contradiction in a draft; null: there is none.</summary>
-    /// <param name="draft">Every value allowed by itself.</param>
-    /// <param name="given">The values as the caller wrote them, by parameter.</param>
+    /// <summary>Returns the first conflict in a draft, or null if there is none.</summary>
+    /// <param name="draft">A draft whose individual values are valid.</param>
+    /// <param name="given">The original values from the request, by parameter name.</param>
     public static TransformRefusal? Find(TransformDraft draft, IReadOnlyDictionary<string, string> given)
     {
         var broken = Array.Find(Rules, rule => rule.Broken(draft));

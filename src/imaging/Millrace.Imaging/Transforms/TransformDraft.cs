@@ -1,30 +1,35 @@
 namespace Millrace.Imaging.Transforms;
 
-/// <summary>A transform while its parameters are being read: what was written, before dpr and normal form.</summary>
+/// <summary>
+/// The parameter values collected while parsing a transform, before dpr is applied and the transform is normalized.
+/// </summary>
 internal sealed record TransformDraft
 {
     public static TransformDraft Empty { get; } = new();
 
-    /// <summary>Holds lengths as written, and never a watermark: that is beside it until it has a source.</summary>
+    /// <summary>
+    /// The transform, with lengths as written in the request. The watermark is stored separately in
+    /// <see cref="Watermark"/>, because its options can precede its source.
+    /// </summary>
     public Transform Transform { get; init; } = Transform.None;
 
-    /// <summary>Device pixels in a pixel as written.</summary>
+    /// <summary>The device pixel ratio from the request.</summary>
     public decimal Dpr { get; init; } = 1;
 
-    /// <summary>Whether fit was written as scale-down.</summary>
+    /// <summary>Whether the request contains <c>fit=scale-down</c>.</summary>
     public bool ScaleDown { get; init; }
 
-    /// <summary>Whether animation=first was written.</summary>
+    /// <summary>Whether the request contains <c>animation=first</c>.</summary>
     public bool FirstFrame { get; init; }
 
-    /// <summary>Source empty: none was written.</summary>
+    /// <summary>The watermark options. The source is empty if the request has no <c>watermark</c> parameter.</summary>
     public Watermark Watermark { get; init; } = new("");
 
     public bool HasBox => Transform.Width is not null || Transform.Height is not null;
 
     public bool HasWholeBox => Transform.Width is not null && Transform.Height is not null;
 
-    /// <summary>The draft with its lengths in device pixels.</summary>
+    /// <summary>Returns the draft with its lengths converted to device pixels.</summary>
     public TransformDraft Folded() => Dpr == 1 ? this : this with
     {
         Transform = Transform with
@@ -35,7 +40,7 @@ internal sealed record TransformDraft
             MinHeight = Transform.MinHeight is { } minHeight ? Device(minHeight) : null,
             Padding = Device(Transform.Padding),
             Gravity = Device(Transform.Gravity),
-            // The crop is one of the source, which has no device pixels.
+            // Crop offsets are in source pixels, so dpr does not apply to them.
             CropGravity = Transform.CropGravity ?? Transform.Gravity,
             ExtendGravity = Transform.ExtendGravity is { } gravity ? Device(gravity) : null,
         },
@@ -48,7 +53,7 @@ internal sealed record TransformDraft
         },
     };
 
-    /// <summary>The transform in its normal form; the draft is free of contradictions.</summary>
+    /// <summary>Builds the canonical transform. The draft must have no conflicting parameters.</summary>
     public Transform ToTransform()
     {
         var folded = Folded();

@@ -1,21 +1,23 @@
 namespace Millrace.Imaging.Transforms;
 
-/// <summary>One parameter of a query string, as a person needs to know it.</summary>
-/// <param name="Name">Lower case, words joined by hyphens; also the name of the command line option.</param>
-/// <param name="Allowed">What may stand there; follows the word use.</param>
-/// <param name="Choices">Every text that may stand there, where they can be listed; else empty.</param>
-/// <param name="Description">What it does, in one sentence or two.</param>
-/// <param name="Default">What holds when it is absent.</param>
-/// <param name="Example">A value that is taken.</param>
+/// <summary>Defines a transform parameter for the parser and the user documentation.</summary>
+/// <param name="Name">The lowercase, hyphenated name, which is also the name of the command-line option.</param>
+/// <param name="Allowed">The allowed values. Error messages insert this text after the word "use".</param>
+/// <param name="Choices">All valid values if they can be enumerated; otherwise empty.</param>
+/// <param name="Description">The description for the user reference.</param>
+/// <param name="Default">A description of the default value.</param>
+/// <param name="Example">An example of a valid value.</param>
 public sealed record TransformParameter(
     string Name, string Allowed, IReadOnlyList<string> Choices, string Description, string Default, string Example)
 {
-    /// <summary>Its range, where it is always a number.</summary>
+    /// <summary>The valid range, or null if the value is not always a number.</summary>
     public NumberRange? Range { get; init; }
 
-    /// <summary>Adds a value to a draft; null: the value is not allowed.</summary>
+    /// <summary>Parses a value and returns the updated draft, or null if the value is invalid.</summary>
     internal Func<TransformDraft, string, TransformDraft?> Read { get; init; } = (_, _) => null;
 
-    /// <summary>The canonical text of a value; null: it is the default, or told by another parameter.</summary>
+    /// <summary>
+    /// Formats the canonical value. Returns null if the value is the default or is expressed by another parameter.
+    /// </summary>
     internal Func<Transform, string?> Write { get; init; } = _ => null;
 }

@@ -4,8 +4,8 @@ using Millrace.Imaging.Formats;
 namespace Millrace.Imaging.Transforms;
 
 /// <summary>
-/// The catalogue of every parameter: parser, refusals, canonical text, API description and command line options all
-/// read it, so a parameter is added here and nowhere else. Its order is the order of the canonical text.
+/// The catalogue of transform parameters. The parser, error messages, canonical text, OpenAPI document and command-line
+/// options all use this catalogue, so a new parameter is defined only here.
 /// </summary>
 public static partial class TransformParameters
 {
@@ -53,7 +53,7 @@ public static partial class TransformParameters
 
     private static readonly ParameterChoice<bool> Animations = new(("keep", false), ("first", true));
 
-    /// <summary>Every parameter, in the order of the canonical text.</summary>
+    /// <summary>All parameters, in the order in which they appear in the canonical text.</summary>
     public static IReadOnlyList<TransformParameter> All { get; } =
     [
         .. Size(), .. Source(), .. Shape(), .. Look(), .. Tone(), .. Mark(), .. MarkLayout(), .. Encode(), .. Details(),
@@ -62,7 +62,7 @@ public static partial class TransformParameters
     private static readonly FrozenDictionary<string, TransformParameter> ByName =
         All.ToFrozenDictionary(p => p.Name, StringComparer.Ordinal);
 
-    /// <summary>The parameter of a name, which is case-sensitive; null: there is none.</summary>
+    /// <summary>Finds a parameter by its case-sensitive name. Returns null if the name is unknown.</summary>
     public static TransformParameter? Find(string name) => ByName.GetValueOrDefault(name);
 
     private static string ByFormat(Func<EncodingAbilities, int?> ability) => string.Join(", ", ImageFormats.Written

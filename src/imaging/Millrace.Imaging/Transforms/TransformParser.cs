@@ -4,19 +4,22 @@ using Millrace.Imaging.Text;
 namespace Millrace.Imaging.Transforms;
 
 /// <summary>
-/// Reads a transform from a query string, by the catalogue in <see cref="TransformParameters"/>. Never throws for what
-/// a caller wrote: the first thing wrong is refused by name, with what is allowed.
+/// Parses a transform from a query string, using the catalogue in <see cref="TransformParameters"/>. Invalid input
+/// never throws; the result identifies the first invalid parameter and its allowed values.
 /// </summary>
 public static class TransformParser
 {
-    /// <summary>Longest query string, or names and values together, in characters; all need some 1,500.</summary>
+    /// <summary>
+    /// The maximum length of the query string, or of all names and values combined, in characters. A query that sets
+    /// every parameter has about 1,500 characters.
+    /// </summary>
     public const int QueryLengthMax = 4_096;
 
-    private const string AllowedEncoding = "percent-encoded UTF-8, in which a percent sign is %25";
+    private const string AllowedEncoding = "percent-encoded UTF-8, with a literal percent sign written as %25";
 
     private static readonly string[] Names = [.. TransformParameters.All.Select(parameter => parameter.Name)];
 
-    // What other services call them.
+    // Parameter names from other image services, used to suggest the Millrace equivalent.
     private static readonly FrozenDictionary<string, string> Elsewhere = new Dictionary<string, string>
     {
         ["w"] = "width",
@@ -37,7 +40,9 @@ public static class TransformParser
         ["pad"] = "padding",
     }.ToFrozenDictionary(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>Parses a query string, with or without its '?', percent-encoded, '+' standing for a space.</summary>
+    /// <summary>
+    /// Parses a percent-encoded query string. The leading '?' is optional, and '+' is decoded as a space.
+    /// </summary>
     public static TransformParsing Parse(string query)
     {
         if (query.Length > QueryLengthMax) return TooLong("query", query);
@@ -51,7 +56,7 @@ public static class TransformParser
         return Parse(decoded);
     }
 
-    /// <summary>Parses names and values that are already decoded, in any order.</summary>
+    /// <summary>Parses decoded name-value pairs, in any order.</summary>
     public static TransformParsing Parse(IEnumerable<KeyValuePair<string, string>> parameters)
     {
         var draft = TransformDraft.Empty;
@@ -62,7 +67,7 @@ public static class TransformParser
             length += name.Length + value.Length;
             if (length > QueryLengthMax) return TooLong(name, value);
             if (TransformParameters.Find(name) is not { } parameter) return Unknown(name, value);
-            if (!given.TryAdd(name, value)) return Refused(name, value, "it once");
+            if (!given.TryAdd(name, value)) return Refused(name, value, "each parameter only once");
             if (parameter.Read(draft, value) is not { } read) return Refused(name, value, parameter.Allowed);
             draft = read;
         }
@@ -74,13 +79,13 @@ public static class TransformParser
     private static TransformParsing Unknown(string name, string value)
     {
         var meant = Elsewhere.GetValueOrDefault(name) ?? NearestName.Find(name, Names);
-        var allowed = (meant is null ? "one" : $"{meant}, or another") + " of the parameters "
+        var allowed = (meant is null ? "one" : $"{meant}, or any other") + " of the parameters "
             + string.Join(", ", Names);
         return new(null, TransformRefusal.Of(name, value, allowed) with { IsUnknown = true, Meant = meant });
     }
 
     private static TransformParsing TooLong(string name, string value) =>
-        Refused(name, value, $"at most {QueryLengthMax} characters in all");
+        Refused(name, value, $"at most {QueryLengthMax} characters in total");
 
     private static TransformParsing Refused(string name, string value, string allowed) =>
         new(null, TransformRefusal.Of(name, value, allowed));

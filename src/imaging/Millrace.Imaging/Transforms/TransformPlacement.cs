@@ -1,35 +1,39 @@
 namespace Millrace.Imaging.Transforms;
 
 /// <summary>
-/// Gravity in its normal form. There are three places for it: one that all share, and one each of the crop and of the
-/// extension, which are empty where they would say the same.
+/// Normalizes the three gravity settings of a transform: the main gravity, the crop gravity and the extend gravity. The
+/// last two are null if they equal the main gravity.
 /// </summary>
 internal static class TransformPlacement
 {
-    /// <summary>Whether the gravity that all share decides what is seen.</summary>
+    /// <summary>Returns whether the main gravity affects the output.</summary>
     public static bool UsesGravity(Transform t) =>
         CropsToBox(t) || (PlacesCrop(t) && t.CropGravity is null) || (Extends(t) && t.ExtendGravity is null);
 
-    /// <summary>Whether the crop of the source is placed by gravity.</summary>
+    /// <summary>Returns whether the source crop is positioned by gravity instead of explicit offsets.</summary>
     public static bool PlacesCrop(Transform t) => t.Crop is { X: null };
 
-    /// <summary>Whether the image may stand on a larger canvas.</summary>
+    /// <summary>Returns whether the transform can extend the canvas.</summary>
     public static bool Extends(Transform t) => t.Extend || t.ExtendRatio || t.Fit == Fit.Contain;
 
-    /// <summary>The transform with each gravity where it belongs, and with none that has no effect.</summary>
+    /// <summary>
+    /// Returns the transform with normalized gravity settings. Settings that have no effect are removed.
+    /// </summary>
     public static Transform Of(Transform t)
     {
         var (crop, extension) = (OfCrop(t), OfExtension(t));
         var shared = CropsToBox(t) ? Compass(t.Gravity) : crop ?? extension ?? Gravity.Center;
         var ownCrop = crop == shared ? null : crop;
         var ownExtension = extension == OnCanvas(shared) ? null : extension;
-        // Most have nothing to change, and each copy is 300 bytes of every request.
+        // Most transforms are already normalized. Skipping the copy saves a 300-byte allocation per request.
         return (shared, ownCrop, ownExtension) == (t.Gravity, t.CropGravity, t.ExtendGravity)
             ? t
             : t with { Gravity = shared, CropGravity = ownCrop, ExtendGravity = ownExtension };
     }
 
-    /// <summary>A focus point on an edge or in the middle of both axes is the compass point of that name.</summary>
+    /// <summary>
+    /// Converts a focus point to the equivalent compass point if both coordinates are at an edge or the center.
+    /// </summary>
     public static Gravity Compass(Gravity gravity) => gravity.Kind == GravityKind.Smart
         ? Gravity.Smart
         : gravity with { Focus = !(OnCompass(gravity.X) && OnCompass(gravity.Y)) };
@@ -38,11 +42,11 @@ internal static class TransformPlacement
 
     private static Gravity? OfExtension(Transform t) => Extends(t) ? OnCanvas(t.ExtendGravity ?? t.Gravity) : null;
 
-    // Nothing on a canvas draws attention but the image itself.
+    // Smart gravity has no content to analyze on an empty canvas, so the image is centered.
     private static Gravity OnCanvas(Gravity gravity) =>
         gravity.Kind == GravityKind.Smart ? Gravity.Center : Compass(gravity);
 
-    // What least sides make larger than the box is cropped to it.
+    // A minimum width or height can make the image exceed the target size, and the excess is cropped.
     private static bool CropsToBox(Transform t) => t.Fit is Fit.Cover or Fit.CoverDown or Fit.Auto
         || ((t.MinWidth is not null || t.MinHeight is not null) && (t.Width is not null || t.Height is not null));
 

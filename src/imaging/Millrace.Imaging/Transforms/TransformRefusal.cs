@@ -1,35 +1,33 @@
 namespace Millrace.Imaging.Transforms;
 
-/// <summary>Why a query string is no transform: one parameter, what it held, and what is allowed.</summary>
-/// <param name="Parameter">Name as the caller wrote it, cut to 100 characters.</param>
-/// <param name="Value">Value as the caller wrote it, cut to 100 characters.</param>
-/// <param name="Allowed">What may stand there, for a person to read.</param>
+/// <summary>Describes an invalid transform parameter.</summary>
+/// <param name="Parameter">The name from the request, truncated to 100 characters.</param>
+/// <param name="Value">The value from the request, truncated to 100 characters.</param>
+/// <param name="Allowed">A human-readable description of the allowed values.</param>
 public sealed record TransformRefusal(string Parameter, string Value, string Allowed)
 {
     private const int ShownMax = 100;
 
-    /// <summary>Whether there is no parameter of that name; its value was not looked at. Default false.</summary>
+    /// <summary>Whether the parameter name is unknown, in which case the value was not validated.</summary>
     public bool IsUnknown { get; init; }
 
-    /// <summary>The parameter that an unknown name was probably meant to be; null: none is near.</summary>
+    /// <summary>The suggested correction for an unknown name, or null if no parameter is similar.</summary>
     public string? Meant { get; init; }
 
-    /// <summary>A refusal with name and value cut to what is shown.</summary>
+    /// <summary>Creates an error, truncating the parameter name and value.</summary>
     internal static TransformRefusal Of(string parameter, string value, string allowed) =>
         new(Shown(parameter), Shown(value), allowed);
 
-    /// <summary>One sentence that names parameter, value and what is allowed.</summary>
+    /// <summary>Returns a message with the parameter, the rejected value and the allowed values.</summary>
     public override string ToString() => (IsUnknown, Meant) switch
     {
         (false, _) => $"{Parameter}: '{Value}' is not allowed; use {Allowed}.",
-        (_, null) => $"There is no parameter '{Parameter}'; use {Allowed}.",
-        _ => $"There is no parameter '{Parameter}': did you mean '{Meant}'?",
+        (_, null) => $"Unknown parameter '{Parameter}'; use {Allowed}.",
+        _ => $"Unknown parameter '{Parameter}'. Did you mean '{Meant}'?",
     };
 
     private static string Shown(string text) => text.Length > ShownMax ? text[..ShownMax] : text;
 }
 
-/// <summary>The outcome of parsing: exactly one of the two is not null.</summary>
-/// <param name="Transform">The transform, when every value was good.</param>
-/// <param name="Refusal">The first value that was not.</param>
+/// <summary>The result of parsing a transform: either the transform or the first error.</summary>
 public readonly record struct TransformParsing(Transform? Transform, TransformRefusal? Refusal);

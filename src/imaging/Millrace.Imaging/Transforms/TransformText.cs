@@ -5,21 +5,21 @@ using System.Text;
 namespace Millrace.Imaging.Transforms;
 
 /// <summary>
-/// The canonical text of a transform: a query string without '?', parameters in the order of the catalogue, values that
-/// differ from their default only. Of transforms in normal form, equal ones and no others have equal texts, and
-/// <see cref="TransformParser"/> reads every text back to its transform.
+/// Serializes a transform to its canonical text: a query string without '?' that lists the non-default parameters in
+/// catalogue order. Canonical transforms are equal if and only if their texts are equal, and
+/// <see cref="TransformParser"/> parses each text back to the same transform.
 /// </summary>
 public static class TransformText
 {
-    // No parameter has a colon in its name.
+    // Parameter names never contain a colon, so this prefix cannot conflict with a query string.
     private const string Telling = "tell:";
     private const int ToldLengthMax = 64;
 
     private static readonly SearchValues<char> Plain =
         SearchValues.Create("-.,:0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz");
 
-    /// <summary>Writes the text; empty for a transform that changes nothing.</summary>
-    /// <param name="transform">In normal form, as the parser and <see cref="CanonicalTransform"/> give it.</param>
+    /// <summary>Returns the canonical text, which is empty for the default transform.</summary>
+    /// <param name="transform">A canonical transform from the parser or <see cref="CanonicalTransform"/>.</param>
     public static string Write(Transform transform)
     {
         if (transform.Told is { } told) return Telling + told;
@@ -33,7 +33,7 @@ public static class TransformText
         return text.ToString();
     }
 
-    // Texts are stored and compared: what stood as it is before must go on to.
+    // Canonical texts are stored and compared, so the set of unescaped characters must not change.
     private static void Escape(StringBuilder text, string value)
     {
         if (value.AsSpan().IndexOfAnyExcept(Plain) < 0)
@@ -49,7 +49,7 @@ public static class TransformText
     }
 
     /// <summary>
-    /// Reads what <see cref="Write"/> has written, also what no caller can ask for by a query.
+    /// Parses the output of <see cref="Write"/>, including info transforms, which a query string cannot request.
     /// </summary>
     public static TransformParsing Read(string text)
     {
@@ -91,7 +91,7 @@ public static class TransformText
         { } g => OwnGravity(g),
     };
 
-    /// <summary>One that has no default: the centre is written too.</summary>
+    /// <summary>Formats a gravity that has no default value, so the center is also written.</summary>
     internal static string? OwnGravity(Gravity? gravity) => gravity switch
     {
         null => null,

@@ -3,20 +3,20 @@ using System.Globalization;
 
 namespace Millrace.Imaging.Transforms;
 
-/// <summary>The kinds of values that parameters take.</summary>
+/// <summary>The parsers and descriptions for the value types of transform parameters.</summary>
 internal static class TransformValues
 {
-    /// <summary>Widest border or margin that can be asked for, in pixels.</summary>
+    /// <summary>The maximum padding or margin, in pixels.</summary>
     public const int BorderMax = 10_000;
 
-    /// <summary>Most frames that can be asked for.</summary>
+    /// <summary>The maximum value of the <c>frames</c> parameter.</summary>
     public const int FramesMax = 1_000;
 
-    /// <summary>Largest whole number that can be written.</summary>
+    /// <summary>The largest integer that a parameter accepts.</summary>
     public const int WholeMax = 999_999_999;
 
-    private const string ExtentAllowed = "pixels (1 to 65535) or shares of the side (0.01% to 100%)";
-    private const string Offsets = "one of these with the distance from there as NAME,X,Y in pixels or percent";
+    private const string ExtentAllowed = "pixels (1 to 65535) or a percentage of the image size (0.01% to 100%)";
+    private const string Offsets = "one of these names with offsets in pixels or percent (NAME,X,Y)";
     private const int DigitsMax = 9;
 
     public static ParameterValue<bool> Switch { get; } =
@@ -32,31 +32,33 @@ internal static class TransformValues
         new($"{string.Join(", ", Compass.Names)}, {Offsets}, or a focus point X%,Y%", ReadPlaced);
 
     public static ParameterValue<Zoom?> Zoom { get; } =
-        new("one or two numbers from 0.01 to 100 with at most four decimals, as X,Y", ReadZoom);
+        new("a number from 0.01 to 100 with at most four decimal places, or two such numbers as X,Y", ReadZoom);
 
     public static ParameterValue<Crop> Crop { get; } =
-        new($"W,H or X,Y,W,H, each in {ExtentAllowed}, X and Y from 0 and below 100%", ReadCrop);
+        new($"W,H or X,Y,W,H, where each value is in {ExtentAllowed}; X and Y can be 0 and must be below 100%",
+            ReadCrop);
 
     public static ParameterValue<Padding> Padding { get; } = new(
-        $"1, 2 or 4 whole numbers from 0 to {BorderMax}: all sides, or T,R (top and bottom, sides), or T,R,B,L",
+        $"one, two or four integers from 0 to {BorderMax}: ALL, or VERTICAL,HORIZONTAL, or TOP,RIGHT,BOTTOM,LEFT",
         ReadPadding);
 
     public static ParameterValue<Color?> Background { get; } =
-        new("transparent, or a colour in hex: rgb, rgba, rrggbb or rrggbbaa, with or without #", ReadColor);
+        new("transparent or a hex color (rgb, rgba, rrggbb or rrggbbaa, with an optional #)", ReadColor);
 
     public static ParameterValue<Color> TrimColor { get; } =
-        new("transparent, or a colour in hex: rgb or rrggbb, with or without #", ReadTrimColor);
+        new("transparent or a hex color (rgb or rrggbb, with an optional #)", ReadTrimColor);
 
     public static ParameterValue<CropRatio> CropRatio { get; } =
-        new("a number from 0.01 to 100 with at most four decimals, or such a number and ,grow", ReadCropRatio);
+        new("RATIO or RATIO,grow, where RATIO is a number from 0.01 to 100 with at most four decimal places",
+            ReadCropRatio);
 
     public static ParameterValue<int?> Trim { get; } =
-        new("a whole number from 1 to 255, true (10) or false (none)", ReadTrim);
+        new("an integer from 1 to 255, true (threshold 10) or false (disabled)", ReadTrim);
 
-    public static ParameterValue<int> Pixelate { get; } = new("0 (none) or a whole number from 2 to 1000",
+    public static ParameterValue<int> Pixelate { get; } = new("0 (disabled) or an integer from 2 to 1000",
         (string text, out int value) => TryWhole(text, 0, 1000, out value) && value != 1);
 
-    public static ParameterValue<int> Signed(int max) => new($"a whole number from -{max} to {max}",
+    public static ParameterValue<int> Signed(int max) => new($"an integer from -{max} to {max}",
         (string text, out int value) =>
         {
             var isNegative = text.StartsWith('-');
@@ -68,31 +70,33 @@ internal static class TransformValues
         Range = new(-max, max, IsWhole: true),
     };
 
-    public static ParameterValue<int> Whole(int min, int max) => new($"a whole number from {min} to {max}",
+    public static ParameterValue<int> Whole(int min, int max) => new($"an integer from {min} to {max}",
         (string text, out int value) => TryWhole(text, min, max, out value))
     {
         Range = new(min, max, IsWhole: true),
     };
 
     public static ParameterValue<decimal> Hundredths(decimal min, decimal max) =>
-        new(string.Create(CultureInfo.InvariantCulture, $"a number from {min} to {max} with at most two decimals"),
+        new(string.Create(CultureInfo.InvariantCulture,
+            $"a number from {min} to {max} with at most two decimal places"),
             (string text, out decimal value) => TryDecimal(text, out value) && value >= min && value <= max)
         {
             Range = new(min, max, IsWhole: false),
         };
 
     public static ParameterValue<decimal> TenThousandths(decimal min, decimal max) =>
-        new(string.Create(CultureInfo.InvariantCulture, $"a number from {min} to {max} with at most four decimals"),
+        new(string.Create(CultureInfo.InvariantCulture,
+            $"a number from {min} to {max} with at most four decimal places"),
             (string text, out decimal value) => TryTenThousandths(text, out value) && value >= min && value <= max)
         {
             Range = new(min, max, IsWhole: false),
         };
 
-    /// <summary>Zero for none, or a number within a range.</summary>
+    /// <summary>Creates a value type that accepts 0 (disabled) or a number within a range.</summary>
     public static ParameterValue<decimal> Sigma(decimal min, decimal max)
     {
         var number = Hundredths(min, max);
-        return new($"0 (none) or {number.Allowed}",
+        return new($"0 (disabled) or {number.Allowed}",
             (string text, out decimal value) =>
                 number.Read(text, out value) || (TryDecimal(text, out value) && value == 0));
     }
@@ -184,7 +188,7 @@ internal static class TransformValues
     private static bool ReadTrimColor(string text, out Color value)
     {
         var read = ReadColor(text, out var color);
-        // Nothing has a colour where nothing is seen.
+        // "transparent" is stored as the default color, whose alpha is 0.
         value = color ?? default;
         return read && value.Alpha is 0 or byte.MaxValue && (value.Alpha > 0 || text == "transparent");
     }
@@ -207,7 +211,7 @@ internal static class TransformValues
         return read;
     }
 
-    /// <summary>Pixels, or a share of a side with its percent sign.</summary>
+    /// <summary>Parses a length in pixels or as a percentage.</summary>
     public static bool TryExtent(string text, int min, int shareMax, out Extent value)
     {
         var isShare = text.EndsWith('%');
@@ -226,7 +230,7 @@ internal static class TransformValues
         return read;
     }
 
-    // 12.5% is 1250 ten thousandths.
+    // Returns the percentage in ten-thousandths, so 12.5% becomes 1250.
     private static bool TryShare(string text, out int value, int max = Geometry.Whole)
     {
         value = 0;
@@ -259,7 +263,7 @@ internal static class TransformValues
         return true;
     }
 
-    // Digits alone: int.TryParse would also take trailing null characters.
+    // Check for digits first, because int.TryParse also accepts trailing null characters.
     private static bool TryWhole(string text, int min, int max, out int value)
     {
         value = 0;

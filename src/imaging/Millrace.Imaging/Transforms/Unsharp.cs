@@ -1,59 +1,62 @@
 namespace Millrace.Imaging.Transforms;
 
-/// <summary>How pixels are mixed where an image is scaled.</summary>
+/// <summary>The resampling algorithm used to scale an image.</summary>
 public enum Interpolation
 {
-    /// <summary>Sharp and smooth: six pixels wide.</summary>
+    /// <summary>A Lanczos filter that is six pixels wide. Produces sharp and smooth results.</summary>
     Lanczos3,
 
-    /// <summary>Takes one pixel and mixes none.</summary>
+    /// <summary>Nearest-neighbor sampling, without interpolation.</summary>
     Nearest,
 
-    /// <summary>Mixes two pixels of each axis.</summary>
+    /// <summary>Linear interpolation between two pixels on each axis.</summary>
     Linear,
 
-    /// <summary>Mixes four.</summary>
+    /// <summary>Cubic interpolation between four pixels on each axis.</summary>
     Cubic,
 
-    /// <summary>As lanczos3, four pixels wide.</summary>
+    /// <summary>A Lanczos filter that is four pixels wide.</summary>
     Lanczos2,
 }
 
-/// <summary>Sharpening of what scaling down has softened.</summary>
-/// <param name="Weight">
-/// What neighbours count for: the more, the sharper. 0.0001 to 1,000, four decimals.
+/// <summary>An unsharp mask that compensates for softening from downscaling.</summary>
+/// <param name="Weight">The weight of neighboring pixels, from 0.0001 to 1,000. Higher values sharpen more.</param>
+/// <param name="Divider">The divisor of the mask, from 0.0001 to 1,000. Lower values sharpen more.</param>
+/// <param name="Always">
+/// Whether the mask also applies to images that were not scaled down or are already sharpened.
 /// </param>
-/// <param name="Divider">The less, the sharper. 0.0001 to 1,000, four decimals.</param>
-/// <param name="Always">Whether an image gets it too that was not scaled down, or is sharpened already.</param>
 public sealed record Unsharp(decimal Weight, decimal Divider, bool Always = false);
 
-/// <summary>Where something begins and is whole that comes in gradually.</summary>
-/// <param name="Angle">Degrees clockwise from downwards, 0 to 359: 90 leads to the left.</param>
-/// <param name="Start">Where it begins, as a share of the way, 0 to 1, four decimals.</param>
-/// <param name="Stop">From where on it is whole, more than <paramref name="Start"/>, at most 1.</param>
+/// <summary>The direction and range over which an effect fades in.</summary>
+/// <param name="Angle">
+/// The direction in degrees clockwise from down, from 0 to 359. For example, 90 points left.
+/// </param>
+/// <param name="Start">The position at which the effect begins, from 0 to 1.</param>
+/// <param name="Stop">
+/// The position at which the effect reaches full strength. Greater than <paramref name="Start"/> and at most 1.
+/// </param>
 public readonly record struct Fade(int Angle, decimal Start, decimal Stop);
 
-/// <summary>A Gaussian blur that grows along the way.</summary>
-/// <param name="Sigma">At the end, in pixels of the result, 0.3 to 100, two decimals.</param>
-/// <param name="Fade">The way.</param>
+/// <summary>A Gaussian blur that increases across the image.</summary>
+/// <param name="Sigma">The maximum sigma in output pixels, from 0.3 to 100.</param>
+/// <param name="Fade">The direction and range over which the blur increases.</param>
 public sealed record ProgressiveBlur(decimal Sigma, Fade Fade);
 
-/// <summary>A part of the upright source, in shares of its sides, 0 to 1, four decimals.</summary>
-/// <param name="Left">From the left.</param>
-/// <param name="Top">From the top.</param>
-/// <param name="Width">More than 0; what reaches past the image is cut off.</param>
-/// <param name="Height">As the width.</param>
+/// <summary>
+/// An area of the oriented source image, in fractions of the image size from 0 to 1. The width and height are greater
+/// than 0, and the area is clipped to the image.
+/// </summary>
 public readonly record struct SourceArea(decimal Left, decimal Top, decimal Width, decimal Height);
 
-/// <summary>A Gaussian blur of parts of the source, wherever they are in the result.</summary>
-/// <param name="Sigma">In pixels of the result, 0.3 to 100, two decimals.</param>
-/// <param name="Areas">1 to <see cref="AreasMax"/>.</param>
+/// <summary>A Gaussian blur of areas that are specified in source image coordinates.</summary>
+/// <param name="Sigma">The sigma in output pixels, from 0.3 to 100.</param>
+/// <param name="Areas">The areas to blur; at least 1 and at most <see cref="AreasMax"/>.</param>
 public sealed record BlurAreas(decimal Sigma, IReadOnlyList<SourceArea> Areas)
 {
-    /// <summary>Most areas of one image.</summary>
+    /// <summary>The maximum number of blurred areas per image.</summary>
     public const int AreasMax = 16;
 
-    /// <summary>Whether both blur the same.</summary>
+    /// <summary>Compares the sigma and the areas by value.</summary>
     public bool Equals(BlurAreas? other) =>
         other is not null && Sigma == other.Sigma && Areas.SequenceEqual(other.Areas);
 

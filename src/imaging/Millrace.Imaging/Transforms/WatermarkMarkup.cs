@@ -3,19 +3,22 @@ using System.Text.RegularExpressions;
 namespace Millrace.Imaging.Transforms;
 
 /// <summary>
-/// The part of Pango's markup that the texts of watermarks may have: what needs no other font than the two that kernels
-/// hold open, and no letters that take long to draw.
+/// The subset of Pango markup allowed in watermark text. The subset excludes markup that needs a font other than the
+/// two that kernels preload, or that is slow to render.
 /// </summary>
 internal static partial class WatermarkMarkup
 {
-    /// <summary>What may stand in it, for whoever wrote something else.</summary>
+    /// <summary>The description of the allowed markup, for error messages and documentation.</summary>
     public const string Allowed =
-        "b, s, small, sub, sup, u, and span with foreground, background, alpha, size, weight, underline";
+        "b, s, small, sub, sup, u and span (with the attributes foreground, background, alpha, size, weight and "
+            + "underline)";
 
-    /// <summary>Whether a text has no other markup. Whether each part is closed again, drawing it shows.</summary>
+    /// <summary>
+    /// Returns whether the text contains only allowed markup. Unbalanced tags are detected later, during rendering.
+    /// </summary>
     public static bool IsAllowed(string text) => Markup().IsMatch(text);
 
-    // A size is in 1,024ths of a point.
+    // Pango sizes are in units of 1/1024 point.
     [GeneratedRegex("""
         ^(?>
             [^<]

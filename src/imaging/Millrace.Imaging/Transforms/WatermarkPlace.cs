@@ -1,14 +1,15 @@
 namespace Millrace.Imaging.Transforms;
 
-/// <summary>The arithmetic of watermarks that have a size of their own: they may reach past the result.</summary>
+/// <summary>
+/// Calculates the layout of watermarks that have an explicit size. Such watermarks can extend beyond the output.
+/// </summary>
 public static class WatermarkPlace
 {
-    /// <summary>The sides that one is scaled to, its proportions kept.</summary>
-    /// <param name="size">What was asked for.</param>
-    /// <param name="width">Width of the result, padding included.</param>
-    /// <param name="height">Height of the result, padding included.</param>
-    /// <param name="markWidth">Width of the watermark as it is.</param>
-    /// <param name="markHeight">Height of the watermark as it is.</param>
+    /// <summary>Returns the scaled size of a watermark, preserving its aspect ratio.</summary>
+    /// <param name="width">The output width, including padding.</param>
+    /// <param name="height">The output height, including padding.</param>
+    /// <param name="markWidth">The original width of the watermark.</param>
+    /// <param name="markHeight">The original height of the watermark.</param>
     public static (int Width, int Height) Sides(MarkSize size, int width, int height, int markWidth, int markHeight)
     {
         var box = new Transform
@@ -21,11 +22,13 @@ public static class WatermarkPlace
         return (plan.ScaledWidth, plan.ScaledHeight);
     }
 
-    /// <summary>Its top left on the result; a pixel of it is always seen.</summary>
-    /// <param name="gravity">By what it is placed.</param>
-    /// <param name="result">Sides of the result.</param>
-    /// <param name="mark">Sides of the watermark.</param>
-    /// <param name="density">Pixels here in a pixel of gravity's offsets.</param>
+    /// <summary>
+    /// Returns the top-left position of the watermark on the output. At least one pixel of the watermark is always
+    /// visible.
+    /// </summary>
+    /// <param name="result">The output size.</param>
+    /// <param name="mark">The scaled watermark size.</param>
+    /// <param name="density">The multiplier for gravity offsets that are given in pixels.</param>
     public static (int X, int Y) Of(
         Gravity gravity, (int Width, int Height) result, (int Width, int Height) mark, double density)
     {
@@ -35,7 +38,7 @@ public static class WatermarkPlace
             Place(gravity.Y, gravity.Focus, shiftY, result.Height, mark.Height));
     }
 
-    /// <summary>A length in pixels here.</summary>
+    /// <summary>Converts an extent to output pixels.</summary>
     public static int Length(Extent extent, int side, double density) => (int)Math.Round(
         extent.IsShare ? (double)side * extent.Value / Geometry.Whole : extent.Value * density);
 

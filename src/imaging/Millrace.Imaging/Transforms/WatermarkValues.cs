@@ -3,22 +3,23 @@ using System.Text;
 
 namespace Millrace.Imaging.Transforms;
 
-/// <summary>The values of what a watermark is, and of its sizes.</summary>
+/// <summary>Parses and formats the watermark source, size and gap values.</summary>
 internal static class WatermarkValues
 {
     private const string Own = "own";
     private const int ShareMax = 10 * Geometry.Whole;
 
     public static ParameterValue<string> Source { get; } = new(
-        $"upload, sha256: and 64 hex digits, or text: and up to {Watermark.TextLengthMax} characters, in which "
-        + $"there may be Pango's markup: {WatermarkMarkup.Allowed}", ReadSource);
+        $"upload, sha256:HASH (64 hex digits) or text:TEXT, where TEXT has up to {Watermark.TextLengthMax} characters "
+        + $"and can contain the Pango markup tags {WatermarkMarkup.Allowed}", ReadSource);
 
     public static ParameterValue<MarkSize> Size { get; } = new(
-        $"{Own}, or W,H, each in pixels (1 to 65535) or shares of the result (0.01% to 1000%), one of them may be 0",
+        $"{Own} (the original size) or W,H, each in pixels (1 to 65535) or as a percentage of the output size (0.01% "
+        + "to 1000%); one of W and H can be 0 to leave that dimension unconstrained",
         ReadSize);
 
     public static ParameterValue<MarkGaps> Gaps { get; } = new(
-        "X,Y, each in pixels (0 to 65535) or shares of the result (0.01% to 1000%)", ReadGaps);
+        "X,Y, each in pixels (0 to 65535) or as a percentage of the output size (0.01% to 1000%)", ReadGaps);
 
     public static string? Text(MarkSize? size) => size switch
     {
@@ -30,7 +31,10 @@ internal static class WatermarkValues
     public static string? Text(MarkGaps? gaps) =>
         gaps is { } g ? $"{TransformText.Length(g.X)},{TransformText.Length(g.Y)}" : null;
 
-    /// <summary>Whether a text may be drawn: of some length, of whole characters, none of them for control.</summary>
+    /// <summary>
+    /// Returns whether watermark text is valid: within the length limit, well-formed Unicode, without control
+    /// characters other than line feeds, and with only allowed markup.
+    /// </summary>
     public static bool IsDrawable(string text) =>
         text.Length is > 0 and <= Watermark.TextLengthMax
         && !text.Any(letter => char.IsControl(letter) && letter != '\n')
@@ -73,7 +77,7 @@ internal static class WatermarkValues
         return parts.Length == 2 && Read(parts[0], out first) && Read(parts[1], out second);
     }
 
-    // Nothing is nothing, in pixels and in shares.
+    // Normalize 0% to 0 pixels, so that both have the same canonical text.
     private static bool Read(string text, out Extent value)
     {
         var read = TransformValues.TryExtent(text, 0, ShareMax, out value);

@@ -111,8 +111,7 @@ internal struct OptionReader(PictureUrlRules rules, OptionCatalogue catalogue)
         // Ignore direct and indirect recursive references, so that the preset is applied only once.
         if (_presets.Contains(name)) return null;
         if (_presets.Count == DepthMax)
-            return PictureUrlRefusal.Of(PictureOptions.Preset.Name, name,
-                $"presets that are nested at most {DepthMax} deep");
+            return PictureUrlRefusal.Of(PictureOptions.Preset.Name, name, $"presets nested at most {DepthMax} deep");
         _presets.Add(name);
         var refusal = IsQuery(options) ? ReadQuery(options, ref draft) : ReadAll(options, ref draft);
         _presets.RemoveAt(_presets.Count - 1);
@@ -127,8 +126,8 @@ internal struct OptionReader(PictureUrlRules rules, OptionCatalogue catalogue)
         var parsing = TransformParser.Parse(query);
         if (parsing.Refusal is { } refusal) return new(refusal.Parameter, refusal.Value, refusal.Allowed);
         // An API watermark must be uploaded with the request, which is not possible with an image URL.
-        if (parsing.Transform!.Watermark is { } mark) return new("watermark", mark.Source,
-            "a preset without a watermark");
+        if (parsing.Transform!.Watermark is { } mark)
+            return new("watermark", mark.Source, "a preset without a watermark");
         TransformPreset.Apply(parsing.Transform, ref draft);
         return null;
     }

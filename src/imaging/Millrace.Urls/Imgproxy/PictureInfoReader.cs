@@ -13,8 +13,8 @@ public static class PictureInfoReader
     public const string Prefix = "/info";
 
     private static readonly string QueryAllowed =
-        "any of the options " + string.Join(", ",
-            InfoOptions.All.Where(option => option.IsServed).Select(option => option.Name));
+        "any of the options "
+        + string.Join(", ", InfoOptions.All.Where(option => option.IsServed).Select(option => option.Name));
 
     /// <summary>Parses the path of an info URL.</summary>
     /// <param name="path">The path after <see cref="Prefix"/>.</param>
@@ -33,8 +33,8 @@ public static class PictureInfoReader
         if (new OptionReader(PictureUrlRules.Default, InfoOptions.Catalogue).Read(ref rest, ref draft) is { } option)
             return new(null, option);
         if (SourceReader.Read(rest, rules, out var source, out var format) is { } refusal) return new(null, refusal);
-        if (!format.IsEmpty) return new(null, PictureUrlRefusal.Of("format", format,
-            "a source URL without an output format suffix"));
+        if (!format.IsEmpty)
+            return new(null, PictureUrlRefusal.Of("format", format, "a source URL without an output format suffix"));
         return new(Made(path, source, in draft), null);
     }
 

@@ -9,17 +9,15 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Edge.Conversion;
 
-/// <summary>The stage of a request in which its body comes, and all that can be wrong with that.</summary>
+/// <summary>Reads the request body and converts read failures to error responses.</summary>
 internal sealed class BodyReader(ImageLimits limits, EdgeMetrics metrics, IOptions<ConvertOptions> options)
 {
-    /// <summary>Reads a body to its end.</summary>
-    /// <param name="context">Its body has not been read.</param>
-    /// <param name="media">How the image comes.</param>
-    /// <param name="admitted">The request's grant.</param>
+    /// <summary>Reads the complete request body into memory.</summary>
+    /// <param name="admitted">The request's admission grant, which limits the buffered bytes.</param>
     /// <param name="cancellationToken">
-    /// The time for the body is over, the place was taken away, or the client has hung up.
+    /// Canceled when the body timeout expires, the request is shed, or the client disconnects.
     /// </param>
-    /// <exception cref="OperationCanceledException">The client has hung up.</exception>
+    /// <exception cref="OperationCanceledException">The client disconnected.</exception>
     public async Task<UploadReading> ReadAsync(
         HttpContext context, MediaKind media, Admitted admitted, CancellationToken cancellationToken)
     {
@@ -36,7 +34,7 @@ internal sealed class BodyReader(ImageLimits limits, EdgeMetrics metrics, IOptio
         }
         catch (IOException e)
         {
-            // Kestrel throws its BadHttpRequestException or, for a chunk size beyond all bounds, a plain IOException.
+            // Kestrel throws BadHttpRequestException, or a plain IOException if a chunk size overflows.
             return new(null, Explain(context, e));
         }
         catch (OperationCanceledException) when (!context.RequestAborted.IsCancellationRequested)
@@ -45,35 +43,42 @@ internal sealed class BodyReader(ImageLimits limits, EdgeMetrics metrics, IOptio
         }
     }
 
-    /// <summary>The answer to a body that was not complete in its time.</summary>
+    /// <summary>Creates the error for a body that was not received before the timeout.</summary>
     public Problem TooSlow()
     {
-        var found = $"It was not complete after {options.Value.BodyTimeout.TotalSeconds:0.###} s.";
+        var found = $"The request body was not received within {options.Value.BodyTimeout.TotalSeconds:0.###} s.";
         return Problem.Of(ProblemKinds.BodyTooSlow, found) with { Closes = true };
     }
 
-    /// <summary>The answer to a body that broke off, or broke HTTP's rules.</summary>
+    /// <summary>Creates the error for a truncated or malformed request body.</summary>
     public Problem Explain(HttpContext context, IOException e) => (e as BadHttpRequestException)?.StatusCode switch
     {
         StatusCodes.Status413PayloadTooLarge => HashedBuffer.TooManyBytes(limits.BytesMax),
         StatusCodes.Status408RequestTimeout => Problem.Of(ProblemKinds.BodyTooSlow) with { Closes = true },
-        _ => Problem.Of(ProblemKinds.BadRequest, "The body ends early or is badly chunked.") with
+        _ => Problem.Of(ProblemKinds.BadRequest, "The request body is truncated or has invalid chunked encoding.") with
         {
             Closes = true,
-            // A body of known length can only end early. One in chunks may be broken by a client that is still there.
+            // With Content-Length, the only possible failure is truncation, which means that the client disconnected.
+            // Invalid chunked encoding can come from a client that is still connected.
             IsUnheard = context.Request.ContentLength is not null || e is ConnectionResetException
                 || context.RequestAborted.IsCancellationRequested,
         },
     };
 }
 
-/// <summary>An image sent by <c>curl -d</c>, which drops its line ends, or sends the file's name.</summary>
+/// <summary>
+/// Detects images that were probably sent with <c>curl -d</c>, which strips line breaks or sends the file name instead
+/// of the content.
+/// </summary>
 internal static class FormBody
 {
     private const string Form = "application/x-www-form-urlencoded";
-    private const string Hint = " If curl sent it with -d, which changes images, use --data-binary @FILE instead.";
+    private const string Hint =
+        " If you sent the image with curl -d, use --data-binary @FILE instead, because -d corrupts binary data.";
 
-    /// <summary>The problem, with what to do where the way that the image was sent is probably why.</summary>
+    /// <summary>
+    /// Appends a hint to the error if the image is unreadable and was sent with the form content type.
+    /// </summary>
     public static Problem? Explain(HttpRequest request, Problem? problem)
     {
         var isUnread = problem is { Kind: var kind }

@@ -13,8 +13,7 @@ using Millrace.Imaging.KernelProtocol;
 namespace Millrace.Edge.Conversion;
 
 /// <summary>
-/// The stage in which an image that is in memory and has its place is converted: the one way to kernels for whoever
-/// waits for a result, whatever address it was asked at.
+/// Converts a buffered image for an admitted request. All synchronous endpoints reach the kernels through this class.
 /// </summary>
 internal sealed partial class ConversionStage(
     IConverter converter, WrittenFormats written, AdmissionGate gate, ConversionProgress progress,
@@ -22,13 +21,16 @@ internal sealed partial class ConversionStage(
 {
     private readonly ConvertOptions _options = options.Value;
 
-    /// <summary>Converts; or says why there is no image.</summary>
-    /// <param name="call">Its transform is resolved; told where the time went.</param>
-    /// <param name="upload">The bytes; given up when somebody may read them beyond the end of this.</param>
-    /// <param name="admitted">The request's place.</param>
-    /// <param name="aborted">Cancelled when nobody waits any more.</param>
-    /// <param name="cancellationToken">That, the place was taken away, or the time is over.</param>
-    /// <exception cref="OperationCanceledException">Nobody waits any more.</exception>
+    /// <summary>Converts the image and returns the result or an error.</summary>
+    /// <param name="call">The request state, with a resolved transform. This method sets its timing.</param>
+    /// <param name="upload">
+    /// The image data. The buffers are abandoned instead of pooled if a worker could still read them after this method
+    /// returns.
+    /// </param>
+    /// <param name="admitted">The request's admission slot.</param>
+    /// <param name="aborted">Canceled when no client is waiting for the result.</param>
+    /// <param name="cancellationToken">Canceled when the request is aborted, is shed, or times out.</param>
+    /// <exception cref="OperationCanceledException">No client is waiting for the result.</exception>
     public async Task<ConversionEnd> RunAsync(
         ConvertCall call, Upload upload, Admitted admitted, CancellationToken aborted,
         CancellationToken cancellationToken)
@@ -58,11 +60,11 @@ internal sealed partial class ConversionStage(
         catch (OperationCanceledException) when (!aborted.IsCancellationRequested)
         {
             return ConversionOutcome.Of(ConversionFailure.QueueDeadline,
-                $"There was no result after {_options.RequestTimeout.TotalSeconds:0.###} s.");
+                $"The conversion did not finish within {_options.RequestTimeout.TotalSeconds:0.###} s.");
         }
         finally
         {
-            // A conversion that did not come back may still be reading the bytes.
+            // An unfinished conversion may still be reading the buffers, so they must not return to the pool.
             if (outcome is null) upload.Abandon();
             call.Timing = outcome?.Timing ?? default;
             progress.End(outcome?.Image is not null, call.Timing.Attempts > 0);
@@ -92,21 +94,20 @@ internal sealed partial class ConversionStage(
             : problem;
     }
 
-    [LoggerMessage(3012, LogLevel.Warning, "A kernel died: {Code}, job {Job}.")]
+    [LoggerMessage(3012, LogLevel.Warning, "A kernel crashed or was killed during job {Job}: {Code}.")]
     private partial void LogKernelDied(string code, string job);
 }
 
-/// <summary>How the stage ended: exactly one of the two is not null.</summary>
-/// <param name="Image">The result; the receiver disposes it.</param>
-/// <param name="Problem">Why there is none.</param>
+/// <summary>The result of the conversion stage: either an image, which the caller must dispose, or an error.</summary>
 internal readonly record struct ConversionEnd(ConvertedImage? Image, Problem? Problem);
 
-/// <summary>Refuses a format that not all workers write, before one of them has the image.</summary>
-/// <param name="workers">Null: nobody knows what they write, and they refuse it themselves.</param>
+/// <summary>Rejects an output format that some workers cannot encode, before the image is dispatched.</summary>
+/// <param name="workers">The worker builds. If null, the check is left to the workers.</param>
 internal sealed class WrittenFormats(IWorkerBuilds? workers = null)
 {
-    /// <summary>Why there is no result; null where its format is written.</summary>
-    /// <param name="call">Its transform is resolved.</param>
+    /// <summary>
+    /// Returns an error if the output format of the resolved transform is unsupported, or null otherwise.
+    /// </summary>
     public Problem? Check(ConvertCall call)
     {
         var format = call.Transform.ResultFormat(call.Header!.Format);

@@ -9,72 +9,75 @@ using Millrace.Urls;
 
 namespace Millrace.Edge.Conversion;
 
-/// <summary>What is known of one request to convert, filled in stage by stage.</summary>
+/// <summary>The state of one conversion request, filled in by each processing stage.</summary>
 internal sealed class ConvertCall(TimeProvider time)
 {
     private readonly long _startedAt = time.GetTimestamp();
     private TimeSpan _admitted;
     private TimeSpan _read;
 
-    /// <summary>How the image comes.</summary>
+    /// <summary>How the request body carries the image.</summary>
     public MediaKind Media { get; set; }
 
-    /// <summary>The request's id, as its answer and its log lines tell it.</summary>
+    /// <summary>The request ID, as shown in the response and in logs.</summary>
     public string Job { get; init; } = "";
 
-    /// <summary>The caller's <c>traceparent</c>; empty when there is none.</summary>
+    /// <summary>The client's <c>traceparent</c> header, or an empty string.</summary>
     public string TraceParent { get; init; } = "";
 
-    /// <summary>Whose image it is.</summary>
+    /// <summary>The tenant that owns the request.</summary>
     public string Tenant { get; init; } = TenantHeader.Default;
 
-    /// <summary>What the image may cost: the smaller of what its tenant's plan and the service allow.</summary>
+    /// <summary>The effective image limits: the lower of the tenant's plan limits and the service limits.</summary>
     public required ImageLimits Limits { get; init; }
 
-    /// <summary>The lane that it takes, as far as the head tells.</summary>
+    /// <summary>The expected lane, based on the request parameters before the image is probed.</summary>
     public Lane LaneAsked =>
         CanonicalTransform.Explicit(Transform.Format)?.IsSlow() == true ? Lane.Heavy : Lane.Interactive;
 
-    /// <summary>How long it took to know whose.</summary>
+    /// <summary>The time spent authenticating the caller.</summary>
     public TimeSpan Authenticated { get; init; }
 
-    /// <summary>What to do: first as asked for, after the body is read with format and watermark resolved.</summary>
+    /// <summary>The requested transform. The output format and watermark are resolved after the body is read.</summary>
     public Transform Transform { get; set; } = Transform.None;
 
-    /// <summary>What is told of the image in the place of a result; null: a result is made.</summary>
+    /// <summary>The requested metadata for an info request, or null for a conversion.</summary>
     public PictureInfoUrl? Info { get; set; }
 
-    /// <summary>Hashes of the source that it wants, by name.</summary>
+    /// <summary>The requested checksums of the source file, by algorithm name.</summary>
     public IReadOnlyDictionary<string, string> Hashes { get; set; } = new Dictionary<string, string>();
 
-    /// <summary>Whether the format hung on the Accept header.</summary>
+    /// <summary>Whether the output format was selected from the Accept header.</summary>
     public bool Negotiated { get; set; }
 
-    /// <summary>What the source claims to be, once it was read.</summary>
+    /// <summary>The probed header of the source image, or null if the body has not been read.</summary>
     public ImageHeader? Header { get; set; }
 
-    /// <summary>Bytes of source and watermark, once they were read.</summary>
+    /// <summary>The combined size of the source image and the watermark, in bytes.</summary>
     public long BytesIn { get; set; }
 
-    /// <summary>Whether its answer was written down: there is one record of a request.</summary>
+    /// <summary>Whether usage has been recorded. Each request has exactly one usage record.</summary>
     public bool IsRecorded { get; set; }
 
-    /// <summary>Since the request came.</summary>
+    /// <summary>The time elapsed since the request started.</summary>
     public TimeSpan Elapsed => time.GetElapsedTime(_startedAt);
 
-    /// <summary>The ETag, once format and watermark are resolved.</summary>
+    /// <summary>The ETag, which is set after the format and watermark are resolved.</summary>
     public string Tag { get; set; } = "";
 
-    /// <summary>Where the conversion's time went.</summary>
+    /// <summary>The queueing and processing times of the conversion.</summary>
     public ConversionTiming Timing { get; set; }
 
-    /// <summary>The request has been let in; its body comes next.</summary>
+    /// <summary>Records the time at which the request was admitted.</summary>
     public void MarkAdmitted() => _admitted = time.GetElapsedTime(_startedAt);
 
-    /// <summary>The body is in memory.</summary>
+    /// <summary>Records the time at which the body was fully read.</summary>
     public void MarkRead() => _read = time.GetElapsedTime(_startedAt) - _admitted;
 
-    /// <summary>The Server-Timing header, in milliseconds; the rest of total is the edge's own work.</summary>
+    /// <summary>
+    /// Formats the Server-Timing header, in milliseconds. The part of the total that is not itemized is the edge's own
+    /// processing time.
+    /// </summary>
     public string ServerTiming() => string.Create(CultureInfo.InvariantCulture,
         $"auth;dur={Authenticated.TotalMilliseconds:0.###}, "
         + $"admit;dur={_admitted.TotalMilliseconds:0.###}, read;dur={_read.TotalMilliseconds:0.###}, "

@@ -11,32 +11,34 @@ using Millrace.Imaging.Formats;
 namespace Millrace.Edge.Conversion;
 
 /// <summary>
-/// <c>POST /v1/images:convert</c>, and <c>:info</c>, which tells of the image instead. In stages: open (head only),
-/// admit, read, resolve, convert, send. Each stage may end the request with a <see cref="Problem"/>; what was taken by
-/// the earlier ones is given back in any case.
+/// Handles <c>POST /v1/images:convert</c> and <c>POST /v1/images:info</c>. A request passes through these stages:
+/// validate the headers, admit, read the body, resolve, convert and send. Any stage can end the request with a
+/// <see cref="Problem"/>; resources acquired by earlier stages are always released.
 /// </summary>
 internal sealed class ConvertEndpoint(
     ConvertErrorHandler errors, BodyReader body, ConversionStage conversion, AdmissionGate gate,
     EdgeMetrics metrics, ImageLimits limits, RequestMetering usage, IOptions<ConvertOptions> options, TimeProvider time)
 {
-    /// <summary>Its address.</summary>
+    /// <summary>The path of the convert endpoint.</summary>
     public const string Path = "/v1/images:convert";
 
-    /// <summary>Says that pixels of the source were missing or broken; without it, none were.</summary>
+    /// <summary>
+    /// The response header that is present only if the source image had missing or corrupt pixel data.
+    /// </summary>
     public const string DamagedHeader = "Millrace-Damaged";
 
-    /// <summary>The address that tells of images.</summary>
+    /// <summary>The path of the endpoint that returns image metadata.</summary>
     public const string InfoPath = "/v1/images:info";
 
     private readonly ConvertOptions _options = options.Value;
 
-    /// <summary>Answers one request.</summary>
+    /// <summary>Handles a conversion request.</summary>
     public Task HandleAsync(HttpContext context) => errors.AnswerAsync(
         context, CallOf(context),
         async (asked, call) => FormBody.Explain(
             asked.Request, await AnswerAsync(asked, call, RequestHead.Read(asked.Request, call, call.Limits))));
 
-    /// <summary>Tells of one image.</summary>
+    /// <summary>Handles an image metadata request.</summary>
     public Task HandleInfoAsync(HttpContext context) => errors.AnswerAsync(
         context, CallOf(context),
         async (asked, call) => FormBody.Explain(
@@ -121,7 +123,7 @@ internal sealed class ConvertEndpoint(
     {
         var headers = response.Headers;
         headers.ETag = call.Tag;
-        // A caller may keep the result, if it asks each time whether it holds; nobody may re-encode it on the way.
+        // Clients can cache the result but must revalidate it. Proxies must not re-encode the image.
         headers.CacheControl = "private, no-cache, no-transform";
         if (call.Negotiated) headers.Vary = "Accept";
         headers["Server-Timing"] = call.ServerTiming();

@@ -9,16 +9,14 @@ using Millrace.Imaging.Formats;
 namespace Millrace.Edge.Conversion;
 
 /// <summary>
-/// What is around every answer with an image, whatever address it was asked at: refusals, hang-ups and bugs are
-/// counted, logged and written into the usage.
+/// Wraps the handlers of all image endpoints. Records errors, client disconnects and unhandled exceptions in metrics,
+/// logs and usage.
 /// </summary>
 internal sealed partial class ConvertErrorHandler(
     EdgeMetrics metrics, ImageLimits limits, RequestMetering usage, ILogger<ConvertErrorHandler> log)
 {
-    /// <summary>Answers one request.</summary>
-    /// <param name="context">The request; its caller is known.</param>
-    /// <param name="call">What is known of it.</param>
-    /// <param name="answer">Answers, or says why not.</param>
+    /// <summary>Runs the handler for an authenticated request and writes any error response.</summary>
+    /// <param name="answer">The handler, which writes a successful response or returns an error.</param>
     public async Task AnswerAsync(
         HttpContext context, ConvertCall call, Func<HttpContext, ConvertCall, Task<Problem?>> answer)
     {
@@ -44,7 +42,8 @@ internal sealed partial class ConvertErrorHandler(
     }
 
     /// <summary>
-    /// Counts a bug on its way to the exception handler, which logs and answers it; never catches it.
+    /// An exception filter that records an unhandled exception. Always returns false, so that the global exception
+    /// handler logs the exception and writes the response.
     /// </summary>
     private bool CountFailure(ConvertCall call)
     {
@@ -71,9 +70,9 @@ internal sealed partial class ConvertErrorHandler(
         return ProblemWriter.WriteAsync(context, problem);
     }
 
-    [LoggerMessage(3010, LogLevel.Debug, "Refused as {Code}, job {Job}.")]
+    [LoggerMessage(3010, LogLevel.Debug, "Rejected job {Job} with error {Code}.")]
     private partial void LogRefused(string code, string job);
 
-    [LoggerMessage(3011, LogLevel.Debug, "The client hung up, job {Job}.")]
+    [LoggerMessage(3011, LogLevel.Debug, "The client disconnected during job {Job}.")]
     private partial void LogHungUp(string job);
 }

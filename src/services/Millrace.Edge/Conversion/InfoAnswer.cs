@@ -6,28 +6,29 @@ using Millrace.Urls;
 
 namespace Millrace.Edge.Conversion;
 
-/// <summary>What is told of an image in the place of a result: by a URL, or where the image is the body.</summary>
+/// <summary>Builds the image metadata response for info URLs and <c>POST /v1/images:info</c>.</summary>
 internal static class InfoAnswer
 {
     public const string MediaType = "application/json";
 
-    /// <summary>The transform by which a kernel tells it.</summary>
-    public static Transform TransformOf(PictureInfoUrl info) => Transform.Telling(info.ToRequest().ToString());
+    /// <summary>Creates the transform that makes a kernel return the requested metadata.</summary>
+    public static Transform TransformOf(PictureInfoUrl info) => Transform.Telling(InfoRequest.Of(info).ToString());
 
-    /// <summary>Hashes of a source in hexadecimal, by name.</summary>
-    /// <param name="source">Its bytes.</param>
-    /// <param name="info">Names them; null: none.</param>
+    /// <summary>
+    /// Computes the requested checksums of a source file, in hexadecimal, by algorithm name. Returns an empty
+    /// dictionary if <paramref name="info"/> is null.
+    /// </summary>
     public static IReadOnlyDictionary<string, string> Hash(ReadOnlyMemory<byte> source, PictureInfoUrl? info) =>
         (info?.Hashes ?? []).ToDictionary(name => name, name => System.Convert.ToHexStringLower(
             CryptographicOperations.HashData(new HashAlgorithmName(name.ToUpperInvariant()), source.Span)));
 
-    /// <summary>The answer's body.</summary>
-    /// <param name="call">Its header, bytes and hashes are known.</param>
-    /// <param name="info">What was asked for.</param>
-    /// <param name="found">What a kernel has answered.</param>
-    /// <exception cref="InvalidDataException">It does not describe an image.</exception>
+    /// <summary>Serializes the response body.</summary>
+    /// <param name="call">The request state, with the image header, file size and checksums set.</param>
+    /// <param name="found">The kernel's result for the info transform.</param>
+    /// <exception cref="InvalidDataException">The kernel's result is not valid image metadata.</exception>
     public static byte[] Write(ConvertCall call, PictureInfoUrl info, ConvertedImage found) => InfoText.Write(
         info.Parts, call.Header!, call.BytesIn,
-        ImageFacts.Read(found.Bytes.Span) ?? throw new InvalidDataException("A kernel has told nothing of an image."),
+        ImageFacts.Read(found.Bytes.Span) ?? throw new InvalidDataException(
+        "The kernel did not return valid image metadata."),
         call.Hashes);
 }

@@ -1,8 +1,8 @@
 namespace Millrace.Edge.Conversion;
 
 /// <summary>
-/// One request's cancellation: the client hanging up, its place being taken away, or the time for the present stage
-/// running out.
+/// Provides a cancellation token that is canceled when the client disconnects, the request is shed, or the current
+/// stage times out.
 /// </summary>
 internal sealed class RequestDeadline : IDisposable
 {
@@ -10,7 +10,7 @@ internal sealed class RequestDeadline : IDisposable
     private readonly CancellationTokenRegistration _hangUp;
     private readonly CancellationTokenRegistration _shed;
 
-    /// <summary>Starts the first stage.</summary>
+    /// <summary>Starts the timeout for the first stage.</summary>
     public RequestDeadline(TimeSpan firstStage, TimeProvider time, CancellationToken aborted, CancellationToken shed)
     {
         _source = new CancellationTokenSource(firstStage, time);
@@ -18,10 +18,9 @@ internal sealed class RequestDeadline : IDisposable
         _shed = shed.UnsafeRegister(static source => ((CancellationTokenSource)source!).Cancel(), _source);
     }
 
-    /// <summary>Cancelled by whichever comes first.</summary>
     public CancellationToken Token => _source.Token;
 
-    /// <summary>The next stage begins, with a time of its own.</summary>
+    /// <summary>Restarts the timeout for the next stage.</summary>
     public void Restart(TimeSpan stage) => _source.CancelAfter(stage);
 
     public void Dispose()

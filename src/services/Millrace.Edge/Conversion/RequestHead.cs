@@ -8,17 +8,21 @@ using Millrace.Urls.Imgproxy;
 
 namespace Millrace.Edge.Conversion;
 
-/// <summary>All that can be refused from a request's head, before a byte of its body is read.</summary>
+/// <summary>Validates the request headers and query string before the body is read.</summary>
 internal static class RequestHead
 {
-    /// <summary>Where Kestrel puts a Content-Length that it set aside for a Transfer-Encoding.</summary>
+    /// <summary>Kestrel moves Content-Length to this header if the request also has Transfer-Encoding.</summary>
     private const string SetAsideLength = "X-Content-Length";
 
-    /// <summary>Fills in how the image comes and what to do; or says what is wrong with the request's head.</summary>
+    /// <summary>
+    /// Sets the media kind and transform of <paramref name="call"/>. Returns an error if the request is invalid.
+    /// </summary>
     public static Problem? Read(HttpRequest request, ConvertCall call, ImageLimits limits) =>
         Read(request, call, limits, request.QueryString.Value ?? "");
 
-    /// <summary>As the other, where only a part of the query is the transform.</summary>
+    /// <summary>
+    /// Validates the request, parsing the transform from <paramref name="query"/> instead of the full query string.
+    /// </summary>
     public static Problem? Read(HttpRequest request, ConvertCall call, ImageLimits limits, string query)
     {
         call.Media = MediaKinds.Of(request);
@@ -27,7 +31,7 @@ internal static class RequestHead
             ?? ReadTransform(query, call);
     }
 
-    /// <summary>As the first, where the query says what is told of the image.</summary>
+    /// <summary>Validates an info request, whose query string selects the metadata to return.</summary>
     public static Problem? ReadInfo(HttpRequest request, ConvertCall call, ImageLimits limits)
     {
         if (Read(request, call, limits, query: "") is { } problem) return problem;
@@ -46,7 +50,8 @@ internal static class RequestHead
     }
 
     private static Problem? CheckMedia(HttpRequest request, MediaKind media) => media == MediaKind.Unsupported
-        ? Closing(Problem.Of(ProblemKinds.UnsupportedMediaType, $"'{Shorten(request.ContentType)}' is not taken."))
+        ? Closing(Problem.Of(ProblemKinds.UnsupportedMediaType,
+            $"The content type '{Shorten(request.ContentType)}' or the content encoding is not supported."))
         : null;
 
     private static Problem? CheckLength(HttpRequest request, MediaKind media, ImageLimits limits)
@@ -69,13 +74,14 @@ internal static class RequestHead
         var parsing = TransformParser.Parse(query);
         if (parsing.Transform is null) return Closing(Of(parsing.Refusal!));
         call.Transform = parsing.Transform;
-        // A raw body has no room for a watermark: no need to read it to know.
+        // A raw body cannot contain a watermark image, so the request can be rejected without reading the body.
         return parsing.Transform.Watermark is { IsText: false } && call.Media == MediaKind.Raw
-            ? Closing(Problem.Of(ProblemKinds.WatermarkMismatch, "A body that is the image itself has no watermark."))
+            ? Closing(Problem.Of(ProblemKinds.WatermarkMismatch,
+                "An image watermark requires a multipart/form-data request."))
             : null;
     }
 
-    /// <summary>The answer to a transform that cannot be read.</summary>
+    /// <summary>Creates the error response for an invalid transform.</summary>
     public static Problem Of(TransformRefusal refusal) => new(ProblemKinds.BadParameter, refusal.ToString())
     {
         Parameter = refusal.Parameter,

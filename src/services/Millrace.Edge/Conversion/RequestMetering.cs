@@ -8,8 +8,8 @@ using Millrace.Imaging.Transforms;
 namespace Millrace.Edge.Conversion;
 
 /// <summary>
-/// Writes down what a request is answered with, before it is: an answer that cannot be written down is not given.
-/// Safe for any number of threads.
+/// Records the usage of a request before the response is sent. If usage cannot be recorded, the request fails with 503.
+/// Thread-safe.
 /// </summary>
 internal sealed class RequestMetering(IUsageRecorder recorder, TimeProvider time)
 {
@@ -18,11 +18,11 @@ internal sealed class RequestMetering(IUsageRecorder recorder, TimeProvider time
         RetryAfter = TimeSpan.FromSeconds(5),
     };
 
-    /// <summary>Why no work is begun; null when it may be.</summary>
+    /// <summary>The error for new requests while usage cannot be recorded, or null if recording works.</summary>
     public Problem? Refusal => recorder.Refusing is null ? null : Unrecorded;
 
-    /// <summary>Records an image; called before its first byte is sent.</summary>
-    /// <returns>Null when it is recorded; otherwise the answer in its place.</returns>
+    /// <summary>Records a billable conversion. Call this method before sending the first byte of the image.</summary>
+    /// <returns>Null on success, or the error to send instead of the image.</returns>
     public Problem? Made(ConvertCall call, ConvertedImage image)
     {
         var record = Of(call, StatusCodes.Status200OK) with
@@ -35,8 +35,8 @@ internal sealed class RequestMetering(IUsageRecorder recorder, TimeProvider time
         return Record(call, record);
     }
 
-    /// <summary>Records an image that somebody else's request, or an earlier one, has made.</summary>
-    /// <returns>As <see cref="Made"/>.</returns>
+    /// <summary>Records a response served from the cache or from another request's conversion.</summary>
+    /// <returns>Null on success, or the error to send instead of the image.</returns>
     public Problem? Hit(ConvertCall call, ConvertedImage image)
     {
         var record = Of(call, StatusCodes.Status200OK) with
@@ -51,8 +51,8 @@ internal sealed class RequestMetering(IUsageRecorder recorder, TimeProvider time
         return Record(call, record);
     }
 
-    /// <summary>Records an answer without an image.</summary>
-    /// <returns>Null when it is recorded; otherwise the answer in its place, which is not.</returns>
+    /// <summary>Records a response that has no converted image, such as an error or a 304 response.</summary>
+    /// <returns>Null on success, or the error to send instead. That error is not recorded.</returns>
     public Problem? NotMade(ConvertCall call, int status) =>
         call.IsRecorded ? null : Record(call, Of(call, status));
 

@@ -7,14 +7,14 @@ using Millrace.Imaging.Transforms;
 namespace Millrace.Edge.Conversion;
 
 /// <summary>
-/// The strong ETag of a result: equal source, transform (format resolved) and build give equal bytes.
+/// Computes the strong ETag of a result. The same source, resolved transform and build always produce the same bytes.
 /// </summary>
 internal static class ResultTag
 {
-    /// <summary>128 of 256 bits: enough that no two results will ever share a tag by chance.</summary>
+    /// <summary>The hash is truncated to 128 bits, which is enough to make accidental collisions negligible.</summary>
     private const int BytesKept = 16;
 
-    /// <summary>The tag, with its quotes.</summary>
+    /// <summary>Returns the ETag, including its quotation marks.</summary>
     public static string Of(byte[] sourceHash, Transform transform, string build)
     {
         var text = Encoding.UTF8.GetBytes(build + "\n" + transform);
@@ -24,7 +24,10 @@ internal static class ResultTag
         return '"' + System.Convert.ToHexStringLower(hash.GetHashAndReset().AsSpan(0, BytesKept)) + '"';
     }
 
-    /// <summary>Whether an If-None-Match header names the tag. <c>*</c> does not: nothing is stored here.</summary>
+    /// <summary>
+    /// Returns whether an If-None-Match header contains the ETag. <c>*</c> never matches, because results are not
+    /// stored resources.
+    /// </summary>
     public static bool Matches(StringValues ifNoneMatch, string tag)
     {
         if (ifNoneMatch.Count == 0) return false;

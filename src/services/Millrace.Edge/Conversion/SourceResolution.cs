@@ -7,28 +7,22 @@ using Millrace.Imaging.Transforms;
 namespace Millrace.Edge.Conversion;
 
 /// <summary>
-/// What can be decided once the bytes are there, without any kernel: whether the source may be converted at all, the
-/// format that <c>auto</c> stands for, which bytes the watermark is.
+/// Performs the steps that need the image data but no kernel: checks the source against the limits, resolves
+/// <c>format=auto</c>, and identifies the watermark by its checksum.
 /// </summary>
 internal static class SourceResolution
 {
     private const string HashPrefix = "sha256:";
 
-    /// <summary>Resolves the call's transform against what was uploaded; or says why it cannot be converted.</summary>
-    /// <param name="accept">The header Accept, which decides on the format where the transform leaves it open.</param>
-    /// <param name="call">Whose transform.</param>
-    /// <param name="upload">The bytes.</param>
-    /// <param name="limits">What they may cost.</param>
+    /// <summary>
+    /// Validates the upload and resolves the transform. Returns an error if the image cannot be converted.
+    /// </summary>
+    /// <param name="accept">The Accept header, which selects the output format for <c>format=auto</c>.</param>
     public static Problem? Resolve(string accept, ConvertCall call, Upload upload, ImageLimits limits) =>
         Resolve(source => ResolveFormat(accept, call, source, upload), call, upload, limits);
 
-    /// <summary>As the other, where somebody else settles the format.</summary>
-    /// <param name="settleFormat">
-    /// Puts a format in place of auto, once it is known what the source claims to be.
-    /// </param>
-    /// <param name="call">Whose transform.</param>
-    /// <param name="upload">The bytes.</param>
-    /// <param name="limits">What they may cost.</param>
+    /// <summary>Validates the upload and resolves the transform, with custom format selection.</summary>
+    /// <param name="settleFormat">Sets the final output format after the source image has been probed.</param>
     public static Problem? Resolve(
         Action<ImageHeader> settleFormat, ConvertCall call, Upload upload, ImageLimits limits) =>
         CheckFirstFrame(call, upload, limits)
@@ -42,7 +36,7 @@ internal static class SourceResolution
         return Of(verdict);
     }
 
-    /// <summary>The limits on all frames hold only where the result keeps more than one.</summary>
+    /// <summary>Checks the limits on all frames, which apply only if the output keeps more than one frame.</summary>
     private static Problem? CheckFrames(Action<ImageHeader> settleFormat, ConvertCall call, ImageLimits limits)
     {
         var source = call.Header!;
@@ -50,7 +44,7 @@ internal static class SourceResolution
         return Of(SourceCheck.Check(source, call.Transform.FramesUsedMax(source.Format), limits));
     }
 
-    /// <summary>Puts the format that Accept prefers in place of auto.</summary>
+    /// <summary>Replaces <c>format=auto</c> with the format that the Accept header prefers.</summary>
     private static void ResolveFormat(string accept, ConvertCall call, ImageHeader source, Upload upload)
     {
         if (call.Transform.Format != OutputFormat.Auto) return;
@@ -68,13 +62,16 @@ internal static class SourceResolution
     {
         if (call.Transform.Watermark is not { IsText: false } mark)
         {
-            return upload.WatermarkHash is null ? null : Mismatch("A watermark came, but the transform has none.");
+            return upload.WatermarkHash is null ? null : Mismatch(
+                "The request includes a watermark image, but the transform does not use one.");
         }
-        if (upload.WatermarkHash is null) return Mismatch("The transform has a watermark, but none came.");
+        if (upload.WatermarkHash is null) return Mismatch(
+            "The transform requires a watermark image, but none was uploaded.");
         var name = HashPrefix + System.Convert.ToHexStringLower(upload.WatermarkHash);
         if (mark.Source != Watermark.Upload && mark.Source != name)
         {
-            return Mismatch($"The uploaded watermark is {name}, the transform names another.");
+            return Mismatch(
+                $"The checksum of the uploaded watermark is {name}, which differs from the watermark parameter.");
         }
         call.Transform = call.Transform with { Watermark = mark with { Source = name } };
         var verdict = SourceCheck.Check(upload.Watermark.Span, 1, limits);

@@ -68,7 +68,8 @@ internal sealed class PictureOwners(
     {
         KeyStanding.Live => null,
         KeyStanding.Suspended => Problem.Of(ProblemKinds.TenantSuspended),
-        _ => new Problem(ProblemKinds.NotFound, "There is no such tenant: check the name behind /t/."),
+        _ => new Problem(ProblemKinds.NotFound,
+            "The tenant does not exist. Check the tenant name after /t/ in the URL."),
     };
 
     // The tenant's name, cut off the path with what stands before it; null: none is named.

@@ -12,24 +12,25 @@ internal static class PictureProblems
 {
     /// <summary>Nobody who may has signed the URL.</summary>
     public static ProblemKind SignatureInvalid { get; } = new(StatusCodes.Status403Forbidden, "signature-invalid",
-        "The URL is not signed as it must be", "Sign the path behind the signature with a key and salt that hold now.");
+        "The URL signature is invalid", "Sign the path that follows the signature with a valid key and salt.");
 
-    private static readonly ProblemKind Expired = ProblemKinds.NotFound with { Advice = "Ask for a new URL." };
+    private static readonly ProblemKind Expired = ProblemKinds.NotFound with { Advice = "Request a new URL." };
 
     private static readonly ProblemKind Unreadable = ProblemKinds.NotFound with { Advice = "Correct the URL." };
 
     /// <summary>The source has another hash than the URL names.</summary>
     public static ProblemKind HashMismatch { get; } = new(StatusCodes.Status422UnprocessableEntity, "hash-mismatch",
-        "The source has changed", "Make a URL with the hash that the source has now, or one without.");
+        "The source image does not match the expected checksum",
+        "Update the hashsum option to the current checksum of the source image, or remove the option.");
 
     /// <summary>The URL asks for a watermark, and none is set.</summary>
     public static Problem OfNoWatermark() => Problem.Of(
-        Unreadable with { Advice = "Set one in Pictures:Watermark, or name one in the URL: watermark_url." },
-        "This server has no watermark.");
+        Unreadable with { Advice = "Configure Pictures:Watermark, or use the watermark_url option." },
+        "No watermark is configured on this server.");
 
     /// <summary>The URL's time is over.</summary>
     public static Problem OfExpired(DateTimeOffset at) =>
-        Problem.Of(Expired, $"The URL has ended at {at.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss'Z'}.");
+        Problem.Of(Expired, $"The URL expired at {at.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss'Z'}.");
 
     /// <summary>The URL asks for nothing that there is.</summary>
     public static Problem Of(PictureUrlRefusal refusal) => Problem.Of(Unreadable, refusal.ToString()) with

@@ -42,7 +42,7 @@ internal sealed partial class PictureRefreshing(
         _stopping.Dispose();
     }
 
-    [SuppressMessage("Design", "CA1031", Justification = "Nobody waits for it: whoever asks next begins anew.")]
+    [SuppressMessage("Design", "CA1031", Justification = "Background task: the next request starts another refresh.")]
     private async Task RunAsync(PictureRequest request)
     {
         // The answer does not wait for this.
@@ -75,6 +75,6 @@ internal sealed partial class PictureRefreshing(
         await cache.SettleAsync();
     }
 
-    [LoggerMessage(3107, LogLevel.Error, "A picture that is kept could not be made anew")]
+    [LoggerMessage(3107, LogLevel.Error, "Failed to refresh a cached image")]
     private partial void LogFailed(Exception exception);
 }

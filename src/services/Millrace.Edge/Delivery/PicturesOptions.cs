@@ -5,66 +5,80 @@ using Millrace.Urls.Signing;
 
 namespace Millrace.Edge.Delivery;
 
-/// <summary>How pictures are served by URL. Configuration section <c>Pictures</c>.</summary>
+/// <summary>Settings for serving images by URL. Configuration section: <c>Pictures</c>.</summary>
 public sealed record PicturesOptions
 {
     /// <summary>
-    /// Whose the requests are that neither a host name nor <c>/t/TENANT/</c> gives to a tenant: the server's own.
-    /// Default <c>open</c>.
+    /// Tenant for the server's own URLs, which are the URLs that select no tenant by host name or by <c>/t/TENANT/</c>.
+    /// Default: <c>open</c>.
     /// </summary>
     [Required, StringLength(IdentityNames.LengthMax)] public string Tenant { get; init; } = "open";
 
     /// <summary>
-    /// Pairs that sign the server's own URLs; each that is here is accepted. Default none. Tenants' pairs are kept in
-    /// management.
+    /// Key and salt pairs for signing the server's own URLs. A signature from any pair is accepted. Tenants' pairs are
+    /// stored in the management service. Default: none.
     /// </summary>
     public IReadOnlyList<SigningPairOptions> SigningPairs { get; init; } = [];
 
-    /// <summary>To how many bytes signatures are cut. 1 to 32; default 32.</summary>
+    /// <summary>Length to which signatures are truncated, in bytes. Range: 1 to 32. Default: 32.</summary>
     [Range(1, UrlSignature.BytesMax)] public int SignatureSize { get; init; } = UrlSignature.BytesMax;
 
-    /// <summary>Signatures of the server's own URLs that pass unchecked. Default none.</summary>
+    /// <summary>Signatures that are accepted without verification for the server's own URLs. Default: none.</summary>
     public IReadOnlyList<string> TrustedSignatures { get; init; } = [];
 
     /// <summary>
-    /// Whether the server's own URLs need no signature, as <c>/unsafe/…</c>: whoever reaches the server can then ask
-    /// for any size of any picture that it may read. Default false; <c>--open</c> allows it.
+    /// Whether the server's own URLs can be unsigned, as in <c>/unsafe/…</c>. If enabled, any client that can reach the
+    /// server can request any allowed source image at any size. Default: false; <c>--open</c> also allows unsigned
+    /// URLs.
     /// </summary>
     public bool AllowUnsigned { get; init; }
 
-    /// <summary>How long browsers and caches keep a picture without asking. 0 to 10 years; default a year.</summary>
+    /// <summary>
+    /// Time for which browsers and CDNs can cache an image (<c>Cache-Control: max-age</c>). Range: 0 to 10 years.
+    /// Default: 1 year.
+    /// </summary>
     [Range(typeof(TimeSpan), "00:00:00", "3650.00:00:00")]
     public TimeSpan Ttl { get; init; } = TimeSpan.FromDays(365);
 
-    /// <summary>Whether a source's own Cache-Control is passed on instead. Default false.</summary>
+    /// <summary>
+    /// Whether to forward the source's <c>Cache-Control</c> header, if present, instead of using <c>Ttl</c>. Default:
+    /// false.
+    /// </summary>
     public bool PassCacheControl { get; init; }
 
-    /// <summary>Whether answers name their source as the canonical address. Default false.</summary>
+    /// <summary>
+    /// Whether responses include a <c>Link</c> header with the source URL as the canonical URL. Default: false.
+    /// </summary>
     public bool LinkCanonical { get; init; }
 
-    /// <summary>Whether the headers <c>Sec-CH-Width</c> and <c>Sec-CH-DPR</c> stand for sizes. Default false.</summary>
+    /// <summary>
+    /// Whether the <c>Sec-CH-Width</c> and <c>Sec-CH-DPR</c> client hints set the default width and device pixel ratio.
+    /// Default: false.
+    /// </summary>
     public bool ClientHints { get; init; }
 
     /// <summary>
-    /// Sites whose pages may read answers, for example <c>https://example.com</c>, or <c>*</c> for all; of conversions
-    /// by POST too. Default none: pages may show pictures, as always, and read nothing. Every answer has the header, as
-    /// caches give the same one to images and to scripts.
+    /// Origins allowed to read responses through CORS, for example <c>https://example.com</c>, or <c>*</c> for any
+    /// origin. Also applies to POST conversions. The CORS header is sent with every response, because caches reuse the
+    /// same response for image elements and scripts. Default: none, so pages can display images but scripts cannot read
+    /// them.
     /// </summary>
     public IReadOnlyList<string> AllowOrigins { get; init; } = [];
 
     /// <summary>
-    /// Source of the picture that is shown where one of the server's own cannot be; empty, the default: none.
+    /// Source URL of the fallback image for the server's own URLs. The fallback image is returned if the requested
+    /// image cannot be fetched or processed. Default: empty (no fallback).
     /// </summary>
     public string Fallback { get; init; } = "";
 }
 
-/// <summary>A pair that signs URLs. Its text tells neither.</summary>
+/// <summary>A key and salt for signing URLs. <see cref="ToString"/> reveals neither value.</summary>
 public sealed record SigningPairOptions
 {
-    /// <summary>Hexadecimal, at least a byte; 32 bytes are good.</summary>
+    /// <summary>Signing key in hexadecimal. The minimum length is 1 byte; 32 bytes are recommended.</summary>
     public string Key { get; init; } = "";
 
-    /// <summary>As the key.</summary>
+    /// <summary>Signing salt in hexadecimal. The minimum length is 1 byte; 32 bytes are recommended.</summary>
     public string Salt { get; init; } = "";
 
     public override string ToString() => "a signing pair";
@@ -75,21 +89,21 @@ public sealed record SigningPairOptions
         text.Length > 0 && text.Length % 2 == 0 && text.All(char.IsAsciiHexDigit);
 }
 
-/// <summary>Checks <see cref="PicturesOptions"/> before the host serves.</summary>
 [OptionsValidator]
 internal sealed partial class PicturesOptionsValidator : IValidateOptions<PicturesOptions>;
 
-/// <summary>Checks what is in the lists of <see cref="PicturesOptions"/>.</summary>
+/// <summary>Validates the signing pairs and allowed origins in <see cref="PicturesOptions"/>.</summary>
 internal sealed class PictureListsValidator : IValidateOptions<PicturesOptions>
 {
     public ValidateOptionsResult Validate(string? name, PicturesOptions options)
     {
         if (!options.SigningPairs.All(pair => pair.IsWhole))
-            return ValidateOptionsResult.Fail("SigningPairs: each has a Key and a Salt of hexadecimal digits.");
+            return ValidateOptionsResult.Fail("SigningPairs: each pair must have a Key and a Salt in hexadecimal.");
         var wrong = options.AllowOrigins.FirstOrDefault(origin => !IsOrigin(origin));
         return wrong is null
             ? ValidateOptionsResult.Success
-            : ValidateOptionsResult.Fail($"AllowOrigins: '{wrong}' is neither * nor a site like https://example.com.");
+            : ValidateOptionsResult.Fail(
+                $"AllowOrigins: '{wrong}' is not valid. Use * or an origin such as https://example.com.");
     }
 
     private static bool IsOrigin(string text) => text == "*"

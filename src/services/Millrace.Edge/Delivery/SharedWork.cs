@@ -16,9 +16,9 @@ internal sealed class SharedWork
     {
         var meter = meters.Create("Millrace.Edge");
         meter.CreateObservableUpDownCounter("millrace.pictures.works", () => Count().Works, "{picture}",
-            "Pictures by URL that are being made.");
+            "Number of images that are being processed for image URLs.");
         meter.CreateObservableUpDownCounter("millrace.pictures.requests", () => Count().Holders, "{request}",
-            "Requests that wait for them, or are being answered.");
+            "Number of image URL requests that are waiting for a result or sending a response.");
     }
 
     /// <summary>Takes part in the work for a key; dispose what comes of it.</summary>

@@ -11,18 +11,18 @@ using Millrace.Imaging.Transforms;
 namespace Millrace.Edge.Api.OpenApi;
 
 /// <summary>
-/// Writes the OpenAPI document from the catalogues that the service itself works by: parameters from
-/// <see cref="TransformParameters"/>, answers from <see cref="ProblemKinds"/>, media types from <see
-/// cref="ImageFormats"/>.
+/// Builds the OpenAPI document from the catalogues that the service uses at run time: parameters from
+/// <see cref="TransformParameters"/>, errors from <see cref="ProblemKinds"/> and media types from
+/// <see cref="ImageFormats"/>.
 /// </summary>
 internal sealed class ApiDescription(ICallerSource callers) : IOpenApiDocumentTransformer
 {
-    /// <summary>Name of the schema of a problem.</summary>
+    /// <summary>The name of the error response schema.</summary>
     public const string ProblemSchema = "Problem";
     private const string KeyScheme = "key";
     private const string ProblemMediaType = "application/problem+json";
 
-    /// <summary>Refusals that this address never gives: they belong to others.</summary>
+    /// <summary>The errors that the convert endpoint never returns.</summary>
     private static readonly ProblemKind[] Elsewhere =
         [
             ProblemKinds.NotFound, ProblemKinds.LedgerUnavailable, ProblemKinds.PartNotReady,
@@ -31,8 +31,8 @@ internal sealed class ApiDescription(ICallerSource callers) : IOpenApiDocumentTr
         ];
 
     /// <summary>
-    /// Parameters whose example is also the document's: pages to try an API put all such into one request, and all
-    /// parameters together contradict one another.
+    /// The parameters that get an OpenAPI example. Interactive API clients send all examples in one request, and the
+    /// examples of all parameters together would conflict.
     /// </summary>
     private static readonly string[] InFirstTry = ["width", "format"];
 
@@ -43,16 +43,16 @@ internal sealed class ApiDescription(ICallerSource callers) : IOpenApiDocumentTr
         {
             Title = "Millrace",
             Version = "v1",
-            Description = "Resizes and converts images. Every answer carries its job id in Millrace-Job; every error "
-                + "is application/problem+json (RFC 9457) with a stable type.",
+            Description = "Resizes and converts images. Every response includes a job ID in the Millrace-Job header. "
+                + "Errors use application/problem+json (RFC 9457) with a stable type.",
             License = new() { Name = "Apache-2.0", Identifier = "Apache-2.0" },
         };
-        // Paths begin with a slash of their own.
+        // Remove the trailing slash, because paths already start with one.
         foreach (var server in document.Servers ?? []) server.Url = server.Url?.TrimEnd('/');
         document.Components ??= new();
         document.Components.Schemas ??= new Dictionary<string, IOpenApiSchema>();
         document.Components.Schemas[ProblemSchema] = DescribeProblem();
-        // An empty requirement says that nothing is needed.
+        // An empty security requirement means that no authentication is required.
         document.Security = [new()];
         if (callers is KeyCallers) DescribeKeys(document);
         document.Paths[ConvertEndpoint.Path] = new OpenApiPathItem
@@ -69,7 +69,7 @@ internal sealed class ApiDescription(ICallerSource callers) : IOpenApiDocumentTr
         {
             Type = SecuritySchemeType.Http,
             Scheme = "bearer",
-            Description = "An API key, mr_…",
+            Description = "An API key, which starts with mr_.",
         };
         document.Security = [new() { [new OpenApiSecuritySchemeReference(KeyScheme, document)] = [] }];
     }
@@ -78,8 +78,8 @@ internal sealed class ApiDescription(ICallerSource callers) : IOpenApiDocumentTr
     {
         OperationId = "convertImage",
         Summary = "Convert an image",
-        Description = "Send an image, get it back resized, cropped, re-encoded. Without parameters: upright, metadata "
-            + "stripped, in its own format.",
+        Description = "Resizes, crops or re-encodes the image in the request body and returns the result. Without "
+            + "parameters, the image is auto-oriented, stripped of metadata and returned in its source format.",
         Tags = new HashSet<OpenApiTagReference>(),
         Parameters = [.. TransformParameters.All.Select(Describe), .. DescribeHeaders()],
         RequestBody = DescribeBody(),
@@ -111,22 +111,23 @@ internal sealed class ApiDescription(ICallerSource callers) : IOpenApiDocumentTr
 
     private static IEnumerable<OpenApiParameter> DescribeHeaders() =>
     [
-        Schemas.Header("If-None-Match", "ETags of results that the caller has: if the result would be one of them, the "
-            + "answer is 304 and nothing is converted."),
+        Schemas.Header("If-None-Match",
+            "ETags of results that the client already has. If one matches, the server returns 304 without converting "
+            + "the image."),
     ];
 
     private static OpenApiRequestBody DescribeBody() => new()
     {
         Required = true,
-        Description = $"The encoded image: {ImageFormats.Titles} are read, told by its first bytes, whatever type is "
-            + "declared.",
+        Description = $"The source image. Supported formats: {ImageFormats.Titles}. The format is detected from the "
+            + "file content, not from the declared content type.",
         Content = new Dictionary<string, OpenApiMediaType>
         {
             ["application/octet-stream"] = new OpenApiMediaType { Schema = Schemas.Binary() },
             ["image/*"] = new OpenApiMediaType { Schema = Schemas.Binary() },
             ["multipart/form-data"] = new OpenApiMediaType
             {
-                // Generators of clients take it for a form with files, and not for an object, where this is told.
+                // Without explicit encodings, client generators treat the body as an object instead of a file upload.
                 Encoding = new Dictionary<string, OpenApiEncoding>
                 {
                     ["file"] = new() { ContentType = "application/octet-stream, image/*" },
@@ -138,8 +139,9 @@ internal sealed class ApiDescription(ICallerSource callers) : IOpenApiDocumentTr
                     Required = new HashSet<string> { "file" },
                     Properties = new Dictionary<string, IOpenApiSchema>
                     {
-                        ["file"] = Schemas.Binary("The encoded image."),
-                        ["watermark"] = Schemas.Binary("The encoded watermark; only with the watermark parameter."),
+                        ["file"] = Schemas.Binary("The source image."),
+                        ["watermark"] = Schemas.Binary(
+                            "The watermark image. Allowed only with the watermark parameter."),
                     },
                 },
             },
@@ -148,7 +150,8 @@ internal sealed class ApiDescription(ICallerSource callers) : IOpenApiDocumentTr
 
     private static OpenApiResponses DescribeResponses(OpenApiDocument document)
     {
-        // The 304 of If-None-Match is told with that header: with it here, clients made of this return nothing.
+        // The 304 response is documented on the If-None-Match header instead. Listing it here makes generated clients
+        // return no value.
         var responses = new OpenApiResponses { ["200"] = DescribeImage() };
         foreach (var kinds in ProblemKinds.All.Except(Elsewhere).GroupBy(kind => kind.Status))
         {
@@ -159,22 +162,25 @@ internal sealed class ApiDescription(ICallerSource callers) : IOpenApiDocumentTr
 
     private static OpenApiResponse DescribeImage() => new()
     {
-        Description = "The result.",
+        Description = "The converted image.",
         Headers = new Dictionary<string, IOpenApiHeader>
         {
-            ["ETag"] = Header("Strong; equal for equal source, transform and build."),
-            [RateHeaders.Policy] = Header("Of a caller with a key: the tenant's rate, q requests in w seconds."),
-            [RateHeaders.Left] = Header("What is left of it: no more than r requests within the next t seconds."),
-            ["Server-Timing"] = Header("auth, admit, read, queue, convert and total, in milliseconds."),
-            [ProblemWriter.JobHeader] = Header("The request's id, a UUID of version 7."),
-            ["Vary"] = Header("Accept, where the format was chosen from it."),
-            [ConvertEndpoint.DamagedHeader] = Header("true, where pixels of the source were missing or broken."),
+            ["ETag"] = Header("A strong ETag, which is the same for the same source image, transform and build."),
+            [RateHeaders.Policy] = Header(
+                "The tenant's rate limit: q requests per w seconds. Sent only to clients that use an API key."),
+            [RateHeaders.Left] = Header("The remaining quota: at most r requests in the next t seconds."),
+            ["Server-Timing"] = Header(
+                "The durations of auth, admit, read, queue, convert and total, in milliseconds."),
+            [ProblemWriter.JobHeader] = Header("The request ID, a version 7 UUID."),
+            ["Vary"] = Header("Set to Accept if the output format was selected from the Accept header."),
+            [ConvertEndpoint.DamagedHeader] = Header(
+                "Set to true if the source image had missing or corrupt pixel data."),
         },
         Content = ImageFormats.Written.ToDictionary(
             format => format.MediaType(), _ => new OpenApiMediaType { Schema = Schemas.Binary() }),
     };
 
-    /// <summary>Describes the answers of one status.</summary>
+    /// <summary>Describes the error responses for one status code.</summary>
     internal static OpenApiResponse DescribeProblems(ProblemKind[] kinds, OpenApiDocument document)
     {
         var response = new OpenApiResponse
@@ -193,7 +199,8 @@ internal sealed class ApiDescription(ICallerSource callers) : IOpenApiDocumentTr
         {
             response.Headers = new Dictionary<string, IOpenApiHeader>
             {
-                ["Retry-After"] = Header("Seconds, at least the t of RateLimit."),
+                ["Retry-After"] = Header(
+                    "The number of seconds to wait before retrying. At least the t value of the RateLimit header."),
             };
         }
         return response;
@@ -211,17 +218,18 @@ internal sealed class ApiDescription(ICallerSource callers) : IOpenApiDocumentTr
     private static OpenApiSchema DescribeProblem() => new()
     {
         Type = JsonSchemaType.Object,
-        Description = "A problem as RFC 9457 has it.",
+        Description = "An error response in the RFC 9457 problem details format.",
         Required = new HashSet<string> { "type", "title", "status", "detail", "job" },
         Properties = new Dictionary<string, IOpenApiSchema>
         {
-            ["type"] = Schemas.Text("Stable name of the kind of problem.", ProblemKinds.All.Select(kind => kind.Type)),
-            ["title"] = Schemas.Text("The kind of problem, for a person."),
-            ["status"] = Schemas.Whole("The HTTP status."),
-            ["detail"] = Schemas.Text("What is wrong here and what to do."),
-            ["parameter"] = Schemas.Text("The query parameter at fault, if one is."),
-            ["allowed"] = Schemas.Text("What that parameter may hold."),
-            ["job"] = Schemas.Text("The request's id, as in Millrace-Job."),
+            ["type"] = Schemas.Text("A stable URI that identifies the error type.",
+                ProblemKinds.All.Select(kind => kind.Type)),
+            ["title"] = Schemas.Text("A human-readable summary of the error type."),
+            ["status"] = Schemas.Whole("The HTTP status code."),
+            ["detail"] = Schemas.Text("An explanation of this error and how to resolve it."),
+            ["parameter"] = Schemas.Text("The invalid query parameter, if any."),
+            ["allowed"] = Schemas.Text("The allowed values for that parameter."),
+            ["job"] = Schemas.Text("The request ID, which is also in the Millrace-Job header."),
         },
     };
 

@@ -6,10 +6,10 @@ using Scalar.AspNetCore;
 
 namespace Millrace.Edge.Api.OpenApi;
 
-/// <summary>Where people and programs read what this API is.</summary>
+/// <summary>Maps the routes that serve the API documentation.</summary>
 internal static class DescriptionRoutes
 {
-    /// <summary>Where the page to try things is.</summary>
+    /// <summary>The path of the interactive API reference.</summary>
     public const string PagePath = "/docs";
 
     private const string DocumentName = "v1";
@@ -19,19 +19,21 @@ internal static class DescriptionRoutes
 
           curl --data-binary @photo.jpg 'http://HOST/v1/images:convert?width=300&format=webp' -o small.webp
 
-        /docs              every parameter, and a page to try them
-        /openapi/v1.json   the same for programs
-        /health/ready      whether conversions work
-        /metrics           figures for Prometheus
+        /docs              Interactive API reference
+        /openapi/v1.json   OpenAPI document
+        /health/ready      Readiness check
+        /metrics           Prometheus metrics
 
         """;
 
-    /// <summary>The browser itself refuses what the page would still ask of others.</summary>
+    /// <summary>
+    /// A Content Security Policy that makes the browser block any remaining third-party requests from the page.
+    /// </summary>
     private const string OwnOriginOnly = """
         <meta http-equiv="Content-Security-Policy" content="default-src 'self' 'unsafe-inline' data: blob:">
         """;
 
-    /// <summary>Maps the front page, the OpenAPI document and the page to try it.</summary>
+    /// <summary>Maps the home page, the OpenAPI document and the interactive API reference.</summary>
     public static void Map(IEndpointRouteBuilder routes)
     {
         routes.MapGet("/", WelcomeAsync);
@@ -46,7 +48,9 @@ internal static class DescriptionRoutes
             Welcome.Replace("HOST", context.Request.Host.Value, StringComparison.Ordinal), context.RequestAborted);
     }
 
-    /// <summary>All that the page would fetch from elsewhere is off: it works on a machine without internet.</summary>
+    /// <summary>
+    /// Disables all features that load external resources, so that the page works without internet access.
+    /// </summary>
     private static void Configure(ScalarOptions page)
     {
         page.Title = "Millrace";

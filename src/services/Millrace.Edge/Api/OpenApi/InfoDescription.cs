@@ -5,7 +5,9 @@ using Millrace.Urls.Imgproxy;
 
 namespace Millrace.Edge.Api.OpenApi;
 
-/// <summary>Adds the telling of images to the OpenAPI document, after <see cref="ApiDescription"/>.</summary>
+/// <summary>
+/// Adds the image metadata endpoint to the OpenAPI document. Must run after <see cref="ApiDescription"/>.
+/// </summary>
 internal sealed class InfoDescription : IOpenApiDocumentTransformer
 {
     public Task TransformAsync(
@@ -21,9 +23,9 @@ internal sealed class InfoDescription : IOpenApiDocumentTransformer
         item.AddOperation(HttpMethod.Post, new OpenApiOperation
         {
             OperationId = "tellImage",
-            Summary = "Tell what an image is",
-            Description = "Send an image, get its size, format, metadata, colours and hashes as JSON; the same as "
-                + "/info/ in URLs of pictures.",
+            Summary = "Get image metadata",
+            Description = "Returns the size, format, metadata, colors and checksums of the image in the request body "
+                + "as JSON. The response is the same as for /info/ image URLs.",
             Tags = new HashSet<OpenApiTagReference>(),
             Parameters = [.. InfoOptions.All.Where(option => option.IsServed).Select(Describe)],
             RequestBody = convert.RequestBody,
@@ -43,7 +45,7 @@ internal sealed class InfoDescription : IOpenApiDocumentTransformer
 
     private static OpenApiResponse Told() => new()
     {
-        Description = "What was asked for.",
+        Description = "The requested image metadata.",
         Content = new Dictionary<string, OpenApiMediaType>
         {
             [InfoAnswer.MediaType] = new OpenApiMediaType

@@ -3,7 +3,7 @@ using Microsoft.OpenApi;
 
 namespace Millrace.Edge.Api.OpenApi;
 
-/// <summary>Short ways to write the parts of an OpenAPI document.</summary>
+/// <summary>Factory methods for OpenAPI schemas, parameters and responses.</summary>
 internal static class Schemas
 {
     private const JsonSchemaType Nothing = JsonSchemaType.Null;
@@ -19,7 +19,7 @@ internal static class Schemas
         };
     }
 
-    /// <summary>A time as RFC 3339 has it.</summary>
+    /// <summary>Creates the schema for an RFC 3339 timestamp.</summary>
     public static OpenApiSchema Time(string? description = null) =>
         new() { Type = JsonSchemaType.String, Format = "date-time", Description = description };
 
@@ -32,9 +32,10 @@ internal static class Schemas
     public static OpenApiSchema Binary(string? description = null) =>
         new() { Type = JsonSchemaType.String, Format = "binary", Description = description };
 
-    /// <summary>The cursor of the next page.</summary>
+    /// <summary>Creates the schema for a pagination cursor.</summary>
     public static OpenApiSchema Next() =>
-        new() { Type = JsonSchemaType.String | Nothing, Description = "The cursor of the next page, or null." };
+        new() { Type = JsonSchemaType.String | Nothing,
+            Description = "The cursor for the next page, or null on the last page." };
 
     public static OpenApiSchema List(IOpenApiSchema items, string? description = null) =>
         new() { Type = JsonSchemaType.Array, Items = items, Description = description };
@@ -45,7 +46,7 @@ internal static class Schemas
         Properties = members.ToDictionary(member => member.Name, member => member.Schema),
     };
 
-    /// <summary>An object that always has some of its members.</summary>
+    /// <summary>Marks properties of an object schema as required.</summary>
     public static OpenApiSchema Having(this OpenApiSchema schema, params string[] members)
     {
         schema.Required = new HashSet<string>(members);
@@ -61,7 +62,7 @@ internal static class Schemas
     public static OpenApiParameter InPath(string name, string description) =>
         Parameter(ParameterLocation.Path, name, description, null);
 
-    /// <summary>An answer with JSON.</summary>
+    /// <summary>Creates a JSON response.</summary>
     public static OpenApiResponse Json(string description, IOpenApiSchema schema) => new()
     {
         Description = description,

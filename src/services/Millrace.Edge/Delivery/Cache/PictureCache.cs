@@ -51,11 +51,11 @@ internal sealed partial class PictureCache : IDisposable
         _memory = new PictureMemory(_options.MemoryBytesMax);
         _folder = new PictureFolder(_options, _index, time);
         (_readRest, _writeRest) = (new DiskBackoff(failuresMax: 3, time), new DiskBackoff(failuresMax: 1, time));
-        _reads = new DiskQueue("picture cache, reads", _options.IsOn ? Readers : 0);
-        _writes = new DiskQueue("picture cache, writes", _options.IsOn ? 1 : 0);
+        _reads = new DiskQueue("image cache, reads", _options.IsOn ? Readers : 0);
+        _writes = new DiskQueue("image cache, writes", _options.IsOn ? 1 : 0);
         _writes.TryAdd(() => Change(_folder.Tidy), WritesMax);
         meters.Create("Millrace.Edge").CreateObservableUpDownCounter(
-            "millrace.pictures.cache.size", () => _index.Bytes, "By", "Pictures by URL that are kept on disk.");
+            "millrace.pictures.cache.size", () => _index.Bytes, "By", "Total size of the images in the disk cache.");
     }
 
     /// <summary>
@@ -273,21 +273,22 @@ internal sealed partial class PictureCache : IDisposable
         }
     }
 
-    [LoggerMessage(3101, LogLevel.Warning, "Kept picture {Name} is deleted: {Reason}")]
+    [LoggerMessage(3101, LogLevel.Warning, "Deleting the invalid cache file {Name}: {Reason}")]
     private partial void LogDamaged(string name, string reason);
 
     [LoggerMessage(3102, LogLevel.Warning,
-        "Kept pictures in {Folder} cannot be read: all are made anew, and it is tried again every {Rest}")]
+        "Cannot read the image cache in {Folder}. Images are converted again instead; retrying every {Rest}")]
     private partial void LogUnreadable(string folder, TimeSpan rest, Exception exception);
 
     [LoggerMessage(3103, LogLevel.Warning,
-        "Kept pictures in {Folder} are read too slowly: all are made anew, and it is tried again every {Rest}")]
+        "Reads from the image cache in {Folder} are too slow. Images are converted again instead; retrying every "
+        + "{Rest}")]
     private partial void LogSlow(string folder, TimeSpan rest);
 
     [LoggerMessage(3104, LogLevel.Warning,
-        "No picture can be kept in {Folder}; those that are there are served, and it is tried again every {Rest}")]
+        "Cannot write to the image cache in {Folder}. Existing entries are still served; retrying every {Rest}")]
     private partial void LogUnwritable(string folder, TimeSpan rest, Exception exception);
 
-    [LoggerMessage(3105, LogLevel.Information, "Pictures are kept in {Folder} again")]
+    [LoggerMessage(3105, LogLevel.Information, "The image cache in {Folder} is writable again")]
     private partial void LogWritable(string folder);
 }

@@ -5,61 +5,66 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Edge.Delivery.Cache;
 
-/// <summary>
-/// The pictures that an edge keeps on its own disk. Configuration section <c>Pictures:Cache</c>.
-/// </summary>
+/// <summary>Settings for the cache of images served by URL. Configuration section: <c>Pictures:Cache</c>.</summary>
 public sealed record PictureCacheOptions
 {
     /// <summary>
-    /// Where finished pictures are cached, one folder for each edge; what is there may be deleted at any time. Empty,
-    /// the default: no picture is kept. <c>serve</c> has them in its data folder, unless another is named.
+    /// Directory for the disk cache of converted images. Each edge needs its own directory. The contents can be deleted
+    /// at any time. Default: empty, which disables the disk cache; <c>serve</c> defaults to a directory in its data
+    /// directory.
     /// </summary>
     public string Folder { get; init; } = "";
 
-    /// <summary>Bytes that they take at most; 0 keeps none. Up to 1 PiB; default 4 GiB.</summary>
+    /// <summary>
+    /// Maximum size of the disk cache, in bytes. 0 disables the disk cache. Range: 0 to 1 PiB. Default: 4 GiB.
+    /// </summary>
     [Range(0, 1L << 50)] public long BytesMax { get; init; } = 4L << 30;
 
     /// <summary>
-    /// Bytes of memory for small ones, up to 256 KiB each, of which many are asked for: they are not read from the disk
-    /// again. 0 holds none. Up to 1 TiB; default 64 MiB.
+    /// Maximum size of the in-memory cache, in bytes. This cache holds recently requested images of up to 256 KiB each,
+    /// to avoid disk reads. 0 disables the in-memory cache. Range: 0 to 1 TiB. Default: 64 MiB.
     /// </summary>
     [Range(0, 1L << 40)] public long MemoryBytesMax { get; init; } = 64L << 20;
 
     /// <summary>
-    /// Bytes of the disk that they leave free: where others fill it, pictures go. Up to 1 PiB; default 1 GiB.
+    /// Minimum free disk space, in bytes. Cache entries are evicted when free space falls below this value. Range: 0 to
+    /// 1 PiB. Default: 1 GiB.
     /// </summary>
     [Range(0, 1L << 50)] public long FreeBytesMin { get; init; } = 1L << 30;
 
     /// <summary>
-    /// How long a request waits for the disk; then its picture is made. 1 ms to 10 s; default 100 ms.
+    /// Maximum time to wait for a disk cache read. After this time, the image is converted again. Range: 1 ms to 10 s.
+    /// Default: 100 ms.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.001", "00:00:10")]
     public TimeSpan ReadTimeout { get; init; } = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
-    /// How long pictures are answered without a question to their source, where it does not say so itself (by
-    /// <c>Cache-Control</c>): for that long a changed source is not seen. 0 to 10 years; default 0, each time.
+    /// Time for which a cached image is served without revalidating its source, unless the source's
+    /// <c>Cache-Control</c> header sets a lifetime. Changes to the source are not detected during this time. Range: 0
+    /// to 10 years. Default: 0 (revalidate on every request).
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00", "3650.00:00:00")]
     public TimeSpan SourceTtl { get; init; }
 
     /// <summary>
-    /// For how long after that a picture is answered at once, and its source asked and the picture made again behind
-    /// the answer; where the source does not say so itself (<c>stale-while-revalidate</c>). 0 to 10 years; default 0.
+    /// Time after expiration for which a stale image is served immediately while it is revalidated in the background.
+    /// The source's <c>stale-while-revalidate</c> directive takes precedence. Range: 0 to 10 years. Default: 0.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00", "3650.00:00:00")]
     public TimeSpan StaleWhileAsked { get; init; }
 
     /// <summary>
-    /// The same while the source's server is away; where the source does not say so itself (<c>stale-if-error</c>). 0
-    /// to 10 years; default a day.
+    /// Time after expiration for which a stale image is served if the source server is unavailable. The source's
+    /// <c>stale-if-error</c> directive takes precedence. Range: 0 to 10 years. Default: 1 day.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00", "3650.00:00:00")]
     public TimeSpan StaleOnError { get; init; } = TimeSpan.FromDays(1);
 
     /// <summary>
-    /// How long pictures are also kept in the object store, for all edges of the region. 0, the default: not at all; an
-    /// hour to a year. They are under <c>pictures/</c> and <c>picture-tags/</c>; edges delete older ones.
+    /// Retention time for the shared cache in the object store, which all edges in the region use. Entries are stored
+    /// under <c>pictures/</c> and <c>picture-tags/</c>, and edges delete expired entries. Range: 0, or 1 hour to 1
+    /// year. Default: 0 (disabled).
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00", "365.00:00:00")]
     public TimeSpan SharedKeep { get; init; }
@@ -67,11 +72,10 @@ public sealed record PictureCacheOptions
     internal bool IsOn => Folder.Length > 0 && BytesMax > 0;
 }
 
-/// <summary>Checks <see cref="PictureCacheOptions"/> before the host serves.</summary>
 [OptionsValidator]
 internal sealed partial class PictureCacheOptionsValidator : IValidateOptions<PictureCacheOptions>;
 
-/// <summary>Checks that there is an object store to share pictures in, where they are to be shared.</summary>
+/// <summary>Validates the retention time of the shared cache and checks that an object store is configured.</summary>
 internal sealed class SharedStoreValidator(IServiceProviderIsService services) : IValidateOptions<PictureCacheOptions>
 {
     private static readonly TimeSpan Shortest = TimeSpan.FromHours(1);
@@ -80,9 +84,10 @@ internal sealed class SharedStoreValidator(IServiceProviderIsService services) :
     {
         if (options.SharedKeep == TimeSpan.Zero) return ValidateOptionsResult.Success;
         if (options.SharedKeep < Shortest)
-            return ValidateOptionsResult.Fail("SharedKeep: 0, or an hour to a year.");
+            return ValidateOptionsResult.Fail("SharedKeep: the value must be 0, or from 1 hour to 1 year.");
         return services.IsService(typeof(IObjectStore))
             ? ValidateOptionsResult.Success
-            : ValidateOptionsResult.Fail("SharedKeep: there is no object store; name one in the section Storage.");
+            : ValidateOptionsResult.Fail(
+                "SharedKeep: the shared cache requires an object store. Configure one in the Storage section.");
     }
 }

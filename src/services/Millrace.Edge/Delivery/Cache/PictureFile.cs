@@ -107,11 +107,11 @@ internal static class PictureFile
         catch (JsonException exception)
         {
             // Whole, and of a release that wrote it otherwise.
-            throw new InvalidDataException("The file has another form.", exception);
+            throw new InvalidDataException("The cache file has an incompatible format.", exception);
         }
     }
 
-    private static InvalidDataException Damaged() => new("The file is damaged.");
+    private static InvalidDataException Damaged() => new("The cache file is corrupt.");
 }
 
 /// <summary>What stands before an image.</summary>

@@ -97,7 +97,7 @@ internal sealed class PictureFolder(PictureCacheOptions options, PictureIndex in
         catch (ArgumentOutOfRangeException exception)
         {
             // So .NET tells that the disk, or a limit, takes no file of this size.
-            throw new IOException("The disk takes no file of this size.", exception);
+            throw new IOException("The file exceeds the size limit of the file system or the process.", exception);
         }
     }
 

@@ -131,7 +131,7 @@ internal sealed partial class SharedPictures : BackgroundService
         }
     }
 
-    [SuppressMessage("Design", "CA1031", Justification = "The outermost loop: one must not end the others.")]
+    [SuppressMessage("Design", "CA1031", Justification = "Background loop: one failure must not stop other writes.")]
     private Task StoreAsync(IObjectStore store, CancellationToken stopping)
     {
         var parallel = new ParallelOptions { MaxDegreeOfParallelism = CallsMax, CancellationToken = stopping };
@@ -164,7 +164,7 @@ internal sealed partial class SharedPictures : BackgroundService
         if (offered.IsPurged()) await store.DeleteAsync(SharedKeys.Of(key), cancellationToken);
     }
 
-    [SuppressMessage("Design", "CA1031", Justification = "The outermost loop: the next sweep tries again.")]
+    [SuppressMessage("Design", "CA1031", Justification = "Background loop: the next cleanup retries.")]
     private async Task SweepAsync(IObjectStore store, CancellationToken stopping)
     {
         while (true)
@@ -218,16 +218,17 @@ internal sealed partial class SharedPictures : BackgroundService
 
     private sealed record Offered(PictureKey Key, KeptPicture Picture, Func<bool> IsPurged);
 
-    [LoggerMessage(3108, LogLevel.Warning, "A shared picture is passed over: {Reason}")]
+    [LoggerMessage(3108, LogLevel.Warning, "Ignoring an invalid entry in the shared image cache: {Reason}")]
     private partial void LogDamaged(string reason);
 
     [LoggerMessage(3109, LogLevel.Warning,
-        "Shared pictures cannot be reached in time: pictures are made, and it is tried again every {Rest}")]
+        "The shared image cache failed or timed out. Images are converted again instead; retrying every {Rest}")]
     private partial void LogAway(TimeSpan rest, Exception exception);
 
-    [LoggerMessage(3110, LogLevel.Warning, "Shared pictures could not all be purged")]
+    [LoggerMessage(3110, LogLevel.Warning, "Could not purge all matching entries from the shared image cache")]
     private partial void LogUnpurged(Exception exception);
 
-    [LoggerMessage(3111, LogLevel.Warning, "A sweep of old shared pictures broke off; the next begins anew")]
+    [LoggerMessage(3111, LogLevel.Warning,
+        "Cleanup of expired entries in the shared image cache failed; the next cleanup will start from the beginning")]
     private partial void LogUnswept(Exception exception);
 }

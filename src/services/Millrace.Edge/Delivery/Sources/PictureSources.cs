@@ -68,7 +68,8 @@ internal sealed partial class PictureSources(
         }
         catch (OperationCanceledException) when (!gone.IsCancellationRequested)
         {
-            return SourceReply.Of(SourceProblems.TimedOut($"It was not here after {limit.TotalSeconds:0.###} s."));
+            return SourceReply.Of(SourceProblems.TimedOut(
+                $"The source image was not received within {limit.TotalSeconds:0.###} s."));
         }
     }
 
@@ -108,7 +109,7 @@ internal sealed partial class PictureSources(
         catch (IOException exception)
         {
             LogUnreadable(store.Scheme, exception);
-            return SourceReply.Of(SourceProblems.Failed("It cannot be read now."));
+            return SourceReply.Of(SourceProblems.Failed("The source image cannot be read from storage."));
         }
     }
 
@@ -118,6 +119,6 @@ internal sealed partial class PictureSources(
             ? type
             : null;
 
-    [LoggerMessage(3100, LogLevel.Warning, "A picture of {Store} cannot be read")]
+    [LoggerMessage(3100, LogLevel.Warning, "Cannot read a source image from {Store}")]
     private partial void LogUnreadable(string store, Exception exception);
 }

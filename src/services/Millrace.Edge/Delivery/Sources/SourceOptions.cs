@@ -3,51 +3,56 @@ using Microsoft.Extensions.Options;
 
 namespace Millrace.Edge.Delivery.Sources;
 
-/// <summary>Where pictures come from that URLs name. Configuration section <c>Pictures:Sources</c>.</summary>
+/// <summary>
+/// Settings for fetching the source images of image URLs. Configuration section: <c>Pictures:Sources</c>.
+/// </summary>
 public sealed record SourceOptions
 {
     /// <summary>
-    /// The folder behind <c>local:///</c>, whose pictures the server's own URLs may name. Empty, the default: none.
-    /// Also <c>--images</c>. <c>raw:1</c> answers with any file in it, picture or not: put nothing else there.
+    /// Root directory for <c>local:///</c> sources. Can also be set with <c>--images</c>. Store only images in this
+    /// directory, because the <c>raw:1</c> option can return any file in it. Default: empty (local sources are
+    /// disabled).
     /// </summary>
     public string Folder { get; init; } = "";
 
     /// <summary>
-    /// How the sources begin that the server's own URLs may name, for example <c>https://*.example.com/</c>; <c>*</c>
-    /// stands for anything but a slash, and a host without one is that host alone. Empty, the default: all that have a
-    /// public address, and all of its own stores. A tenant's sources stand in management. URLs are normalized first:
-    /// host in lower case, no default port, dots resolved.
+    /// Allowed source URL prefixes for the server's own URLs, for example <c>https://*.example.com/</c>. <c>*</c>
+    /// matches any characters except a slash. A host without a trailing slash matches only that host. Before matching,
+    /// URLs are normalized: the host is lowercased, a default port is removed, and dot segments are resolved. Tenants'
+    /// sources are configured in the management service. Default: empty, which allows all public addresses and all of
+    /// the server's own stores.
     /// </summary>
     public IReadOnlyList<string> Allowed { get; init; } = [];
 
     /// <summary>
-    /// How long fetching one may take in all, waiting for its turn and redirects included. 100 ms to 2 min; default 15
-    /// s.
+    /// Maximum total time to fetch a source image, including queueing and redirects. Range: 100 ms to 2 min. Default:
+    /// 15 s.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.100", "00:02:00")]
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(15);
 
     /// <summary>
-    /// Pictures that are fetched from one host for one tenant at once; further ones wait. 1 to 1,000; default 16.
+    /// Maximum number of concurrent fetches per tenant and host. Additional fetches wait. Range: 1 to 1,000. Default:
+    /// 16.
     /// </summary>
     [Range(1, 1_000)] public int PerHostMax { get; init; } = 16;
 
     /// <summary>
-    /// Bytes of sources that are held or announced, for all tenants; further ones wait, and one tenant gets at most
-    /// half. 1 MiB to 1 TiB; default 256 MiB, or an eighth of the memory where the machine or container has less than 2
-    /// GiB.
+    /// Maximum memory reserved for source images across all tenants, in bytes. Additional fetches wait, and one tenant
+    /// can use at most half. Range: 1 MiB to 1 TiB. Default: one eighth of the available memory, but at least 64 MiB
+    /// and at most 256 MiB.
     /// </summary>
     [Range(1L << 20, 1L << 40)]
     public long BytesMax { get; init; } = Math.Min(
         256L << 20, Math.Max(64L << 20, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 8));
 
     /// <summary>
-    /// How long a host that failed several times in a row is not asked for a tenant. 10 ms to 10 min; default 10 s.
+    /// Time for which a tenant's fetches from a host are suspended after 5 consecutive failures. Range: 10 ms to 10
+    /// min. Default: 10 s.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.010", "00:10:00")]
     public TimeSpan Rest { get; init; } = TimeSpan.FromSeconds(10);
 }
 
-/// <summary>Checks <see cref="SourceOptions"/> before the host serves.</summary>
 [OptionsValidator]
 internal sealed partial class SourceOptionsValidator : IValidateOptions<SourceOptions>;

@@ -12,22 +12,23 @@ internal static class SourceProblems
     private static readonly ProblemKind RefusedKind = ProblemKinds.SourceRefused with
     {
         Status = StatusCodes.Status404NotFound,
-        Advice = "Name a source that is allowed.",
+        Advice = "Use an allowed source URL.",
     };
 
     private static readonly ProblemKind TimedOutKind = ProblemKinds.SourceTimedOut with
     {
-        Advice = "Send the request again once that server is quicker.",
+        Advice = "Retry when the source server responds faster.",
     };
 
     /// <summary>It may not be named here.</summary>
     public static Problem Refused(string reason) => Problem.Of(RefusedKind, reason) with { Parameter = "source" };
 
     /// <summary>It is none of those that may be.</summary>
-    public static Problem NotAllowed() => Refused("It is none that may be named here.");
+    public static Problem NotAllowed() => Refused("The source is not in the list of allowed sources.");
 
     /// <summary>It is not there.</summary>
-    public static Problem NotFound() => new(ProblemKinds.SourceNotFound, "Check the name of the source in the URL.");
+    public static Problem NotFound() => new(ProblemKinds.SourceNotFound,
+        "The source image was not found. Check the source URL.");
 
     /// <summary>Its server gives no picture.</summary>
     public static Problem Failed(string reason) => Problem.Of(ProblemKinds.SourceFailed, reason);

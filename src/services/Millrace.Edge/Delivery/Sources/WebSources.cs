@@ -11,7 +11,7 @@ internal sealed class WebSources(
     GuardedClient client, HostGate hosts, IOptions<SourceOptions> options, TimeProvider time)
 {
     private static readonly string Rests =
-        $"It has failed {HostGate.FailuresMax} times in a row, and is asked again in a moment.";
+        $"Requests to the source server are temporarily suspended after {HostGate.FailuresMax} consecutive failures.";
 
     /// <summary>Asks for a picture.</summary>
     /// <param name="requested">Which.</param>
@@ -24,7 +24,7 @@ internal sealed class WebSources(
         CancellationToken cancellationToken)
     {
         if (!Uri.TryCreate(requested.Source, UriKind.Absolute, out var url))
-            return SourceReply.Of(SourceProblems.Refused("It is no URL."));
+            return SourceReply.Of(SourceProblems.Refused("The source is not a valid URL."));
         using var turn = await hosts.EnterAsync(requested.Tenant, url.Authority, cancellationToken);
         if (turn is null) return SourceReply.Of(SourceProblems.Failed(Rests));
         try
@@ -94,7 +94,8 @@ internal sealed class WebSources(
         catch (Exception exception) when (exception is IOException or HttpRequestException)
         {
             turn.IsWell = false;
-            return SourceReply.Of(SourceProblems.Failed("The connection broke while the picture came."));
+            return SourceReply.Of(SourceProblems.Failed(
+                "The connection was interrupted while downloading the source image."));
         }
     }
 
@@ -122,7 +123,7 @@ internal sealed class WebSources(
     {
         HttpStatusCode.OK => null,
         HttpStatusCode.NotFound or HttpStatusCode.Gone => SourceProblems.NotFound(),
-        _ => SourceProblems.Failed($"Its server answered {(int)status}."),
+        _ => SourceProblems.Failed($"The source server returned status {(int)status}."),
     };
 
     private static Problem Explain(OutboundFault fault) => fault.Kind switch

@@ -6,15 +6,17 @@ using Millrace.Edge.Http.Problems;
 namespace Millrace.Edge.Http.Uploads;
 
 /// <summary>
-/// Bytes of one image, read from a stream into a rented array that doubles as they come, and hashed on the way. The
-/// gate is asked before each growth, so that a body without Content-Length cannot hold more than was granted.
+/// Reads an image from a stream into a pooled array and hashes the data as it arrives. The array doubles in size as
+/// needed. Each growth is reserved through the byte grant, so a body without Content-Length cannot exceed its grant.
 /// </summary>
 internal sealed class HashedBuffer : IDisposable
 {
-    /// <summary>First array of a body that does not tell its length.</summary>
+    /// <summary>The initial buffer size for a body of unknown length.</summary>
     public const int FirstBytes = 64 * 1024;
 
-    /// <summary>Largest first array, whatever Content-Length promises: a promise costs the client nothing.</summary>
+    /// <summary>
+    /// The maximum initial buffer size. A client can declare a large Content-Length without sending any data.
+    /// </summary>
     private const int FirstBytesMax = 1024 * 1024;
 
     private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
@@ -23,30 +25,31 @@ internal sealed class HashedBuffer : IDisposable
     private byte[] _array;
     private int _length;
 
-    /// <summary>An empty buffer.</summary>
-    /// <param name="bytesMax">Most bytes to take.</param>
-    /// <param name="bytesExpected">No more can come, by Content-Length; null when it says nothing.</param>
+    /// <summary>Creates an empty buffer.</summary>
+    /// <param name="bytesMax">The maximum number of bytes to accept.</param>
+    /// <param name="bytesExpected">The upper bound from Content-Length, or null if the length is unknown.</param>
     public HashedBuffer(long bytesMax, long? bytesExpected)
     {
         _bytesMax = bytesMax;
         _bytesExpectedMax = Math.Min(bytesMax, bytesExpected ?? bytesMax);
-        // One byte more than expected, so that the read that finds the end needs no larger array.
+        // Allocate one extra byte, so that the final read can detect the end of the stream without growing the array.
         var first = Math.Min(_bytesExpectedMax + 1, bytesExpected is null ? FirstBytes : FirstBytesMax);
         _array = ArrayPool<byte>.Shared.Rent((int)Math.Max(first, 1));
     }
 
-    /// <summary>What was read; valid until disposed.</summary>
+    /// <summary>The data read so far. Valid until the buffer is disposed.</summary>
     public ReadOnlyMemory<byte> Bytes => _array.AsMemory(0, _length);
 
-    /// <summary>SHA-256 of what was read; ends the hashing, so ask once and last.</summary>
+    /// <summary>
+    /// Returns the SHA-256 hash of the data and resets the hash. Call once, after reading is complete.
+    /// </summary>
     public byte[] Hash() => _hash.GetHashAndReset();
 
     /// <summary>Reads a stream to its end.</summary>
-    /// <param name="body">The stream.</param>
-    /// <param name="heldBefore">Bytes that other buffers of the same request hold.</param>
-    /// <param name="grant">Asked before more bytes are held.</param>
-    /// <param name="cancellationToken">Ends the reading; the buffer is then of no use but to dispose.</param>
-    /// <returns>Null at the end of the stream; otherwise why reading stopped before.</returns>
+    /// <param name="heldBefore">The number of bytes in the other buffers of the same request.</param>
+    /// <param name="grant">Reserves memory before the buffer grows.</param>
+    /// <param name="cancellationToken">Cancels reading. After cancellation, the buffer can only be disposed.</param>
+    /// <returns>Null if the whole stream was read; otherwise, the error that stopped reading.</returns>
     public async ValueTask<Problem?> FillAsync(
         Stream body, long heldBefore, IByteGrant grant, CancellationToken cancellationToken)
     {
@@ -61,11 +64,14 @@ internal sealed class HashedBuffer : IDisposable
         }
     }
 
-    /// <summary>The answer to a body over the limit.</summary>
+    /// <summary>Creates the error for a body that exceeds the size limit.</summary>
     public static Problem TooManyBytes(long bytesMax) =>
-        Problem.Of(ProblemKinds.TooManyBytes, $"At most {bytesMax} bytes are allowed.") with { Closes = true };
+        Problem.Of(ProblemKinds.TooManyBytes, $"The maximum size is {bytesMax} bytes.") with { Closes = true };
 
-    /// <summary>Lets go of the array without giving it back, for when somebody may still be reading it.</summary>
+    /// <summary>
+    /// Drops the array without returning it to the pool. Use this method if another thread may still be reading the
+    /// data.
+    /// </summary>
     public void Abandon() => _array = [];
 
     public void Dispose()
@@ -78,8 +84,9 @@ internal sealed class HashedBuffer : IDisposable
     private Problem? Grow(long heldBefore, IByteGrant grant)
     {
         var size = Math.Min(2L * _array.Length, _bytesExpectedMax + 1);
-        // A file that grows while it is read; HTTP gives no more than it has announced.
-        if (size <= _array.Length) return Problem.Of(ProblemKinds.SourceFailed, "More came than there was at first.");
+        // This happens only if a file grows while it is being read. An HTTP body never exceeds its Content-Length.
+        if (size <= _array.Length) return Problem.Of(ProblemKinds.SourceFailed,
+            "The source file grew while it was being read.");
         if (grant.Hold(heldBefore + Math.Min(size, _bytesExpectedMax)) is { } full) return full;
         var larger = ArrayPool<byte>.Shared.Rent((int)size);
         Bytes.Span.CopyTo(larger);

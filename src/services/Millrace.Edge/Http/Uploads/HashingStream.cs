@@ -2,7 +2,9 @@ using System.Security.Cryptography;
 
 namespace Millrace.Edge.Http.Uploads;
 
-/// <summary>Reads from another stream, which it does not dispose, and hashes what it has read.</summary>
+/// <summary>
+/// A read-only stream that hashes the data it reads from an inner stream. Does not dispose the inner stream.
+/// </summary>
 internal sealed class HashingStream(Stream inner, IncrementalHash hash) : Stream
 {
     public override bool CanRead => true;

@@ -3,25 +3,27 @@ using Microsoft.Net.Http.Headers;
 
 namespace Millrace.Edge.Http.Uploads;
 
-/// <summary>How a request carries its image.</summary>
+/// <summary>Specifies how a request body carries the image.</summary>
 internal enum MediaKind
 {
-    /// <summary>As none that is taken.</summary>
+    /// <summary>The content type or content encoding is not supported.</summary>
     Unsupported,
 
-    /// <summary>As its body.</summary>
+    /// <summary>The body is the image itself.</summary>
     Raw,
 
-    /// <summary>As the field file of a multipart form.</summary>
+    /// <summary>The image is in the multipart form field named file.</summary>
     Multipart,
 }
 
-/// <summary>Reads the declared content type. What the bytes are is decided by their magic, never by this.</summary>
+/// <summary>
+/// Interprets the request's content type. The image format itself is always detected from the file signature.
+/// </summary>
 internal static class MediaKinds
 {
     /// <summary>
-    /// How this request carries its image. <c>application/x-www-form-urlencoded</c> is raw, because <c>curl
-    /// --data-binary</c> declares it whatever it sends.
+    /// Determines how a request carries its image. <c>application/x-www-form-urlencoded</c> is treated as a raw body,
+    /// because <c>curl --data-binary</c> sends that content type by default.
     /// </summary>
     public static MediaKind Of(HttpRequest request)
     {

@@ -2,17 +2,16 @@ using Millrace.Edge.Admission;
 
 namespace Millrace.Edge.Http.Uploads;
 
-/// <summary>The outcome of reading: exactly one of the two is not null.</summary>
+/// <summary>The result of reading an image: either the data or an error.</summary>
 internal readonly record struct UploadReading(Upload? Upload, Problem? Problem);
 
-/// <summary>Reads an image that comes from elsewhere than the request's body.</summary>
+/// <summary>Reads an image from a stream other than the request body, such as a file or an HTTP response.</summary>
 internal static class StreamReading
 {
-    /// <summary>Reads a stream to its end, hashing it.</summary>
-    /// <param name="content">The stream; stays the caller's.</param>
-    /// <param name="length">What it claims to hold, in bytes; null when it does not say.</param>
-    /// <param name="grant">Bounds the bytes.</param>
-    /// <param name="cancellationToken">Ends the reading.</param>
+    /// <summary>Reads and hashes a stream to its end.</summary>
+    /// <param name="content">The stream, which the caller must dispose.</param>
+    /// <param name="length">The declared length in bytes, or null if unknown.</param>
+    /// <param name="grant">Limits the number of buffered bytes.</param>
     public static async Task<UploadReading> ReadAsync(
         Stream content, long? length, IByteGrant grant, CancellationToken cancellationToken)
     {

@@ -1,13 +1,15 @@
 namespace Millrace.Edge.Http.Uploads;
 
-/// <summary>The bytes that came with one request. Disposing it gives the arrays back.</summary>
+/// <summary>
+/// The source image and optional watermark of one request. Disposing the instance returns the buffers to the pool.
+/// </summary>
 internal sealed class Upload : IDisposable
 {
     private readonly HashedBuffer _source;
     private readonly HashedBuffer? _watermark;
     private byte[]? _mark;
 
-    /// <summary>Takes over both buffers.</summary>
+    /// <summary>Takes ownership of both buffers.</summary>
     public Upload(HashedBuffer source, HashedBuffer? watermark)
     {
         _source = source;
@@ -16,26 +18,30 @@ internal sealed class Upload : IDisposable
         WatermarkHash = watermark?.Hash();
     }
 
-    /// <summary>The image.</summary>
+    /// <summary>The source image data.</summary>
     public ReadOnlyMemory<byte> Source => _source.Bytes;
 
-    /// <summary>SHA-256 of <see cref="Source"/>.</summary>
+    /// <summary>The SHA-256 hash of <see cref="Source"/>.</summary>
     public byte[] SourceHash { get; }
 
-    /// <summary>The watermark; empty when none came.</summary>
+    /// <summary>The watermark image data, or an empty buffer if there is no watermark.</summary>
     public ReadOnlyMemory<byte> Watermark => _mark ?? _watermark?.Bytes ?? default;
 
-    /// <summary>SHA-256 of <see cref="Watermark"/>; null when none came.</summary>
+    /// <summary>The SHA-256 hash of <see cref="Watermark"/>, or null if there is no watermark.</summary>
     public byte[]? WatermarkHash { get; private set; }
 
-    /// <summary>Adds a watermark that came by another way and stays another's; null: there is none.</summary>
+    /// <summary>
+    /// Attaches a watermark that was loaded separately, without taking ownership of it. Does nothing if
+    /// <paramref name="bytes"/> is null.
+    /// </summary>
     public void Mark(byte[]? bytes, byte[]? hash)
     {
         if (bytes is not null) (_mark, WatermarkHash) = (bytes, hash);
     }
 
     /// <summary>
-    /// Leaves the arrays to the garbage collector: a conversion that was given up may still be reading them.
+    /// Leaves the buffers to the garbage collector instead of the pool, because a canceled conversion may still be
+    /// reading them.
     /// </summary>
     public void Abandon()
     {

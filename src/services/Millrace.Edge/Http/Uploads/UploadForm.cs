@@ -8,7 +8,8 @@ using Millrace.Imaging.Text;
 namespace Millrace.Edge.Http.Uploads;
 
 /// <summary>
-/// The two fields of an upload while they are being read. Disposing it gives back what was not taken.
+/// Reads the source image and watermark from a request body. Disposing the instance releases any buffers that
+/// <see cref="Take"/> has not transferred.
 /// </summary>
 internal sealed class UploadForm(long bytesMax, Admitted admitted) : IDisposable
 {
@@ -21,18 +22,19 @@ internal sealed class UploadForm(long bytesMax, Admitted admitted) : IDisposable
     private HashedBuffer? _file;
     private HashedBuffer? _watermark;
 
-    /// <summary>Reads a body that is the image.</summary>
+    /// <summary>Reads a body that consists of the image itself.</summary>
     public ValueTask<Problem?> ReadRawAsync(HttpRequest request, CancellationToken cancellationToken)
     {
         _file = new HashedBuffer(bytesMax, request.ContentLength);
         return _file.FillAsync(request.Body, 0, admitted, cancellationToken);
     }
 
-    /// <summary>Reads a body that is a multipart form.</summary>
+    /// <summary>Reads a multipart form body.</summary>
     public async Task<Problem?> ReadPartsAsync(HttpRequest request, CancellationToken cancellationToken)
     {
         var boundary = HeaderUtilities.RemoveQuotes(MediaTypeHeaderValue.Parse(request.ContentType).Boundary);
-        if (boundary.Length is 0 or > BoundaryLengthMax) return Bad("The content type has no usable boundary.");
+        if (boundary.Length is 0 or > BoundaryLengthMax)
+            return Bad("The Content-Type header has a missing or invalid boundary.");
         var reader = new MultipartReader(boundary.ToString(), request.Body)
         {
             HeadersCountLimit = PartHeadersMax,
@@ -44,15 +46,16 @@ internal sealed class UploadForm(long bytesMax, Admitted admitted) : IDisposable
         }
         catch (Exception e) when (e is InvalidDataException || e.GetType() == typeof(IOException))
         {
-            // Subclasses of IOException are the connection's; the reader itself throws these two for broken framing.
-            return Bad("The body ends early or is not framed by its boundary.");
+            // MultipartReader throws exactly these two types for invalid framing. Subclasses of IOException indicate
+            // connection errors.
+            return Bad("The request body is truncated or does not use the declared boundary.");
         }
     }
 
-    /// <summary>What was read, once it is complete.</summary>
+    /// <summary>Transfers the buffers to an <see cref="Upload"/> after reading is complete.</summary>
     public UploadReading Take()
     {
-        if (_file is null) return new(null, Bad($"The field {FileField} is missing.") with { Closes = false });
+        if (_file is null) return new(null, Bad($"The field '{FileField}' is missing.") with { Closes = false });
         var upload = new Upload(_file, _watermark);
         (_file, _watermark) = (null, null);
         return new(upload, null);
@@ -90,9 +93,9 @@ internal sealed class UploadForm(long bytesMax, Admitted admitted) : IDisposable
                 _watermark = new HashedBuffer(bytesMax, bytesExpected - Held(_file));
                 return FillAsync(_watermark, section.Body, _file, cancellationToken);
             case FileField or WatermarkField:
-                return new(Bad($"The field {name} came twice."));
+                return new(Bad($"The field '{name}' occurs more than once."));
             default:
-                return new(Bad(name.Length == 0 ? "A part has no name." : Unknown(name)));
+                return new(Bad(name.Length == 0 ? "A form part has no field name." : Unknown(name)));
         }
     }
 
@@ -103,8 +106,8 @@ internal sealed class UploadForm(long bytesMax, Admitted admitted) : IDisposable
     private static long Held(HashedBuffer? buffer) => buffer?.Bytes.Length ?? 0;
 
     private static string Unknown(string name) =>
-        $"'{UnknownName.Shown(name)}' is no known field: there are {FileField} and {WatermarkField}, and all else "
-        + $"stands in the query.{NearestName.Hint(name, [FileField, WatermarkField])}";
+        $"Unknown form field '{UnknownName.Shown(name)}'. Only '{FileField}' and '{WatermarkField}' are allowed; "
+        + $"transform parameters belong in the query string.{NearestName.Hint(name, [FileField, WatermarkField])}";
 
     private static Problem Bad(string found) => Problem.Of(ProblemKinds.BadMultipart, found) with { Closes = true };
 }
