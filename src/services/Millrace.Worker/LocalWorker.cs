@@ -6,22 +6,22 @@ using Millrace.Worker.Pool;
 
 namespace Millrace.Worker;
 
-/// <summary>Who this worker is: its name, this start of it, and what its kernels are.</summary>
-/// <param name="pool">Knows its build once it has started.</param>
-/// <param name="options">The name.</param>
-/// <param name="newId">Gives a UUID; asked once, for the instance.</param>
-/// <param name="store">What its object store is called; null: not told.</param>
+/// <summary>The identity of this worker: its name, its instance ID and its kernel build.</summary>
+/// <param name="newId">Generates a UUID. Called once, for the instance ID.</param>
+/// <param name="store">The identity of the worker's object store, or null if it is not reported to edges.</param>
 public sealed class LocalWorker(
     KernelPool pool, IOptions<LeaseOptions> options, Func<Guid> newId, StoreIdentity? store = null)
 {
     private readonly Guid _instance = newId();
 
-    /// <summary>The name, for people.</summary>
+    /// <summary>The display name.</summary>
     public string Name => options.Value.Name;
 
-    /// <summary>What its kernels call themselves; <c>unknown</c> until the pool has started.</summary>
+    /// <summary>The build identifier reported by the kernels, or <c>unknown</c> until the pool has started.</summary>
     public string Build => pool.Build;
 
-    /// <summary>All of it; asked for once the pool has started, as its build is part of it.</summary>
+    /// <summary>
+    /// The full identity. Read this property only after the pool has started, because it includes the build.
+    /// </summary>
     public WorkerIdentity Identity => new(Name, _instance, Build, pool.Concurrency) { Store = store?.Text };
 }

@@ -4,14 +4,14 @@ using Millrace.Core.Tickets;
 namespace Millrace.Worker;
 
 /// <summary>
-/// Spans of a worker, within the trace of the request that a ticket is from; nothing is made while nobody listens. A
-/// kernel sees no network, so its span is the worker's.
+/// Creates the worker's tracing spans within the trace of the originating request. No spans are created if there is no
+/// listener. The worker also creates the kernel's span, because kernels have no network access.
 /// </summary>
 internal static class WorkerActivities
 {
     private static readonly ActivitySource Source = new("Millrace.Worker");
 
-    /// <summary>From the lease of a ticket to its end.</summary>
+    /// <summary>Starts the span that covers the lease of a ticket.</summary>
     public static Activity? Work(Ticket ticket)
     {
         if (!Source.HasListeners()) return null;
@@ -22,6 +22,6 @@ internal static class WorkerActivities
             .SetTag("millrace.lane", ticket.Lane.Name());
     }
 
-    /// <summary>While a kernel has the image.</summary>
+    /// <summary>Starts the span that covers a conversion in a kernel.</summary>
     public static Activity? Kernel() => Source.StartActivity("kernel");
 }

@@ -6,7 +6,7 @@ using Millrace.Worker.Kernels;
 
 namespace Millrace.Worker;
 
-/// <summary>What the kernels do, for operators: meter <c>Millrace.Worker</c>.</summary>
+/// <summary>Kernel metrics of the <c>Millrace.Worker</c> meter.</summary>
 public sealed class WorkerMetrics
 {
     private readonly Meter _meter;
@@ -15,24 +15,27 @@ public sealed class WorkerMetrics
     private readonly Histogram<double> _start;
     private readonly Counter<long> _deaths;
 
-    /// <summary>Makes the instruments.</summary>
     public WorkerMetrics(IMeterFactory factory)
     {
         _meter = factory.Create("Millrace.Worker");
         _queueWait = _meter.CreateHistogram<double>(
             "millrace.worker.queue.wait", "s", "Time an image waited for a kernel.");
         _conversion = _meter.CreateHistogram<double>(
-            "millrace.worker.conversion.duration", "s", "Time in kernels, by formats and outcome.");
-        _start = _meter.CreateHistogram<double>("millrace.worker.kernel.start", "s", "Time until a kernel was warm.");
-        _deaths = _meter.CreateCounter<long>("millrace.worker.kernel.deaths", "{kernel}", "Ends, by cause.")
+            "millrace.worker.conversion.duration", "s",
+            "Time spent converting in kernels, by source format, output format and outcome.");
+        _start = _meter.CreateHistogram<double>(
+            "millrace.worker.kernel.start", "s", "Time to start and warm up a kernel.");
+        _deaths = _meter.CreateCounter<long>(
+            "millrace.worker.kernel.deaths", "{kernel}", "Number of kernel terminations, by cause.")
             .FromZero("cause", Enum.GetValues<KernelDeathCause>().Select(CauseName));
     }
 
-    /// <summary>Adds the gauges of a pool: images that wait, kernels that live and the memory that they hold.</summary>
+    /// <summary>Registers the gauges for waiting images, running kernels and kernel memory.</summary>
     internal void Observe(Func<int> waiting, Func<(int Count, long Bytes)> kernels)
     {
         _meter.CreateObservableGauge("millrace.worker.queue.depth", waiting, "{image}", "Images waiting for a kernel.");
-        _meter.CreateObservableGauge("millrace.worker.kernels", () => kernels().Count, "{kernel}", "Kernels alive.");
+        _meter.CreateObservableGauge(
+            "millrace.worker.kernels", () => kernels().Count, "{kernel}", "Number of running kernels.");
         _meter.CreateObservableGauge(
             "millrace.worker.kernel.memory", () => kernels().Bytes, "By", "Resident memory of all kernels.");
     }

@@ -15,16 +15,18 @@ using Millrace.Worker.Pool;
 
 namespace Millrace.Worker;
 
-/// <summary>Composition of a worker, in a process of its own or within another.</summary>
+/// <summary>Registers the services of a worker, which can run standalone or within a combined server process.</summary>
 public static class WorkerServices
 {
-    /// <summary>Beyond the drain timeout: for results to be given back, and leases that are not done.</summary>
+    /// <summary>
+    /// Additional shutdown time after the drain timeout, for delivering results and requeuing unfinished tickets.
+    /// </summary>
     private static readonly TimeSpan CleanupTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// Adds a kernel pool that starts and stops with the host, and the <see cref="ConvertImage"/> that uses it; also
-    /// <see cref="ImageLimits"/> and <see cref="TimeProvider"/> unless they are there. Options come from the section
-    /// <c>Worker:Pool</c>.
+    /// Registers a kernel pool that starts and stops with the host, and a <see cref="ConvertImage"/> delegate that uses
+    /// the pool. <see cref="ImageLimits"/> and <see cref="TimeProvider"/> are added if they are not registered yet.
+    /// Options are bound to the section <c>Worker:Pool</c>.
     /// </summary>
     public static IServiceCollection AddKernelPool(this IServiceCollection services)
     {
@@ -41,11 +43,10 @@ public static class WorkerServices
     }
 
     /// <summary>
-    /// Adds the loop that leases tickets and has the pool's kernels work on them, and <see cref="LeaseHealth"/>,
-    /// <see cref="LocalWorker"/>, and a <c>Func</c> that gives its <see cref="WorkerIdentity"/>. It needs an
-    /// <c>IJobQueue</c>, an <see cref="IEdgeLink"/> and an <c>IPoisonLedger</c>, and <see cref="AddKernelPool"/> called
-    /// before, as the kernels must be warm before and live until after it.
-    /// Options come from the section <c>Worker:Leases</c>.
+    /// Registers the loop that leases and processes tickets, together with <see cref="LeaseHealth"/>,
+    /// <see cref="LocalWorker"/> and a factory for <see cref="WorkerIdentity"/>. Requires an <c>IJobQueue</c>, an
+    /// <see cref="IEdgeLink"/> and an <c>IPoisonLedger</c>. Call <see cref="AddKernelPool"/> first, so that the kernels
+    /// start before the loop and stop after it. Options are bound to the section <c>Worker:Leases</c>.
     /// </summary>
     public static IServiceCollection AddWorkerLeases(this IServiceCollection services)
     {
@@ -84,8 +85,8 @@ public static class WorkerServices
     }
 
     /// <summary>
-    /// Has the worker work on durable jobs too, beside <see cref="AddWorkerLeases"/>. It needs an <c>IObjectStore</c>
-    /// and an <c>IUsageRecorder</c>. Options come from the section <c>Worker:Jobs</c>.
+    /// Registers the processing of durable jobs. Requires <see cref="AddWorkerLeases"/>, an <c>IObjectStore</c> and an
+    /// <c>IUsageRecorder</c>. Options are bound to the section <c>Worker:Jobs</c>.
     /// </summary>
     public static IServiceCollection AddWorkerJobs(this IServiceCollection services)
     {
@@ -101,8 +102,9 @@ public static class WorkerServices
     }
 
     /// <summary>
-    /// Adds the <see cref="IEdgeLink"/> to edges on other machines, beside <see cref="AddWorkerLeases"/>. Options come
-    /// from the section <c>Worker:Edges</c>; it reads the files that they name when it is first asked for.
+    /// Registers the <see cref="IEdgeLink"/> for remote edges. Requires <see cref="AddWorkerLeases"/>. Options are
+    /// bound to the section <c>Worker:Edges</c>, and the secret and certificate files are read when the link is first
+    /// resolved.
     /// </summary>
     public static IServiceCollection AddHttpEdgeLink(this IServiceCollection services)
     {

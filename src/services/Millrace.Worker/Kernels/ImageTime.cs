@@ -1,18 +1,18 @@
 namespace Millrace.Worker.Kernels;
 
 /// <summary>
-/// What one image has taken of its kernel's time. Processor time counts, as a busy machine is no image's fault. A
-/// kernel that stands still uses none: it is told from one that hardly gets any by whether there is progress at all.
-/// For one caller at a time.
+/// Measures the time that a kernel spends on one image. The main limit applies to CPU time, so that an overloaded
+/// machine does not count against the image. A stalled kernel is distinguished from a starved one by whether its CPU
+/// time advances at all. Not thread-safe.
 /// </summary>
-/// <param name="before">Processor time of the kernel when it was given the image.</param>
+/// <param name="before">The kernel's total CPU time when it received the image.</param>
 internal sealed class ImageTime(TimeSpan before)
 {
-    /// <summary>Less than this is what a runtime does while its program waits.</summary>
+    /// <summary>The minimum CPU time that counts as progress. An idle runtime uses less than this.</summary>
     private static readonly TimeSpan ProgressMin = TimeSpan.FromMilliseconds(50);
 
     /// <summary>
-    /// Counted from one look to the next, at most: where they are further apart, this machine itself stood still.
+    /// The maximum stall time counted between two samples. A longer gap means that the whole machine was paused.
     /// </summary>
     private static readonly TimeSpan LookMax = TimeSpan.FromSeconds(1);
 
@@ -22,12 +22,12 @@ internal sealed class ImageTime(TimeSpan before)
     private TimeSpan _elapsed;
     private TimeSpan _still;
 
-    /// <summary>Processor time that it has taken, by the last look.</summary>
+    /// <summary>The CPU time used for the image, as of the last sample.</summary>
     public TimeSpan Processor => _processor - _before;
 
-    /// <summary>Looks at it again.</summary>
-    /// <param name="elapsed">Since it was given the image.</param>
-    /// <param name="processor">Processor time of the kernel until now.</param>
+    /// <summary>Records a new sample.</summary>
+    /// <param name="elapsed">The wall-clock time since the kernel received the image.</param>
+    /// <param name="processor">The kernel's total CPU time.</param>
     public void Look(TimeSpan elapsed, TimeSpan processor)
     {
         var passed = elapsed - _elapsed;
@@ -36,8 +36,9 @@ internal sealed class ImageTime(TimeSpan before)
         if (processor - _progressAt >= ProgressMin) (_progressAt, _still) = (processor, TimeSpan.Zero);
     }
 
-    /// <summary>Why its kernel has to end, by the last look; null while it may go on.</summary>
-    /// <param name="allowed">What it may take.</param>
+    /// <summary>
+    /// Returns the reason to kill the kernel as of the last sample, or null if it is within its time limits.
+    /// </summary>
     public KernelDeathCause? Exceeds(KernelLimits allowed)
     {
         if (Processor > allowed.Processor || _still > allowed.Still) return KernelDeathCause.Deadline;

@@ -2,63 +2,67 @@ using Millrace.Imaging.Conversions;
 
 namespace Millrace.Worker.Kernels;
 
-/// <summary>Why a kernel is dead.</summary>
+/// <summary>The reason why a kernel process ended.</summary>
 internal enum KernelDeathCause
 {
-    /// <summary>A signal that we did not send: a crash, or somebody's kill -9.</summary>
+    /// <summary>
+    /// The kernel was terminated by a signal that the worker did not send: a crash or an external kill.
+    /// </summary>
     Signal,
 
-    /// <summary>It exited by itself.</summary>
+    /// <summary>The kernel exited unexpectedly.</summary>
     Exit,
 
-    /// <summary>We killed it: one image took more processor time than allowed, or it stood still for as long.</summary>
+    /// <summary>The kernel was killed because an image exceeded the CPU time limit or stalled for that long.</summary>
     Deadline,
 
-    /// <summary>It took more memory than allowed: we killed it, or it met its own limit.</summary>
+    /// <summary>The kernel exceeded its memory limit. Either the worker killed it or an allocation failed.</summary>
     Memory,
 
-    /// <summary>We killed it: it sent what no kernel sends.</summary>
+    /// <summary>The worker killed the kernel because it sent an invalid frame.</summary>
     Protocol,
 
-    /// <summary>We killed it: the machine was too busy to let it finish.</summary>
+    /// <summary>The worker killed the kernel because the machine was too busy to finish the image in time.</summary>
     Starved,
 
     /// <summary>
-    /// All of the container had too little memory: the system killed it, or we did so before the system ends more.
+    /// The container ran out of memory. Either the OOM killer killed the kernel, or the worker did so preemptively.
     /// </summary>
     MemoryPressure,
 
-    /// <summary>We ended it: it had served its time, or the service stops.</summary>
+    /// <summary>The worker stopped the kernel in order to recycle it or to shut down.</summary>
     Retired,
 }
 
-/// <summary>A kernel's death, for the log, the metrics and the caller.</summary>
+/// <summary>Describes how a kernel process ended, for logs, metrics and the error response.</summary>
 internal sealed record KernelDeath(KernelDeathCause Cause, ChildExit? Exit, string Stderr)
 {
     private const int SignalCpuLimit = 24;
     private const int SignalTerminate = 15;
 
-    /// <summary>How glib and .NET end when memory is refused.</summary>
+    /// <summary>Text that GLib, the C++ runtime and .NET write to stderr when an allocation fails.</summary>
     private static readonly string[] OutOfMemoryWords = ["failed to allocate", "Out of memory", "std::bad_alloc",
         "OutOfMemoryException"];
 
     /// <summary>
-    /// Whether the same image may be tried again: a crash may have been somebody's kill, the others were the image's.
+    /// Whether the image may be retried. Signals, unexpected exits and memory pressure can have external causes.
     /// </summary>
     public bool MayRetry =>
         Cause is KernelDeathCause.Signal or KernelDeathCause.Exit or KernelDeathCause.MemoryPressure;
 
     /// <summary>
-    /// Whether somebody else killed it, an operator or a system without memory: no image can send these signals.
+    /// Whether an operator or the OOM killer terminated the kernel. An image cannot cause SIGKILL or SIGTERM.
     /// </summary>
     public bool IsByOthers => Cause == KernelDeathCause.Signal
         && Exit is { Signal: Posix.SignalKill or SignalTerminate };
 
-    /// <summary>Whether its image had no part in it, so that it is held against nothing.</summary>
+    /// <summary>
+    /// Whether the service, rather than the image, caused the termination. No strike is recorded in that case.
+    /// </summary>
     public bool IsOurs =>
         Cause is KernelDeathCause.Retired or KernelDeathCause.Starved or KernelDeathCause.MemoryPressure;
 
-    /// <summary>The failure that its image ends with.</summary>
+    /// <summary>The failure to report for the image.</summary>
     public ConversionFailure Failure => Cause switch
     {
         KernelDeathCause.Deadline => ConversionFailure.KernelDeadline,
@@ -70,22 +74,24 @@ internal sealed record KernelDeath(KernelDeathCause Cause, ChildExit? Exit, stri
         _ => ConversionFailure.KernelCrashed,
     };
 
-    /// <summary>One sentence for the caller.</summary>
+    /// <summary>The error message for the client.</summary>
     public string Reason => Cause switch
     {
-        KernelDeathCause.Deadline => "The image takes longer to convert than one image may take.",
-        KernelDeathCause.Memory => "The image needs more memory than one image may have.",
-        KernelDeathCause.Protocol => "The image broke the decoder; it was stopped.",
-        KernelDeathCause.Starved => "This server was too busy to convert the image in time; try again later.",
-        KernelDeathCause.MemoryPressure => "This server had too little memory for all its images; try again later.",
-        KernelDeathCause.Retired => "The service stopped before the image was done; try another server.",
+        KernelDeathCause.Deadline => "The conversion exceeded the time limit for one image.",
+        KernelDeathCause.Memory => "The conversion exceeded the memory limit for one image.",
+        KernelDeathCause.Protocol => "The decoder malfunctioned while processing the image and was stopped.",
+        KernelDeathCause.Starved => "The server was too busy to convert the image in time. Try again later.",
+        KernelDeathCause.MemoryPressure => "The server is temporarily out of memory. Try again later.",
+        KernelDeathCause.Retired => "The server shut down before the conversion finished. Retry the request.",
         _ => "The image crashed the decoder.",
     };
 
-    /// <summary>The cause as far as exit and last output tell, where we did not kill it.</summary>
-    /// <param name="exit">Null when it was not reaped.</param>
-    /// <param name="stderr">Its last output.</param>
-    /// <param name="wasShort">Whether the system has ended processes beside it for want of memory meanwhile.</param>
+    /// <summary>
+    /// Determines the cause from the exit status and stderr, for a kernel that the worker did not kill.
+    /// </summary>
+    /// <param name="exit">The exit status, or null if the process could not be reaped.</param>
+    /// <param name="stderr">The last output on stderr.</param>
+    /// <param name="wasShort">Whether the cgroup's OOM kill count increased in the meantime.</param>
     public static KernelDeathCause Judge(ChildExit? exit, string stderr, bool wasShort)
     {
         if (wasShort && exit is { Signal: Posix.SignalKill }) return KernelDeathCause.MemoryPressure;
@@ -97,18 +103,24 @@ internal sealed record KernelDeath(KernelDeathCause Cause, ChildExit? Exit, stri
 }
 
 /// <summary>
-/// What came of handing an image to a kernel: an outcome or a death; both when it died of a further transform.
+/// The result of sending an image to a kernel: an outcome, a termination, or both if the kernel crashed on one of the
+/// additional transforms.
 /// </summary>
-/// <param name="Outcome">Null when it died of the first transform.</param>
-/// <param name="Death">Null when it lives.</param>
-/// <param name="Held">Whether all of the image was handed over; a kernel that died before was dead already.</param>
+/// <param name="Outcome">
+/// The outcome of the first transform, or null if the kernel terminated before producing it.
+/// </param>
+/// <param name="Death">The termination, or null if the kernel is still running.</param>
+/// <param name="Held">
+/// Whether the whole image was sent to the kernel. If not, the image cannot have caused the termination.
+/// </param>
 internal readonly record struct KernelAnswer(ConversionOutcome? Outcome, KernelDeath? Death, bool Held)
 {
     /// <summary>
-    /// What came of <see cref="ConversionRequest.Further"/>, in order, until it died. The receiver disposes the images.
+    /// The outcomes of <see cref="ConversionRequest.Further"/>, in order, up to any crash. The caller must dispose the
+    /// images.
     /// </summary>
     public IReadOnlyList<ConversionOutcome> Further { get; init; } = [];
 
-    /// <summary>Processor time that the kernel used for all of it, as last looked at.</summary>
+    /// <summary>The CPU time that the kernel used for all transforms, as of the last sample.</summary>
     public TimeSpan Processor { get; init; }
 }

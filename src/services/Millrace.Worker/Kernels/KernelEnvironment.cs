@@ -1,22 +1,24 @@
 namespace Millrace.Worker.Kernels;
 
 /// <summary>
-/// The whole environment of a kernel: constants, so that no secret of the service's own can be read out of it. No
-/// diagnostics port, no profile-guided recompilation, no warnings of libvips: what is wrong is in the reply. One C heap
-/// arena: a kernel's threads work on one image together, and each arena would keep what its largest image took.
+/// The complete environment of a kernel. It contains only constants, so a compromised kernel cannot read the service's
+/// secrets from it. The .NET diagnostics port, profile-guided optimization and libvips warnings are disabled; errors
+/// are reported in the reply instead. There is a single malloc arena, because all threads work on the same image and
+/// each additional arena would retain its own peak allocation.
 /// </summary>
 internal static class KernelEnvironment
 {
     private const string FaultSwitch = "MILLRACE_KERNEL_FAULTS";
 
     /// <summary>
-    /// libvips would put pixels beyond 100 MB into a file, where they are read in any order; a kernel can open none.
+    /// Prevents libvips from using temporary files for random access to images over 100 MB, because the sandbox does
+    /// not allow opening files.
     /// </summary>
     private const string NoFiles = "VIPS_DISC_THRESHOLD=1024g";
 
     /// <summary>
-    /// glibc's, for the C heap: large pages where the system has them on request, and up to 64 MiB kept from one image
-    /// for the next (docs/adr/2026-11-24-kernel-heap.md). Another C library, or an older glibc, does not know them.
+    /// glibc malloc tuning that reduces page faults: use transparent huge pages where available, and retain up to 64
+    /// MiB of freed memory for the next image. Other C libraries and older glibc versions ignore these variables.
     /// </summary>
     private static readonly string[] Heap =
     [
@@ -24,8 +26,8 @@ internal static class KernelEnvironment
         "MALLOC_TRIM_THRESHOLD_=67108864",
     ];
 
-    /// <summary>The variables, as <c>NAME=value</c>.</summary>
-    /// <param name="faults">The fault switch's value, for test builds of the kernel; null: not set.</param>
+    /// <summary>Returns the variables in the form <c>NAME=value</c>.</summary>
+    /// <param name="faults">The fault injection setting for test builds of the kernel, or null to omit it.</param>
     public static IReadOnlyList<string> Variables(string? faults)
     {
         string[] always =

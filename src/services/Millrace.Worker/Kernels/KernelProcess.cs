@@ -9,8 +9,8 @@ using Millrace.Imaging.KernelProtocol;
 namespace Millrace.Worker.Kernels;
 
 /// <summary>
-/// One kernel, from the worker's side. Used by one caller at a time. A read is always pending, so that a death is
-/// noticed at once, idle or busy.
+/// The worker's handle to one kernel process. It supports one caller at a time. A socket read is always pending, so a
+/// crash is detected immediately, whether the kernel is idle or busy.
 /// </summary>
 internal sealed class KernelProcess : IAsyncDisposable
 {
@@ -54,29 +54,30 @@ internal sealed class KernelProcess : IAsyncDisposable
 
     public int ProcessId => _child.ProcessId;
 
-    /// <summary>What it said when it was ready.</summary>
+    /// <summary>The hello message that the kernel sent when it became ready.</summary>
     public KernelHello Hello { get; private set; } = new("unknown", []);
 
-    /// <summary>What its sandbox lacks, as it and the system report.</summary>
+    /// <summary>The sandbox features that are missing, according to the kernel and the operating system.</summary>
     public IReadOnlyList<string> Missing => [.. Hello.Missing.Union(SandboxProof.Missing(ProcessId, _status))];
 
-    /// <summary>Images it was given.</summary>
+    /// <summary>The number of images sent to this kernel.</summary>
     public long Conversions => (long)_sequence;
 
-    /// <summary>Whether its end of the socket is closed: it is dead or dying.</summary>
+    /// <summary>Whether the kernel has closed its socket, which means that it has exited or is exiting.</summary>
     public bool IsClosed => _closed;
 
-    /// <summary>Whether it has an image.</summary>
+    /// <summary>Whether the kernel is converting an image.</summary>
     public bool IsBusy => Volatile.Read(ref _work) is not null;
 
-    /// <summary>Bytes of memory it holds now; 0 when it is gone.</summary>
+    /// <summary>The kernel's current resident memory in bytes, or 0 if the process has exited.</summary>
     public long ResidentBytes => _memory.Read();
 
     /// <summary>
-    /// Kills it when its image has taken more than it may; does nothing while it is idle. For one watcher.
+    /// Kills the kernel if the current conversion has exceeded its limits. Does nothing while the kernel is idle. Only
+    /// one thread may call this method.
     /// </summary>
-    /// <param name="usual">For most images.</param>
-    /// <param name="large">For <see cref="RequestSize.IsLarge"/> ones.</param>
+    /// <param name="usual">The limits for normal images.</param>
+    /// <param name="large">The limits for images for which <see cref="RequestSize.IsLarge"/> is true.</param>
     public void Watch(KernelLimits usual, KernelLimits large)
     {
         if (Volatile.Read(ref _work) is not { } work) return;
@@ -85,15 +86,17 @@ internal sealed class KernelProcess : IAsyncDisposable
         if (Exceeded(usual) is null) return;
         if (Exceeded(work.IsLarge.Value ? large : usual) is not { } cause) return;
 
-        // What was looked at may be done by now, and the kernel may have the next image.
+        // The sampled conversion may have finished in the meantime, and the kernel may be working on the next image.
         if (Volatile.Read(ref _work) == work) Kill(cause);
 
         KernelDeathCause? Exceeded(KernelLimits allowed) =>
             work.Time.Exceeds(allowed) ?? (bytes > allowed.MemoryBytes ? KernelDeathCause.Memory : null);
     }
 
-    /// <summary>Starts a kernel and waits until it is warm and sandboxed.</summary>
-    /// <exception cref="KernelStartException">It did not come up; it is dead and reaped.</exception>
+    /// <summary>Starts a kernel and waits until it is warmed up and sandboxed.</summary>
+    /// <exception cref="KernelStartException">
+    /// The kernel failed to start. The process has been killed and reaped.
+    /// </exception>
     public static async Task<KernelProcess> StartAsync(
         KernelProgram program, KernelSettings settings, IReadOnlyList<string> environment, long imageBytesMax,
         TimeSpan timeout, MemoryGroup group, TimeProvider time, CancellationToken cancellationToken)
@@ -120,7 +123,10 @@ internal sealed class KernelProcess : IAsyncDisposable
         }
     }
 
-    /// <summary>Hands it an image and waits for the outcome, or for its death. Cannot be cancelled: kill it.</summary>
+    /// <summary>
+    /// Sends an image to the kernel and waits for the outcome or for the kernel to terminate. The only way to cancel
+    /// the conversion is to kill the kernel.
+    /// </summary>
     public async Task<KernelAnswer> ConvertAsync(ConversionRequest request)
     {
         _sequence++;
@@ -139,19 +145,19 @@ internal sealed class KernelProcess : IAsyncDisposable
                 made.Add(outcome with { Timing = new(TimeSpan.Zero, _time.GetElapsedTime(work.Since), 1) });
                 if (made.Count > request.Further.Count) return Answer(null);
 
-                // The next transform has the whole time that one may take.
+                // Each transform gets the full time limit.
                 processor += work.Time.Processor;
                 work = Begin(isLarge);
             }
         }
         catch (SocketException)
         {
-            // It is dead or dying, whether or not the pending read has seen that yet.
+            // The kernel has exited or is exiting, even if the pending read has not detected that yet.
             _closed = true;
         }
         catch (ObjectDisposedException)
         {
-            // It was terminated meanwhile.
+            // The kernel was terminated concurrently.
         }
         finally
         {
@@ -166,14 +172,16 @@ internal sealed class KernelProcess : IAsyncDisposable
         };
     }
 
-    /// <summary>Kills it; the first cause stays.</summary>
+    /// <summary>Kills the kernel. If this method is called more than once, the first cause is reported.</summary>
     public void Kill(KernelDeathCause cause)
     {
         Interlocked.CompareExchange(ref _killedFor, (int)cause, NotKilled);
         _child.Kill();
     }
 
-    /// <summary>Ends it if it still lives, reaps it, and says how it died. Safe to call more than once.</summary>
+    /// <summary>
+    /// Kills the kernel if it is still running, reaps it, and returns how it ended. Safe to call more than once.
+    /// </summary>
     public Task<KernelDeath> EndAsync() => _death.Value;
 
     public async ValueTask DisposeAsync() => await EndAsync();
@@ -199,7 +207,7 @@ internal sealed class KernelProcess : IAsyncDisposable
         }
         var death = await EndAsync();
         throw new KernelStartException(
-            $"The kernel ended before it was ready: {death.Exit}; it said: '{death.Stderr}'.");
+            $"The kernel exited during startup ({death.Exit}). Its stderr output was: '{death.Stderr}'.");
     }
 
     private async Task SendAsync(ConversionRequest request)
@@ -220,7 +228,9 @@ internal sealed class KernelProcess : IAsyncDisposable
         }
     }
 
-    /// <returns>Null when it died, or had to be killed for what it sent.</returns>
+    /// <summary>
+    /// Receives one outcome. Returns null if the kernel exited or was killed for sending an invalid frame.
+    /// </summary>
     private async Task<ConversionOutcome?> ReceiveAsync()
     {
         if (!await _nextHeader) return null;
@@ -261,7 +271,7 @@ internal sealed class KernelProcess : IAsyncDisposable
         return null;
     }
 
-    /// <returns>False when the kernel's end is closed.</returns>
+    /// <summary>Fills the buffer from the socket. Returns false if the kernel closed its end first.</summary>
     private async Task<bool> FillAsync(Memory<byte> target)
     {
         try
@@ -275,7 +285,7 @@ internal sealed class KernelProcess : IAsyncDisposable
         }
         catch (Exception closed) when (closed is SocketException or ObjectDisposedException)
         {
-            // Reset by its death, or closed by us when it was terminated.
+            // The kernel exited and the connection was reset, or the worker closed the socket during termination.
         }
         _closed |= target.Length > 0;
         return target.Length == 0;
@@ -290,12 +300,12 @@ internal sealed class KernelProcess : IAsyncDisposable
 
     private async Task<KernelDeath> TerminateAsync()
     {
-        // A kernel whose socket is closed may still be dying of its signal: it is given a moment to finish, so that the
-        // signal and not our kill is what we read.
+        // A kernel that has closed its socket may still be exiting because of a signal. Wait briefly, so that the exit
+        // status shows that signal instead of the worker's SIGKILL.
         var exit = _closed ? await ReapAsync(DyingTimeout) : null;
         if (exit is null)
         {
-            // What closes its end and lingers has not retired either.
+            // A kernel that closed its socket without exiting has malfunctioned, so it is not reported as retired.
             if (_closed) _child.Kill();
             else Kill(KernelDeathCause.Retired);
             exit = await ReapAsync(ReapTimeout);
@@ -312,8 +322,10 @@ internal sealed class KernelProcess : IAsyncDisposable
             stderr);
     }
 
-    /// <returns>Null when it is not dead within the time: the system holds it in a call that cannot be
-    /// interrupted.</returns>
+    /// <summary>
+    /// Waits for the process to exit. Returns null on timeout, for example if the process is blocked in an
+    /// uninterruptible system call.
+    /// </summary>
     private async Task<ChildExit?> ReapAsync(TimeSpan timeout)
     {
         var start = _time.GetTimestamp();
@@ -325,6 +337,6 @@ internal sealed class KernelProcess : IAsyncDisposable
         return null;
     }
 
-    /// <summary>One image in its hands.</summary>
+    /// <summary>The conversion in progress.</summary>
     private sealed record Work(long Since, ImageTime Time, Lazy<bool> IsLarge);
 }

@@ -3,17 +3,19 @@ using System.Runtime.Intrinsics.X86;
 
 namespace Millrace.Worker.Kernels;
 
-/// <summary>The program that runs as a kernel: a native executable, or an assembly that the same .NET runs.</summary>
-/// <param name="Path">What is executed.</param>
-/// <param name="Arguments">What comes before the kernel's own arguments.</param>
+/// <summary>
+/// The program that runs as a kernel: either a native executable or an assembly run by the current .NET runtime.
+/// </summary>
+/// <param name="Path">The path of the executable.</param>
+/// <param name="Arguments">The arguments that precede the kernel's own arguments.</param>
 internal sealed record KernelProgram(string Path, IReadOnlyList<string> Arguments)
 {
     private const string FileName = "Millrace.Kernel";
 
     /// <summary>
-    /// Finds the kernel: at the path of the options, else in the folder <c>kernel</c> beside the executable.
+    /// Locates the kernel at the configured path or, by default, in the <c>kernel</c> directory next to the executable.
     /// </summary>
-    /// <exception cref="FileNotFoundException">There is none.</exception>
+    /// <exception cref="FileNotFoundException">The kernel was not found.</exception>
     public static KernelProgram Find(string? configuredPath)
     {
         var path = configuredPath ?? System.IO.Path.Combine(AppContext.BaseDirectory, "kernel", FileName + ".dll");
@@ -21,7 +23,7 @@ internal sealed record KernelProgram(string Path, IReadOnlyList<string> Argument
         if (!File.Exists(path))
         {
             throw new FileNotFoundException(
-                $"There is no kernel at '{path}'. It is built with the service: run ./dev build, or publish both.",
+                $"The kernel was not found at '{path}'. Run ./dev build, or publish the kernel with the service.",
                 path);
         }
         return path.EndsWith(".dll", StringComparison.Ordinal)
@@ -29,11 +31,13 @@ internal sealed record KernelProgram(string Path, IReadOnlyList<string> Argument
             : new KernelProgram(path, []);
     }
 
-    /// <summary>The build for AVX2 beside a native kernel, if this processor can run it; else that kernel.</summary>
+    /// <summary>
+    /// Returns the path of the AVX2 build if it exists and the CPU supports it. Otherwise returns the given path.
+    /// </summary>
     public static string Fastest(string path) =>
         Avx2.IsSupported && Bmi2.IsSupported && Fma.IsSupported && File.Exists(path + ".avx2") ? path + ".avx2" : path;
 
-    // The runtime that runs this process also runs the kernel: <root>/shared/Microsoft.NETCore.App/<version>/.
+    // Use the installation that runs this process. Its runtime is in <root>/shared/Microsoft.NETCore.App/<version>/.
     private static string Muxer()
     {
         var runtime = System.IO.Path.TrimEndingDirectorySeparator(RuntimeEnvironment.GetRuntimeDirectory());
@@ -42,6 +46,6 @@ internal sealed record KernelProgram(string Path, IReadOnlyList<string> Argument
         return File.Exists(muxer)
             ? muxer
             : throw new FileNotFoundException(
-                $"There is no dotnet at '{muxer}' to run the kernel with; publish it as native code.", muxer);
+                $"The dotnet host was not found at '{muxer}'. Publish the kernel as a native executable.", muxer);
     }
 }

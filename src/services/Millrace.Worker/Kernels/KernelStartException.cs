@@ -1,14 +1,12 @@
 namespace Millrace.Worker.Kernels;
 
-/// <summary>A kernel could not be started; the message says why and what to do.</summary>
+/// <summary>Thrown when a kernel cannot be started. The message explains the cause and the fix.</summary>
 public sealed class KernelStartException : Exception
 {
-    /// <summary>With a reason.</summary>
     public KernelStartException(string message) : base(message)
     {
     }
 
-    /// <summary>With a reason and what lies behind it.</summary>
     public KernelStartException(string message, Exception innerException) : base(message, innerException)
     {
     }

@@ -4,8 +4,8 @@ using Microsoft.Win32.SafeHandles;
 namespace Millrace.Worker.Kernels;
 
 /// <summary>
-/// A file of the system's, whose text is made when it is read; open from the start. Those of a kernel in /proc may be
-/// hidden later (<c>hidepid</c>, systemd's <c>ProtectProc=</c>), as its memory is closed to others.
+/// A procfs or cgroup file that is opened once and reread on demand. The file is opened early because a kernel later
+/// makes itself non-dumpable, after which <c>hidepid</c> or systemd's <c>ProtectProc=</c> can hide its /proc entries.
 /// </summary>
 internal sealed class LiveFile : IDisposable
 {
@@ -20,19 +20,21 @@ internal sealed class LiveFile : IDisposable
         }
         catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
         {
-            // Dead already; what holds it will notice.
+            // The process has already exited. Its owner detects that separately.
         }
     }
 
-    /// <summary>Its text as it is now, at most 4 KiB; empty when what it tells of is gone.</summary>
+    /// <summary>
+    /// Returns up to 4 KiB of the current content, or an empty string if the file is no longer readable.
+    /// </summary>
     public string Read()
     {
         Span<byte> bytes = stackalloc byte[BytesMax];
         return Encoding.ASCII.GetString(bytes[..Read(bytes)]);
     }
 
-    /// <summary>Reads its beginning.</summary>
-    /// <returns>Bytes that were read; 0 when what it tells of is gone.</returns>
+    /// <summary>Reads from the start of the file.</summary>
+    /// <returns>The number of bytes read, or 0 if the file is no longer readable.</returns>
     public int Read(Span<byte> bytes)
     {
         if (_file is null || _file.IsClosed) return 0;

@@ -4,14 +4,15 @@ using System.Globalization;
 namespace Millrace.Worker.Kernels;
 
 /// <summary>
-/// The memory of the container or service that this process is in: its control group, of version 2 or 1. When it is
-/// full, the system ends the process in it that has the most; under Kubernetes all of them.
+/// The memory cgroup (v1 or v2) of the container or service in which this process runs. When the cgroup reaches its
+/// limit, the OOM killer kills its largest process or, under Kubernetes, all of its processes.
 /// </summary>
-[SuppressMessage("Design", "CA1001", Justification = "It is there for as long as the process.")]
+[SuppressMessage("Design", "CA1001", Justification = "The instance lives as long as the process.")]
 internal sealed class MemoryGroup
 {
     /// <summary>
-    /// The part of the limit that is left free: what kernels can take between two looks, and some for the server.
+    /// One sixteenth of the limit is kept free, to cover allocations by kernels between two checks and by the server
+    /// itself.
     /// </summary>
     private const int FreePart = 16;
 
@@ -25,9 +26,9 @@ internal sealed class MemoryGroup
     private readonly LiveFile? _events;
     private readonly string? _limited;
 
-    /// <summary>Finds it; a process may be in none, or in one without a limit.</summary>
-    /// <param name="groups">The file with a line for each group that the process is in.</param>
-    /// <param name="root">Where groups are mounted.</param>
+    /// <summary>Locates the cgroup. The process may have no memory cgroup, or one without a limit.</summary>
+    /// <param name="groups">The path of the file that lists the cgroups of the process.</param>
+    /// <param name="root">The cgroup mount point.</param>
     public MemoryGroup(string groups, string root)
     {
         (_form, var folders) = Find(groups, root);
@@ -36,13 +37,15 @@ internal sealed class MemoryGroup
         _limited = folders.FirstOrDefault(folder => Number(folder, _form.Limit) < long.MaxValue / 2);
     }
 
-    /// <summary>That of this process.</summary>
+    /// <summary>The memory cgroup of the current process.</summary>
     public static MemoryGroup Own { get; } = new("/proc/self/cgroup", "/sys/fs/cgroup");
 
-    /// <summary>How many of its processes the system has ended for want of memory.</summary>
+    /// <summary>The number of processes in the cgroup that the OOM killer has killed.</summary>
     public long Kills => _events is null ? 0 : Entry(_events.Read().Split('\n'), "oom_kill");
 
-    /// <summary>Whether the system is about to end a process in it. What only caches files does not count.</summary>
+    /// <summary>
+    /// Whether memory usage, excluding the page cache, is close enough to the limit that an OOM kill is imminent.
+    /// </summary>
     public bool IsNearlyFull
     {
         get
@@ -69,7 +72,8 @@ internal sealed class MemoryGroup
             : (Second, []);
     }
 
-    // A container may see its own group alone, at the root, while its path is still the machine's.
+    // Parent directories are searched too, because a container may have its own cgroup mounted at the root while the
+    // listed path is still relative to the host.
     private static IEnumerable<string> Upwards(string root, string path)
     {
         if (path.Contains("..", StringComparison.Ordinal)) path = "";
@@ -77,7 +81,7 @@ internal sealed class MemoryGroup
         yield return root;
     }
 
-    // "max" is no number: there is no limit.
+    // Returns null for "max", which means that there is no limit.
     private static long? Number(string folder, string file) =>
         long.TryParse(Lines(Path.Combine(folder, file)).FirstOrDefault(), CultureInfo.InvariantCulture, out var number)
             ? number
@@ -96,11 +100,11 @@ internal sealed class MemoryGroup
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            // As on a machine without groups: nothing is known, and limits of single kernels remain.
+            // Treat an unreadable file like a system without cgroups. The per-kernel limits still apply.
             return [];
         }
     }
 
-    /// <summary>How a version names its files, and entries of them.</summary>
+    /// <summary>The file and entry names used by one cgroup version.</summary>
     private sealed record Form(string Limit, string Usage, string Events, string Files, string Shared);
 }

@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 namespace Millrace.Worker.Kernels;
 
 /// <summary>
-/// The C library calls that start and end a kernel. System.Diagnostics.Process cannot hand a socket to a child, nor
-/// keep every other descriptor from it.
+/// The libc functions used to start and stop kernels. System.Diagnostics.Process cannot pass a socket to a child
+/// process or prevent other descriptors from being inherited.
 /// </summary>
 internal static partial class Posix
 {
@@ -18,7 +18,8 @@ internal static partial class Posix
     public const short SpawnSetSignalMask = 0x08;
 
     /// <summary>
-    /// Larger than posix_spawn_file_actions_t, posix_spawnattr_t (336) and sigset_t (128) of glibc and musl.
+    /// A buffer size that fits posix_spawn_file_actions_t, posix_spawnattr_t (336 bytes) and sigset_t (128 bytes) on
+    /// both glibc and musl.
     /// </summary>
     public const int OpaqueBytes = 512;
 
@@ -31,10 +32,10 @@ internal static partial class Posix
     [LibraryImport("libc", SetLastError = true)]
     public static partial int kill(int process, int signal);
 
-    /// <summary>Whether this process may send another one signals.</summary>
+    /// <summary>Returns whether this process has permission to send signals to another process.</summary>
     public static bool MayEnd(int process) => kill(process, 0) == 0;
 
-    /// <summary>A timespec of a 64-bit system.</summary>
+    /// <summary>The <c>timespec</c> structure on 64-bit systems.</summary>
     [StructLayout(LayoutKind.Sequential)]
     public struct Time
     {

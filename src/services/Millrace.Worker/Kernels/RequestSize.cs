@@ -6,30 +6,34 @@ using Millrace.Imaging.Transforms;
 namespace Millrace.Worker.Kernels;
 
 /// <summary>
-/// How much work a request is, by what its source claims to be; 3 ns a byte at worst, so asked only of those that have
-/// taken much.
+/// Estimates the cost of a request from the header of its source image. Probing the header takes up to 3 ns per byte,
+/// so callers use these methods only when the result is needed.
 /// </summary>
 internal static class RequestSize
 {
     private const long HeldPixelsMax = 4 * LaneChoice.BriefPixelsMax;
 
-    // A pixel takes up to 110 bytes with the encoder of JPEG XL, with any other 44.
+    // The JPEG XL encoder needs up to 110 bytes per pixel, and the other encoders need up to 44.
     private const int JxlTimes = 3;
 
-    /// <summary>Whether all that is made of it is done so soon that no honest image takes much of anything.</summary>
+    /// <summary>
+    /// Returns whether every transform in the request is brief, so that no legitimate image would approach a limit.
+    /// </summary>
     public static bool IsBrief(ConversionRequest request) =>
         HeaderOf(request) is { } source && Transforms(request).All(each => LaneChoice.IsBrief(source, each));
 
     /// <summary>
-    /// Whether source or result has more pixels than <see cref="LaneChoice.BriefPixelsMax"/>, in all frames together.
+    /// Returns whether the source image or a result has more than <see cref="LaneChoice.BriefPixelsMax"/> pixels across
+    /// all frames.
     /// </summary>
     public static bool IsLarge(ConversionRequest request) =>
         HeaderOf(request) is { } source
         && Transforms(request).Any(each => Pixels(source, each) > LaneChoice.BriefPixelsMax);
 
     /// <summary>
-    /// The same of results alone, which take most of the memory; and whether a source of four times as many is held as
-    /// a whole, to be read in any order.
+    /// Returns whether the request needs a large amount of memory. That is the case if a result has more than
+    /// <see cref="LaneChoice.BriefPixelsMax"/> pixels, or if a source image with over four times as many pixels must be
+    /// held in memory for random access.
     /// </summary>
     public static bool HasLargeResult(ConversionRequest request) =>
         HeaderOf(request) is { } source
@@ -48,7 +52,7 @@ internal static class RequestSize
     {
         var frames = Math.Min(source.Frames, transform.FramesMadeMax(source.Format));
         if (transform.ResultFormat(source.Format) == ImageFormat.Jxl) frames *= JxlTimes;
-        // Pages stand one below the other.
+        // Pages are stacked vertically.
         var height = source.Height * (transform.PagesUsed(source)?.Count ?? 1);
         return frames * Math.Max(
             Geometry.ResultSize(transform, source.Width, height).Pixels,

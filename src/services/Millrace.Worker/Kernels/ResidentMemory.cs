@@ -8,12 +8,12 @@ internal sealed class ResidentMemory(int processId) : IDisposable
 {
     private readonly LiveFile _statm = new(string.Create(CultureInfo.InvariantCulture, $"/proc/{processId}/statm"));
 
-    /// <summary>Bytes; 0 when the process is gone.</summary>
+    /// <summary>Returns the resident memory in bytes, or 0 if the process no longer exists.</summary>
     public long Read()
     {
         Span<byte> bytes = stackalloc byte[128];
         var text = bytes[.._statm.Read(bytes)];
-        // The second number: pages in memory.
+        // The second field is the number of resident pages.
         return Utf8Parser.TryParse(text[(text.IndexOf((byte)' ') + 1)..], out long pages, out _)
             ? pages * Environment.SystemPageSize
             : 0;

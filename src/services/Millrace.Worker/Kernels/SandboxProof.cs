@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Millrace.Worker.Kernels;
 
-/// <summary>What the system itself says of a kernel's sandbox, beside what the kernel says.</summary>
+/// <summary>Verifies a kernel's sandbox through /proc, independently of what the kernel reports.</summary>
 internal static class SandboxProof
 {
     private static readonly (string Line, string Missing)[] Expected =
@@ -10,15 +10,17 @@ internal static class SandboxProof
         ("NoNewPrivs:\t1", "no_new_privs is off"), ("Seccomp:\t2", "seccomp is off"),
     ];
 
-    /// <summary>What is missing on any thread, according to /proc/PID/task/*/status.</summary>
-    /// <param name="processId">Of the kernel.</param>
+    /// <summary>
+    /// Returns the sandbox features that are missing on any thread, according to /proc/PID/task/*/status.
+    /// </summary>
     /// <param name="first">
-    /// The state of its first thread, which must do where /proc hides the others: the filter is on all or on none.
+    /// The status file of the main thread, used if /proc hides the other threads. This is sufficient because the
+    /// seccomp filter is applied to all threads or to none.
     /// </param>
     public static IReadOnlyList<string> Missing(int processId, LiveFile first)
     {
         if (!Posix.MayEnd(processId))
-            return ["a kernel cannot be ended: add the capability KILL, or run as another user than root"];
+            return ["the worker cannot kill its kernels (grant CAP_KILL, or run as a user other than root)"];
         try
         {
             var tasks = Directory.GetDirectories(
@@ -35,7 +37,7 @@ internal static class SandboxProof
         }
     }
 
-    /// <summary>What is missing according to the text of a status file.</summary>
+    /// <summary>Returns the sandbox features that are missing according to the content of a status file.</summary>
     public static IReadOnlyList<string> Missing(string status)
     {
         var lines = status.Split('\n');

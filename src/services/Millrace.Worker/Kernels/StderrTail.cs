@@ -4,7 +4,7 @@ using System.Text;
 namespace Millrace.Worker.Kernels;
 
 /// <summary>
-/// Drains a kernel's stderr, so that it never blocks on it, and keeps the last few KB for the log of its death.
+/// Drains a kernel's stderr so that the kernel never blocks on a write, and retains the last 4 KiB for the crash log.
 /// </summary>
 internal sealed class StderrTail
 {
@@ -13,7 +13,7 @@ internal sealed class StderrTail
     private readonly Lock _lock = new();
     private long _written;
 
-    /// <summary>Reads until the kernel's end is closed, which its death does.</summary>
+    /// <summary>Reads until the socket is closed, which happens when the kernel exits.</summary>
     public async Task DrainAsync(Socket errors)
     {
         var buffer = new byte[1024];
@@ -27,11 +27,11 @@ internal sealed class StderrTail
         }
         catch (Exception closed) when (closed is SocketException or ObjectDisposedException)
         {
-            // Reset, or closed by us when the kernel was disposed: nothing more can come.
+            // The connection was reset, or the worker closed the socket. No more output can arrive.
         }
     }
 
-    /// <summary>What was last written, at most 4 KB.</summary>
+    /// <summary>Returns up to the last 4 KiB of output.</summary>
     public override string ToString()
     {
         lock (_lock)

@@ -8,8 +8,8 @@ using Millrace.Imaging.Conversions;
 namespace Millrace.Worker.Leases;
 
 /// <summary>
-/// Calls to edges, timed, and tried again where that helps: a fetch once and at once, a delivery for as long as the
-/// caller waits.
+/// Adds timing metrics and retries to calls to edges. A fetch is retried once, immediately. A delivery is retried with
+/// backoff until the client's deadline, for at most 20 attempts.
 /// </summary>
 internal sealed partial class EdgeRequests(
     IEdgeLink link, LeaseMetrics metrics, Jitter jitter, TimeProvider time, ILogger<EdgeRequests> logger)
@@ -19,8 +19,8 @@ internal sealed partial class EdgeRequests(
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan LastBackoff = TimeSpan.FromSeconds(1);
 
-    /// <summary>Claims a ticket and gets its bytes.</summary>
-    /// <exception cref="OperationCanceledException">Cancelled; the claim is given up.</exception>
+    /// <summary>Claims a ticket and fetches its source image.</summary>
+    /// <exception cref="OperationCanceledException">The fetch was cancelled and the claim was released.</exception>
     public async Task<Fetch> FetchAsync(Ticket ticket, CancellationToken cancellationToken)
     {
         for (var tries = 1; ; tries++)
@@ -41,11 +41,10 @@ internal sealed partial class EdgeRequests(
         }
     }
 
-    /// <summary>Gives an outcome to whoever waits.</summary>
-    /// <param name="ticket">Whose.</param>
-    /// <param name="outcome">Stays the caller's.</param>
-    /// <param name="deadline">Nobody waits any more.</param>
-    /// <returns>False when nobody waits, or the edge could not be reached while somebody did.</returns>
+    /// <summary>Delivers an outcome to the edge.</summary>
+    /// <param name="outcome">The outcome. The caller retains ownership.</param>
+    /// <param name="deadline">Cancelled when the client stops waiting.</param>
+    /// <returns>False if the client is no longer waiting or the edge could not be reached.</returns>
     public async Task<bool> DeliverAsync(Ticket ticket, ConversionOutcome outcome, CancellationToken deadline)
     {
         var start = time.GetTimestamp();
@@ -67,10 +66,10 @@ internal sealed partial class EdgeRequests(
         return false;
     }
 
-    /// <summary>Gives a claim up, if there is one.</summary>
+    /// <summary>Releases the claim on a ticket, if there is one.</summary>
     public ValueTask GiveUpAsync(Ticket ticket) => link.GiveUpAsync(ticket);
 
-    /// <summary>Whether nobody listens where the edge was.</summary>
+    /// <summary>Returns whether the exception was caused by a refused TCP connection.</summary>
     public static bool WasRefused(Exception? exception)
     {
         for (; exception is not null; exception = exception.InnerException)
@@ -88,17 +87,17 @@ internal sealed partial class EdgeRequests(
         return fetched;
     }
 
-    [LoggerMessage(2014, LogLevel.Debug, "The edge {Edge} is asked for bytes once more: {Reason}")]
+    [LoggerMessage(2014, LogLevel.Debug, "Retrying the source image fetch from edge {Edge}: {Reason}")]
     private partial void LogFetchAgain(string edge, string reason);
 
-    [LoggerMessage(2015, LogLevel.Information, "The edge {Edge} cannot be reached for its bytes: {Reason}")]
+    [LoggerMessage(2015, LogLevel.Information, "Could not fetch the source image from edge {Edge}: {Reason}")]
     private partial void LogUnreachable(string edge, string reason);
 
-    [LoggerMessage(2016, LogLevel.Debug, "The edge {Edge} is given its result once more: {Reason}")]
+    [LoggerMessage(2016, LogLevel.Debug, "Retrying the result delivery to edge {Edge}: {Reason}")]
     private partial void LogDeliverAgain(string edge, string reason);
 }
 
-/// <summary>What came of a fetch.</summary>
-/// <param name="Fetched">The edge's answer; null when it could not be reached.</param>
-/// <param name="IsHopeless">Whether nobody listens where the edge was.</param>
+/// <summary>The result of fetching a source image.</summary>
+/// <param name="Fetched">The edge's response, or null if the edge was unreachable.</param>
+/// <param name="IsHopeless">Whether the connection was refused, which means that the edge process is gone.</param>
 internal readonly record struct Fetch(Fetched? Fetched, bool IsHopeless);

@@ -7,17 +7,19 @@ using Millrace.Worker.Pool;
 namespace Millrace.Worker.Leases;
 
 /// <summary>
-/// The places that leased images have with this worker's kernels, and how many tickets it takes for them: one a kernel,
-/// and one whose bytes are fetched meanwhile. A worker that edges find slow takes less. Leases that need no ordinary
-/// kernel any more do not count, up to a bound: those in quarantine would keep the others out, those being delivered
-/// would leave kernels idle. Safe for any number of threads.
+/// Manages the worker's conversion slots and derives its lease credit from them. The credit is one ticket per kernel,
+/// plus one whose source image is fetched in advance. It is reduced while edges report the worker as slow. Leases that
+/// no longer need a regular kernel are excluded from the count, up to a limit, so that images in quarantine or in
+/// delivery do not leave kernels idle. Thread-safe.
 /// </summary>
 internal sealed partial class KernelPlaces
 {
-    /// <summary>From this multiple of the fleet's median on a worker takes less.</summary>
+    /// <summary>
+    /// The credit is reduced when the worker is more than this many times slower than the fleet median.
+    /// </summary>
     public const double SlowAbove = 2;
 
-    /// <summary>Below this multiple it takes all again.</summary>
+    /// <summary>The full credit is restored when the worker's relative slowness falls below this value.</summary>
     public const double RecoversBelow = 1.5;
 
     private readonly Lock _lock = new();
@@ -42,30 +44,33 @@ internal sealed partial class KernelPlaces
         metrics.Observe(() => Credit.Tickets, () => paces.Slowest, () => Quarantine.InUse);
     }
 
-    /// <summary>What the queue reads.</summary>
+    /// <summary>The lease credit that the queue applies to this worker.</summary>
     public LeaseCredit Credit { get; }
 
     /// <summary>
-    /// Those whose bytes may be here: one more than there are kernels, which goes on as soon as one is free.
+    /// Limits the source images held in memory to one more than the number of kernels, so that the next image is ready
+    /// when a kernel becomes free.
     /// </summary>
     internal LaneLimiter Bytes { get; }
 
-    /// <summary>Those that an ordinary kernel has.</summary>
+    /// <summary>Limits concurrent conversions in regular kernels.</summary>
     internal LaneLimiter Kernels { get; }
 
-    /// <summary>Those that a quarantine kernel has, and the line before it.</summary>
+    /// <summary>
+    /// Limits concurrent conversions in quarantine kernels, and the number of images waiting for one.
+    /// </summary>
     internal QueueLimiter Quarantine { get; }
 
-    /// <summary>A lease needs no ordinary kernel any more.</summary>
+    /// <summary>Excludes a lease from the credit because it no longer needs a regular kernel.</summary>
     public void Leave() => Change(1);
 
-    /// <summary>Such a lease has ended.</summary>
+    /// <summary>Reverses <see cref="Leave"/> when the lease ends or needs a regular kernel again.</summary>
     public void Return() => Change(-1);
 
-    /// <summary>Looks at the paces again.</summary>
+    /// <summary>Recomputes the credit from the latest slowness reports.</summary>
     public void Refresh() => Change(0);
 
-    /// <summary>Whether a worker is slow, as it was or was not before. Pure.</summary>
+    /// <summary>Returns whether the worker counts as slow, applying hysteresis based on the previous state.</summary>
     public static bool IsSlow(bool before, double pace) => before ? pace >= RecoversBelow : pace > SlowAbove;
 
     private void Change(int elsewhere)
@@ -90,24 +95,24 @@ internal sealed partial class KernelPlaces
     }
 
     [LoggerMessage(2023, LogLevel.Warning,
-        "Edges find this worker {Pace:0.#} times slower than the fleet's median: it takes {Tickets} tickets at once")]
+        "Edges report this worker as {Pace:0.#} times slower than the fleet median; limiting it to {Tickets} "
+        + "concurrent tickets")]
     private partial void LogSlow(double pace, int tickets);
 
     [LoggerMessage(2024, LogLevel.Information,
-        "Edges find this worker quick again ({Pace:0.#} times the fleet's median): it takes all it can")]
+        "This worker is no longer slow ({Pace:0.#} times the fleet median); restoring its full concurrency")]
     private partial void LogRecovered(double pace);
 }
 
 /// <summary>
-/// What one leased image holds of the <see cref="KernelPlaces"/> until its end: room for its bytes and then an ordinary
-/// kernel, or a quarantine kernel and nothing else. Used by one caller at a time.
+/// The slots that one leased image holds in <see cref="KernelPlaces"/>. An image holds either a memory slot followed by
+/// a regular kernel slot, or only a quarantine slot. Not thread-safe.
 /// </summary>
-/// <param name="all">The worker's.</param>
-/// <param name="lane">Of its ticket.</param>
-/// <param name="wait">Ends its waits.</param>
-/// <param name="waitLimit">Ends those for an ordinary kernel earlier; disposed with this. Null: nothing does.</param>
+/// <param name="wait">Cancels all waits.</param>
+/// <param name="waitLimit">An optional timeout on waits for a regular kernel. It is disposed with this object.</param>
 /// <param name="lent">
-/// Room for the bytes of its whole job, which others of that use after it: it is left only for a quarantine kernel.
+/// A memory slot borrowed from the image's job and reused by the job's later transforms. This object releases it only
+/// when the image moves to quarantine.
 /// </param>
 internal sealed class KernelPlace(
     KernelPlaces all, Lane lane, CancellationToken wait, KernelWaitLimit? waitLimit = null, LanePermit? lent = null)
@@ -119,23 +124,27 @@ internal sealed class KernelPlace(
     private Task _keepsQuarantine = Task.CompletedTask;
     private bool _elsewhere;
 
-    /// <summary>Whether it has a place in the line of quarantine kernels.</summary>
+    /// <summary>Whether the image has acquired a quarantine slot.</summary>
     public bool IsQuarantined => _quarantine is not null;
 
     private CancellationToken WaitToken => waitLimit?.Token ?? wait;
 
-    /// <summary>Waits until its bytes may come.</summary>
+    /// <summary>Waits for a memory slot, which is required before the source image is fetched.</summary>
     public async Task HoldBytesAsync() => _bytes = await all.Bytes.EnterAsync(lane, WaitToken);
 
-    /// <summary>Waits for an ordinary kernel.</summary>
-    /// <param name="isBrief">Whether quick work may wait for it, although its lane is slow.</param>
-    /// <param name="isBegun">Whether it goes before the others of its lane.</param>
-    /// <returns>The kernel's place; the next one gets it when it is disposed.</returns>
+    /// <summary>Waits for a regular kernel slot.</summary>
+    /// <param name="isBrief">
+    /// Whether the conversion is short enough to use the slot reserved for interactive work.
+    /// </param>
+    /// <param name="isBegun">
+    /// Whether the image goes to the front of its lane because its job has already started.
+    /// </param>
+    /// <returns>A permit that releases the slot when it is disposed.</returns>
     public Task<LanePermit> HoldKernelAsync(bool isBrief, bool isBegun) =>
         all.Kernels.EnterAsync(lane, WaitToken, isBrief, isBegun);
 
-    /// <summary>Waits for a quarantine kernel's place; its place among the others is free at once.</summary>
-    /// <returns>False when the line is full.</returns>
+    /// <summary>Releases the memory slot immediately and waits for a quarantine slot.</summary>
+    /// <returns>False if the quarantine queue is full.</returns>
     public async Task<bool> QuarantineAsync()
     {
         LeaveOthers();
@@ -143,7 +152,7 @@ internal sealed class KernelPlace(
         return IsQuarantined;
     }
 
-    /// <summary>It needs no quarantine kernel, as what was held against it was lifted.</summary>
+    /// <summary>Releases the quarantine slot because the image's strikes have been lifted.</summary>
     public void LeaveQuarantine()
     {
         _quarantine?.Dispose();
@@ -153,12 +162,12 @@ internal sealed class KernelPlace(
     }
 
     /// <summary>
-    /// Its place in the line goes to the next one then at the earliest: one that asks for the same is judged by its
-    /// success.
+    /// Delays the release of the quarantine slot until the task completes, so that a waiting request for the same image
+    /// can benefit from this image's acquittal.
     /// </summary>
     public void KeepQuarantineUntil(Task known) => _keepsQuarantine = known;
 
-    /// <summary>It needs no kernel any more.</summary>
+    /// <summary>Releases the slots because the image no longer needs any kernel.</summary>
     public void LeaveKernels()
     {
         LeaveOthers();
@@ -195,8 +204,8 @@ internal sealed class KernelPlace(
 }
 
 /// <summary>
-/// How long a ticket waits here for an ordinary kernel before it goes back for another worker. What its edge takes for
-/// the bytes does not count: another worker would wait as long for them. Used by one caller at a time.
+/// Limits how long a ticket waits for a regular kernel before it is requeued for another worker. Time spent fetching
+/// the source image is excluded, because another worker would need the same time. Not thread-safe.
 /// </summary>
 internal sealed class KernelWaitLimit : IDisposable
 {
@@ -208,10 +217,9 @@ internal sealed class KernelWaitLimit : IDisposable
     private long _since;
     private bool _isPaused;
 
-    /// <summary>Begins with a wait.</summary>
-    /// <param name="most">All waits together; null: as long as its caller waits.</param>
-    /// <param name="time">For the waits.</param>
-    /// <param name="wait">Ends its waits as well.</param>
+    /// <summary>Starts the timer.</summary>
+    /// <param name="most">The limit on the total wait time, or null for no limit.</param>
+    /// <param name="wait">An additional token that cancels the waits.</param>
     public KernelWaitLimit(TimeSpan? most, TimeProvider time, CancellationToken wait)
     {
         (_most, _time, _since) = (most, time, time.GetTimestamp());
@@ -219,10 +227,10 @@ internal sealed class KernelWaitLimit : IDisposable
         _linked = CancellationTokenSource.CreateLinkedTokenSource(_turn.Token, wait);
     }
 
-    /// <summary>Ends its waits.</summary>
+    /// <summary>A token that is cancelled when the limit is reached or the caller cancels.</summary>
     public CancellationToken Token => _linked.Token;
 
-    /// <summary>It waits for its bytes or in quarantine, not for an ordinary kernel.</summary>
+    /// <summary>Pauses the timer while the image is being fetched or is waiting for a quarantine kernel.</summary>
     public void Pause()
     {
         if (_isPaused) return;
@@ -231,7 +239,7 @@ internal sealed class KernelWaitLimit : IDisposable
         _waited += _time.GetElapsedTime(_since);
     }
 
-    /// <summary>It waits for an ordinary kernel again.</summary>
+    /// <summary>Resumes the timer when the image waits for a regular kernel again.</summary>
     public void Resume()
     {
         if (_most is not { } most) return;

@@ -7,8 +7,9 @@ using Millrace.Worker.Pool;
 namespace Millrace.Worker.Leases;
 
 /// <summary>
-/// Gives leased images their kernels: any kernel while nothing is known against them, a quarantine kernel after a
-/// death, none once they are quarantined. Every death is told to the fleet before its image is answered or tried again.
+/// Assigns leased images to kernels. An image without strikes runs in any kernel, a suspect image runs in a quarantine
+/// kernel, and a quarantined image is rejected. Each crash is reported to the poison ledger before the image is retried
+/// or a response is sent.
 /// </summary>
 internal sealed class KernelScheduler(
     KernelPool pool, IKernels kernels, PoisonDetector detector, IEdgeLink link, WorkerMetrics metrics,
@@ -16,18 +17,21 @@ internal sealed class KernelScheduler(
 {
     private const int AttemptsMax = 2;
 
-    /// <summary>Attempts, and judgements that changed while an image waited for one.</summary>
+    /// <summary>
+    /// Maximum number of scheduling rounds, counting both attempts and verdict changes during a wait.
+    /// </summary>
     private const int TurnsMax = 8;
 
-    /// <summary>How long the next in the line waits for a success before it to be known of.</summary>
+    /// <summary>Maximum time that the next image in the quarantine queue waits for an acquittal to be stored.</summary>
     private static readonly TimeSpan AcquittalWait = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// Waits until an image's bytes may come. A suspect waits for its quarantine kernel before that, as the line is
-    /// longer than the bytes of it should be; one that is acquitted meanwhile needs none.
+    /// Waits until the source image may be fetched. A suspect image first waits for a quarantine slot, so that images
+    /// in the quarantine queue do not occupy memory. An image that is acquitted during that wait uses a regular slot
+    /// instead.
     /// </summary>
-    /// <returns>False when the line of quarantine kernels is full.</returns>
-    /// <exception cref="OperationCanceledException">Cancelled, or timed out, while it waited.</exception>
+    /// <returns>False if the quarantine queue is full.</returns>
+    /// <exception cref="OperationCanceledException">The wait was cancelled or timed out.</exception>
     public async Task<bool> EnterAsync(LeasedImage image)
     {
         if (detector.Judge(image.Case) == PoisonVerdict.Suspect)
@@ -43,10 +47,10 @@ internal sealed class KernelScheduler(
     }
 
     /// <summary>Converts an image that has been fetched.</summary>
-    /// <param name="image">Its request is there.</param>
-    /// <param name="wait">Ends waits for a kernel; what a kernel holds is finished.</param>
-    /// <returns>Null when this worker cannot: its kernels were ended. The ticket goes back.</returns>
-    /// <exception cref="OperationCanceledException">Cancelled, or timed out, while it waited.</exception>
+    /// <param name="image">The image. Its <see cref="LeasedImage.Request"/> must be set.</param>
+    /// <param name="wait">Cancels waits for a kernel. A conversion that is already running is finished.</param>
+    /// <returns>Null if the worker stopped the kernel, in which case the ticket must be requeued.</returns>
+    /// <exception cref="OperationCanceledException">The wait was cancelled or timed out.</exception>
     public async Task<ConversionOutcome?> ConvertAsync(LeasedImage image, CancellationToken wait)
     {
         if (await TurnAsync(image, wait) is not { } outcome) return null;
@@ -78,8 +82,9 @@ internal sealed class KernelScheduler(
     }
 
     /// <summary>
-    /// A further transform killed the kernel: it may be tried alone under the rules of every image, and also if it had
-    /// too little memory, as what the others took may be why. Else that is its outcome.
+    /// Handles a crash on one of the additional transforms. The transform may be retried on its own under the usual
+    /// rules, and also after an out-of-memory failure, which the other transforms may have caused. Otherwise the crash
+    /// becomes the transform's outcome.
     /// </summary>
     private async Task EndFurtherAsync(LeasedImage image, Turn turn)
     {
@@ -90,14 +95,15 @@ internal sealed class KernelScheduler(
         image.Further = [.. image.Further, ConversionOutcome.Of(death.Failure, death.Reason)];
     }
 
-    // Stored before it is tried again or answered. What is quarantined meanwhile is not tried again.
+    // Stores the strike before any retry or response. An image that has been quarantined in the meantime is not
+    // retried.
     private async Task<bool> MayGoAgainAsync(LeasedImage image, Strike strike)
     {
         var verdict = await detector.StoreAsync(strike, image.Case);
         return image.Death!.MayRetry && image.Attempts < AttemptsMax && verdict == PoisonVerdict.Suspect;
     }
 
-    /// <returns>Null when it was judged otherwise while it waited.</returns>
+    /// <summary>Converts the image in a regular kernel. Returns null if the verdict changed during the wait.</summary>
     private async Task<Turn?> OrdinaryAsync(LeasedImage image)
     {
         var start = time.GetTimestamp();
@@ -115,20 +121,21 @@ internal sealed class KernelScheduler(
         if (verdict == PoisonVerdict.Quarantined) return null;
         if (verdict == PoisonVerdict.Clear && image.Death is null)
         {
-            // Acquitted while it waited: of a picture that many ask for, all would go alone, one after the other.
+            // The image was acquitted during the wait. Leave quarantine, or all requests for a popular image would run
+            // sequentially.
             image.Place.LeaveQuarantine();
             return null;
         }
         await using var kernel = await kernels.TakeAloneAsync(wait);
         if (kernel is null) return new Turn(Without(image, ConversionFailure.NoKernel), null);
 
-        // A start takes long enough for another copy to die elsewhere.
+        // While the kernel was starting, the same image may have crashed a kernel on another worker.
         if (detector.Judge(image.Case) == PoisonVerdict.Quarantined) return null;
 
-        // One image of one transform: whatever becomes of it, that is why.
+        // Run only one transform, so that a crash can be attributed to it.
         image.Request = image.Request! with { Further = [] };
 
-        // Those known before it begins: what is struck meanwhile, it says nothing of.
+        // A success can lift only the strikes that were known before the conversion started.
         var losses = detector.Losses(image.Case);
         var turn = await HandAsync(image, kernel.ConvertAsync, start);
         if (turn.Answer.Outcome?.Image is not null && image.Death is null or { IsByOthers: true })
@@ -160,29 +167,30 @@ internal sealed class KernelScheduler(
             return new Turn(answer, detector.Note(culprit, death, image.Request!));
         }
 
-        // Noted before the place is free: whoever takes it is judged with this death.
+        // Record the crash before the slot is released, so that the verdict for the next image includes it.
         image.Death = death;
         return new Turn(answer, detector.Note(image.Case, death, image.Request!));
     }
 
-    // Another worker may have the memory for it: the ticket goes back for a while, and not without end.
+    // Memory pressure is reported as a full queue, so the ticket is requeued a limited number of times for a worker
+    // that may have more free memory.
     private static ConversionOutcome? Crowded(KernelDeath? death) => death is { Cause: KernelDeathCause.MemoryPressure }
         ? ConversionOutcome.Of(death.Failure, death.Reason)
         : null;
 
-    // After a death there is no second kernel to be had: it is answered with the death that it caused.
+    // If no kernel is available for the retry after a crash, the original crash is reported.
     private static KernelAnswer Without(LeasedImage image, ConversionFailure refusal) => new(
         image.Death is null ? KernelPool.Refused(refusal, image.Queued) : Died(image), null, Held: false);
 
     private static ConversionOutcome Quarantined(LeasedImage image) => image.Death is null
         ? ConversionOutcome.Of(
-            ConversionFailure.Quarantined, "The image has stopped decoders before and is quarantined.")
+            ConversionFailure.Quarantined, "The image is quarantined because it previously crashed the decoder.")
         : Died(image);
 
     private static ConversionOutcome Died(LeasedImage image) => image.Death is { } death
         ? ConversionOutcome.Of(death.Failure, death.Reason)
         : KernelPool.Refused(ConversionFailure.NoKernel, image.Queued);
 
-    /// <summary>What a kernel made of the image, and the strike if it died of it.</summary>
+    /// <summary>The result of one kernel call, and the strike if the image crashed the kernel.</summary>
     private readonly record struct Turn(KernelAnswer Answer, Strike? Strike);
 }

@@ -3,10 +3,9 @@ using Millrace.Core.Tickets;
 namespace Millrace.Worker.Leases;
 
 /// <summary>
-/// So many places, given by <see cref="LaneScheduler"/>: interactive before heavy before bulk, none starved, and one
-/// place
-/// kept free of slow work. Within a lane first come, first served, but for what is begun. Those who wait hold a lease
-/// each, and the queue bounds the leases. Safe for any number of threads.
+/// A concurrency limiter that grants slots in the order chosen by <see cref="LaneScheduler"/> and reserves one slot
+/// that slow work cannot use. Waiters within a lane are served in FIFO order, except that started jobs go first. The
+/// number of waiters needs no limit here, because each holds a lease and the lease credit is bounded. Thread-safe.
 /// </summary>
 internal sealed class LaneLimiter(int places)
 {
@@ -16,14 +15,13 @@ internal sealed class LaneLimiter(int places)
     private int _held;
     private int _slowHeld;
 
-    /// <summary>Waits for a place.</summary>
+    /// <summary>Waits for a slot.</summary>
     /// <param name="lane">One of <see cref="Lanes.Images"/>.</param>
-    /// <param name="cancellationToken">Ends the wait; no place is held.</param>
     /// <param name="isBrief">
-    /// Whether it is over so soon that quick work may wait for it: in a slow lane too it may have the last place then.
+    /// Whether the work is short enough to use the reserved slot even though its lane is slow.
     /// </param>
-    /// <param name="isBegun">Whether it goes before the others of its lane.</param>
-    /// <returns>A place, freed when disposed.</returns>
+    /// <param name="isBegun">Whether the waiter goes to the front of its lane.</param>
+    /// <returns>A permit that releases the slot when it is disposed.</returns>
     public async Task<LanePermit> EnterAsync(
         Lane lane, CancellationToken cancellationToken, bool isBrief = false, bool isBegun = false)
     {
@@ -60,7 +58,7 @@ internal sealed class LaneLimiter(int places)
     {
         lock (_lock)
         {
-            // Not in a list any more: it was granted before.
+            // A node that is no longer in a list has already been granted a slot.
             if (node.List is not { } list) return;
             list.Remove(node);
             node.Value.Granted.TrySetCanceled(token);
@@ -98,7 +96,7 @@ internal sealed class LaneLimiter(int places)
     }
 }
 
-/// <summary>A place behind a gate; disposing it lets the next one in.</summary>
+/// <summary>A slot acquired from a <see cref="LaneLimiter"/>. Disposing the permit releases the slot.</summary>
 internal sealed class LanePermit(LaneLimiter gate, bool isSlow) : IDisposable
 {
     private int _left;

@@ -2,56 +2,58 @@ using Millrace.Core.Tickets;
 
 namespace Millrace.Worker.Leases;
 
-/// <summary>What became of a leased ticket.</summary>
+/// <summary>The outcome of processing a leased ticket.</summary>
 internal enum LeaseOutcome
 {
-    /// <summary>Its image was converted and taken.</summary>
+    /// <summary>The image was converted and the result was accepted.</summary>
     Converted,
 
-    /// <summary>Its caller was told why there is no image, which is a matter of the image's.</summary>
+    /// <summary>
+    /// The conversion failed because of the image or the transform, and the error was reported to the client.
+    /// </summary>
     Failed,
 
     /// <summary>
-    /// A fault of the worker's, or of what it stands on, ended it: its caller was told so, or it goes back.
+    /// The worker or one of its dependencies failed. The error was reported to the client, or the ticket was requeued.
     /// </summary>
     Faulted,
 
-    /// <summary>Its caller was told that the image is quarantined; no kernel has seen it.</summary>
+    /// <summary>The image was rejected without a conversion because it is quarantined.</summary>
     Quarantined,
 
-    /// <summary>Nobody waits for it any more, or nobody can be reached who does.</summary>
+    /// <summary>The client is no longer waiting, or its edge is unreachable.</summary>
     Gone,
 
-    /// <summary>Another worker has it, or has ended it before.</summary>
+    /// <summary>Another worker has claimed or already finished the ticket.</summary>
     Taken,
 
-    /// <summary>Given back, as its edge would rather see it with a quicker worker.</summary>
+    /// <summary>The ticket was requeued because its edge prefers a faster worker.</summary>
     Later,
 
-    /// <summary>Past its deadline, or its job's time is over: nothing is made of it.</summary>
+    /// <summary>The ticket's deadline passed or its job expired.</summary>
     Expired,
 
-    /// <summary>Given back: this worker stops, or cannot work on it now.</summary>
+    /// <summary>The ticket was requeued because this worker is shutting down or cannot process it now.</summary>
     Released,
 }
 
-/// <summary>Works on tickets of durable jobs; without it, their lane is foreign to a worker.</summary>
+/// <summary>Processes the tickets of durable jobs. A worker without an implementation requeues those tickets.</summary>
 internal interface IDurableWork
 {
-    /// <summary>Works on a leased ticket.</summary>
-    /// <param name="lease">Of the lane bulk.</param>
-    /// <param name="stopping">Gives it back unless a kernel holds its image.</param>
+    /// <summary>Processes a lease and returns how it should end.</summary>
+    /// <param name="lease">A lease from the bulk lane.</param>
+    /// <param name="stopping">Requeues the job, unless a kernel is already converting its image.</param>
     Task<LeaseEnd> EndAsync(ILease lease, CancellationToken stopping);
 }
 
-/// <summary>How a lease ends.</summary>
-/// <param name="Outcome">For the metrics.</param>
-/// <param name="Delay">How long nobody gets the ticket again; null: it leaves the queue for good.</param>
+/// <summary>Specifies whether a lease is completed or released.</summary>
+/// <param name="Outcome">The outcome to record in metrics.</param>
+/// <param name="Delay">The redelivery delay, or null to remove the ticket from the queue.</param>
 internal readonly record struct LeaseEnd(LeaseOutcome Outcome, TimeSpan? Delay)
 {
-    /// <summary>The ticket leaves the queue.</summary>
+    /// <summary>Creates a result that removes the ticket from the queue.</summary>
     public static LeaseEnd Complete(LeaseOutcome outcome) => new(outcome, null);
 
-    /// <summary>The ticket goes back.</summary>
+    /// <summary>Creates a result that requeues the ticket after a delay.</summary>
     public static LeaseEnd Release(LeaseOutcome outcome, TimeSpan delay) => new(outcome, delay);
 }

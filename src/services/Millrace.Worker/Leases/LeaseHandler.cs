@@ -11,8 +11,8 @@ using Millrace.Worker.Edges;
 namespace Millrace.Worker.Leases;
 
 /// <summary>
-/// Takes one lease from hand to completion or release: drops it when it is late, fetches its bytes, has them converted,
-/// and gives the outcome to whoever waits. Safe for any number of threads.
+/// Processes one lease until it is completed or released. An expired ticket is dropped. Otherwise the handler fetches
+/// the source image, converts it and delivers the outcome to the edge. Thread-safe.
 /// </summary>
 internal sealed partial class LeaseHandler(
     KernelScheduler scheduler, KernelPlaces places, LocalWorker worker, EdgeClocks clocks, EdgeRequests edge,
@@ -21,7 +21,7 @@ internal sealed partial class LeaseHandler(
 {
     private static readonly TimeSpan LongestWait = TimeSpan.FromHours(1);
 
-    // A ticket whose own deadline has passed still gets the question to its edge, as the clocks may differ.
+    // Even a ticket that appears to have expired gets this much time to reach its edge, because the clocks may differ.
     private static readonly TimeSpan ShortestWait = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ForeignTold = TimeSpan.FromMinutes(1);
 
@@ -29,9 +29,8 @@ internal sealed partial class LeaseHandler(
     private readonly Lock _lock = new();
     private long? _foreignToldAt;
 
-    /// <summary>Handles one lease; ends it exactly once.</summary>
-    /// <param name="lease">As the queue gave it.</param>
-    /// <param name="stopping">Gives the lease back unless a kernel holds its image.</param>
+    /// <summary>Processes a lease, and completes or releases it exactly once.</summary>
+    /// <param name="stopping">Requeues the ticket, unless a kernel is already converting its image.</param>
     public async Task HandleAsync(ILease lease, CancellationToken stopping)
     {
         using var span = WorkerActivities.Work(lease.Ticket);
@@ -42,13 +41,16 @@ internal sealed partial class LeaseHandler(
         metrics.Ended(lease.Ticket.Lane, end.Outcome);
     }
 
-    /// <summary>What becomes of a lease that this build failed on: a bug must not go round for ever.</summary>
+    /// <summary>
+    /// Ends a lease after an unexpected exception. Redeliveries are limited, so that a bug cannot cause an endless
+    /// loop.
+    /// </summary>
     public async Task GiveBackAsync(ILease lease)
     {
         var isDurable = lease.Ticket.Lane.IsDurable();
         if (!isDurable) await edge.GiveUpAsync(lease.Ticket);
 
-        // A durable one is dropped by nobody: its queue parks it after so many deliveries.
+        // Durable tickets are never dropped here. The queue dead-letters them when they reach the delivery limit.
         var end = isDurable
             ? LeaseEnd.Release(LeaseOutcome.Faulted, jitter.Around(_options.ForeignDelay))
             : ReleaseOrDrop(lease, _options.UnreachableDelay) with { Outcome = LeaseOutcome.Faulted };
@@ -81,7 +83,8 @@ internal sealed partial class LeaseHandler(
         }
         catch (OperationCanceledException)
         {
-            // Or its edge waits for word of it, and keeps equal images at its first-sight gate meanwhile.
+            // Otherwise the edge would keep waiting for this ticket and hold requests for the same image at the
+            // first-sight gate.
             if (image.IsClaimed) await edge.GiveUpAsync(ticket);
             return LeaseEnd.Complete(LeaseOutcome.Expired);
         }
@@ -90,7 +93,8 @@ internal sealed partial class LeaseHandler(
     private async Task<LeaseEnd> WorkAsync(
         ILease lease, LeasedImage image, CancellationTokenSource deadline, CancellationToken wait)
     {
-        // When it may not go back again its caller is told that the line is full: by its edge, which must know of it.
+        // If the quarantine queue is full and the ticket cannot be requeued again, continue with the fetch, because the
+        // worker must claim the ticket to report the error to the edge.
         if (!await scheduler.EnterAsync(image) && lease.Deliveries < _options.DeliveriesMax)
             return LeaseEnd.Release(LeaseOutcome.Released, jitter.Around(_options.UnreachableDelay));
         image.Place.Pause();
@@ -113,7 +117,7 @@ internal sealed partial class LeaseHandler(
         }
         if (outcome.Failure == ConversionFailure.QueueFull && lease.Deliveries < _options.DeliveriesMax)
         {
-            // The line of quarantine kernels is full here; another worker's may not be.
+            // This worker has no capacity for the image, but another worker may have.
             await edge.GiveUpAsync(lease.Ticket);
             return LeaseEnd.Release(LeaseOutcome.Released, jitter.Around(_options.UnreachableDelay));
         }
@@ -128,7 +132,7 @@ internal sealed partial class LeaseHandler(
         {
             LogNoTransform(image.Ticket.Id);
             return ConversionOutcome.Of(
-                ConversionFailure.TransformImpossible, "What is to be done with the image cannot be read.");
+                ConversionFailure.TransformImpossible, "The transform could not be parsed.");
         }
         image.Request = new ConversionRequest(fetched.Source, transform, fetched.Watermark);
         if (HeaderProbe.Recognise(fetched.Source.Span) is { } format)
@@ -157,7 +161,7 @@ internal sealed partial class LeaseHandler(
         _ => LeaseEnd.Complete(LeaseOutcome.Gone),
     };
 
-    // An edge that refuses connections is dead, and its callers with it; one that hangs may come back.
+    // An edge that refuses connections is down and has lost its clients. An unresponsive edge may recover.
     private LeaseEnd Unfetched(ILease lease, bool isHopeless) => isHopeless
         ? LeaseEnd.Complete(LeaseOutcome.Gone)
         : ReleaseOrDrop(lease, _options.UnreachableDelay);
@@ -186,16 +190,17 @@ internal sealed partial class LeaseHandler(
         wait < ShortestWait ? ShortestWait : wait > LongestWait ? LongestWait : wait;
 
     [LoggerMessage(2010, LogLevel.Warning,
-        "This build does not work on the lane {Lane}: its tickets go back for {Delay} each (told once a minute)")]
+        "This worker does not process lane {Lane}; requeuing its tickets with a delay of {Delay} "
+        + "(logged at most once per minute)")]
     private partial void LogForeign(string lane, TimeSpan delay);
 
-    [LoggerMessage(2011, LogLevel.Warning, "Ticket {Ticket} has a transform that cannot be read")]
+    [LoggerMessage(2011, LogLevel.Warning, "The transform of ticket {Ticket} could not be parsed")]
     private partial void LogNoTransform(Guid ticket);
 
     [LoggerMessage(2012, LogLevel.Warning,
-        "Ticket {Ticket} is dropped after {Deliveries} deliveries: its edge could not be reached in any")]
+        "Dropped ticket {Ticket} after {Deliveries} deliveries because its edge was unreachable")]
     private partial void LogDropped(Guid ticket, int deliveries);
 
-    [LoggerMessage(2013, LogLevel.Debug, "The lease of ticket {Ticket} was lost before it was completed")]
+    [LoggerMessage(2013, LogLevel.Debug, "The lease on ticket {Ticket} was lost before it could be completed")]
     private partial void LogLeaseLost(Guid ticket);
 }

@@ -4,37 +4,37 @@ using Millrace.Worker.Pool;
 
 namespace Millrace.Worker.Leases;
 
-/// <summary>Whether this worker gets tickets and gets on with them. Safe for any number of threads.</summary>
+/// <summary>Tracks whether this worker is receiving tickets and making progress on them. Thread-safe.</summary>
 public sealed class LeaseHealth(KernelPool pool, IJobQueue queue, IOptions<LeaseOptions> options, TimeProvider time)
 {
     private readonly Lock _lock = new();
     private int _inFlight;
     private long _movedAt = time.GetTimestamp();
-    private string? _broken = "It has not begun to take tickets.";
+    private string? _broken = "The worker has not started leasing tickets yet.";
     private bool _stopping;
 
-    /// <summary>Null while all is well; otherwise one sentence on what is not.</summary>
+    /// <summary>The reason why the worker is not ready, or null if it is ready.</summary>
     public string? Unready
     {
         get
         {
             lock (_lock)
             {
-                if (_stopping) return "It is stopping.";
+                if (_stopping) return "The worker is shutting down.";
                 if (_broken is not null) return _broken;
                 var stalled = _inFlight == 0 ? TimeSpan.Zero : time.GetElapsedTime(_movedAt);
                 if (stalled > options.Value.StallTimeout)
-                    return $"It holds tickets, and none has ended for {stalled.TotalSeconds:0} s.";
+                    return $"The worker holds tickets but has made no progress for {stalled.TotalSeconds:0} s.";
             }
-            if (pool.ProcessIds.Count == 0) return "No kernel is alive.";
+            if (pool.ProcessIds.Count == 0) return "No kernel is running.";
             var cells = queue.Health;
             return cells.Count > 0 && cells.All(cell => !cell.IsHealthy)
-                ? $"No cell of the queue can be reached: {cells[0].Reason}"
+                ? $"No queue cell is available: {cells[0].Reason}"
                 : null;
         }
     }
 
-    /// <summary>Leases held.</summary>
+    /// <summary>The number of leases currently held.</summary>
     internal int InFlight
     {
         get
@@ -66,7 +66,7 @@ public sealed class LeaseHealth(KernelPool pool, IJobQueue queue, IOptions<Lease
         }
     }
 
-    /// <summary>One of those held has come a step further: one of a job's transforms is made.</summary>
+    /// <summary>Records progress within a lease, such as a finished transform of a job.</summary>
     internal void Moved()
     {
         lock (_lock) _movedAt = time.GetTimestamp();

@@ -9,8 +9,9 @@ using Millrace.Worker.Pool;
 namespace Millrace.Worker.Leases;
 
 /// <summary>
-/// The worker's role: leases tickets for as long as the host runs, each handled on its own. A stream of leases that
-/// breaks is opened again. A stop takes no more, gives back what no kernel holds, and finishes the rest.
+/// The worker's main loop. It leases tickets while the host runs, processes them concurrently, and reopens the lease
+/// stream after a failure. On shutdown, it stops leasing, requeues tickets that have not reached a kernel, and finishes
+/// the rest.
 /// </summary>
 internal sealed partial class LeaseLoop(
     IJobQueue queue, LeaseHandler handler, KernelPlaces places, LeaseHealth health, KernelPool pool, Jitter jitter,
@@ -19,14 +20,13 @@ internal sealed partial class LeaseLoop(
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LastBackoff = TimeSpan.FromSeconds(5);
 
-    // What kernels held past the drain timeout is dead when they are; its leases then go back.
+    // Time allowed for requeuing the remaining leases after the drain timeout has elapsed and the kernels are killed.
     private static readonly TimeSpan CleanupTimeout = TimeSpan.FromSeconds(5);
 
     private readonly CancellationTokenSource _stop = new();
     private readonly ConcurrentDictionary<Held, bool> _held = new();
     private Task _running = Task.CompletedTask;
 
-    /// <summary>Begins to lease.</summary>
     public Task StartAsync(CancellationToken cancellationToken)
     {
         pool.PrepareAlone();
@@ -34,7 +34,7 @@ internal sealed partial class LeaseLoop(
         return Task.CompletedTask;
     }
 
-    /// <summary>Takes no more, and waits for what kernels hold within the pool's drain timeout.</summary>
+    /// <summary>Stops leasing and waits up to the pool's drain timeout for running conversions.</summary>
     public async Task StopAsync(CancellationToken cancellationToken)
     {
         health.Stopping();
@@ -47,7 +47,10 @@ internal sealed partial class LeaseLoop(
         await EndsAsync(rest, CleanupTimeout, CancellationToken.None);
     }
 
-    /// <summary>Ends the stream where the host did not: it never came up, and the queue goes next.</summary>
+    /// <summary>
+    /// Cancels the lease stream if host startup failed and <see cref="StopAsync"/> was never called. The queue is
+    /// disposed next.
+    /// </summary>
     public void Dispose()
     {
         if (!_stop.IsCancellationRequested) _stop.Cancel();
@@ -66,8 +69,8 @@ internal sealed partial class LeaseLoop(
         }
     }
 
-    /// <returns>Whether anything was leased before the stream ended.</returns>
-    [SuppressMessage("Design", "CA1031", Justification = "The role's outermost loop: whatever broke, it starts anew.")]
+    /// <summary>Consumes the lease stream until it ends. Returns whether any ticket was leased.</summary>
+    [SuppressMessage("Design", "CA1031", Justification = "The outermost loop must restart after any exception.")]
     private async Task<bool> StreamAsync(CancellationToken stopping)
     {
         var leased = false;
@@ -80,11 +83,11 @@ internal sealed partial class LeaseLoop(
                 health.Streams();
                 Begin(lease, stopping);
             }
-            if (!stopping.IsCancellationRequested) Break("The stream of leases ended by itself.", null);
+            if (!stopping.IsCancellationRequested) Break("The lease stream ended unexpectedly.", null);
         }
         catch (Exception exception)
         {
-            if (!stopping.IsCancellationRequested) Break("The stream of leases broke.", exception);
+            if (!stopping.IsCancellationRequested) Break("The lease stream failed.", exception);
         }
         return leased;
     }
@@ -103,7 +106,7 @@ internal sealed partial class LeaseLoop(
         held.Task = HandleAsync(held, lease, stopping);
     }
 
-    [SuppressMessage("Design", "CA1031", Justification = "A bug on one ticket must not end the work on all others.")]
+    [SuppressMessage("Design", "CA1031", Justification = "A bug triggered by one ticket must not affect the others.")]
     private async Task HandleAsync(Held held, ILease lease, CancellationToken stopping)
     {
         try
@@ -122,7 +125,7 @@ internal sealed partial class LeaseLoop(
         }
     }
 
-    [SuppressMessage("Design", "CA1031", Justification = "The lease is then lost, and the queue hands it out again.")]
+    [SuppressMessage("Design", "CA1031", Justification = "If this fails, the queue redelivers the lost lease.")]
     private async Task GiveBackAsync(ILease lease)
     {
         try
@@ -148,18 +151,18 @@ internal sealed partial class LeaseLoop(
         }
     }
 
-    /// <summary>One lease's work, awaited by the stop.</summary>
+    /// <summary>The task that processes one lease. It is awaited during shutdown.</summary>
     private sealed class Held
     {
         public Task Task { get; set; } = Task.CompletedTask;
     }
 
-    [LoggerMessage(2017, LogLevel.Error, "{Reason} It is opened again")]
+    [LoggerMessage(2017, LogLevel.Error, "{Reason} Reopening the stream")]
     private partial void LogBroken(string reason, Exception? exception);
 
-    [LoggerMessage(2018, LogLevel.Error, "The work on ticket {Ticket} failed; it is given back")]
+    [LoggerMessage(2018, LogLevel.Error, "Processing of ticket {Ticket} failed; releasing its lease")]
     private partial void LogFailed(Guid ticket, Exception exception);
 
-    [LoggerMessage(2019, LogLevel.Warning, "{Tickets} tickets were not done within the drain timeout; they go back")]
+    [LoggerMessage(2019, LogLevel.Warning, "{Tickets} tickets did not finish within the drain timeout; requeuing them")]
     private partial void LogDrainedLate(int tickets);
 }

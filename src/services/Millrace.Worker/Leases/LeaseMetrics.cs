@@ -7,8 +7,8 @@ using Millrace.Core.Tickets;
 namespace Millrace.Worker.Leases;
 
 /// <summary>
-/// What becomes of leased tickets: for operators, meter <c>Millrace.Worker</c>; and for everybody, as
-/// <see cref="ServiceDefinition.Worker"/> says.
+/// Lease metrics of the <c>Millrace.Worker</c> meter. Outcomes also count toward the availability defined by
+/// <see cref="ServiceDefinition.Worker"/>.
 /// </summary>
 public sealed class LeaseMetrics
 {
@@ -20,31 +20,33 @@ public sealed class LeaseMetrics
     private readonly Histogram<double> _deliver;
     private readonly AnswerTally _answers;
 
-    /// <summary>Makes the instruments.</summary>
     public LeaseMetrics(IMeterFactory factory, LiveAnswers answers)
     {
         _answers = answers.Of(ServiceDefinition.Worker);
         _meter = factory.Create("Millrace.Worker");
-        _leases = _meter.CreateCounter<long>("millrace.worker.leases", "{lease}", "Leases ended, by lane and how.")
+        _leases = _meter.CreateCounter<long>(
+            "millrace.worker.leases", "{lease}", "Number of finished leases, by lane and outcome.")
             .FromZero(("lane", "outcome"), Ends());
         _strikes = _meter.CreateCounter<long>(
-            "millrace.worker.strikes", "{strike}", "Deaths held against images.")
+            "millrace.worker.strikes", "{strike}", "Number of strikes recorded against images, by cause.")
             .FromZero("cause", Enum.GetValues<DeathCause>().Select(Name));
         _acquittals = _meter.CreateCounter<long>(
-            "millrace.worker.acquittals", "{acquittal}", "Losses of workers that a success alone disproved.")
+            "millrace.worker.acquittals", "{acquittal}",
+            "Number of worker-loss strikes lifted after a successful conversion in a quarantine kernel.")
             .FromZero();
-        _fetch = _meter.CreateHistogram<double>("millrace.worker.fetch.duration", "s", "Time to get an image's bytes.");
-        _deliver = _meter.CreateHistogram<double>("millrace.worker.deliver.duration", "s", "Time to give a result.");
+        _fetch = _meter.CreateHistogram<double>("millrace.worker.fetch.duration", "s", "Time to fetch a source image.");
+        _deliver = _meter.CreateHistogram<double>("millrace.worker.deliver.duration", "s", "Time to deliver a result.");
     }
 
-    /// <summary>Adds the gauges: tickets that may be held, the worker's pace, and quarantine kernels in use.</summary>
+    /// <summary>Registers the gauges for lease credit, relative slowness and quarantine kernels in use.</summary>
     internal void Observe(Func<int> credit, Func<double> pace, Func<int> quarantined)
     {
-        _meter.CreateObservableGauge("millrace.worker.lease.credit", credit, "{lease}", "Tickets it may hold at once.");
         _meter.CreateObservableGauge(
-            "millrace.worker.pace", pace, "1", "Its time a megapixel, as a multiple of the fleet's median.");
+            "millrace.worker.lease.credit", credit, "{lease}", "Number of tickets the worker may lease concurrently.");
         _meter.CreateObservableGauge(
-            "millrace.worker.quarantine.kernels", quarantined, "{kernel}", "Quarantine kernels in use.");
+            "millrace.worker.pace", pace, "1", "Conversion time per megapixel, as a multiple of the fleet median.");
+        _meter.CreateObservableGauge(
+            "millrace.worker.quarantine.kernels", quarantined, "{kernel}", "Number of quarantine kernels in use.");
     }
 
     internal void Ended(Lane lane, LeaseOutcome outcome)
@@ -70,7 +72,7 @@ public sealed class LeaseMetrics
         from outcome in Enum.GetValues<LeaseOutcome>()
         select (lane.Name(), Name(outcome));
 
-    // What another worker has or gets is no end: that one's is.
+    // Tickets that are requeued or claimed by another worker are counted by the worker that finishes them.
     private static AnswerKind? KindOf(LeaseOutcome outcome) => outcome switch
     {
         LeaseOutcome.Converted or LeaseOutcome.Failed or LeaseOutcome.Quarantined => AnswerKind.Good,

@@ -4,75 +4,77 @@ using Millrace.Worker.Kernels;
 
 namespace Millrace.Worker.Leases;
 
-/// <summary>What is known of one leased image. Used by one caller at a time.</summary>
-/// <param name="ticket">Whose image.</param>
-/// <param name="judged">What it is judged by.</param>
-/// <param name="place">What it holds of the worker; disposed with this.</param>
+/// <summary>The processing state of one leased image. Not thread-safe.</summary>
+/// <param name="judged">The data used to look up the image's poison verdict.</param>
+/// <param name="place">The image's slots, which are disposed with this object.</param>
 internal sealed class LeasedImage(Ticket ticket, PoisonSuspect judged, KernelPlace place) : IDisposable
 {
     public Ticket Ticket { get; } = ticket;
 
-    /// <summary>What it holds of the worker.</summary>
+    /// <summary>The slots that the image holds on this worker.</summary>
     public KernelPlace Place { get; } = place;
 
-    /// <summary>What it is judged by; more is known of it once its bytes are here.</summary>
+    /// <summary>
+    /// The data used to look up the poison verdict. The kind of work is added after the image is fetched.
+    /// </summary>
     public PoisonSuspect Case { get; set; } = judged;
 
-    /// <summary>Bytes and transform, once fetched.</summary>
+    /// <summary>The source image and transform, or null until the image is fetched.</summary>
     public ConversionRequest? Request { get; set; }
 
     /// <summary>
-    /// Called when a kernel gets the image now, instead of telling its edge: a durable job has none. Null: tells it.
+    /// Called just before a kernel receives the image. Durable jobs set this callback because they have no edge. If it
+    /// is null, the edge is notified instead.
     /// </summary>
     public Func<Task>? Starting { get; init; }
 
-    /// <summary>Whether it is so soon done that quick work may wait for it, although its lane is slow.</summary>
+    /// <summary>Whether the conversion is short enough to use the slot reserved for interactive work.</summary>
     public bool IsBrief { get; set; }
 
     /// <summary>
-    /// Whether kernels have made something of its job before: it goes before what is not begun, so that jobs end.
+    /// Whether a kernel has already worked on this image's job. Such images go first, so that started jobs finish.
     /// </summary>
     public bool IsBegun { get; set; }
 
-    /// <summary>Whether its edge holds it for this worker.</summary>
+    /// <summary>Whether the edge has granted this worker the claim on the ticket.</summary>
     public bool IsClaimed { get; set; }
 
-    /// <summary>Waited for a kernel.</summary>
+    /// <summary>The total time spent waiting for a kernel.</summary>
     public TimeSpan Queued { get; set; }
 
-    /// <summary>In kernels, all attempts together.</summary>
+    /// <summary>The time spent in kernels, across all attempts.</summary>
     public TimeSpan Converted { get; private set; }
 
-    /// <summary>Processor time that kernels have spent on it.</summary>
+    /// <summary>The CPU time that kernels have spent on the image.</summary>
     public TimeSpan Processor { get; private set; }
 
-    /// <summary>Kernels that held it.</summary>
+    /// <summary>The number of kernels that have received the image.</summary>
     public int Attempts { get; private set; }
 
-    /// <summary>The latest death that it caused; null when none.</summary>
+    /// <summary>The latest kernel crash caused by the image, or null if there was none.</summary>
     public KernelDeath? Death { get; set; }
 
-    /// <summary>What each further transform of the request is judged by.</summary>
+    /// <summary>The poison lookup data for each additional transform of the request.</summary>
     public IReadOnlyList<PoisonSuspect> FurtherCases { get; set; } = [];
 
     /// <summary>
-    /// What came of the request's further transforms, in order, as far as a kernel got; disposed with this. Null: that
-    /// one is to be made alone.
+    /// The outcomes of the additional transforms that the kernel reached, in order. A null entry means that the
+    /// transform must be run separately. The images are disposed with this object.
     /// </summary>
     public IReadOnlyList<ConversionOutcome?> Further { get; set; } = [];
 
     public ConversionTiming Timing => new(Queued, Converted, Attempts);
 
-    /// <summary>Notes what a kernel made of it.</summary>
-    /// <param name="answer">The kernel's.</param>
-    /// <param name="took">From handing it over until then.</param>
+    /// <summary>Records the result of a kernel call.</summary>
+    /// <param name="took">The duration of the call.</param>
     public void Note(KernelAnswer answer, TimeSpan took)
     {
         if (answer.Held) Attempts++;
         Processor += answer.Processor;
         Converted += Request!.Further.Count > 0 ? answer.Outcome?.Timing.Converted ?? took : took;
 
-        // One that failed beside others is tried alone: what they took may be why.
+        // A transform that failed in a group is retried separately, because the other transforms may have used up its
+        // resources.
         Further = [.. answer.Further.Select(further => further.Image is null ? null : further)];
     }
 

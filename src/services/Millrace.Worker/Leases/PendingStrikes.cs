@@ -9,15 +9,15 @@ using Millrace.Core.Retries;
 namespace Millrace.Worker.Leases;
 
 /// <summary>
-/// Deaths that the ledger has not stored yet: they count here, so that a pill costs this worker two deaths while the
-/// ledger is away too, and are stored in the background once it is back. So are acquittals, for which no answer is to
-/// wait. Safe for any number of threads.
+/// Buffers strikes that the poison ledger has not stored yet and retries them in the background. Buffered strikes count
+/// locally, so a poison image crashes at most two of this worker's kernels even while the ledger is unavailable.
+/// Acquittals are also stored in the background, so that they never delay a response. Thread-safe.
 /// </summary>
 internal sealed partial class PendingStrikes(
     IPoisonLedger ledger, Jitter jitter, IOptions<LeaseOptions> options, TimeProvider time,
     ILogger<PendingStrikes> logger) : BackgroundService
 {
-    /// <summary>Deaths after which nobody works on an image.</summary>
+    /// <summary>The number of pending strikes at which an image is treated as quarantined.</summary>
     public const int Quarantine = 2;
 
     private const int TriesMax = 200;
@@ -29,7 +29,7 @@ internal sealed partial class PendingStrikes(
     private readonly Channel<(PoisonEvent Happened, TaskCompletionSource? Stored)> _again =
         Channel.CreateUnbounded<(PoisonEvent Happened, TaskCompletionSource? Stored)>();
 
-    /// <summary>Counts a death from now on; without effect when as many are kept as may be.</summary>
+    /// <summary>Starts counting a strike locally. Has no effect if the buffer is full.</summary>
     public void Add(Strike strike)
     {
         lock (_lock)
@@ -38,19 +38,21 @@ internal sealed partial class PendingStrikes(
         }
     }
 
-    /// <summary>The ledger counts it now.</summary>
+    /// <summary>Stops counting a strike locally because the ledger has stored it.</summary>
     public void Remove(Strike strike)
     {
         lock (_lock) _strikes.Remove(strike.Id);
     }
 
-    /// <summary>Deaths that count here against a fingerprint.</summary>
+    /// <summary>Returns the number of pending strikes against a fingerprint.</summary>
     public int Count(Fingerprint fingerprint)
     {
         lock (_lock) return _strikes.Count == 0 ? 0 : _strikes.Values.Count(kept => kept.Fingerprint == fingerprint);
     }
 
-    /// <summary>Stores it in the background; lost when it is not kept, as there were too many.</summary>
+    /// <summary>
+    /// Stores a strike in the background. The strike is lost if it was not buffered because the buffer was full.
+    /// </summary>
     public void StoreLater(Strike strike)
     {
         bool kept;
@@ -60,10 +62,10 @@ internal sealed partial class PendingStrikes(
     }
 
     /// <summary>
-    /// Stores an acquittal in the background; dropped when as much waits as may wait, as the next success tells it
-    /// again.
+    /// Stores an acquittal in the background. The acquittal is dropped if the backlog is full, because the next
+    /// successful conversion reports it again.
     /// </summary>
-    /// <returns>Ends once it is stored or lost.</returns>
+    /// <returns>A task that completes when the acquittal is stored or dropped.</returns>
     public Task StoreLaterAsync(PoisonEvent.Acquitted acquitted)
     {
         if (_again.Reader.Count >= options.Value.PendingStrikesMax)
@@ -71,17 +73,17 @@ internal sealed partial class PendingStrikes(
             LogLost(acquitted.Fingerprint);
             return Task.CompletedTask;
         }
-        // Whoever waits for it only gives a place on, which may be done here.
+        // Synchronous continuations are safe here, because the only continuation releases a slot.
         var stored = new TaskCompletionSource();
         _again.Writer.TryWrite((acquitted, stored));
         return stored.Task;
     }
 
     /// <summary>
-    /// Tells the ledger of a death or an acquittal, and operators when a tenant's budget is spent by it.
+    /// Adds an event to the ledger, and logs a warning if the event makes a tenant exceed its crash budget.
     /// </summary>
-    /// <returns>The verdict on what it is about.</returns>
-    /// <exception cref="OperationCanceledException">Cancelled; it may still be counted.</exception>
+    /// <returns>The new verdict for the event's fingerprint.</returns>
+    /// <exception cref="OperationCanceledException">The wait was cancelled. The event may still be stored.</exception>
     public async Task<PoisonVerdict> TellAsync(PoisonEvent happened, CancellationToken cancellationToken)
     {
         var strike = (happened as PoisonEvent.Struck)?.Strike;
@@ -93,14 +95,15 @@ internal sealed partial class PendingStrikes(
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => RunAsync(stoppingToken);
 
-    /// <summary>Stores what is to be stored later, until it is stopped.</summary>
+    /// <summary>Stores the buffered events until cancelled.</summary>
     internal async Task RunAsync(CancellationToken stoppingToken)
     {
         try
         {
             while (await _again.Reader.WaitToReadAsync(stoppingToken))
             {
-                // One a turn: whoever waits for the channel itself stays in the context that it runs in.
+                // Awaiting the channel directly, one item at a time, keeps the loop in the caller's synchronization
+                // context.
                 if (!_again.Reader.TryRead(out var next)) continue;
                 if (!await StoreAsync(next.Happened, stoppingToken)) LogLost(next.Happened.Subject);
                 if (next.Happened is PoisonEvent.Struck struck) Remove(struck.Strike);
@@ -109,7 +112,7 @@ internal sealed partial class PendingStrikes(
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
         {
-            // Also where the host never came up, and would take it for a failure of this service.
+            // Normal shutdown. If host startup failed, the host would otherwise report this as a service failure.
         }
     }
 
@@ -124,7 +127,7 @@ internal sealed partial class PendingStrikes(
         return false;
     }
 
-    [SuppressMessage("Design", "CA1031", Justification = "Whatever the ledger's engine throws, it is tried again.")]
+    [SuppressMessage("Design", "CA1031", Justification = "The write is retried after any ledger exception.")]
     private async Task<bool> TryStoreAsync(PoisonEvent happened, CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(options.Value.StrikeTimeout, time);
@@ -141,19 +144,21 @@ internal sealed partial class PendingStrikes(
         }
     }
 
-    // Asked of an image that nobody has heard of: what is held against that is its tenant's doing.
+    // An empty fingerprint has no strikes, so its verdict reflects only the tenant's crash budget.
     private bool IsPastBudget(Strike? strike) => strike?.Work is { Text.Length: > 0 } work
         && ledger.Judge(default, default, strike.Tenant, work) != PoisonVerdict.Clear;
 
     [LoggerMessage(2026, LogLevel.Warning,
-        "Too many kernels died of the tenant {Tenant}'s images of the kind {Work} (source/result): until none has for "
-        + "10 minutes, its images of this kind run one by one in quarantine kernels; its others are not held up. "
-        + "'millrace poison list' names the images that killed; ask the tenant where they come from")]
+        "Tenant {Tenant} has caused too many kernel crashes with {Work} conversions (source/output format). These "
+        + "conversions run in quarantine kernels until there has been no crash for 10 minutes; the tenant's other "
+        + "conversions are unaffected. Run 'millrace poison list' to identify the images, and ask the tenant where "
+        + "they come from")]
     private partial void LogBudgetSpent(string tenant, WorkKind work);
 
-    [LoggerMessage(2021, LogLevel.Error, "A death or an acquittal is lost to the poison ledger: {Fingerprint}")]
+    [LoggerMessage(2021, LogLevel.Error,
+        "Discarded a strike or acquittal for {Fingerprint} that could not be written to the poison ledger")]
     private partial void LogLost(Fingerprint fingerprint);
 
-    [LoggerMessage(2022, LogLevel.Debug, "The poison ledger still does not store what it is told: {Fingerprint}")]
+    [LoggerMessage(2022, LogLevel.Debug, "Could not write an event for {Fingerprint} to the poison ledger; retrying")]
     private partial void LogAgain(Fingerprint fingerprint, Exception exception);
 }

@@ -8,15 +8,15 @@ using Millrace.Worker.Kernels;
 namespace Millrace.Worker.Leases;
 
 /// <summary>
-/// Judges images before they get a kernel, and tells the fleet's ledger of those that killed one. A death counts here
-/// from the moment it is seen, whether or not the ledger has stored it. Safe for any number of threads.
+/// Checks images against the poison ledger before they reach a kernel, and reports images that crash a kernel. A crash
+/// counts locally as soon as it is observed, even before the ledger has stored it. Thread-safe.
 /// </summary>
 internal sealed partial class PoisonDetector(
     IPoisonLedger ledger, PendingStrikes pending, LocalWorker self, LeaseMetrics metrics,
     IOptions<LeaseOptions> options,
     TimeProvider time, Func<Guid> newId, ILogger<PoisonDetector> logger)
 {
-    /// <summary>How the image may be worked on, from memory.</summary>
+    /// <summary>Returns the verdict for an image from the in-memory state, including pending strikes.</summary>
     public PoisonVerdict Judge(PoisonSuspect judged)
     {
         var known = ledger.Judge(judged.Image, judged.Request, judged.Tenant, judged.Work);
@@ -26,10 +26,11 @@ internal sealed partial class PoisonDetector(
         return unstored > 0 || judged.IsTold ? PoisonVerdict.Suspect : known;
     }
 
-    /// <summary>Counts a death here, at once; <see cref="StoreAsync"/> tells it to the fleet.</summary>
-    /// <param name="judged">What the kernel died of.</param>
-    /// <param name="death">Of the kernel.</param>
-    /// <param name="request">What the kernel had.</param>
+    /// <summary>
+    /// Creates a strike and counts it locally. Call <see cref="StoreAsync"/> to write it to the ledger.
+    /// </summary>
+    /// <param name="judged">The image and transform that caused the crash.</param>
+    /// <param name="request">The request that the kernel was processing.</param>
     public Strike Note(PoisonSuspect judged, KernelDeath death, ConversionRequest request)
     {
         var hasWatermark = !request.Watermark.IsEmpty;
@@ -43,9 +44,11 @@ internal sealed partial class PoisonDetector(
         return strike;
     }
 
-    /// <summary>Stores a death for the fleet; what cannot be stored in time is stored in the background.</summary>
-    /// <returns>The verdict with this death counted; null when it is not stored yet.</returns>
-    [SuppressMessage("Design", "CA1031", Justification = "Whatever the ledger's engine throws, the death is not lost.")]
+    /// <summary>
+    /// Writes a strike to the ledger. After a failure or timeout, the write is retried in the background.
+    /// </summary>
+    /// <returns>The verdict including this strike, or null if the strike is not stored yet.</returns>
+    [SuppressMessage("Design", "CA1031", Justification = "The strike must survive any ledger exception.")]
     public async Task<PoisonVerdict?> StoreAsync(Strike strike, PoisonSuspect judged)
     {
         using var timeout = new CancellationTokenSource(options.Value.StrikeTimeout, time);
@@ -65,13 +68,16 @@ internal sealed partial class PoisonDetector(
     }
 
     /// <summary>
-    /// The losses that a success of this request, alone, disproves: those known before it begins.
+    /// Returns the strikes that would be lifted if this request succeeded in a quarantine kernel. Call this method
+    /// before the conversion starts.
     /// </summary>
     public IReadOnlyList<Strike> Losses(PoisonSuspect judged) => ledger.Losses(judged.Image, judged.Request);
 
-    /// <summary>The request has succeeded alone: tells the fleet, in the background.</summary>
-    /// <param name="losses">What was known of it before.</param>
-    /// <returns>Ends once others are judged by it, or it is lost; no answer is to wait for that.</returns>
+    /// <summary>Lifts strikes in the background after a request has succeeded in a quarantine kernel.</summary>
+    /// <param name="losses">The strikes returned by <see cref="Losses"/> before the conversion.</param>
+    /// <returns>
+    /// A task that completes when the acquittals are stored or dropped. The response must not wait for this task.
+    /// </returns>
     public Task AcquitAsync(IReadOnlyList<Strike> losses) => Task.WhenAll(losses.Select(loss =>
     {
         LogAcquitted(loss.Fingerprint, loss.At, loss.Witness);
@@ -79,7 +85,8 @@ internal sealed partial class PoisonDetector(
         return pending.StoreLaterAsync(PoisonEvent.Acquitted.Of(loss, self.Name, time.GetUtcNow()));
     }));
 
-    // Somebody's kill says as little of the image as the loss of a worker, and is disproved in the same way.
+    // Like a lost worker, an external kill is weak evidence against the image, so its strike can be lifted in the same
+    // way.
     private static DeathCause CauseOf(KernelDeath death) => death.Cause switch
     {
         _ when death.IsByOthers => DeathCause.Worker,
@@ -90,10 +97,10 @@ internal sealed partial class PoisonDetector(
     };
 
     [LoggerMessage(2020, LogLevel.Error,
-        "The poison ledger did not store a death in time; this worker counts it, and tells it again: {Fingerprint}")]
+        "Could not write a strike for {Fingerprint} to the poison ledger; counting it locally and retrying")]
     private partial void LogNotStored(Fingerprint fingerprint, Exception exception);
 
     [LoggerMessage(2025, LogLevel.Information,
-        "{Fingerprint} was converted alone: the loss that {Witness} saw at {At} is held against it no longer")]
+        "{Fingerprint} was converted in a quarantine kernel; lifting the strike that {Witness} reported at {At}")]
     private partial void LogAcquitted(Fingerprint fingerprint, DateTimeOffset at, string witness);
 }

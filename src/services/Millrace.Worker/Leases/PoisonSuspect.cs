@@ -7,34 +7,34 @@ using Millrace.Worker.Kernels;
 
 namespace Millrace.Worker.Leases;
 
-/// <summary>What one leased image can be judged by.</summary>
-/// <param name="Image">It, with any transform.</param>
-/// <param name="Request">It, with this transform.</param>
-/// <param name="Tenant">Whose it is.</param>
+/// <summary>The data used to look up the poison verdict of a leased image.</summary>
+/// <param name="Image">The fingerprint of the image, regardless of the transform.</param>
+/// <param name="Request">The fingerprint of the image with this transform.</param>
 /// <param name="IsTold">
-/// Whether the ticket tells of a death, or has been handed out suspiciously often: nobody may know yet what happened.
+/// Whether the ticket itself makes the image suspect, because it carries a strike or has many deliveries. The ledger
+/// may not know about the crash yet.
 /// </param>
-/// <param name="Work">What kind of work it is; null until the image is known.</param>
+/// <param name="Work">The kind of work, or null until the source format is known.</param>
 internal sealed record PoisonSuspect(
     Fingerprint Image, Fingerprint Request, string Tenant, bool IsTold, WorkKind? Work = null)
 {
     /// <summary>
-    /// Deliveries at which a ticket is suspected by itself, as it may have killed whole workers that could not say
-    /// so. The second means little: a broker that loses its leader hands out again whatever was leased, and all of that
-    /// would queue for one quarantine kernel. What a lost worker had started, its edge has told the ledger.
+    /// The delivery count at which a ticket becomes suspect, because it may have crashed workers before they could
+    /// report it. Two deliveries are not enough: a queue leader failover redelivers every leased ticket, and all of
+    /// them would wait for one quarantine kernel. Edges separately report the conversions that a lost worker had
+    /// started.
     /// </summary>
     private const int SuspectDeliveries = 3;
 
     public static PoisonSuspect Of(ILease lease, string build) => Of(lease.Ticket, lease.Deliveries, build);
 
-    /// <summary>Of one transform of a durable job.</summary>
-    /// <param name="ticket">With that transform.</param>
+    /// <summary>Creates the lookup data for a ticket, or for one transform of a durable job.</summary>
     /// <param name="starts">
-    /// How many times workers have begun the job: its ticket is also given back for faults that no image is to blame
-    /// for, such as a store that is away.
+    /// The delivery count or, for a durable job, the start count. A job's delivery count is not used because it also
+    /// includes service failures, such as an unavailable object store.
     /// </param>
-    /// <param name="build">Of the kernels.</param>
-    /// <param name="source">Format of the image; null until that is known.</param>
+    /// <param name="build">The build identifier of the kernels.</param>
+    /// <param name="source">The source format, or null if it is not known yet.</param>
     public static PoisonSuspect Of(Ticket ticket, int starts, string build, ImageFormat? source = null)
     {
         var judged = new PoisonSuspect(
@@ -47,25 +47,22 @@ internal sealed record PoisonSuspect(
             : judged;
     }
 
-    /// <summary>The same, now that the image is known.</summary>
-    /// <param name="source">Its format.</param>
-    /// <param name="transform">What is made of it.</param>
+    /// <summary>Returns a copy that includes the kind of work, once the source format is known.</summary>
     public PoisonSuspect Knowing(ImageFormat source, Transform transform) =>
         transform.Format == OutputFormat.Auto ? this : this with { Work = WorkKind.Of(source, transform) };
 
     /// <summary>
-    /// What a death counts against. A watermark may be the culprit, a deadline or a lack of memory may be the
-    /// transform's doing: then the request, as nobody may have a stranger's picture banned.
+    /// Returns the fingerprint that a crash counts against. If a watermark was involved or a time or memory limit was
+    /// exceeded, the strike counts only against the request, so that an attacker cannot get another user's image
+    /// quarantined.
     /// </summary>
     public Fingerprint Against(KernelDeathCause cause, bool hasWatermark) =>
         hasWatermark || cause is KernelDeathCause.Deadline or KernelDeathCause.Memory ? Request : Image;
 
     /// <summary>
-    /// The kind of work whose budget a death counts against: none where somebody else killed the kernel, and none where
-    /// much work took too long or too much memory, as that of an honest image may.
+    /// Returns the kind of work whose crash budget is charged. No budget is charged for an external kill, or when an
+    /// expensive request exceeded a time or memory limit, because legitimate images can do that too.
     /// </summary>
-    /// <param name="death">Of the kernel.</param>
-    /// <param name="request">What the kernel had.</param>
     public WorkKind Blames(KernelDeath death, ConversionRequest request)
     {
         var isCostly = death.Cause is KernelDeathCause.Deadline or KernelDeathCause.Memory;

@@ -4,29 +4,29 @@ using Millrace.Worker.Kernels;
 namespace Millrace.Worker.Pool;
 
 /// <summary>
-/// The two ways in which an image comes to a kernel: <see cref="KernelPool"/> has them. Apart from it, so that the
-/// order of images and deaths can be run without processes.
+/// Provides access to regular and quarantine kernels. <see cref="KernelPool"/> implements this interface, which exists
+/// so that scheduling and crash handling can be tested without processes.
 /// </summary>
 internal interface IKernels
 {
     /// <summary>
-    /// Hands an image to one ordinary kernel, without a wait for its turn and without a second try: for callers that
-    /// keep the order and judge deaths themselves, and wait themselves for what kernels hold before they are stopped.
+    /// Converts an image in a regular kernel, without queuing or retries. The caller is responsible for ordering, for
+    /// handling crashes, and for waiting for running conversions before shutdown.
     /// </summary>
     /// <returns>
-    /// An outcome, <see cref="ConversionFailure.NoKernel"/> among them; or the death of the kernel.
+    /// An outcome, which may be <see cref="ConversionFailure.NoKernel"/>, or the termination of the kernel.
     /// </returns>
     Task<KernelAnswer> ConvertOnceAsync(ConversionRequest request);
 
-    /// <summary>A quarantine kernel: fresh, for one image, and not of the ordinary ones.</summary>
-    /// <param name="cancellationToken">Ends its start; nothing is left of it.</param>
-    /// <returns>Null when none could be started; the reason is logged.</returns>
+    /// <summary>Acquires a new quarantine kernel, which is used for only one image.</summary>
+    /// <param name="cancellationToken">Cancels the kernel startup. No process is left running.</param>
+    /// <returns>The kernel, or null if it could not be started. The reason is logged.</returns>
     Task<IQuarantineKernel?> TakeAloneAsync(CancellationToken cancellationToken);
 }
 
-/// <summary>A fresh kernel for one suspect image; disposing it ends and reaps it.</summary>
+/// <summary>A new kernel for one suspect image. Disposing it kills and reaps the process.</summary>
 internal interface IQuarantineKernel : IAsyncDisposable
 {
-    /// <summary>Hands it the image; once.</summary>
+    /// <summary>Converts the image. May be called only once.</summary>
     Task<KernelAnswer> ConvertAsync(ConversionRequest request);
 }

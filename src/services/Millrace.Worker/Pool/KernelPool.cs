@@ -8,9 +8,8 @@ using Millrace.Worker.Kernels;
 namespace Millrace.Worker.Pool;
 
 /// <summary>
-/// Converts images in kernels: first come, first served, within a bound on how many wait and how long. A kernel that
-/// dies is replaced behind a warm spare; its image is tried once more where its death may have been somebody else's
-/// doing.
+/// Converts images in a pool of kernels, in FIFO order and with limits on queue length and wait time. A warm spare
+/// takes over while a crashed kernel is replaced. An image is retried once if the crash may have had an external cause.
 /// </summary>
 public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKernels
 {
@@ -26,7 +25,7 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
     private readonly QueueLimiter _places;
     private volatile bool _stopping;
 
-    /// <summary>A pool without kernels; <see cref="StartAsync"/> makes them.</summary>
+    /// <summary>Creates an empty pool. <see cref="StartAsync"/> starts the kernels.</summary>
     public KernelPool(
         IOptions<KernelPoolOptions> options, ImageLimits limits, WorkerMetrics metrics, TimeProvider time,
         ILogger<KernelPool> logger)
@@ -42,20 +41,20 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
         metrics.Observe(() => _places.Waiting, _supervisor.Observe);
     }
 
-    /// <summary>Process ids of the kernels that have images, or wait for any.</summary>
+    /// <summary>The process IDs of the busy and idle kernels.</summary>
     public IReadOnlyCollection<int> ProcessIds => _supervisor.ProcessIds;
 
-    /// <summary>Images converted at the same time.</summary>
+    /// <summary>The number of images that can be converted concurrently.</summary>
     public int Concurrency => _options.Kernels;
 
-    /// <summary>What the kernels say of their build: kernel and libvips.</summary>
+    /// <summary>The build identifier reported by the kernels, which includes the libvips version.</summary>
     public string Build => _supervisor.Build;
 
-    /// <summary>How long a stop waits for what kernels hold.</summary>
+    /// <summary>How long shutdown waits for running conversions.</summary>
     internal TimeSpan DrainTimeout => _options.DrainTimeout;
 
-    /// <summary>Starts all kernels and waits until they are warm.</summary>
-    /// <exception cref="KernelStartException">A kernel does not start, or its sandbox is not complete.</exception>
+    /// <summary>Starts all kernels and waits until they are warmed up.</summary>
+    /// <exception cref="KernelStartException">A kernel failed to start, or its sandbox is incomplete.</exception>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         await _supervisor.StartAsync(cancellationToken);
@@ -66,7 +65,7 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
     }
 
     /// <summary>
-    /// Takes no new images, waits for those that kernels hold within the drain timeout, and ends the kernels.
+    /// Stops accepting images, waits up to the drain timeout for running conversions, and stops the kernels.
     /// </summary>
     public async Task StopAsync(CancellationToken cancellationToken)
     {
@@ -87,13 +86,17 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
         await _supervisor.DisposeAsync();
     }
 
-    /// <summary>Converts one image; the <see cref="ConvertImage"/> of a service that runs its own kernels.</summary>
-    /// <param name="request">Image and transform; the source is read until this returns.</param>
+    /// <summary>
+    /// Converts one image. This method implements <see cref="ConvertImage"/> for processes that run their own kernels.
+    /// </summary>
+    /// <param name="request">
+    /// The image and transform. The source buffer must stay valid until the method returns.
+    /// </param>
     /// <param name="cancellationToken">
-    /// Ends the wait for a kernel; once a kernel holds the image it is finished.
+    /// Cancels the wait for a kernel. A conversion that is already running is finished.
     /// </param>
     /// <exception cref="OperationCanceledException">
-    /// Cancelled while it waited; no kernel has seen the image.
+    /// The wait was cancelled before any kernel received the image.
     /// </exception>
     public async Task<ConversionOutcome> ConvertAsync(ConversionRequest request, CancellationToken cancellationToken)
     {
@@ -114,10 +117,12 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
     Task<KernelAnswer> IKernels.ConvertOnceAsync(ConversionRequest request) => WithRoomAsync(request, HandAsync);
 
     /// <summary>
-    /// Hands an image to a kernel; one with a large result once there is room for that. A few of those at once on a
-    /// small machine would have the system end processes for want of memory, the server among them.
+    /// Runs a conversion, first waiting for a memory slot if the result is large. On a small machine, a few concurrent
+    /// large results could trigger the OOM killer, which might kill the server itself.
     /// </summary>
-    /// <returns>A refusal when there was no room for as long as one image may take.</returns>
+    /// <returns>
+    /// The kernel's result, or a rejection if no slot became free within the wall-clock limit for one image.
+    /// </returns>
     private async Task<KernelAnswer> WithRoomAsync(
         ConversionRequest request, Func<ConversionRequest, Task<KernelAnswer>> convert)
     {
@@ -145,7 +150,8 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
 
     private async Task<KernelAnswer> HandAsync(ConversionRequest request)
     {
-        // A kernel that was dead before it held the image costs no attempt, but there are only so many to try.
+        // A kernel that exited before it received the image does not count as an attempt. The loop is bounded by the
+        // pool size.
         for (var tries = 0; tries < 1 + _options.Kernels + _options.Spares; tries++)
         {
             var kernel = await _supervisor.TakeAsync(_options.QueueTimeout);
@@ -163,7 +169,7 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
     }
 
     /// <summary>
-    /// Begins to start the next quarantine kernel, for callers that judge deaths themselves: others need none.
+    /// Prestarts the next quarantine kernel. Only callers that handle crashes themselves need quarantine kernels.
     /// </summary>
     internal void PrepareAlone() => _supervisor.PrepareAlone();
 
@@ -180,14 +186,14 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
         }
     }
 
-    // A kernel takes a frame with more bytes for a broken protocol, and ends.
+    // Oversized input is rejected here, because a kernel would treat it as a protocol violation and exit.
     internal ConversionOutcome? BytesRefusal(ConversionRequest request)
     {
         if (Math.Max(request.Source.Length, request.Watermark.Length) <= _limits.BytesMax) return null;
         var what = request.Source.Length > _limits.BytesMax ? "image" : "watermark";
         return ConversionOutcome.Of(
             ConversionFailure.TooManyBytes,
-            FormattableString.Invariant($"The {what} has more than the {_limits.BytesMax:N0} bytes that are allowed."));
+            FormattableString.Invariant($"The {what} exceeds the size limit of {_limits.BytesMax:N0} bytes."));
     }
 
     private async Task<(QueuePermit? Place, ConversionFailure Refusal)> EnterAsync(CancellationToken cancellationToken)
@@ -226,14 +232,14 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
         failure,
         failure switch
         {
-            ConversionFailure.QueueFull => "As many images wait as may wait; try again later.",
-            ConversionFailure.QueueDeadline => "No kernel became free in time; try again later.",
-            ConversionFailure.Stopping => "The service is stopping; try another server.",
-            _ => "No kernel could be started; try again later.",
+            ConversionFailure.QueueFull => "The conversion queue is full. Try again later.",
+            ConversionFailure.QueueDeadline => "The request timed out while waiting for a decoder. Try again later.",
+            ConversionFailure.Stopping => "The server is shutting down. Retry the request on another server.",
+            _ => "The server could not start a decoder process. Try again later.",
         },
         new ConversionTiming(queued, TimeSpan.Zero, 0));
 
-    /// <summary>A process that was started for one suspect image.</summary>
+    /// <summary>A kernel process dedicated to one suspect image.</summary>
     private sealed class QuarantineKernel(KernelPool pool, KernelProcess kernel) : IQuarantineKernel
     {
         public Task<KernelAnswer> ConvertAsync(ConversionRequest request) =>
@@ -242,19 +248,21 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
         public async ValueTask DisposeAsync()
         {
             await pool._supervisor.TerminateAsync(kernel);
-            // The next is started once this one is gone: its image needs the processor.
+            // The next kernel is started only now, so that its startup does not compete with the conversion for CPU
+            // time.
             pool._supervisor.PrepareAlone();
         }
     }
 
-    [LoggerMessage(2000, LogLevel.Information, "{Kernels} kernels and {Spares} spare are warm and sandboxed: {Build}")]
+    [LoggerMessage(2000, LogLevel.Information,
+        "Started {Kernels} sandboxed kernels and {Spares} spare (build {Build})")]
     private partial void LogStarted(int kernels, int spares, string build);
 
     [LoggerMessage(2007, LogLevel.Warning,
-        "The largest images that the limits allow need about {Needed} bytes of memory, and a kernel is ended at "
-        + "{Allowed}: raise Worker:Pool:LargeMemoryBytesMax; until then they are refused")]
+        "The largest allowed images need about {Needed} bytes of memory, but kernels are limited to {Allowed} bytes. "
+        + "Such images are rejected until you increase Worker:Pool:LargeMemoryBytesMax")]
     private partial void LogMemoryShort(long needed, long allowed);
 
-    [LoggerMessage(2005, LogLevel.Error, "A quarantine kernel could not be started; its image is answered with that")]
+    [LoggerMessage(2005, LogLevel.Error, "Could not start a quarantine kernel; the image cannot be converted now")]
     private partial void LogNoQuarantineKernel(Exception exception);
 }

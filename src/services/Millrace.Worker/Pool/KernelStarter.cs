@@ -6,7 +6,7 @@ using Millrace.Worker.Kernels;
 namespace Millrace.Worker.Pool;
 
 /// <summary>
-/// Starts the kernels of a pool, and gives out none whose sandbox is not as demanded. Safe for any number of threads.
+/// Starts kernels for the pool and verifies that their sandbox meets the configured requirement. Thread-safe.
 /// </summary>
 internal sealed partial class KernelStarter(
     KernelProgram program, KernelPoolOptions options, ImageLimits limits, WorkerMetrics metrics, TimeProvider time,
@@ -21,9 +21,9 @@ internal sealed partial class KernelStarter(
 
     private int _toldIncomplete;
 
-    /// <summary>Starts one and waits until it is warm and sandboxed.</summary>
+    /// <summary>Starts a kernel and waits until it is warmed up and sandboxed.</summary>
     /// <exception cref="KernelStartException">
-    /// It did not come up, or its sandbox has gaps; it is dead and reaped.
+    /// The kernel failed to start, or its sandbox is incomplete. The process has been killed and reaped.
     /// </exception>
     public async Task<KernelProcess> StartAsync(CancellationToken cancellationToken)
     {
@@ -46,10 +46,10 @@ internal sealed partial class KernelStarter(
         }
         await kernel.EndAsync();
         throw new KernelStartException(
-            $"The sandbox is not complete on this machine: {list}. Mend that, or start with --sandbox=best-effort and "
-            + "convert no images of strangers.");
+            $"The kernel sandbox is incomplete on this machine: {list}. Fix the problem or, if you process only "
+            + "trusted images, start with --sandbox=best-effort.");
     }
 
-    [LoggerMessage(2003, LogLevel.Warning, "Kernels run with an incomplete sandbox, as best-effort allows: {Missing}")]
+    [LoggerMessage(2003, LogLevel.Warning, "Kernels are running with an incomplete sandbox (best-effort): {Missing}")]
     private partial void LogSandboxIncomplete(string missing);
 }

@@ -8,8 +8,8 @@ using Millrace.Worker.Kernels;
 namespace Millrace.Worker.Pool;
 
 /// <summary>
-/// Keeps as many warm kernels as there should be. One loop reaps and replaces them, another watches what the busy ones
-/// cost; both end with the supervisor.
+/// Maintains the configured number of warm kernels. One loop reaps and replaces kernels, and another enforces the
+/// resource limits of busy kernels. Both loops end when the supervisor is disposed.
 /// </summary>
 internal sealed partial class KernelSupervisor(
     KernelPoolOptions options, ImageLimits limits, WorkerMetrics metrics, TimeProvider time, ILogger logger)
@@ -23,13 +23,14 @@ internal sealed partial class KernelSupervisor(
     private readonly KernelLimits _large = options.Allowance(isLarge: true);
     private readonly Channel<KernelProcess> _idle = Channel.CreateUnbounded<KernelProcess>();
 
-    // Replacements start one at a time. A death does not wait for them: it is reaped, counted and logged at once.
+    // Replacements are started one at a time. Crashed kernels are reaped, counted and logged immediately, without
+    // waiting for earlier replacements.
     private readonly Channel<(Task Terminated, bool IsOrdinary)> _leaving = Channel.CreateUnbounded<(Task, bool)>();
 
-    // False once a kernel is leaving.
+    // The value becomes false when the kernel is scheduled for replacement.
     private readonly ConcurrentDictionary<KernelProcess, bool> _living = new();
 
-    // Quarantine kernels: each for one image. One more is started before there is an image for it.
+    // Quarantine kernels, each used for one image. One more is started in advance.
     private readonly ConcurrentDictionary<KernelProcess, bool> _alone = new();
     private readonly PrestartedKernel _ahead = new(logger);
     private readonly CancellationTokenSource _stop = new();
@@ -46,7 +47,7 @@ internal sealed partial class KernelSupervisor(
     private IEnumerable<KernelProcess> Alive =>
         _living.Where(entry => entry.Value).Select(entry => entry.Key).Concat(_alone.Keys);
 
-    /// <summary>Live kernels and their memory.</summary>
+    /// <summary>Returns the number of running kernels and their total resident memory.</summary>
     public (int Count, long Bytes) Observe()
     {
         List<KernelProcess> alive = [.. Alive];
@@ -54,8 +55,10 @@ internal sealed partial class KernelSupervisor(
         return (alive.Count, alive.Sum(kernel => kernel.ResidentBytes));
     }
 
-    /// <summary>Starts all kernels at the same time.</summary>
-    /// <exception cref="KernelStartException">One does not start; the others are ended.</exception>
+    /// <summary>Starts all kernels concurrently.</summary>
+    /// <exception cref="KernelStartException">
+    /// A kernel failed to start. The other kernels have been stopped.
+    /// </exception>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         _starter = new KernelStarter(KernelProgram.Find(options.KernelPath), options, limits, metrics, time, logger);
@@ -71,13 +74,13 @@ internal sealed partial class KernelSupervisor(
             throw;
         }
         _replacing = ReplaceAsync(_stop.Token);
-        // A thread of its own: a timer would wake three, fifty times a second.
+        // Use a dedicated thread, because a timer would wake three threads 50 times per second.
         _watching = Task.Factory.StartNew(
             Watch, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
-    /// <summary>The kernel that has been idle longest.</summary>
-    /// <returns>Null when none came within the time.</returns>
+    /// <summary>Takes the kernel that has been idle the longest.</summary>
+    /// <returns>The kernel, or null if none became available before the timeout.</returns>
     public async ValueTask<KernelProcess?> TakeAsync(TimeSpan timeout)
     {
         while (true)
@@ -100,18 +103,20 @@ internal sealed partial class KernelSupervisor(
         }
     }
 
-    /// <summary>Takes back a kernel after an image, or lets it go when it has served its time.</summary>
+    /// <summary>
+    /// Returns a kernel to the pool after a conversion, or recycles it if it has reached its image or memory limit.
+    /// </summary>
     public void Return(KernelProcess kernel)
     {
         var spent = kernel.Conversions >= options.RecycleAfter || kernel.ResidentBytes > options.RecycleBytes;
 
-        // Never more than one at a time is away for its age: kernels that grow old together must not leave together.
+        // Recycle only one kernel at a time, because kernels that started together reach the limit together.
         if (spent && Volatile.Read(ref _missing) == 0) Leave(kernel);
         else _idle.Writer.TryWrite(kernel);
     }
 
     /// <summary>
-    /// Has a kernel that is dead, or has served its time, terminated and replaced; once, however often it is said.
+    /// Terminates and replaces a kernel that has crashed or is due for recycling. Repeated calls have no effect.
     /// </summary>
     public void Leave(KernelProcess kernel)
     {
@@ -121,7 +126,7 @@ internal sealed partial class KernelSupervisor(
     }
 
     /// <summary>
-    /// Begins to start the next kernel that <see cref="TakeAloneAsync"/> gives out, unless there is one.
+    /// Prestarts the next kernel for <see cref="TakeAloneAsync"/>, unless one is already available or starting.
     /// </summary>
     public void PrepareAlone()
     {
@@ -129,10 +134,12 @@ internal sealed partial class KernelSupervisor(
     }
 
     /// <summary>
-    /// A fresh kernel beside the others, for one image: that which was prepared, or one that is started now. Its taker
-    /// has it terminated.
+    /// Takes the prestarted quarantine kernel, or starts a new one. The caller must terminate the kernel after one
+    /// image.
     /// </summary>
-    /// <exception cref="KernelStartException">It does not start, or the supervisor is closed.</exception>
+    /// <exception cref="KernelStartException">
+    /// The kernel failed to start, or the supervisor is shutting down.
+    /// </exception>
     public async Task<KernelProcess> TakeAloneAsync(CancellationToken cancellationToken)
     {
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token, cancellationToken);
@@ -141,12 +148,12 @@ internal sealed partial class KernelSupervisor(
         _alone[kernel] = true;
         if (!_stop.IsCancellationRequested) return kernel;
 
-        // The closing supervisor may have missed it.
+        // A concurrent shutdown may have missed this kernel.
         await TerminateAsync(kernel);
-        throw new KernelStartException("The pool is closed.");
+        throw new KernelStartException("The kernel pool is shutting down.");
     }
 
-    /// <summary>Ends a kernel and reaps it; its death is counted and told.</summary>
+    /// <summary>Kills and reaps a kernel, and records its termination in the metrics and the log.</summary>
     public async Task TerminateAsync(KernelProcess kernel)
     {
         var death = await kernel.EndAsync();
@@ -186,7 +193,7 @@ internal sealed partial class KernelSupervisor(
         }
         catch (OperationCanceledException)
         {
-            // The pool is closing.
+            // The pool is shutting down.
         }
     }
 
@@ -232,7 +239,8 @@ internal sealed partial class KernelSupervisor(
         }
     }
 
-    // Before the system ends a process of its own choice, or all of them, that image goes which takes the most.
+    // Kills the busy kernel that uses the most memory, before the OOM killer picks another process or kills the whole
+    // container.
     private void RelieveMemory()
     {
         if (_relieving is { IsClosed: false } || !options.Group.IsNearlyFull) return;
@@ -242,12 +250,12 @@ internal sealed partial class KernelSupervisor(
     }
 
     [LoggerMessage(2001, LogLevel.Warning,
-        "Kernel {ProcessId} died: {Cause}, {Exit}, after {Conversions} images; its last words: '{Stderr}'")]
+        "Kernel {ProcessId} terminated unexpectedly ({Cause}, {Exit}) after {Conversions} images; stderr: '{Stderr}'")]
     private partial void LogDeath(int processId, KernelDeathCause cause, string exit, long conversions, string stderr);
 
-    [LoggerMessage(2004, LogLevel.Debug, "Kernel {ProcessId} is replaced after {Conversions} images")]
+    [LoggerMessage(2004, LogLevel.Debug, "Kernel {ProcessId} was retired after {Conversions} images")]
     private partial void LogRetired(int processId, long conversions);
 
-    [LoggerMessage(2002, LogLevel.Error, "A kernel could not be started; trying again in {Backoff}")]
+    [LoggerMessage(2002, LogLevel.Error, "Could not start a kernel; retrying in {Backoff}")]
     private partial void LogStartFailed(TimeSpan backoff, Exception exception);
 }

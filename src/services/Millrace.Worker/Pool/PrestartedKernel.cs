@@ -5,10 +5,9 @@ using Millrace.Worker.Kernels;
 namespace Millrace.Worker.Pool;
 
 /// <summary>
-/// One kernel that is started before there is an image for it, so that a suspect waits for no start. Safe for any
-/// number of threads.
+/// Holds one quarantine kernel that is started in advance, so that a suspect image does not wait for kernel startup.
+/// Thread-safe.
 /// </summary>
-/// <param name="logger">Told when none can be started.</param>
 internal sealed partial class PrestartedKernel(ILogger logger)
 {
     private readonly Lock _lock = new();
@@ -16,11 +15,11 @@ internal sealed partial class PrestartedKernel(ILogger logger)
     private Task _starting = Task.CompletedTask;
     private bool _isClosed;
 
-    /// <summary>The one that waits; null when none does.</summary>
+    /// <summary>The prestarted kernel, or null if there is none.</summary>
     public KernelProcess? Waiting => Volatile.Read(ref _waiting);
 
-    /// <summary>Begins to start one, unless one waits or is being started.</summary>
-    /// <param name="start">Starts a kernel; cancelled when its supervisor closes.</param>
+    /// <summary>Starts a kernel in the background, unless one is already available or starting.</summary>
+    /// <param name="start">Starts a kernel. It must be cancelled when the supervisor shuts down.</param>
     public void Prepare(Func<Task<KernelProcess>> start)
     {
         lock (_lock)
@@ -29,14 +28,18 @@ internal sealed partial class PrestartedKernel(ILogger logger)
         }
     }
 
-    /// <returns>The one that waits, which is its taker's now; null when none does, or it is dead.</returns>
+    /// <summary>
+    /// Transfers the prestarted kernel to the caller. Returns null if there is none or it has exited.
+    /// </summary>
     public KernelProcess? Take() => Take(isDead: false);
 
-    /// <returns>The one that waited, to be terminated; null when none does, or it lives.</returns>
+    /// <summary>
+    /// Removes and returns the prestarted kernel if it has exited, so that it can be reaped. Otherwise returns null.
+    /// </summary>
     public KernelProcess? TakeDead() => Take(isDead: true);
 
-    /// <summary>Starts no more.</summary>
-    /// <returns>The last one, to be terminated; null when there is none.</returns>
+    /// <summary>Prevents further kernels from being started.</summary>
+    /// <returns>The remaining kernel, which the caller must terminate, or null if there is none.</returns>
     public async Task<KernelProcess?> CloseAsync()
     {
         Task starting;
@@ -55,7 +58,7 @@ internal sealed partial class PrestartedKernel(ILogger logger)
             && Interlocked.CompareExchange(ref _waiting, null, kernel) == kernel ? kernel : null;
     }
 
-    [SuppressMessage("Design", "CA1031", Justification = "Whatever a start throws, the next suspect has its own.")]
+    [SuppressMessage("Design", "CA1031", Justification = "After any failure, a kernel is started on demand instead.")]
     private async Task StartAsync(Func<Task<KernelProcess>> start)
     {
         try
@@ -64,7 +67,7 @@ internal sealed partial class PrestartedKernel(ILogger logger)
         }
         catch (OperationCanceledException)
         {
-            // Its supervisor is closing.
+            // The supervisor is shutting down.
         }
         catch (Exception exception)
         {
@@ -73,6 +76,6 @@ internal sealed partial class PrestartedKernel(ILogger logger)
     }
 
     [LoggerMessage(2006, LogLevel.Warning,
-        "No quarantine kernel could be started ahead; the next suspect image waits for a start of its own")]
+        "Could not prestart a quarantine kernel; one will be started when the next suspect image arrives")]
     private partial void LogNotStarted(Exception exception);
 }

@@ -2,9 +2,7 @@ using System.Threading.Channels;
 
 namespace Millrace.Worker.Pool;
 
-/// <summary>
-/// So many places, first come, first served, and so many that may wait for one. Safe for any number of threads.
-/// </summary>
+/// <summary>A concurrency limiter with a fixed number of slots and a bounded FIFO wait queue. Thread-safe.</summary>
 internal sealed class QueueLimiter
 {
     private readonly Channel<int> _places = Channel.CreateUnbounded<int>();
@@ -22,18 +20,18 @@ internal sealed class QueueLimiter
         }
     }
 
-    /// <summary>Places that are taken.</summary>
+    /// <summary>The number of slots in use.</summary>
     public int InUse => Volatile.Read(ref _inUse);
 
-    /// <summary>How many wait for one.</summary>
+    /// <summary>The number of callers waiting for a slot.</summary>
     public int Waiting => Volatile.Read(ref _waiting);
 
-    /// <summary>Most images in it, those with a place and those that wait.</summary>
+    /// <summary>The total capacity: the number of slots plus the maximum number of waiters.</summary>
     public int Length { get; }
 
-    /// <summary>Waits for a place.</summary>
-    /// <returns>A place, freed when disposed; null when as many wait as may.</returns>
-    /// <exception cref="OperationCanceledException">Cancelled while it waited; it has no place.</exception>
+    /// <summary>Waits for a slot.</summary>
+    /// <returns>A permit that releases the slot when it is disposed, or null if the wait queue is full.</returns>
+    /// <exception cref="OperationCanceledException">The wait was cancelled and no slot was acquired.</exception>
     public async ValueTask<QueuePermit?> EnterAsync(CancellationToken cancellationToken)
     {
         if (_places.Reader.TryRead(out var free)) return Taken(free);
@@ -44,7 +42,7 @@ internal sealed class QueueLimiter
         }
         try
         {
-            // The channel hands a place to its first waiting reader.
+            // The channel serves waiting readers in FIFO order.
             return Taken(await _places.Reader.ReadAsync(cancellationToken));
         }
         finally
@@ -66,7 +64,7 @@ internal sealed class QueueLimiter
     }
 }
 
-/// <summary>A place in the line; disposing it lets the next one in.</summary>
+/// <summary>A slot acquired from a <see cref="QueueLimiter"/>. Disposing the permit releases the slot.</summary>
 internal sealed class QueuePermit(QueueLimiter line, int place) : IDisposable
 {
     private int _left;
