@@ -4,48 +4,48 @@ using System.Text;
 namespace Millrace.Web;
 
 /// <summary>
-/// What callers within a region may bring: the secret in the first line of a file, and one in its second line, so that
-/// a new one can take the old one's place while both are in use. Callers bring the first.
+/// The shared secrets that authenticate calls within a region. The first line of the secret file is the one that
+/// clients send. An optional second line is also accepted, so that the secret can be rotated without downtime.
 /// </summary>
 public sealed class AcceptedSecrets
 {
-    /// <summary>Shortest secret, characters.</summary>
+    /// <summary>The minimum length of a secret, in characters.</summary>
     public const int LengthMin = 16;
 
     private readonly IReadOnlyList<byte[]> _hashes;
 
     private AcceptedSecrets(IEnumerable<string> secrets) => _hashes = [.. secrets.Select(HashOf)];
 
-    /// <summary>Reads a file.</summary>
+    /// <summary>Reads the secrets from a file.</summary>
     /// <remarks>
-    /// A second line that can be no secret, as it is short or has blanks, is a remark, as all lines but the first once
-    /// were.
+    /// For backward compatibility, a second line that is too short or contains spaces is treated as a comment.
     /// </remarks>
-    /// <exception cref="FormatException">Its first line is too short.</exception>
-    /// <exception cref="IOException">It cannot be read.</exception>
-    /// <exception cref="UnauthorizedAccessException">It may not be read.</exception>
+    /// <exception cref="FormatException">The first line is too short.</exception>
+    /// <exception cref="IOException">The file could not be read.</exception>
+    /// <exception cref="UnauthorizedAccessException">Access to the file was denied.</exception>
     public static AcceptedSecrets Read(string path)
     {
         var lines = File.ReadLines(path).Take(2).Select(line => line.Trim()).ToList();
         if (lines.Count == 0 || lines[0].Length < LengthMin)
         {
             throw new FormatException(
-                $"'{path}' has no secret of {LengthMin} characters or more; make one with: openssl rand -hex 32");
+                $"The first line of '{path}' must contain a secret of at least {LengthMin} characters. "
+                + "Generate one with: openssl rand -hex 32");
         }
         return new AcceptedSecrets([lines[0], .. lines.Skip(1).Where(CanBeOne)]);
     }
 
-    /// <summary>Whether a caller brings one of them.</summary>
+    /// <summary>Returns whether a token matches one of the secrets.</summary>
     public bool Have(string token)
     {
-        // Hashes have one length, so that the comparison takes one time whatever was sent; and all are compared.
+        // Comparing fixed-length hashes against every secret makes the running time independent of the token.
         var hash = HashOf(token);
         var isOne = false;
         foreach (var each in _hashes) isOne |= CryptographicOperations.FixedTimeEquals(each, hash);
         return isOne;
     }
 
-    /// <summary>Tells no secrets.</summary>
+    /// <summary>Returns a placeholder, so that secrets never appear in logs.</summary>
     public override string ToString() => "***";
 
     private static bool CanBeOne(string line) =>

@@ -4,12 +4,15 @@ using Microsoft.AspNetCore.Routing;
 
 namespace Millrace.Web;
 
-/// <summary>Route metadata that says who may call the route. The service's own middleware enforces it.</summary>
+/// <summary>
+/// Route metadata that specifies who may call the route. Each service enforces the policy in its own middleware.
+/// </summary>
 public interface IAccessPolicy;
 
 /// <summary>
-/// Denies a route that has neither an <see cref="IAccessPolicy"/> nor <c>AllowAnonymous</c>. ASP.NET Core's fallback
-/// policy would also deny requests without a route: 404, 405 and pictures by URL.
+/// Middleware that denies access to a route that has neither an <see cref="IAccessPolicy"/> nor <c>AllowAnonymous</c>.
+/// The ASP.NET Core fallback policy is not used because it also denies requests without a route, such as image URLs and
+/// requests that should return 404 or 405.
 /// </summary>
 internal static class DefaultDeny
 {

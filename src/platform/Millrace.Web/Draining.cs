@@ -6,9 +6,9 @@ using Microsoft.Extensions.Logging;
 namespace Millrace.Web;
 
 /// <summary>
-/// The way out: at the signal to stop readiness says no, and everybody is served as before for
-/// <see cref="DrainTimes.Delay"/>, in which balancers turn to other servers; then the listener closes, and
-/// Kestrel lets what is in flight end.
+/// Implements graceful shutdown. After the shutdown signal, the readiness check fails but requests are still served for
+/// <see cref="DrainTimes.Delay"/>, so that load balancers can switch to other servers. The listener then closes, and
+/// Kestrel waits for the requests in flight.
 /// </summary>
 public sealed partial class Draining : IHostedLifecycleService, IDisposable
 {
@@ -21,26 +21,29 @@ public sealed partial class Draining : IHostedLifecycleService, IDisposable
     private readonly CancellationTokenSource _closing = new();
     private int _begun;
 
-    /// <summary>Listens for the host's signal to stop.</summary>
+    /// <summary>Subscribes to the host's shutdown signal.</summary>
     public Draining(
         IHostApplicationLifetime lifetime, DrainTimes times, TimeProvider time, ILogger<Draining> log)
     {
         (_times, _time, _log) = (times, time, log);
-        // Balancers' servers are stopped by SIGTERM; whoever presses Ctrl-C waits for no balancer.
+        // Servers behind a load balancer are stopped with SIGTERM. Ctrl-C indicates interactive use and skips the
+        // delay.
         _interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, _ => _interrupted.Cancel());
         _stopping = lifetime.ApplicationStopping.Register(Begin);
     }
 
-    /// <summary>Whether this process should get no more traffic; it serves what comes all the same.</summary>
+    /// <summary>
+    /// Whether the process is draining. A draining process should receive no new traffic but still serves requests.
+    /// </summary>
     public bool IsLeaving => Volatile.Read(ref _begun) != 0;
 
     /// <summary>
-    /// The listener closes: who could wait for longer than requests in flight are given answers with what there is.
+    /// A token that is canceled when the listener closes. Long-polling requests should then respond immediately.
     /// </summary>
     public CancellationToken Closing => _closing.Token;
 
     /// <summary>
-    /// Serves a request; while this process leaves, its client is told to connect again for the next.
+    /// Middleware that adds <c>Connection: close</c> while draining, so that clients reconnect for their next request.
     /// </summary>
     public Task HandleAsync(HttpContext context, RequestDelegate next)
     {
@@ -50,7 +53,8 @@ public sealed partial class Draining : IHostedLifecycleService, IDisposable
 
     public async Task StoppingAsync(CancellationToken cancellationToken)
     {
-        // Before ApplicationStopping when the host is stopped by its own method, after it when stopped by a signal.
+        // This method runs before ApplicationStopping if the host is stopped programmatically, and after it on a
+        // signal.
         Begin();
         if (_closing.IsCancellationRequested) return;
         using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _interrupted.Token);
@@ -60,7 +64,7 @@ public sealed partial class Draining : IHostedLifecycleService, IDisposable
         }
         catch (OperationCanceledException)
         {
-            // Ctrl-C, or the host's whole time to stop is over: it goes on stopping without delay.
+            // Ctrl-C was pressed or the host's shutdown timeout expired, so skip the rest of the delay.
         }
         await _closing.CancelAsync();
     }
@@ -93,14 +97,15 @@ public sealed partial class Draining : IHostedLifecycleService, IDisposable
     }
 
     [LoggerMessage(3000, LogLevel.Information,
-        "Stopping: readiness says no, and requests are served for {Delay} more; then those in flight have {Limit}.")]
+        "Shutting down. The readiness check now fails. New requests are accepted for another {Delay}, and requests "
+        + "in flight then have {Limit} to finish.")]
     private partial void LogBegun(TimeSpan delay, TimeSpan limit);
 
     [LoggerMessage(3001, LogLevel.Information, "Stopped.")]
     private partial void LogEnded();
 }
 
-/// <summary>How long a server takes to stop.</summary>
-/// <param name="Delay">For this long requests are served as before, while readiness says no.</param>
-/// <param name="InFlight">For this long those in flight may go on after it.</param>
+/// <summary>The durations of a graceful shutdown.</summary>
+/// <param name="Delay">How long requests are still accepted while the readiness check fails.</param>
+/// <param name="InFlight">How long requests in flight can continue after the delay.</param>
 public sealed record DrainTimes(TimeSpan Delay, TimeSpan InFlight);

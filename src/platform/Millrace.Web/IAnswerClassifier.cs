@@ -3,14 +3,15 @@ using Millrace.Core.Availability;
 
 namespace Millrace.Web;
 
-/// <summary>Says how a service's answers count towards its availability.</summary>
+/// <summary>Determines how a service's responses count toward its availability.</summary>
 public interface IAnswerClassifier
 {
     ServiceDefinition Service { get; }
 
-    /// <summary>Returns null for a request that does not count.</summary>
-    /// <param name="context">Its answer is over.</param>
-    /// <param name="endpoint">What it was routed to; the exception handler removes that from the context.</param>
-    /// <param name="hasEnded">False where the answer broke off.</param>
+    /// <summary>Classifies a completed request. Returns null if the request is not counted.</summary>
+    /// <param name="endpoint">
+    /// The matched endpoint, passed separately because the exception handler removes it from the context.
+    /// </param>
+    /// <param name="hasEnded">False if the response was interrupted.</param>
     AnswerKind? Classify(HttpContext context, Endpoint? endpoint, bool hasEnded);
 }

@@ -1,6 +1,6 @@
 namespace Millrace.Web;
 
-/// <summary>The limits that every server's options have, each with defaults of its own.</summary>
+/// <summary>The connection limits that the options of every server provide, each with its own defaults.</summary>
 public interface IServerLimits
 {
     int ConnectionsMax { get; }

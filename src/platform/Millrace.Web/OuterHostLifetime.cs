@@ -2,7 +2,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Millrace.Web;
 
-/// <summary>For a host inside another one: it ignores signals, and the outer host stops it.</summary>
+/// <summary>The lifetime of a nested host, which ignores signals and is stopped by the outer host.</summary>
 public sealed class OuterHostLifetime : IHostLifetime
 {
     public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;

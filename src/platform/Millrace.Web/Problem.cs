@@ -1,34 +1,36 @@
 namespace Millrace.Web;
 
-/// <summary>One occurrence of a problem, ready to be told to the caller.</summary>
-/// <param name="Kind">Which.</param>
-/// <param name="Detail">What is wrong here and what to do, without internals.</param>
+/// <summary>An error to return to the client as RFC 9457 problem details.</summary>
+/// <param name="Detail">An explanation of what is wrong and what to do, without internal details.</param>
 public sealed record Problem(ProblemKind Kind, string Detail)
 {
-    /// <summary>The field or query parameter at fault, if one is.</summary>
+    /// <summary>The field or query parameter that caused the error, if any.</summary>
     public string? Parameter { get; init; }
 
-    /// <summary>What it may hold.</summary>
+    /// <summary>A description of the allowed values.</summary>
     public string? Allowed { get; init; }
 
-    /// <summary>What to authenticate with, as the header WWW-Authenticate tells; null: nothing is told.</summary>
+    /// <summary>The value of the WWW-Authenticate header, or null to omit the header.</summary>
     public string? Challenge { get; init; }
 
-    /// <summary>When to come again; null: no use, or never.</summary>
+    /// <summary>The value of the Retry-After header, or null to omit the header.</summary>
     public TimeSpan? RetryAfter { get; init; }
 
     /// <summary>
-    /// Whether the connection ends with this answer, because a body stands unread on it or the service stops.
+    /// Whether to close the connection after the response, because the request body is unread or the server is shutting
+    /// down.
     /// </summary>
     public bool Closes { get; init; }
 
     /// <summary>
-    /// Whether the client has most likely gone, so that this counts as a hang-up; told all the same, as a client may
-    /// close only its own direction.
+    /// Whether the client has probably disconnected, so that the request counts as a disconnect. The response is still
+    /// written, because the client may only have half-closed the connection.
     /// </summary>
     public bool IsUnheard { get; init; }
 
-    /// <summary>An occurrence with nothing to add to its kind but what was found.</summary>
+    /// <summary>
+    /// Creates a problem whose detail is the optional <paramref name="found"/> text followed by the kind's advice.
+    /// </summary>
     public static Problem Of(ProblemKind kind, string found = "") =>
         new(kind, found.Length == 0 ? kind.Advice : found + " " + kind.Advice);
 }

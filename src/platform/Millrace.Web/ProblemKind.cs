@@ -1,15 +1,17 @@
 namespace Millrace.Web;
 
-/// <summary>One way in which a request is refused; a row of a table in docs/api.md or docs/operations.md.</summary>
-/// <param name="Status">HTTP status.</param>
-/// <param name="Code">Stable name, never reused: lower case, hyphens. Also the reason tag of metrics.</param>
-/// <param name="Title">What is wrong, the same for every occurrence.</param>
-/// <param name="Advice">What the caller can do, one sentence.</param>
+/// <summary>A type of error that the API can return.</summary>
+/// <param name="Status">The HTTP status code.</param>
+/// <param name="Code">
+/// A stable, lowercase, hyphenated identifier that is never reused. Also used as the reason tag in metrics.
+/// </param>
+/// <param name="Title">A summary that is the same for every occurrence.</param>
+/// <param name="Advice">One sentence that tells the client what to do.</param>
 public sealed record ProblemKind(int Status, string Code, string Title, string Advice)
 {
-    /// <summary>What stands before the code in a problem's <c>type</c>.</summary>
+    /// <summary>The prefix of the code in a problem's <c>type</c> URI.</summary>
     public const string TypePrefix = "urn:millrace:problem:";
 
-    /// <summary>The <c>type</c> member of RFC 9457.</summary>
+    /// <summary>The <c>type</c> member defined by RFC 9457.</summary>
     public string Type { get; } = TypePrefix + Code;
 }

@@ -8,21 +8,24 @@ using Microsoft.AspNetCore.WebUtilities;
 namespace Millrace.Web;
 
 /// <summary>
-/// Writes every error answer of this process, its own and the framework's, whatever the Accept header asks for: a
-/// client that accepts only image/webp still learns what is wrong.
+/// Writes all error responses as problem details, including errors from the framework. The Accept header is ignored, so
+/// a client that accepts only image/webp still receives the error.
 /// </summary>
-/// <param name="kindOf">The kind of a status that the framework answers with; null: it has none of its own.</param>
+/// <param name="kindOf">
+/// Maps a status code from the framework to a problem kind, or returns null to use a generic kind.
+/// </param>
 public sealed class ProblemWriter(Func<int, ProblemKind?> kindOf) : IProblemDetailsWriter
 {
-    /// <summary>Name of the header that carries a request's id.</summary>
+    /// <summary>The name of the response header that carries the request ID.</summary>
     public const string JobHeader = "Millrace-Job";
 
-    // A person reads it: quotes stay quotes. It is never put into a page.
+    // Relaxed escaping keeps quotes readable. This is safe because the JSON is never embedded in HTML.
     private static readonly JsonWriterOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>
-    /// Most bytes of an unread body that are taken off the wire after the answer, so that the answer is not lost to a
-    /// TCP reset; what is longer is cut off at once. Four times the mean image.
+    /// The maximum number of unread body bytes to drain after the response, so that a TCP reset does not discard the
+    /// response. The connection is closed immediately for larger bodies. The value is four times the average image
+    /// size.
     /// </summary>
     private const long DrainedBytesMax = 1 << 20;
 
@@ -36,16 +39,17 @@ public sealed class ProblemWriter(Func<int, ProblemKind?> kindOf) : IProblemDeta
         return new(WriteAsync(context.HttpContext, Problem.Of(kind)));
     }
 
-    /// <summary>Answers with a problem.</summary>
+    /// <summary>Writes a problem as the response.</summary>
     public static Task WriteAsync(HttpContext context, Problem problem)
     {
         var json = new ArrayBufferWriter<byte>(512);
         using (var writer = new Utf8JsonWriter(json, Plain)) Write(writer, problem, context.TraceIdentifier);
-        // For whoever counts answers: a status alone does not tell overload from a fault.
+        // The response classifier needs the problem, because the status alone does not distinguish overload from
+        // failure.
         context.Features.Set(problem);
         SetHeaders(context, problem, json.WrittenCount);
         if (problem.Closes) LimitDrain(context);
-        // Not cancelled when the client goes: the write then ends by itself, and the problem is counted once.
+        // The write is not canceled on disconnect. It ends on its own, which ensures that the problem is counted once.
         return context.Response.Body.WriteAsync(json.WrittenMemory, CancellationToken.None).AsTask();
     }
 
@@ -70,7 +74,7 @@ public sealed class ProblemWriter(Func<int, ProblemKind?> kindOf) : IProblemDeta
         response.ContentType = "application/problem+json";
         response.ContentLength = length;
         response.Headers.CacheControl = "no-store";
-        // Again, because the exception handler clears what was set before.
+        // Set these headers again, because the exception handler clears the response headers.
         response.Headers[JobHeader] = context.TraceIdentifier;
         SafeHeaders.Set(context);
         if (problem.Closes) response.Headers.Connection = "close";

@@ -4,30 +4,29 @@ using Microsoft.AspNetCore.Http;
 namespace Millrace.Web;
 
 /// <summary>
-/// The headers by which callers pace themselves (draft-ietf-httpapi-ratelimit-headers). The two that name a time never
-/// contradict each other: who waits for one of them need not wait for the other.
+/// Writes the rate limit headers (draft-ietf-httpapi-ratelimit-headers) and keeps Retry-After consistent with them.
 /// </summary>
 public static class RateHeaders
 {
-    /// <summary>The header that tells the limit.</summary>
+    /// <summary>The name of the header that reports the limit.</summary>
     public const string Policy = "RateLimit-Policy";
 
-    /// <summary>The header that tells what is left of it.</summary>
+    /// <summary>The name of the header that reports the remaining quota.</summary>
     public const string Left = "RateLimit";
 
     private const string Name = "tenant";
 
-    /// <summary>Tells a tenant's policy: so many requests in so many seconds.</summary>
+    /// <summary>Formats a policy of <paramref name="quota"/> requests per <paramref name="window"/> seconds.</summary>
     public static string WritePolicy(long quota, long window) =>
         string.Create(CultureInfo.InvariantCulture, $"\"{Name}\";q={quota};w={window}");
 
-    /// <summary>Tells what is left of it: no more than so many requests within the next seconds.</summary>
+    /// <summary>Sets the header that reports how many requests remain in the given window.</summary>
     public static void SetLeft(IHeaderDictionary headers, int requests, TimeSpan window) =>
         headers[Left] = string.Create(
             CultureInfo.InvariantCulture, $"\"{Name}\";r={requests};t={(long)Math.Ceiling(window.TotalSeconds)}");
 
     /// <summary>
-    /// Tells when to come again: not before the window ends in which what is left must do.
+    /// Sets Retry-After to the given delay, or to the end of the window in the RateLimit header if that is later.
     /// </summary>
     public static void SetRetryAfter(IHeaderDictionary headers, TimeSpan wait)
     {

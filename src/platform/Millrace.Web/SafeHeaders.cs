@@ -3,17 +3,16 @@ using Microsoft.AspNetCore.Http;
 namespace Millrace.Web;
 
 /// <summary>
-/// What every answer tells browsers: to take nothing for what it is not, to run nothing in it, to show it in no
-/// stranger's page. No answer has CORS headers: no other site's page may read it.
+/// Sets the security headers that disable MIME sniffing, script execution and framing. No CORS headers are set, so
+/// pages from other origins cannot read the responses.
 /// </summary>
 public static class SafeHeaders
 {
-    // An answer is an image, JSON or text: as a page of its own it needs nothing at all.
+    // Responses are images, JSON or text, so they never need to load resources or run scripts.
     private const string NoPage = "default-src 'none'; frame-ancestors 'none'; sandbox";
 
-    /// <summary>Sets them.</summary>
-    /// <param name="context">The request.</param>
-    /// <param name="isPage">Whether the answer is a page for people, which brings a policy of its own.</param>
+    /// <summary>Sets the security headers on a response.</summary>
+    /// <param name="isPage">Whether the response is an HTML page that sets its own content security policy.</param>
     public static void Set(HttpContext context, bool isPage = false)
     {
         var headers = context.Response.Headers;

@@ -10,12 +10,12 @@ using Millrace.Core.Availability;
 
 namespace Millrace.Web;
 
-/// <summary>The services and middleware that edge and management share.</summary>
+/// <summary>The services and middleware that the edge and the management service share.</summary>
 public static class WebComposition
 {
     private const int HeadersMax = 64;
 
-    /// <summary>Adds Kestrel's common limits, graceful shutdown and error answers.</summary>
+    /// <summary>Registers the common Kestrel limits, graceful shutdown and error responses.</summary>
     public static void AddWebDefaults<TOptions>(
         this IServiceCollection services, ProblemWriter problems, Func<TOptions, DrainTimes> drainTimes)
         where TOptions : class, IServerLimits
@@ -28,17 +28,19 @@ public static class WebComposition
             .Configure<DrainTimes>((host, drain) => host.ShutdownTimeout = drain.Delay + drain.InFlight);
         services.AddOptions<KestrelServerOptions>()
             .Configure<IOptions<TOptions>>((server, options) => Limit(server, options.Value));
-        // Before AddProblemDetails: the first writer that can write does.
+        // This must precede AddProblemDetails, because the first writer that accepts a problem is used.
         services.AddSingleton<IProblemDetailsWriter>(problems);
         services.AddProblemDetails();
-        // The host's own lines about each request have its whole URL, and cost more than the edge's work on it.
+        // The host's per-request log entries contain the full URL and cost more than the edge's own processing.
         services.AddLogging(logging => logging.AddFilter("Microsoft.AspNetCore.Hosting.Diagnostics", LogLevel.Warning));
     }
 
-    /// <summary>Counts answers, gives each an id and safe headers, drains, answers errors, denies by default.</summary>
-    /// <param name="app">The host.</param>
-    /// <param name="classifier">Sees the answers as callers do.</param>
-    /// <param name="pagePath">Where the page to try the API is, which may run scripts.</param>
+    /// <summary>
+    /// Adds the middleware for availability counting, request IDs, security headers, draining, error responses and
+    /// default-deny authorization.
+    /// </summary>
+    /// <param name="classifier">Classifies the final responses as clients receive them.</param>
+    /// <param name="pagePath">The path of the interactive API page, which is allowed to run scripts.</param>
     public static void UseWebDefaults(this WebApplication app, IAnswerClassifier classifier, PathString pagePath)
     {
         var tally = app.Services.GetRequiredService<LiveAnswers>().Of(classifier.Service);

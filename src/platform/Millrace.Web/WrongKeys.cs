@@ -6,16 +6,16 @@ using Millrace.Core.Identity;
 namespace Millrace.Web;
 
 /// <summary>
-/// Counts wrong keys and tokens by the address they come from; of IPv6 by its first 64 bits, which are one
-/// subscriber's. A guess is hopeless at any rate (178 bits): what is kept small is the work and noise of trying.
+/// Rate-limits invalid keys and tokens per IP address. IPv6 addresses are grouped by their first 64 bits, which
+/// identify one subscriber. Keys have 178 bits of entropy and cannot be guessed, so the limit only reduces load and log
+/// noise.
 /// </summary>
-/// <param name="perMinute">How many an address may send.</param>
-/// <param name="atOnce">How many of them together.</param>
-/// <param name="seed">Of the hash that tells addresses apart.</param>
-/// <param name="time">Of the minute.</param>
+/// <param name="perMinute">The sustained number of invalid keys allowed per address per minute.</param>
+/// <param name="atOnce">The burst size.</param>
+/// <param name="seed">The seed of the hash function that maps addresses to buckets.</param>
 public sealed class WrongKeys(double perMinute, int atOnce, int seed, TimeProvider time)
 {
-    // 64 KiB: so many addresses are told apart.
+    // The number of hash buckets, which use 64 KiB in total.
     private const int Places = 8 * 1024;
     private static readonly TimeSpan RetryAfterMax = TimeSpan.FromSeconds(60);
 
@@ -23,11 +23,13 @@ public sealed class WrongKeys(double perMinute, int atOnce, int seed, TimeProvid
     private readonly HashedRateLimiter _budget = new(
         Places, perMinute / 60, atOnce, seed);
 
-    /// <summary>Whether the next wrong key of an address would be one too many.</summary>
+    /// <summary>Returns whether another invalid key from the address would exceed the limit.</summary>
     public bool IsSpent(IPAddress? address) => _budget.Left(Name(address), Now()) > TimeSpan.Zero;
 
-    /// <summary>A wrong key came.</summary>
-    /// <returns>Zero when the address may try again; otherwise when, in whole seconds, 1 to 60.</returns>
+    /// <summary>Records an invalid key.</summary>
+    /// <returns>
+    /// Zero if the address is within its limit; otherwise, the retry delay in whole seconds, from 1 to 60.
+    /// </returns>
     public TimeSpan Count(IPAddress? address)
     {
         var wait = _budget.Take(Name(address), Now());

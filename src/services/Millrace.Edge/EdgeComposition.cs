@@ -28,16 +28,17 @@ using Millrace.Imaging.Formats;
 namespace Millrace.Edge;
 
 /// <summary>
-/// Puts the edge into a web host: <see cref="AddEdge"/> before it is built, <see cref="MapEdge"/> after.
+/// Adds the edge to a web host. Call <see cref="AddEdge"/> before building the host and <see cref="MapEdge"/>
+/// afterward.
 /// </summary>
 public static class EdgeComposition
 {
     private const string Section = "Edge:";
 
     /// <summary>
-    /// Adds all that the edge needs but a <see cref="IConverter"/>, which is registered beside it, and a source of
-    /// callers from <see cref="IdentityComposition"/>; also <see cref="ImageLimits"/> and
-    /// <see cref="TimeProvider"/> unless they are there.
+    /// Registers the edge's services, including a default <see cref="ImageLimits"/> and <see cref="TimeProvider"/>. An
+    /// <see cref="IConverter"/> and a caller source from <see cref="IdentityComposition"/> must be registered
+    /// separately.
     /// </summary>
     public static IServiceCollection AddEdge(this IServiceCollection services)
     {
@@ -67,7 +68,7 @@ public static class EdgeComposition
         return services;
     }
 
-    /// <summary>Maps every address of the edge and the treatment of errors.</summary>
+    /// <summary>Adds the edge's middleware, error handling and endpoints.</summary>
     public static WebApplication MapEdge(this WebApplication app)
     {
         var requests = app.Services.GetRequiredService<RequestLog>();
@@ -82,7 +83,7 @@ public static class EdgeComposition
         return app;
     }
 
-    // An address that does not say what it reads from its query reads nothing.
+    // An endpoint accepts no query parameters unless it declares them.
     private static void Map(RouteGroupBuilder routes, IServiceProvider services)
     {
         routes.MapPost(ConvertEndpoint.Path, JobsComposition.Convert(services))
@@ -100,10 +101,10 @@ public static class EdgeComposition
 
     private static void MapHealth(RouteGroupBuilder routes, HealthEndpoints health)
     {
-        // HEAD too, because some balancers ask that way; others add a query, and would take a 400 for a dead edge.
+        // Some load balancers use HEAD. Others append a query string and would treat a 400 response as a failed check.
         string[] methods = [HttpMethods.Get, HttpMethods.Head];
         routes.MapMethods("/health/live", methods, HealthEndpoints.LiveAsync).DisableHttpMetrics().ReadsItself();
-        // Where checks of an imgproxy ask whose container has become ours.
+        // This is the imgproxy health path, so existing health checks keep working after a migration.
         routes.MapMethods("/health", methods, HealthEndpoints.LiveAsync).DisableHttpMetrics().ReadsItself();
         routes.MapMethods("/health/ready", methods, health.ReadyAsync).DisableHttpMetrics().ReadsItself();
     }
@@ -116,7 +117,7 @@ public static class EdgeComposition
         services.AddSingleton<IValidateOptions<TOptions>, TValidator>();
     }
 
-    // Without keys nobody tells of other edges, and no tenant has limits to divide.
+    // Without API keys there is no feed that reports other edges, and tenants have no limits to divide.
     private static void AddAdmission(IServiceCollection services)
     {
         services.TryAddSingleton<LiveEdges>(provider =>

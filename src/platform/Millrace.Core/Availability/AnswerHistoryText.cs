@@ -5,8 +5,9 @@ using System.Text;
 namespace Millrace.Core.Availability;
 
 /// <summary>
-/// An <see cref="AnswerHistory"/> as a file: a line with the form, one with the beginning, one an hour, and a last one
-/// with the SHA-256 of all before it. At most 721 hours, some 40 KB. It is believed as a whole or not at all.
+/// Serializes an <see cref="AnswerHistory"/> as a text file: a format line, a start time line, one line per hour, and a
+/// final line with the SHA-256 hash of the preceding text. The file has at most 721 hours (about 40 KB). Any corruption
+/// invalidates the whole file.
 /// </summary>
 public static class AnswerHistoryText
 {
@@ -27,7 +28,9 @@ public static class AnswerHistoryText
         return Encoding.ASCII.GetBytes(before + Sum + SumOf(before) + "\n");
     }
 
-    /// <summary>Reads it; null when it is not all that was written, or of another form.</summary>
+    /// <summary>
+    /// Parses a history file. Returns null if the file is truncated, corrupt or in a different format.
+    /// </summary>
     public static AnswerHistory? Read(ReadOnlySpan<byte> bytes)
     {
         var text = Encoding.ASCII.GetString(bytes);

@@ -1,54 +1,51 @@
 namespace Millrace.Core.Availability;
 
-/// <summary>How one answer counts towards a service's availability.</summary>
+/// <summary>Specifies how a response counts toward a service's availability.</summary>
 public enum AnswerKind
 {
-    /// <summary>It did what it promises; a refusal for a reason of the caller's is one of these.</summary>
+    /// <summary>The service behaved correctly. This includes requests rejected because of a client error.</summary>
     Good,
 
-    /// <summary>It failed, by a fault of the service's or of what the service stands on.</summary>
+    /// <summary>The request failed because of a fault in the service or one of its dependencies.</summary>
     Bad,
 
     /// <summary>
-    /// More was asked for than there is room for. Its promise is about throughput, so it counts apart, and is told.
+    /// The request was rejected because of overload. Overload concerns throughput rather than availability, so these
+    /// responses are reported separately.
     /// </summary>
     Shed,
 
-    /// <summary>Whoever asked had gone before the answer: nobody knows how it would have ended.</summary>
+    /// <summary>The client disconnected before the response, so the result is unknown.</summary>
     Unheard,
 }
 
-/// <summary>How many answers there were of each kind.</summary>
-/// <param name="Good">See <see cref="AnswerKind.Good"/>.</param>
-/// <param name="Bad">See <see cref="AnswerKind.Bad"/>.</param>
-/// <param name="Shed">See <see cref="AnswerKind.Shed"/>.</param>
-/// <param name="Unheard">See <see cref="AnswerKind.Unheard"/>.</param>
+/// <summary>The number of responses of each <see cref="AnswerKind"/>.</summary>
 public readonly record struct AnswerCounts(long Good, long Bad, long Shed, long Unheard)
 {
-    /// <summary>Those that availability is computed from.</summary>
+    /// <summary>The number of responses from which availability is computed.</summary>
     public long Judged => Good + Bad;
 
-    /// <summary>The share of good answers, 0 to 1; null when there were none to judge.</summary>
+    /// <summary>The fraction of good responses, from 0 to 1, or null if there were no good or bad responses.</summary>
     public double? Availability => Judged == 0 ? null : (double)Good / Judged;
 
     /// <summary>
-    /// The share of the error budget that is left: 1 when nothing failed, 0 when as much failed as may, less when more
-    /// did; null when there were no answers to judge.
+    /// Returns the remaining fraction of the error budget: 1 if nothing failed, 0 if the budget is used up, and a
+    /// negative value if it is exceeded. Returns null if there were no good or bad responses.
     /// </summary>
-    /// <param name="objective">Share of answers that must be good; above 0, below 1.</param>
+    /// <param name="objective">The target fraction of good responses, between 0 and 1 exclusive.</param>
     public double? BudgetLeft(double objective) => Judged == 0 ? null : 1 - (Bad / ((1 - objective) * Judged));
 
-    /// <summary>With one answer more.</summary>
+    /// <summary>Returns these counts with one response added.</summary>
     public AnswerCounts With(AnswerKind kind) => kind switch
     {
         AnswerKind.Good => this with { Good = Good + 1 },
         AnswerKind.Bad => this with { Bad = Bad + 1 },
         AnswerKind.Shed => this with { Shed = Shed + 1 },
         AnswerKind.Unheard => this with { Unheard = Unheard + 1 },
-        _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "no kind of answer"),
+        _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "Unknown response kind."),
     };
 
-    /// <summary>With all of another count.</summary>
+    /// <summary>Returns the sum of these counts and another set of counts.</summary>
     public AnswerCounts Plus(AnswerCounts other) =>
         new(Good + other.Good, Bad + other.Bad, Shed + other.Shed, Unheard + other.Unheard);
 }

@@ -1,17 +1,17 @@
 namespace Millrace.Core.Availability;
 
 /// <summary>
-/// Counts by equal buckets of time, of which the newest few are kept. Pure; bounded by its length. Times do not go
-/// back: what comes from before the oldest bucket that is kept is dropped.
+/// A fixed-size ring buffer of response counts in equal time buckets. Counts older than the oldest retained bucket are
+/// dropped.
 /// </summary>
-/// <param name="bucket">Length of one bucket; each begins at a multiple of it since year 1.</param>
-/// <param name="length">How many are kept.</param>
+/// <param name="bucket">The duration of one bucket. Buckets start at multiples of this duration since year 1.</param>
+/// <param name="length">The number of buckets to retain.</param>
 internal sealed class AnswerRing(TimeSpan bucket, int length)
 {
     private readonly Slot[] _slots = new Slot[length];
     private long _newest = -1;
 
-    /// <summary>Adds to the bucket in which a moment falls.</summary>
+    /// <summary>Adds counts to the bucket that contains the given time.</summary>
     public void Add(DateTimeOffset at, AnswerCounts counts)
     {
         var index = IndexOf(at);
@@ -21,14 +21,16 @@ internal sealed class AnswerRing(TimeSpan bucket, int length)
         slot = slot.Index == index ? slot with { Counts = slot.Counts.Plus(counts) } : new(index, counts);
     }
 
-    /// <summary>Adds one answer to the bucket in which a moment falls.</summary>
+    /// <summary>Adds one response to the bucket that contains the given time.</summary>
     public void Add(DateTimeOffset at, AnswerKind kind) => Add(at, default(AnswerCounts).With(kind));
 
-    /// <summary>When the window begins: at the bucket that many whole ones before the present one.</summary>
+    /// <summary>
+    /// Returns the start of a window, which is the start of the current bucket minus the window length.
+    /// </summary>
     public DateTimeOffset Begin(TimeSpan window, DateTimeOffset now) =>
         At(IndexOf(now) - (window.Ticks / bucket.Ticks));
 
-    /// <summary>All from the beginning of the window to now.</summary>
+    /// <summary>Returns the total counts from the start of the window until now.</summary>
     public AnswerCounts Sum(TimeSpan window, DateTimeOffset now)
     {
         var (first, last) = (IndexOf(Begin(window, now)), IndexOf(now));
@@ -40,7 +42,7 @@ internal sealed class AnswerRing(TimeSpan bucket, int length)
         return sum;
     }
 
-    /// <summary>The buckets that have counts and are kept at this time, the oldest first.</summary>
+    /// <summary>Returns the retained buckets that are not empty, oldest first.</summary>
     public IEnumerable<(DateTimeOffset From, AnswerCounts Counts)> Kept(DateTimeOffset now) => _slots
         .Where(slot => slot.Counts != default && slot.Index > IndexOf(now) - length && slot.Index <= IndexOf(now))
         .OrderBy(slot => slot.Index)

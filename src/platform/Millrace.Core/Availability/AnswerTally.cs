@@ -1,8 +1,8 @@
 namespace Millrace.Core.Availability;
 
 /// <summary>
-/// Counts one service's answers in this process. Safe for any number of threads. Its time is that of the wall when it
-/// was made and runs evenly from then on, whatever is done to the wall's clock.
+/// Counts the responses of one service in this process. Time is measured with a monotonic clock from the wall-clock
+/// time at construction, so later changes to the system clock have no effect. Thread-safe.
 /// </summary>
 public sealed class AnswerTally
 {
@@ -12,7 +12,6 @@ public sealed class AnswerTally
     private readonly long _begunAt;
     private readonly AnswerWindows _windows;
 
-    /// <summary>Begins to count.</summary>
     public AnswerTally(TimeProvider time)
     {
         _time = time;
@@ -22,13 +21,13 @@ public sealed class AnswerTally
 
     private DateTimeOffset Now => _begun + _time.GetElapsedTime(_begunAt);
 
-    /// <summary>Counts an answer that was given now.</summary>
+    /// <summary>Counts a response at the current time.</summary>
     public void Count(AnswerKind kind)
     {
         lock (_lock) _windows.Add(Now, kind);
     }
 
-    /// <summary>Each of <see cref="AnswerWindows.All"/> as it stands now.</summary>
+    /// <summary>Returns the current counts of each window in <see cref="AnswerWindows.All"/>.</summary>
     public IReadOnlyList<AnswerReading> Read()
     {
         lock (_lock)
@@ -57,9 +56,10 @@ public sealed class AnswerTally
     }
 }
 
-/// <summary>A window of answers.</summary>
-/// <param name="Window">Its name: 5m, 1h or 30d.</param>
-/// <param name="Since">From when on it was counted.</param>
-/// <param name="IsWhole">Whether that is all of it; otherwise counting began within it.</param>
-/// <param name="Counts">The answers.</param>
+/// <summary>The response counts of one time window.</summary>
+/// <param name="Window">The window name: 5m, 1h or 30d.</param>
+/// <param name="Since">The start of the period that the counts cover.</param>
+/// <param name="IsWhole">
+/// Whether the counts cover the entire window. False if counting started within the window.
+/// </param>
 public sealed record AnswerReading(string Window, DateTimeOffset Since, bool IsWhole, AnswerCounts Counts);

@@ -1,13 +1,13 @@
 namespace Millrace.Core.Availability;
 
 /// <summary>
-/// Answers of the last minutes, hour and 30 days: a count for each minute of an hour, and for each hour of 30 days,
-/// some 40 KB. Pure; times come with the events and do not go back. A window takes the minute (of 30 days: the hour)
-/// that has begun and as many whole ones before it as it names, so it is longer than its name by less than one.
+/// Response counts for the last 5 minutes, hour and 30 days, stored per minute for one hour and per hour for 30 days
+/// (about 40 KB). Callers supply timestamps, which must not decrease. Each window includes the current partial bucket,
+/// so it exceeds its nominal length by less than one bucket.
 /// </summary>
 public sealed class AnswerWindows
 {
-    /// <summary>The windows that are told, the shortest first, with their names.</summary>
+    /// <summary>The names and lengths of the reported windows, shortest first.</summary>
     public static IReadOnlyList<(string Name, TimeSpan Length)> All { get; } =
     [
         ("5m", TimeSpan.FromMinutes(5)), ("1h", TimeSpan.FromHours(1)), ("30d", TimeSpan.FromDays(30)),
@@ -20,14 +20,14 @@ public sealed class AnswerWindows
     private readonly AnswerRing _hours = new(Hour, (30 * 24) + 1);
     private readonly DateTimeOffset _begun;
 
-    /// <summary>Nothing is counted yet.</summary>
-    /// <param name="begun">When counting began.</param>
+    /// <summary>Creates empty windows.</summary>
+    /// <param name="begun">The time at which counting started.</param>
     public AnswerWindows(DateTimeOffset begun) => (_begun, Since) = (begun, begun);
 
-    /// <summary>Since when there are counts, those of earlier lives included.</summary>
+    /// <summary>The time at which counting started, including history restored from earlier runs.</summary>
     public DateTimeOffset Since { get; private set; }
 
-    /// <summary>Counts an answer.</summary>
+    /// <summary>Counts a response.</summary>
     public void Add(DateTimeOffset at, AnswerKind kind)
     {
         _minutes.Add(at, kind);
@@ -35,10 +35,10 @@ public sealed class AnswerWindows
     }
 
     /// <summary>
-    /// Takes over what an earlier life counted by the hour; its minutes are not known. An hour that lies ahead, by a
-    /// clock that was wrong then or is now, is dropped.
+    /// Restores the hourly counts of an earlier run. Per-minute counts are not restored. Hours in the future, which
+    /// result from an incorrect clock, are dropped.
     /// </summary>
-    /// <returns>Whether it was taken over; one that began after this life did cannot be right.</returns>
+    /// <returns>False if the history was ignored because it starts later than the current run.</returns>
     public bool Restore(AnswerHistory history)
     {
         if (history.Since > _begun) return false;
@@ -47,16 +47,19 @@ public sealed class AnswerWindows
         return true;
     }
 
-    /// <summary>What a later life can take over.</summary>
+    /// <summary>Returns the history to save for the next run.</summary>
     public AnswerHistory Keep(DateTimeOffset now)
     {
         var oldest = _hours.Begin(TimeSpan.FromDays(30), now);
         return new(Since > oldest ? Since : oldest, [.. _hours.Kept(now)]);
     }
 
-    /// <summary>Counts of a window, and since when: later than its beginning, while it is not full.</summary>
-    /// <param name="window">One of <see cref="All"/>.</param>
-    /// <param name="now">Its end.</param>
+    /// <summary>
+    /// Returns the counts of a window and the time from which they were collected. That time is later than the start of
+    /// the window until the window has filled.
+    /// </summary>
+    /// <param name="window">One of the lengths in <see cref="All"/>.</param>
+    /// <param name="now">The end of the window.</param>
     public (DateTimeOffset Since, AnswerCounts Counts) Read(TimeSpan window, DateTimeOffset now)
     {
         var (ring, since) = window <= Hour ? (_minutes, _begun) : (_hours, Since);
@@ -65,8 +68,8 @@ public sealed class AnswerWindows
     }
 }
 
-/// <summary>What one life of a process leaves to the next.</summary>
-/// <param name="Since">Since when it was counted.</param>
-/// <param name="Hours">Answers by the hour in which they were given, the oldest first.</param>
+/// <summary>The response counts that are preserved across restarts.</summary>
+/// <param name="Since">The time at which counting started.</param>
+/// <param name="Hours">The counts per hour, oldest first.</param>
 public sealed record AnswerHistory(
     DateTimeOffset Since, IReadOnlyList<(DateTimeOffset From, AnswerCounts Counts)> Hours);

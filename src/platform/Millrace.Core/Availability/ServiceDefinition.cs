@@ -1,82 +1,88 @@
 namespace Millrace.Core.Availability;
 
 /// <summary>
-/// What a service is, in three answers: where it counts, for how many, and what it guarantees. Each role tells its own
-/// at <c>/v1/service</c>; docs/guarantees.md sets each promise beside what has shown it.
+/// Describes a service's scope, tenancy and guarantees. Each role publishes its definition at <c>/v1/service</c>.
 /// </summary>
-/// <param name="Role">As on the command line.</param>
-/// <param name="Scope"><c>global</c> or <c>regional</c>.</param>
-/// <param name="Tenancy">Whose requests one instance serves.</param>
-/// <param name="Guarantees">What it promises.</param>
+/// <param name="Role">The role name, as used on the command line.</param>
+/// <param name="Scope">Either <c>global</c> or <c>regional</c>.</param>
+/// <param name="Tenancy">The tenants that one instance serves.</param>
 public sealed record ServiceDefinition(string Role, string Scope, string Tenancy, ServiceGuarantees Guarantees)
 {
-    /// <summary>What its availability is computed from; null for one that answers nobody.</summary>
+    /// <summary>Defines how availability is measured, or null for a service that handles no requests.</summary>
     public AvailabilityMeasure? Measure { get; init; }
 
-    /// <summary>Where it is told.</summary>
+    /// <summary>The path of the endpoint that publishes the definition.</summary>
     public const string Path = "/v1/service";
 
-    /// <summary>An API server.</summary>
+    /// <summary>The definition of the edge (API server).</summary>
     public static ServiceDefinition Edge { get; } = new("edge", "regional", "multi-tenant", new(
-        "99.9 %: stateless, any instance may die", "p99 at most 5 ms besides queue and conversion",
-        "as many requests as workers convert; what is beyond is shed within 1 ms", "none of its own",
-        "none of its own: what is accepted durably is in the object store and the queue"))
+        "99.9%; the service is stateless and tolerates the loss of any instance",
+        "at most 5 ms at p99, excluding queue and conversion time",
+        "limited by worker capacity; excess requests are rejected within 1 ms",
+        "not applicable; the service is stateless",
+        "provided by the object store and the queue, which hold all accepted durable jobs"))
     {
         Measure = new(
-            "an answer under /v1 but /v1/service, or to a picture's URL that may be served",
-            "a 5xx that no source's server is to blame for, or an answer that broke off by no doing of the client's",
-            "a 503 because more was asked for than there is room for", 0.999),
+            "responses under /v1 (except /v1/service) and responses to authorized image URLs",
+            "5xx responses not caused by a source server, and responses interrupted by the server",
+            "503 responses caused by overload", 0.999),
     };
 
-    public static ServiceDefinition Worker { get; } = new("worker", "regional", "multi-tenant, one image a kernel", new(
-        "any kernel and any instance may die at any time", "a conversion's own, and a deadline for each",
-        "at least 0.95 of in-process libvips a core", "none of its own", "none of its own"))
+    public static ServiceDefinition Worker { get; } = new(
+        "worker", "regional", "multi-tenant, one image per kernel", new(
+        "tolerates the loss of any kernel or instance at any time",
+        "the conversion time, limited by a deadline for each conversion",
+        "at least 95% of the per-core throughput of in-process libvips",
+        "not applicable; the service is stateless", "not applicable; the service is stateless"))
     {
         Measure = new(
-            "a lease that ended with a word on its image", "one that a fault of the worker's or its stores' ended",
-            "a ticket whose deadline had passed", null),
+            "leases that ended with an outcome for the image",
+            "leases that ended because of a fault in the worker or its stores",
+            "tickets whose deadline had already passed", null),
     };
 
-    /// <summary>A sender of webhooks.</summary>
-    public static ServiceDefinition Webhooks { get; } = new("webhooks", "regional", "multi-tenant, a share each", new(
-        "stateless, any instance may die", "15 s a receiver; a dead one delays nobody else",
-        "256 messages on their way an instance", "at least once, one id a message",
-        "what is tried later stands in the object store"))
+    /// <summary>The definition of the webhook sender.</summary>
+    public static ServiceDefinition Webhooks { get; } = new(
+        "webhooks", "regional", "multi-tenant, with a quota per tenant", new(
+        "the service is stateless and tolerates the loss of any instance",
+        "15 s timeout per receiver; an unresponsive receiver does not delay others",
+        "256 concurrent deliveries per instance", "at-least-once delivery with a stable ID for each message",
+        "pending retries are stored in the object store"))
     {
         Measure = new(
-            "a message that was dealt with: told, refused by its receiver, or stored to be tried later",
-            "one that was given back, as store or queue could not", "none", null),
+            "messages that were delivered, rejected by the receiver or stored for a retry",
+            "messages that were requeued because the object store or queue failed", "none", null),
     };
 
     public static ServiceDefinition Billing { get; } = new("bill", "global", "batch, all tenants", new(
-        "may be down for days: hours wait", "an hour is sealed once all that recorded in it have delivered",
-        "a region's day within the hour", "exact: the same inputs give the same bytes",
-        "every step is an object that is created once"));
+        "can be down for days; pending hours are processed after recovery",
+        "an hour is sealed after all of its recorders have delivered their usage",
+        "one day of a region's usage is processed within an hour",
+        "deterministic; the same inputs produce byte-identical output",
+        "every step is stored as a write-once object"));
 
     public static ServiceDefinition Management { get; } = new("manage", "global", "multi-tenant", new(
-        "may be down: nobody's images stop", "a change is known at every edge within 2 s (p99)",
-        "rare changes; a feed of constant work", "one transaction a change, all in one order",
-        "the database's; a change that was answered is on its disk"))
+        "an outage does not interrupt image processing", "changes reach every edge within 2 s at p99",
+        "designed for infrequent changes; the feed does a constant amount of work",
+        "each change is one transaction, and all changes are totally ordered",
+        "provided by the database; an acknowledged change is on disk"))
     {
         Measure = new(
-            "an answer at an address of operators, tenants or edges",
-            "a 5xx, or an answer that broke off by no doing of the client's",
+            "responses from the operator, tenant and edge endpoints",
+            "5xx responses and responses interrupted by the server",
             "none", null),
     };
 }
 
-/// <summary>What a service promises, a phrase each.</summary>
-/// <param name="Availability">How much of the time, and what may fail.</param>
-/// <param name="Latency">How long it takes.</param>
-/// <param name="Throughput">How much it does.</param>
-/// <param name="Consistency">Of what it tells.</param>
-/// <param name="Durability">Of what it holds.</param>
+/// <summary>Human-readable descriptions of a service's guarantees.</summary>
 public sealed record ServiceGuarantees(
     string Availability, string Latency, string Throughput, string Consistency, string Durability);
 
-/// <summary>What a service's availability is computed from, a phrase each, and how much of it is promised.</summary>
-/// <param name="Counted">What is counted; good, unless it is one of the others.</param>
-/// <param name="Bad">What counts as failed.</param>
-/// <param name="Apart">What counts as neither.</param>
-/// <param name="Objective">Share of good ones that is promised, above 0, below 1; null: no share is promised.</param>
+/// <summary>Describes how a service's availability is measured, and its objective.</summary>
+/// <param name="Counted">The events that are counted. An event is good unless it is bad or excluded.</param>
+/// <param name="Bad">The events that count as failures.</param>
+/// <param name="Apart">The events that are excluded from the availability calculation.</param>
+/// <param name="Objective">
+/// The target fraction of good events, between 0 and 1 exclusive, or null if the service has no SLO.
+/// </param>
 public sealed record AvailabilityMeasure(string Counted, string Bad, string Apart, double? Objective);

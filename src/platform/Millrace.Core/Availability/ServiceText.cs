@@ -7,7 +7,8 @@ using System.Text.Json;
 namespace Millrace.Core.Availability;
 
 /// <summary>
-/// Writes what a process is as JSON. It is everybody's, so it tells nothing of tenants, not even how many there are.
+/// Serializes a service's definition and availability as JSON. The document is public, so it contains no information
+/// about tenants, not even their number.
 /// </summary>
 public static class ServiceText
 {
@@ -17,16 +18,15 @@ public static class ServiceText
     private const double Steps = 1_000_000;
     private const double Hair = 1e-7;
 
-    // People read it in a terminal, where quotes are to be quotes.
+    // Quotes are not escaped as Unicode sequences, because the document is often read in a terminal.
     private static readonly JsonWriterOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     private static readonly string Version = typeof(ServiceText).Assembly
         .GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion;
 
-    /// <summary>Writes it.</summary>
-    /// <param name="definition">What the process is.</param>
-    /// <param name="answers">Where its answers are counted, if it has a measure of them.</param>
-    /// <param name="live">Writes further properties of how it stands now; null when there are none.</param>
+    /// <summary>Serializes the service document.</summary>
+    /// <param name="answers">The response counters, used if the service defines an availability measure.</param>
+    /// <param name="live">An optional callback that writes additional status properties.</param>
     public static ReadOnlyMemory<byte> Of(
         ServiceDefinition definition, LiveAnswers answers, Action<Utf8JsonWriter>? live = null)
     {
@@ -87,6 +87,6 @@ public static class ServiceText
         writer.WriteEndObject();
     }
 
-    // Never up: a share of 1 says that nothing failed. A hair of a double is no failure.
+    // Rounds down so that 1 always means that nothing failed. The small tolerance absorbs floating-point error.
     private static double RoundDown(double share) => Math.Floor((share * Steps) + Hair) / Steps;
 }

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Millrace.Core.Jobs;
 
-/// <summary>A <see cref="JobClaim"/> as it is stored.</summary>
+/// <summary>The stored representation of a <see cref="JobClaim"/>.</summary>
 internal sealed class ClaimForm : VersionedForm
 {
     public Guid? Id { get; set; }
@@ -27,14 +27,15 @@ internal sealed class ClaimForm : VersionedForm
 
     public JobReading<JobClaim> ToClaim()
     {
-        if (Id is not { } id || At is not { } at || Starts < 0) return new(null, "It lacks an id or a time.");
+        if (Id is not { } id || At is not { } at || Starts < 0)
+            return new(null, "The claim has no ID, no timestamp or a negative start count.");
         return By is { } by && Enum.IsDefined((JobClaimant)by)
             ? new(new JobClaim(id, (JobClaimant)by, Name ?? "", at, Starts), "")
-            : new(null, "Its claimant is unknown.");
+            : new(null, "The claim has an unknown claimant type.");
     }
 }
 
-/// <summary>An <see cref="IdempotencyEntry"/> as it is stored.</summary>
+/// <summary>The stored representation of an <see cref="IdempotencyEntry"/>.</summary>
 internal sealed class IdempotencyForm : VersionedForm
 {
     public Guid? Id { get; set; }
@@ -57,14 +58,14 @@ internal sealed class IdempotencyForm : VersionedForm
     public JobReading<IdempotencyEntry> ToEntry()
     {
         if (Id is not { } id || At is not { } at || !Sha256Text.Is(Payload))
-            return new(null, "It lacks an id, a payload or a time.");
+            return new(null, "The idempotency entry has no ID, no timestamp or an invalid payload hash.");
         return Stage is { } stage && Enum.IsDefined((IdempotencyStage)stage)
             ? new(new IdempotencyEntry(id, Payload!, at, (IdempotencyStage)stage), "")
-            : new(null, "Its stage is unknown.");
+            : new(null, "The idempotency entry has an unknown stage.");
     }
 }
 
-/// <summary>A <see cref="DeadJob"/> as it is stored.</summary>
+/// <summary>The stored representation of a <see cref="DeadJob"/>.</summary>
 internal sealed class DeadForm : VersionedForm
 {
     public Guid? Id { get; set; }
@@ -89,10 +90,10 @@ internal sealed class DeadForm : VersionedForm
 
     public JobReading<DeadJob> ToDead() => Id is { } id && At is { } at && !string.IsNullOrEmpty(Tenant)
         ? new(new DeadJob(id, Tenant, Reason ?? "", Attempts, at), "")
-        : new(null, "It lacks an id, a tenant or a time.");
+        : new(null, "The dead job entry has no ID, tenant or timestamp.");
 }
 
-/// <summary>Source-generated reading and writing.</summary>
+/// <summary>The source-generated JSON context for stored job objects.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]

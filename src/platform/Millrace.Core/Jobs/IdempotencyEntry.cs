@@ -1,24 +1,23 @@
 namespace Millrace.Core.Jobs;
 
-/// <summary>What a caller's idempotency key stands for.</summary>
-/// <param name="Id">The job that it made, or is making.</param>
-/// <param name="PayloadHash">SHA-256 of all that the request asked for, lower-case hexadecimal.</param>
-/// <param name="At">When the request that stands behind it began.</param>
-/// <param name="Stage">How far that came.</param>
+/// <summary>Maps a client's idempotency key to a job.</summary>
+/// <param name="Id">The ID of the job that was created or is being created.</param>
+/// <param name="PayloadHash">The SHA-256 hash of the request's content, in lowercase hexadecimal.</param>
+/// <param name="At">The start time of the request that wrote the entry.</param>
+/// <param name="Stage">The progress of the request that wrote the entry.</param>
 public sealed record IdempotencyEntry(Guid Id, string PayloadHash, DateTimeOffset At, IdempotencyStage Stage)
 {
-    /// <summary>How long a key stands for its job.</summary>
+    /// <summary>How long an idempotency key remains valid.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromHours(24);
 
     /// <summary>
-    /// How long a request that began is believed to be under way. Then it crashed, and another of the same key goes on
-    /// with its job.
+    /// How long an unfinished request is assumed to be in flight. After this time its edge is assumed to have crashed,
+    /// and another request with the same key can resume the job submission.
     /// </summary>
     public static readonly TimeSpan TakeOverAfter = TimeSpan.FromSeconds(60);
 
-    /// <summary>What becomes of a request with this key. Pure.</summary>
-    /// <param name="payloadHash">What that request asks for.</param>
-    /// <param name="now">By its edge's clock.</param>
+    /// <summary>Decides how to handle a request that reuses this key.</summary>
+    /// <param name="payloadHash">The payload hash of the new request.</param>
     public IdempotencyVerdict Judge(string payloadHash, DateTimeOffset now)
     {
         if (now - At >= Lifetime) return IdempotencyVerdict.Lapsed;
@@ -32,34 +31,37 @@ public sealed record IdempotencyEntry(Guid Id, string PayloadHash, DateTimeOffse
     }
 }
 
-/// <summary>How far a keyed request came. The numbers stand in stored entries.</summary>
+/// <summary>The progress of a request that has an idempotency key. The numeric values are persisted.</summary>
 public enum IdempotencyStage
 {
-    /// <summary>Its job is being stored; or its edge crashed within that.</summary>
+    /// <summary>The job is being stored, or the edge crashed while storing it.</summary>
     Accepting = 0,
 
-    /// <summary>Its job was accepted: the ticket is in the queue.</summary>
+    /// <summary>The job was accepted and its ticket is in the queue.</summary>
     Accepted = 1,
 
-    /// <summary>Its job was refused for a fault of ours; the next request of the key goes on with it at once.</summary>
+    /// <summary>
+    /// The job was rejected because of a server-side failure. The next request with the same key resumes it
+    /// immediately.
+    /// </summary>
     Refused = 2,
 }
 
-/// <summary>What becomes of a request whose key is known.</summary>
+/// <summary>Specifies how to handle a request whose idempotency key already exists.</summary>
 public enum IdempotencyVerdict
 {
-    /// <summary>It is the same request: its job is the answer.</summary>
+    /// <summary>The request is a duplicate. Return the existing job.</summary>
     Same,
 
-    /// <summary>The first is still being accepted: come again.</summary>
+    /// <summary>The first request is still in flight. The client should retry later.</summary>
     Wait,
 
-    /// <summary>The first did not come to its end: go on with its job.</summary>
+    /// <summary>The first request did not complete. Resume submitting its job.</summary>
     TakeOver,
 
-    /// <summary>It asks for something else: refuse it.</summary>
+    /// <summary>The key was used with a different payload. Reject the request.</summary>
     Mismatch,
 
-    /// <summary>The key stands for nothing any more.</summary>
+    /// <summary>The key has expired.</summary>
     Lapsed,
 }

@@ -1,25 +1,23 @@
 namespace Millrace.Core.Jobs;
 
 /// <summary>
-/// Who was first at a job: the worker that began it or the caller who cancelled it. Created create-only, so that it is
-/// one of the two for good; later attempts of workers replace it with their own count.
+/// Records whether a worker started a job or the client canceled it, whichever happened first. The claim is written
+/// with a create-only put, so that decision is final. Later worker attempts replace a worker's claim to update the
+/// start count.
 /// </summary>
-/// <param name="Id">Of the job.</param>
-/// <param name="By">Who.</param>
-/// <param name="Name">Of the worker or edge, for people.</param>
-/// <param name="At">When.</param>
+/// <param name="Name">The display name of the worker or edge.</param>
 /// <param name="Starts">
-/// How many times workers have begun it, without the times that a fault of ours ended. More than its ends: a worker was
-/// lost with it.
+/// The number of times workers have started the job, excluding attempts ended by a server-side failure. A start without
+/// a matching end means that a worker was lost while running the job.
 /// </param>
 public sealed record JobClaim(Guid Id, JobClaimant By, string Name, DateTimeOffset At, int Starts);
 
-/// <summary>Who may claim a job. The numbers stand in stored claims.</summary>
+/// <summary>The party that claimed a job. The numeric values are persisted.</summary>
 public enum JobClaimant
 {
-    /// <summary>A worker, to convert.</summary>
+    /// <summary>A worker claimed the job to process it.</summary>
     Worker = 0,
 
-    /// <summary>The caller, to cancel; or its edge, as the job was not accepted.</summary>
+    /// <summary>The client canceled the job, or the edge canceled it because it could not be accepted.</summary>
     Caller = 1,
 }

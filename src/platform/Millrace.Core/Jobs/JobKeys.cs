@@ -5,42 +5,46 @@ using Millrace.Core.Objects;
 namespace Millrace.Core.Jobs;
 
 /// <summary>
-/// Where the objects of durable jobs stand in the object store. Ids stand in keys as the complement of their bits, so
-/// that a store, which lists by bytes, gives the newest first. Pure.
-/// <list type="bullet">
-/// <item><c>jobs/{tenant}/{id}</c> with <c>.claim</c>, <c>.job</c>, <c>.outcome</c>, <c>.result.{attempt}.{n}</c>,
-/// <c>.source</c>, <c>.watermark</c>: no folder for each job, which on files would cost as much as two objects;</item>
-/// <item><c>uploads/{tenant}/{id}</c>: sources that came before their jobs;</item>
-/// <item><c>sources/{tenant}/…</c>: what a tenant put into the bucket itself;</item>
-/// <item><c>idempotency/{tenant}/{SHA-256 of the key}</c>;</item>
-/// <item><c>dead/{id}</c>: jobs that were given up.</item>
-/// </list>
+/// Builds the object store keys of durable jobs. IDs are bitwise complemented in keys, so that a listing in byte order
+/// returns the newest job first.
 /// </summary>
+/// <remarks>
+/// <list type="bullet">
+/// <item><c>jobs/{tenant}/{id}</c> with the suffix <c>.claim</c>, <c>.job</c>, <c>.outcome</c>,
+/// <c>.result.{attempt}.{n}</c>, <c>.source</c> or <c>.watermark</c>. Jobs have no directory of their own, because in a
+/// file-based store a directory costs as much as two objects.</item>
+/// <item><c>uploads/{tenant}/{id}</c>: source images uploaded before their jobs are submitted.</item>
+/// <item><c>sources/{tenant}/…</c>: objects that a tenant writes directly to the bucket.</item>
+/// <item><c>idempotency/{tenant}/{SHA-256 of the key}</c>: idempotency entries.</item>
+/// <item><c>dead/{id}</c>: abandoned jobs.</item>
+/// </list>
+/// </remarks>
 public static class JobKeys
 {
-    /// <summary>Prefix of all jobs.</summary>
+    /// <summary>The key prefix of all jobs.</summary>
     public const string Jobs = "jobs/";
 
-    /// <summary>Prefix of all uploads.</summary>
+    /// <summary>The key prefix of all uploads.</summary>
     public const string Uploads = "uploads/";
 
-    /// <summary>Prefix of what tenants put into the bucket themselves.</summary>
+    /// <summary>The key prefix of objects that tenants write directly to the bucket.</summary>
     public const string Sources = "sources/";
 
-    /// <summary>Prefix of all idempotency keys.</summary>
+    /// <summary>The key prefix of all idempotency entries.</summary>
     public const string Idempotency = "idempotency/";
 
-    /// <summary>Prefix of the jobs that were given up.</summary>
+    /// <summary>The key prefix of abandoned jobs.</summary>
     public const string Dead = "dead/";
 
     private const int SegmentLengthMax = 128;
     private const int IdLength = 32;
 
     /// <summary>
-    /// A tenant as a segment: <c>a-z 0-9 -</c> stand for themselves, every other byte of its UTF-8 as <c>=hh</c>; what
-    /// would be longer than a segment may be is <c>~</c> and its SHA-256. Different tenants have different segments.
+    /// Encodes a tenant as a unique key segment. The characters <c>a-z 0-9 -</c> are unchanged, and every other UTF-8
+    /// byte becomes <c>=hh</c>. If the result is too long for a segment, <c>~</c> followed by the tenant's SHA-256 hash
+    /// is used instead.
     /// </summary>
-    /// <exception cref="ArgumentException">It is empty.</exception>
+    /// <exception cref="ArgumentException"><paramref name="tenant"/> is empty.</exception>
     public static string Tenant(string tenant)
     {
         ArgumentException.ThrowIfNullOrEmpty(tenant);
@@ -53,7 +57,7 @@ public static class JobKeys
         return segment.Length <= SegmentLengthMax ? segment.ToString() : "~" + Sha256(tenant);
     }
 
-    /// <summary>An id as a segment: 32 hexadecimal digits, of which the newest id of version 7 has the least.</summary>
+    /// <summary>Encodes an ID as a key segment of 32 hexadecimal digits. Newer version 7 IDs sort first.</summary>
     public static string Id(Guid id)
     {
         Span<byte> bytes = stackalloc byte[16];
@@ -62,7 +66,7 @@ public static class JobKeys
         return Convert.ToHexStringLower(bytes);
     }
 
-    /// <summary>Reads a segment of <see cref="Id"/>; null when it is none.</summary>
+    /// <summary>Parses a segment produced by <see cref="Id"/>. Returns null if the segment is invalid.</summary>
     public static Guid? ReadId(string segment)
     {
         if (segment.Length != IdLength || !segment.All(char.IsAsciiHexDigitLower)) return null;
@@ -72,54 +76,53 @@ public static class JobKeys
     }
 
     /// <summary>
-    /// The segment that sorts before the ids made at a time and earlier, and after those made later: where a walk from
-    /// the newest reaches that age.
+    /// Returns a segment that sorts after IDs created later than the given time and before all other IDs. A listing
+    /// that starts at this segment skips newer objects.
     /// </summary>
     public static string IdAt(DateTimeOffset time) => Id(Guid.CreateVersion7(time))[..12];
 
-    /// <summary>Prefix of a tenant's jobs.</summary>
+    /// <summary>Returns the key prefix of a tenant's jobs.</summary>
     public static string JobsOf(string tenant) => $"{Jobs}{Tenant(tenant)}/";
 
-    /// <summary>A key that sorts behind all objects of a job, and before those of the next.</summary>
-    /// <param name="folder">Prefix of its tenant's jobs.</param>
-    /// <param name="id">The segment of the job's id.</param>
+    /// <summary>Returns a key that sorts after all objects of a job and before those of the next job.</summary>
+    /// <param name="folder">The key prefix of the tenant's jobs.</param>
+    /// <param name="id">The job's encoded ID.</param>
     public static ObjectKey Behind(string folder, string id) => ObjectKey.Of($"{folder}{id}~");
 
-    /// <summary>The job's <see cref="JobRecord"/>.</summary>
+    /// <summary>Returns the key of the job's <see cref="JobRecord"/>.</summary>
     public static ObjectKey Record(string tenant, Guid id) => Part(tenant, id, JobObject.RecordName);
 
-    /// <summary>The job's <see cref="JobClaim"/>.</summary>
+    /// <summary>Returns the key of the job's <see cref="JobClaim"/>.</summary>
     public static ObjectKey Claim(string tenant, Guid id) => Part(tenant, id, JobObject.ClaimName);
 
-    /// <summary>The job's <see cref="JobOutcome"/>.</summary>
+    /// <summary>Returns the key of the job's <see cref="JobOutcome"/>.</summary>
     public static ObjectKey Outcome(string tenant, Guid id) => Part(tenant, id, JobObject.OutcomeName);
 
-    /// <summary>The job's image.</summary>
+    /// <summary>Returns the key of the job's source image.</summary>
     public static ObjectKey Source(string tenant, Guid id) => Part(tenant, id, JobObject.SourceName);
 
-    /// <summary>The job's watermark.</summary>
+    /// <summary>Returns the key of the job's watermark.</summary>
     public static ObjectKey Watermark(string tenant, Guid id) =>
         Part(tenant, id, JobObject.WatermarkName);
 
-    /// <summary>A result of one attempt: what another attempt wrote is never touched.</summary>
-    /// <param name="tenant">Whose.</param>
-    /// <param name="id">The job.</param>
-    /// <param name="attempt">Id of the attempt.</param>
-    /// <param name="number">Of the transform, from 0.</param>
+    /// <summary>
+    /// Returns the key of a result. The key includes the attempt ID, so attempts never overwrite each other's results.
+    /// </summary>
+    /// <param name="number">The zero-based index of the transform.</param>
     public static ObjectKey Result(string tenant, Guid id, Guid attempt, int number) =>
         Part(tenant, id, FormattableString.Invariant($"{JobObject.ResultName}.{attempt:N}.{number}"));
 
-    /// <summary>A source that came before its job.</summary>
+    /// <summary>Returns the key of a source image that is uploaded before its job is submitted.</summary>
     public static ObjectKey Upload(string tenant, Guid id) => ObjectKey.Of($"{Uploads}{Tenant(tenant)}/{Id(id)}");
 
-    /// <summary>Prefix of what a tenant may name as <c>s3://bucket/…</c>.</summary>
+    /// <summary>Returns the key prefix of the objects that a tenant may reference as <c>s3://bucket/…</c>.</summary>
     public static string SourcesOf(string tenant) => $"{Sources}{Tenant(tenant)}/";
 
-    /// <summary>The <see cref="IdempotencyEntry"/> of a tenant's key.</summary>
+    /// <summary>Returns the object key of the entry for a tenant's idempotency key.</summary>
     public static ObjectKey IdempotencyEntry(string tenant, string key) =>
         ObjectKey.Of($"{Idempotency}{Tenant(tenant)}/{Sha256(key)}");
 
-    /// <summary>The <see cref="DeadJob"/> of a job.</summary>
+    /// <summary>Returns the key of an abandoned job's entry.</summary>
     public static ObjectKey DeadJob(Guid id) => ObjectKey.Of(Dead + Id(id));
 
     private static ObjectKey Part(string tenant, Guid id, string name) =>

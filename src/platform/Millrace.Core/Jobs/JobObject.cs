@@ -2,7 +2,7 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Core.Jobs;
 
-/// <summary>What an object in a job's folder is.</summary>
+/// <summary>The kinds of stored object that belong to a job.</summary>
 public enum JobPart
 {
     /// <summary>The <see cref="JobClaim"/>.</summary>
@@ -17,17 +17,15 @@ public enum JobPart
     /// <summary>A converted image.</summary>
     Result,
 
-    /// <summary>The image.</summary>
+    /// <summary>The source image.</summary>
     Source,
 
     Watermark,
 }
 
-/// <summary>An object of a job, known by its key alone.</summary>
-/// <param name="TenantSegment">Whose, as <see cref="JobKeys.Tenant"/> writes it.</param>
-/// <param name="Id">The job.</param>
-/// <param name="Part">What it is.</param>
-/// <param name="Key">The whole key.</param>
+/// <summary>A stored object of a job, as identified by its key.</summary>
+/// <param name="TenantSegment">The tenant, as encoded by <see cref="JobKeys.Tenant"/>.</param>
+/// <param name="Id">The job ID.</param>
 public readonly record struct JobObject(string TenantSegment, Guid Id, JobPart Part, ObjectKey Key)
 {
     internal const string ClaimName = "claim";
@@ -37,7 +35,7 @@ public readonly record struct JobObject(string TenantSegment, Guid Id, JobPart P
     internal const string SourceName = "source";
     internal const string WatermarkName = "watermark";
 
-    /// <summary>Reads a key; null when it is no object of a job.</summary>
+    /// <summary>Parses an object key. Returns null if the key does not belong to a job.</summary>
     public static JobObject? Read(ObjectKey key)
     {
         var segments = key.ToString().Split('/');

@@ -3,75 +3,75 @@ using Millrace.Core.Objects;
 namespace Millrace.Core.Jobs;
 
 /// <summary>
-/// The texts about jobs in an object store, read and written. Every member throws <see cref="ObjectStoreException"/>
-/// when the store cannot, with the fault <see cref="ObjectStoreFault.Broken"/> when what stands there cannot be read.
+/// Reads and writes job metadata in an object store. Every method throws <see cref="ObjectStoreException"/> if the
+/// store fails. The fault is <see cref="ObjectStoreFault.Broken"/> if a stored object cannot be parsed.
 /// </summary>
 public sealed class JobObjects(IObjectStore store)
 {
-    /// <summary>The job's record; null when there is none.</summary>
+    /// <summary>Reads a job's record. Returns null if the record does not exist.</summary>
     public Task<JobRecord?> RecordAsync(string tenant, Guid id, CancellationToken cancellationToken) =>
         RecordAsync(JobKeys.Record(tenant, id), cancellationToken);
 
-    /// <summary>The record of that key; null when there is none.</summary>
+    /// <summary>Reads the job record stored under a key. Returns null if the record does not exist.</summary>
     public Task<JobRecord?> RecordAsync(ObjectKey key, CancellationToken cancellationToken) =>
         ReadAsync(key, text => JobText.ReadRecord(text), cancellationToken);
 
-    /// <summary>The job's outcome; null when there is none.</summary>
+    /// <summary>Reads a job's outcome. Returns null if the job has no outcome.</summary>
     public Task<JobOutcome?> OutcomeAsync(string tenant, Guid id, CancellationToken cancellationToken) =>
         ReadAsync(JobKeys.Outcome(tenant, id), text => JobText.ReadOutcome(text), cancellationToken);
 
-    /// <summary>The job's claim; null when there is none.</summary>
+    /// <summary>Reads a job's claim. Returns null if the job has not been claimed.</summary>
     public Task<JobClaim?> ClaimAsync(string tenant, Guid id, CancellationToken cancellationToken) =>
         ReadAsync(JobKeys.Claim(tenant, id), text => JobText.ReadClaim(text), cancellationToken);
 
-    /// <summary>What a tenant's idempotency key stands for; null when for nothing.</summary>
+    /// <summary>Reads the entry for a tenant's idempotency key. Returns null if the entry does not exist.</summary>
     public Task<IdempotencyEntry?> IdempotencyAsync(string tenant, string key, CancellationToken cancellationToken) =>
         ReadAsync(JobKeys.IdempotencyEntry(tenant, key), text => JobText.ReadIdempotency(text), cancellationToken);
 
-    /// <summary>What operators are told; null when that is nothing.</summary>
+    /// <summary>Reads the entry for an abandoned job. Returns null if the entry does not exist.</summary>
     public Task<DeadJob?> DeadAsync(ObjectKey key, CancellationToken cancellationToken) =>
         ReadAsync(key, text => JobText.ReadDead(text), cancellationToken);
 
-    /// <summary>Stores a record, unless there is one.</summary>
+    /// <summary>Stores a job record unless one already exists.</summary>
     public Task<PutOutcome> CreateAsync(JobRecord record, CancellationToken cancellationToken) => store.PutAsync(
         JobKeys.Record(record.Tenant, record.Id), JobText.Write(record), PutMode.Create, cancellationToken);
 
-    /// <summary>Stores a claim in place of an earlier one of a worker, with another count.</summary>
+    /// <summary>Replaces a worker's earlier claim to update the start count.</summary>
     public Task ReplaceAsync(string tenant, JobClaim claim, CancellationToken cancellationToken) => store.PutAsync(
         JobKeys.Claim(tenant, claim.Id), JobText.Write(claim), PutMode.Replace, cancellationToken);
 
-    /// <summary>Stores what an idempotency key stands for.</summary>
+    /// <summary>Stores the entry for an idempotency key.</summary>
     public Task<PutOutcome> PutAsync(
         string tenant, string key, IdempotencyEntry entry, PutMode mode, CancellationToken cancellationToken) =>
         store.PutAsync(JobKeys.IdempotencyEntry(tenant, key), JobText.Write(entry), mode, cancellationToken);
 
-    /// <summary>Stores what operators are told of a job.</summary>
+    /// <summary>Stores the entry for an abandoned job.</summary>
     public Task PutAsync(DeadJob dead, CancellationToken cancellationToken) =>
         store.PutAsync(JobKeys.DeadJob(dead.Id), JobText.Write(dead), PutMode.Replace, cancellationToken);
 
-    /// <summary>Claims a job, unless somebody has.</summary>
-    /// <param name="tenant">Whose job.</param>
-    /// <param name="claim">For whom.</param>
-    /// <param name="cancellationToken">Abandons it; the claim may still be stored.</param>
-    /// <returns>The claim that holds: this one, or the one that was there before.</returns>
+    /// <summary>Claims a job unless it has already been claimed.</summary>
+    /// <param name="cancellationToken">Cancels the operation. The claim may still be stored.</param>
+    /// <returns>The effective claim: the given claim, or the one that already existed.</returns>
     public async Task<JobClaim> ClaimAsync(string tenant, JobClaim claim, CancellationToken cancellationToken)
     {
         var key = JobKeys.Claim(tenant, claim.Id);
         var put = await store.PutAsync(key, JobText.Write(claim), PutMode.Create, cancellationToken);
         if (put == PutOutcome.Stored) return claim;
         return await ClaimAsync(tenant, claim.Id, cancellationToken)
-            ?? throw new ObjectStoreException(ObjectStoreFault.Broken, $"'{key}' exists and cannot be found.");
+            ?? throw new ObjectStoreException(
+                ObjectStoreFault.Broken, $"The store reported that the claim '{key}' exists but did not return it.");
     }
 
-    /// <summary>Stores a job's outcome, unless it has one.</summary>
-    /// <returns>The outcome that holds: this one, or the one that was there before.</returns>
+    /// <summary>Stores a job's outcome unless the job already has one.</summary>
+    /// <returns>The effective outcome: the given outcome, or the one that already existed.</returns>
     public async Task<JobOutcome> FinishAsync(JobOutcome outcome, CancellationToken cancellationToken)
     {
         var key = JobKeys.Outcome(outcome.Tenant, outcome.Id);
         var put = await store.PutAsync(key, JobText.Write(outcome), PutMode.Create, cancellationToken);
         if (put == PutOutcome.Stored) return outcome;
         return await OutcomeAsync(outcome.Tenant, outcome.Id, cancellationToken)
-            ?? throw new ObjectStoreException(ObjectStoreFault.Broken, $"'{key}' exists and cannot be found.");
+            ?? throw new ObjectStoreException(
+                ObjectStoreFault.Broken, $"The store reported that the outcome '{key}' exists but did not return it.");
     }
 
     private async Task<T?> ReadAsync<T>(
@@ -80,14 +80,14 @@ public sealed class JobObjects(IObjectStore store)
     {
         await using var found = await store.GetAsync(key, range: null, cancellationToken);
         if (found is null) return null;
-        if (found.Head.Length > JobText.BytesMax) throw Broken(key, "It is too long.");
+        if (found.Head.Length > JobText.BytesMax) throw Broken(key, "The object exceeds the maximum size.");
         var text = new byte[found.Head.Length];
         var length = await found.Content.ReadAtLeastAsync(text, text.Length, false, cancellationToken);
-        if (length < text.Length) throw Broken(key, "It broke off.");
+        if (length < text.Length) throw Broken(key, "The content is truncated.");
         var (value, reason) = read(text);
         return value ?? throw Broken(key, reason);
     }
 
     private static ObjectStoreException Broken(ObjectKey key, string reason) =>
-        new(ObjectStoreFault.Broken, $"'{key}' cannot be read. {reason}");
+        new(ObjectStoreFault.Broken, $"The object '{key}' could not be read. {reason}");
 }

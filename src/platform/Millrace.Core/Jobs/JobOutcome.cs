@@ -4,45 +4,43 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Core.Jobs;
 
-/// <summary>How a durable job ended; stored create-only, so that there is exactly one and it never changes.</summary>
+/// <summary>
+/// The final outcome of a durable job. Written with a create-only put, so each job has one immutable outcome.
+/// </summary>
 public sealed record JobOutcome
 {
     public required Guid Id { get; init; }
 
-    /// <summary>Whose it is.</summary>
+    /// <summary>The tenant that owns the job.</summary>
     public required string Tenant { get; init; }
 
-    /// <summary>Whether it was cancelled; it then has no transforms.</summary>
+    /// <summary>Whether the job was canceled. The outcome of a canceled job has no transforms.</summary>
     public bool IsCancelled { get; init; }
 
-    /// <summary>
-    /// Whether its time was over before anybody had ended it: there is nothing to fetch, and nothing is billed.
-    /// </summary>
+    /// <summary>Whether the job expired before it finished. An expired job has no results and is not billed.</summary>
     public bool IsExpired { get; init; }
 
-    /// <summary>When it ended, by the clock of whoever wrote this.</summary>
+    /// <summary>The time at which the job finished, according to the writer's clock.</summary>
     public required DateTimeOffset FinishedAt { get; init; }
 
-    /// <summary>How many times workers had begun it; 0 when none had.</summary>
+    /// <summary>The number of times workers started the job, or 0 if it was never started.</summary>
     public int Attempts { get; init; }
 
     /// <summary>
-    /// Id of the attempt that wrote this: its writer knows its own by it after a put whose answer was lost.
+    /// The ID of the attempt that wrote the outcome. If the response to the put is lost, the writer uses this ID to
+    /// recognize its own outcome.
     /// </summary>
     public required Guid Attempt { get; init; }
 
-    /// <summary>What became of each transform, in the record's order.</summary>
+    /// <summary>The outcome of each transform, in the same order as in the job record.</summary>
     public required IReadOnlyList<TransformOutcome> Transforms { get; init; }
 
     /// <summary>
-    /// An outcome in which every transform failed in one way. A job that nobody has worked on has expired, if that was
-    /// so until the end of its time.
+    /// Creates an outcome in which every transform has the same failure. The outcome is marked as expired if the job
+    /// reached its expiration time without being processed.
     /// </summary>
-    /// <param name="record">Of the job.</param>
-    /// <param name="failure">How.</param>
-    /// <param name="attempt">Of the writer.</param>
-    /// <param name="attempts">How many times it was begun.</param>
-    /// <param name="now">When.</param>
+    /// <param name="attempt">The ID of the attempt that writes the outcome.</param>
+    /// <param name="attempts">The number of times the job was started.</param>
     public static JobOutcome Failed(
         JobRecord record, JobFailure failure, Guid attempt, int attempts, DateTimeOffset now) =>
         new()
@@ -56,7 +54,7 @@ public sealed record JobOutcome
             Transforms = [.. record.Transforms.Select(each => new TransformOutcome(each.Name, null, failure))],
         };
 
-    /// <summary>The outcome of a job that was cancelled before it was begun.</summary>
+    /// <summary>Creates the outcome of a job that was canceled before it started.</summary>
     public static JobOutcome Cancelled(string tenant, Guid id, Guid attempt, DateTimeOffset now) => new()
     {
         Id = id,
@@ -68,33 +66,31 @@ public sealed record JobOutcome
     };
 }
 
-/// <summary>What became of one transform: exactly one of the two is not null.</summary>
-/// <param name="Name">Of the transform.</param>
-/// <param name="Result">The image.</param>
-/// <param name="Failure">Why there is none.</param>
+/// <summary>
+/// The outcome of one transform. Exactly one of <paramref name="Result"/> and <paramref name="Failure"/> is not null.
+/// </summary>
 public sealed record TransformOutcome(string Name, JobResult? Result, JobFailure? Failure);
 
-/// <summary>A stored result.</summary>
-/// <param name="Key">Where its bytes stand.</param>
-/// <param name="Bytes">How many.</param>
-/// <param name="ContentHash">Their SHA-256, lower-case hexadecimal.</param>
-/// <param name="Format">Their format.</param>
-/// <param name="Width">Pixels.</param>
-/// <param name="Height">Pixels of one frame.</param>
-/// <param name="Frames">At least 1.</param>
+/// <summary>A converted image in the object store.</summary>
+/// <param name="ContentHash">The SHA-256 hash of the image, in lowercase hexadecimal.</param>
+/// <param name="Width">The width in pixels.</param>
+/// <param name="Height">The height of one frame in pixels.</param>
+/// <param name="Frames">The number of frames, at least 1.</param>
 public sealed record JobResult(
     ObjectKey Key, long Bytes, string ContentHash, ImageFormat Format, int Width, int Height, int Frames)
 {
     private const int TagDigits = 32;
 
-    /// <summary>Whether pixels of its source were missing or broken. Default false.</summary>
+    /// <summary>Whether the source image had missing or corrupt pixel data. Default: false.</summary>
     public bool IsDamaged { get; init; }
 
-    /// <summary>Its strong ETag, with the quotes: the first 128 bits of its hash.</summary>
+    /// <summary>The strong ETag, including quotes, formed from the first 128 bits of the content hash.</summary>
     public string Tag => $"\"{ContentHash[..TagDigits]}\"";
 }
 
-/// <summary>Why a transform has no result: what the interactive call would have been told.</summary>
-/// <param name="Failure">Its kind; of a newer build possibly one that this build does not know.</param>
-/// <param name="Reason">One sentence for the caller, without internals.</param>
+/// <summary>The reason that a transform failed. An interactive request would return the same error.</summary>
+/// <param name="Failure">
+/// The kind of failure. A newer build may have written a value that this build does not define.
+/// </param>
+/// <param name="Reason">A one-sentence explanation for the client, without internal details.</param>
 public sealed record JobFailure(ConversionFailure Failure, string Reason);

@@ -4,15 +4,12 @@ using System.Text;
 
 namespace Millrace.Core.Jobs;
 
-/// <summary>What a request for a job asks for, as one hash: equal requests have equal ones. Pure.</summary>
+/// <summary>Hashes the content of a job request, so that identical requests can be recognized.</summary>
 public static class JobPayload
 {
-    /// <summary>SHA-256 in lower-case hexadecimal.</summary>
-    /// <param name="sourceHash">Of the image.</param>
-    /// <param name="watermarkHash">Of the watermark; null when there is none.</param>
-    /// <param name="transforms">In the order asked for.</param>
-    /// <param name="webhook">Null when there is none.</param>
-    /// <param name="keep">How long source and results are kept.</param>
+    /// <summary>Computes the SHA-256 hash of a job request, in lowercase hexadecimal.</summary>
+    /// <param name="transforms">The transforms, in request order.</param>
+    /// <param name="keep">The retention period of the source image and results.</param>
     public static string Hash(
         string sourceHash, string? watermarkHash, IEnumerable<JobTransform> transforms, string? webhook, TimeSpan keep)
     {
@@ -29,7 +26,7 @@ public static class JobPayload
         return Convert.ToHexStringLower(hash.GetHashAndReset());
     }
 
-    // With its length before it, no text can flow over into the next.
+    // The length prefix makes the boundaries between fields unambiguous.
     private static void Append(IncrementalHash hash, string text)
     {
         hash.AppendData(Encoding.UTF8.GetBytes(text.Length.ToString(CultureInfo.InvariantCulture) + ":"));

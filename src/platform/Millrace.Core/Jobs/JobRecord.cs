@@ -3,64 +3,66 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Core.Jobs;
 
-/// <summary>A durable job as it was accepted; written once, before the caller is told.</summary>
+/// <summary>An accepted durable job. The record is written once, before the edge responds to the client.</summary>
 public sealed record JobRecord
 {
-    /// <summary>Most transforms of a job.</summary>
+    /// <summary>The maximum number of transforms in a job.</summary>
     public const int TransformsMax = 16;
 
-    /// <summary>Its id, UUID version 7.</summary>
+    /// <summary>The job ID, a version 7 UUID.</summary>
     public required Guid Id { get; init; }
 
-    /// <summary>Whose it is.</summary>
+    /// <summary>The tenant that owns the job.</summary>
     public required string Tenant { get; init; }
 
-    /// <summary>When it was accepted, by its edge's clock.</summary>
+    /// <summary>The time at which the job was accepted, according to the edge's clock.</summary>
     public required DateTimeOffset AcceptedAt { get; init; }
 
-    /// <summary>Until when source and results are kept.</summary>
+    /// <summary>The time until which the source image and results are retained.</summary>
     public required DateTimeOffset ExpiresAt { get; init; }
 
-    /// <summary>The image.</summary>
+    /// <summary>The source image.</summary>
     public required JobSource Source { get; init; }
 
-    /// <summary>The watermark; null when no transform has one.</summary>
+    /// <summary>The watermark, or null if no transform uses one.</summary>
     public JobSource? Watermark { get; init; }
 
-    /// <summary>What to make of it: 1 to <see cref="TransformsMax"/>, no two of one name.</summary>
+    /// <summary>
+    /// The transforms to apply. There are 1 to <see cref="TransformsMax"/> transforms, each with a unique name.
+    /// </summary>
     public required IReadOnlyList<JobTransform> Transforms { get; init; }
 
-    /// <summary>Where its end is told: a URL, or the name of an endpoint; null when nowhere.</summary>
+    /// <summary>The URL or endpoint name to notify when the job finishes, or null for no notification.</summary>
     public string? Webhook { get; init; }
 
-    /// <summary>The caller's <c>traceparent</c>; null when there is none.</summary>
+    /// <summary>The client's <c>traceparent</c> header, or null if none was sent.</summary>
     public string? Trace { get; init; }
 
-    /// <summary>Whether source and results are not kept any more.</summary>
+    /// <summary>Returns whether the retention period of the source image and results has ended.</summary>
     public bool IsOver(DateTimeOffset now) => now >= ExpiresAt;
 }
 
-/// <summary>Stored bytes of an image, and what its header says.</summary>
-/// <param name="Key">Where they stand.</param>
-/// <param name="ContentHash">Their SHA-256, lower-case hexadecimal.</param>
-/// <param name="Bytes">How many.</param>
-/// <param name="Header">What they claim to be.</param>
+/// <summary>A stored input image of a job.</summary>
+/// <param name="ContentHash">The SHA-256 hash of the image, in lowercase hexadecimal.</param>
+/// <param name="Header">The properties declared in the image header.</param>
 public sealed record JobSource(ObjectKey Key, string ContentHash, long Bytes, ImageHeader Header);
 
 /// <summary>One of a job's transforms.</summary>
-/// <param name="Name">1 to 32 of <c>a-z 0-9 - _</c>, beginning with a letter or digit.</param>
-/// <param name="Transform">Its canonical text; the format is not auto, a watermark is named by its hash.</param>
+/// <param name="Name">A name of 1 to 32 characters from <c>a-z 0-9 - _</c> that starts with a letter or digit.</param>
+/// <param name="Transform">
+/// The canonical text of the transform. The format is never <c>auto</c>, and a watermark is identified by its hash.
+/// </param>
 public sealed record JobTransform(string Name, string Transform)
 {
-    /// <summary>The name of a transform that its caller did not name.</summary>
+    /// <summary>The name used when the client does not name a transform.</summary>
     public const string DefaultName = "result";
 
     private const int NameLengthMax = 32;
 
-    /// <summary>What a name may be, for a person to read.</summary>
-    public const string NameAllowed = "1 to 32 of a-z, 0-9, '-' and '_', beginning with a letter or digit";
+    /// <summary>A description of valid names, for use in error messages.</summary>
+    public const string NameAllowed = "1 to 32 characters from a-z, 0-9, '-' and '_', starting with a letter or digit";
 
-    /// <summary>Whether a transform may be called so.</summary>
+    /// <summary>Returns whether a string is a valid transform name.</summary>
     public static bool IsName(string name) =>
         name.Length is > 0 and <= NameLengthMax && IsLetterOrDigit(name[0])
         && name.All(letter => IsLetterOrDigit(letter) || letter is '-' or '_');

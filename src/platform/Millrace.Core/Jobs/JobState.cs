@@ -1,38 +1,34 @@
 namespace Millrace.Core.Jobs;
 
-/// <summary>Where a job stands. Derived from which objects exist; stored nowhere.</summary>
+/// <summary>The state of a job. The state is derived from the job's stored objects and is not stored itself.</summary>
 public enum JobState
 {
-    /// <summary>It waits for a worker.</summary>
+    /// <summary>The job is waiting for a worker.</summary>
     Accepted,
 
-    /// <summary>A worker has begun it.</summary>
+    /// <summary>A worker has started the job.</summary>
     Working,
 
-    /// <summary>Every transform has a result.</summary>
+    /// <summary>All transforms succeeded.</summary>
     Succeeded,
 
-    /// <summary>Some transforms have a result, some failed.</summary>
+    /// <summary>Some transforms succeeded and some failed.</summary>
     Partial,
 
-    /// <summary>No transform has a result.</summary>
+    /// <summary>All transforms failed.</summary>
     Failed,
 
-    /// <summary>Its caller cancelled it before it was begun.</summary>
+    /// <summary>The client canceled the job before it started.</summary>
     Cancelled,
 
-    /// <summary>Its results are not kept any more, or its time was over before it had any.</summary>
+    /// <summary>The job's results are no longer retained, or the job expired before it produced results.</summary>
     Expired,
 }
 
-/// <summary>Derives states. Pure.</summary>
+/// <summary>Helper methods for <see cref="JobState"/>.</summary>
 public static class JobStates
 {
-    /// <summary>The state of a job.</summary>
-    /// <param name="record">As accepted.</param>
-    /// <param name="claim">Null when there is none.</param>
-    /// <param name="outcome">Null when there is none.</param>
-    /// <param name="now">By the clock of whoever asks.</param>
+    /// <summary>Derives a job's state from its record and, if they exist, its claim and outcome.</summary>
     public static JobState Of(JobRecord record, JobClaim? claim, JobOutcome? outcome, DateTimeOffset now)
     {
         var ended = Of(claim, outcome);
@@ -40,13 +36,13 @@ public static class JobStates
         return record.IsOver(now) && !lasts ? JobState.Expired : ended;
     }
 
-    /// <summary>Whether there is an outcome, so that the state changes no more but by expiry.</summary>
+    /// <summary>Returns whether the job has finished. A final state can change only to expired.</summary>
     public static bool IsFinal(this JobState state) => state is not (JobState.Accepted or JobState.Working);
 
-    /// <summary>Whether there are results to fetch.</summary>
+    /// <summary>Returns whether the job has results to download.</summary>
     public static bool HasResults(this JobState state) => state is JobState.Succeeded or JobState.Partial;
 
-    /// <summary>The state's name for callers.</summary>
+    /// <summary>Returns the name of the state as it appears in the API.</summary>
     public static string Name(this JobState state) => state switch
     {
         JobState.Accepted => "accepted",
@@ -56,7 +52,7 @@ public static class JobStates
         JobState.Failed => "failed",
         JobState.Cancelled => "cancelled",
         JobState.Expired => "expired",
-        _ => throw new ArgumentOutOfRangeException(nameof(state), state, "not a state"),
+        _ => throw new ArgumentOutOfRangeException(nameof(state), state, "Unknown job state."),
     };
 
     private static JobState Of(JobClaim? claim, JobOutcome? outcome)
@@ -69,7 +65,8 @@ public static class JobStates
             : results == outcome.Transforms.Count ? JobState.Succeeded : JobState.Partial;
     }
 
-    // A cancel whose outcome is not stored yet is one all the same: nobody else can have the claim.
+    // A client's claim means that the job is canceled even before the outcome is stored, because no worker can claim
+    // it.
     private static JobState Of(JobClaim? claim) => claim?.By switch
     {
         null => JobState.Accepted,

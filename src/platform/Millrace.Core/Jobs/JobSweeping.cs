@@ -1,33 +1,39 @@
 namespace Millrace.Core.Jobs;
 
-/// <summary>What a sweep does with a job.</summary>
+/// <summary>The action that a cleanup sweep takes for a job.</summary>
 public enum SweepStep
 {
-    /// <summary>Nothing.</summary>
+    /// <summary>No action is needed.</summary>
     Keep,
 
-    /// <summary>It cannot be told without the job's record.</summary>
+    /// <summary>The job's record must be read before an action can be chosen.</summary>
     Read,
 
-    /// <summary>Deletes all there is: it was never accepted, or its time to be known is over.</summary>
+    /// <summary>
+    /// Delete all of the job's objects, because the job was never accepted or its record retention period has ended.
+    /// </summary>
     Forget,
 
-    /// <summary>Stores the outcome that nobody ended it.</summary>
+    /// <summary>Store a failed outcome, because no worker finished the job in time.</summary>
     GiveUp,
 
-    /// <summary>Deletes source and results.</summary>
+    /// <summary>Delete the source image and results.</summary>
     Expire,
 }
 
-/// <summary>The times by which jobs are swept.</summary>
-/// <param name="OrphanAge">Age at which a job must have an outcome, and something without a record goes.</param>
-/// <param name="RecordKeep">How long a job is known after it has expired.</param>
+/// <summary>The age limits that a job sweep applies.</summary>
+/// <param name="OrphanAge">
+/// The age at which a job without an outcome is failed and objects without a job record are deleted.
+/// </param>
+/// <param name="RecordKeep">How long a job's record is retained after the job has expired.</param>
 public sealed record SweepRules(TimeSpan OrphanAge, TimeSpan RecordKeep);
 
-/// <summary>Decides what becomes of the objects of jobs. Pure.</summary>
+/// <summary>Decides how a cleanup sweep handles the objects of a job.</summary>
 public static class JobSweeping
 {
-    /// <summary>When an id of version 7 was made; the beginning of time for another id.</summary>
+    /// <summary>
+    /// Returns the timestamp in a version 7 UUID, or the Unix epoch if the timestamp is out of range.
+    /// </summary>
     public static DateTimeOffset MadeAt(Guid id)
     {
         Span<byte> bytes = stackalloc byte[16];
@@ -39,12 +45,9 @@ public static class JobSweeping
             : DateTimeOffset.UnixEpoch;
     }
 
-    /// <summary>The step for a job.</summary>
-    /// <param name="id">Of the job.</param>
-    /// <param name="parts">What there is of it.</param>
-    /// <param name="record">Its record; null when there is none or it has not been read.</param>
-    /// <param name="now">By the clock of whoever sweeps.</param>
-    /// <param name="rules">The times.</param>
+    /// <summary>Returns the action to take for a job.</summary>
+    /// <param name="parts">The kinds of object that exist for the job.</param>
+    /// <param name="record">The job's record, or null if the record does not exist or has not been read.</param>
     public static SweepStep Decide(
         Guid id, IReadOnlySet<JobPart> parts, JobRecord? record, DateTimeOffset now, SweepRules rules)
     {
@@ -56,17 +59,15 @@ public static class JobSweeping
     }
 
     /// <summary>
-    /// Until when <see cref="Decide"/> finds nothing to do, unless the job's parts change in another way than by its
-    /// end; null when it must be looked at each time.
+    /// Returns the time before which <see cref="Decide"/> finds nothing to do, or null if the job must be checked in
+    /// every sweep. The result is valid as long as the job's objects change only by the job finishing.
     /// </summary>
-    /// <param name="id">Of the job.</param>
-    /// <param name="parts">What there is of it.</param>
-    /// <param name="record">Its record; null when there is none or it has not been read.</param>
-    /// <param name="rules">The times.</param>
+    /// <param name="parts">The kinds of object that exist for the job.</param>
+    /// <param name="record">The job's record, or null if the record does not exist or has not been read.</param>
     public static DateTimeOffset? QuietUntil(
         Guid id, IReadOnlySet<JobPart> parts, JobRecord? record, SweepRules rules)
     {
-        // What has no record yet may be about to get one.
+        // A job without a record may still be in the process of being submitted.
         if (!parts.Contains(JobPart.Record)) return null;
         if (!parts.Contains(JobPart.Outcome))
         {
@@ -89,7 +90,7 @@ public static class JobSweeping
         return hasBytes && record.IsOver(now) ? SweepStep.Expire : SweepStep.Keep;
     }
 
-    // The outcome is stored before anything is deleted: a worker that is at it then loses nothing but its work.
+    // The outcome is stored before anything is deleted, so a worker that is still running the job only wastes its work.
     private static SweepStep OfUnended(TimeSpan age, JobRecord? record, DateTimeOffset now, SweepRules rules)
     {
         if (record is null) return SweepStep.Read;

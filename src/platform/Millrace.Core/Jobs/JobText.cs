@@ -4,19 +4,21 @@ using System.Text.Json.Serialization.Metadata;
 namespace Millrace.Core.Jobs;
 
 /// <summary>
-/// The JSON forms of what stands in the object store about jobs. Each has its version in the field <c>v</c>: fields may
-/// be added within a version, and are skipped by those who do not know them; what changes a meaning takes a new
-/// version, and is refused by those who do not know it.
+/// Serializes job metadata as JSON for the object store. Each object has a version in the field <c>v</c>. Fields can be
+/// added within a version, and older readers ignore them. A change in meaning requires a new version, which older
+/// readers reject.
 /// </summary>
 public static class JobText
 {
-    /// <summary>The version that this build writes and reads.</summary>
+    /// <summary>The format version that this build reads and writes.</summary>
     public const int Version = 1;
 
-    /// <summary>Longest text read: sixteen of the longest transforms, escaped, and room.</summary>
+    /// <summary>
+    /// The maximum size of a serialized object, in bytes. This fits 16 escaped transforms of the maximum length, with a
+    /// margin.
+    /// </summary>
     public const int BytesMax = 512 * 1024;
 
-    /// <summary>Writes a record.</summary>
     public static byte[] Write(JobRecord record) =>
         JsonSerializer.SerializeToUtf8Bytes(RecordForm.Of(record), JobJson.Default.RecordForm);
 
@@ -26,31 +28,31 @@ public static class JobText
     public static byte[] Write(JobClaim claim) =>
         JsonSerializer.SerializeToUtf8Bytes(ClaimForm.Of(claim), JobJson.Default.ClaimForm);
 
-    /// <summary>Writes an idempotency key's entry.</summary>
     public static byte[] Write(IdempotencyEntry entry) =>
         JsonSerializer.SerializeToUtf8Bytes(IdempotencyForm.Of(entry), JobJson.Default.IdempotencyForm);
 
-    /// <summary>Writes what operators are told of a job.</summary>
     public static byte[] Write(DeadJob dead) =>
         JsonSerializer.SerializeToUtf8Bytes(DeadForm.Of(dead), JobJson.Default.DeadForm);
 
-    /// <summary>Reads a record; never throws.</summary>
+    /// <summary>Parses a job record. Invalid input is reported in the result instead of by an exception.</summary>
     public static JobReading<JobRecord> ReadRecord(ReadOnlySpan<byte> text) =>
         Read(text, JobJson.Default.RecordForm, form => form.ToRecord());
 
-    /// <summary>Reads an outcome; never throws.</summary>
+    /// <summary>Parses a job outcome. Invalid input is reported in the result instead of by an exception.</summary>
     public static JobReading<JobOutcome> ReadOutcome(ReadOnlySpan<byte> text) =>
         Read(text, JobJson.Default.OutcomeForm, form => form.ToOutcome());
 
-    /// <summary>Reads a claim; never throws.</summary>
+    /// <summary>Parses a job claim. Invalid input is reported in the result instead of by an exception.</summary>
     public static JobReading<JobClaim> ReadClaim(ReadOnlySpan<byte> text) =>
         Read(text, JobJson.Default.ClaimForm, form => form.ToClaim());
 
-    /// <summary>Reads an idempotency key's entry; never throws.</summary>
+    /// <summary>
+    /// Parses an idempotency entry. Invalid input is reported in the result instead of by an exception.
+    /// </summary>
     public static JobReading<IdempotencyEntry> ReadIdempotency(ReadOnlySpan<byte> text) =>
         Read(text, JobJson.Default.IdempotencyForm, form => form.ToEntry());
 
-    /// <summary>Reads what operators are told of a job; never throws.</summary>
+    /// <summary>Parses a dead job entry. Invalid input is reported in the result instead of by an exception.</summary>
     public static JobReading<DeadJob> ReadDead(ReadOnlySpan<byte> text) =>
         Read(text, JobJson.Default.DeadForm, form => form.ToDead());
 
@@ -59,24 +61,25 @@ public static class JobText
         where TForm : VersionedForm
         where T : class
     {
-        if (text.Length > BytesMax) return new(null, $"It has more than {BytesMax} bytes.");
+        if (text.Length > BytesMax) return new(null, $"The object is larger than {BytesMax} bytes.");
         try
         {
             var form = JsonSerializer.Deserialize(text, type);
-            if (form is null) return new(null, "It is null.");
+            if (form is null) return new(null, "The JSON value is null.");
             return form.V == Version
                 ? convert(form)
-                : new(null, FormattableString.Invariant($"Its version is {form.V}; this build reads {Version}."));
+                : new(null, FormattableString.Invariant(
+                    $"The format version is {form.V}, but this build only supports version {Version}."));
         }
         catch (JsonException exception)
         {
-            return new(null, $"It cannot be read: {exception.Message}");
+            return new(null, $"The JSON is invalid: {exception.Message}");
         }
     }
 }
 
-/// <summary>What was read, or the reason why nothing was.</summary>
-/// <param name="Value">Null when it could not be read.</param>
-/// <param name="Reason">One sentence for the operator; empty when it was read.</param>
+/// <summary>A parsed value, or the reason that parsing failed.</summary>
+/// <param name="Value">The value, or null if parsing failed.</param>
+/// <param name="Reason">A one-sentence error message for operators, or an empty string on success.</param>
 public readonly record struct JobReading<T>(T? Value, string Reason)
     where T : class;

@@ -3,22 +3,20 @@ using Millrace.Core.Tickets;
 
 namespace Millrace.Core.Jobs;
 
-/// <summary>Writes the tickets of durable jobs. Pure.</summary>
+/// <summary>Creates the queue tickets of durable jobs.</summary>
 public static class JobTickets
 {
-    /// <summary>The ticket that has a job worked on.</summary>
-    /// <param name="record">Of the job, which is stored.</param>
-    /// <param name="cell">Whose queue it goes to.</param>
-    /// <param name="now">By the clock of whoever writes it.</param>
+    /// <summary>
+    /// Creates the ticket that requests processing of a job. The job's record must already be stored.
+    /// </summary>
     public static Ticket Bulk(JobRecord record, int cell, DateTimeOffset now) =>
         Of(record, Lane.Bulk, cell, now) with { Transform = record.Transforms[0].Transform };
 
-    /// <summary>The ticket that has a job's end told: its outcome is stored.</summary>
-    /// <inheritdoc cref="Bulk"/>
+    /// <summary>Creates the ticket that requests a job's webhook. The job's outcome must already be stored.</summary>
     public static Ticket Webhook(JobRecord record, int cell, DateTimeOffset now) =>
         Of(record, Lane.Webhook, cell, now);
 
-    /// <summary>The cell for a tenant's next ticket, as the cells are now.</summary>
+    /// <summary>Selects the cell for a tenant's next ticket, based on the current health of the cells.</summary>
     public static int CellOf(string tenant, IReadOnlyList<CellHealth> health)
     {
         bool IsHealthy(int cell) => health.Any(known => known.Cell == cell && known.IsHealthy);
@@ -26,7 +24,8 @@ public static class JobTickets
         return CellChoice.For(CellChoice.Of(tenant, Math.Max(1, health.Count)), IsHealthy);
     }
 
-    // Nobody drops a durable ticket for its deadline; it tells how long its objects are kept.
+    // Durable tickets are never dropped because of their deadline. The deadline only indicates how long the job's
+    // objects are retained.
     private static Ticket Of(JobRecord record, Lane lane, int cell, DateTimeOffset now) => new()
     {
         Id = record.Id,

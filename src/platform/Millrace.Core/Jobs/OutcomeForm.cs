@@ -4,7 +4,7 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Core.Jobs;
 
-/// <summary>A <see cref="JobOutcome"/> as it is stored.</summary>
+/// <summary>The stored representation of a <see cref="JobOutcome"/>.</summary>
 internal sealed class OutcomeForm : VersionedForm
 {
     public Guid? Id { get; set; }
@@ -13,7 +13,7 @@ internal sealed class OutcomeForm : VersionedForm
 
     public bool Cancelled { get; set; }
 
-    // Null where it is not so: builds that do not know the field see a job that failed.
+    // Null unless the job expired. Builds that do not know this field treat the job as failed.
     public bool? Expired { get; set; }
 
     public DateTimeOffset? FinishedAt { get; set; }
@@ -40,11 +40,13 @@ internal sealed class OutcomeForm : VersionedForm
     public JobReading<JobOutcome> ToOutcome()
     {
         if (Id is not { } id || string.IsNullOrEmpty(Tenant) || Attempt is not { } attempt)
-            return new(null, "It lacks an id, a tenant or an attempt.");
-        if (FinishedAt is not { } finished || Attempts < 0) return new(null, "It lacks its time or its attempts.");
+            return new(null, "The outcome has no job ID, tenant or attempt ID.");
+        if (FinishedAt is not { } finished || Attempts < 0)
+            return new(null, "The outcome has no finish time or a negative attempt count.");
         var transforms = (Transforms ?? []).ConvertAll(form => form?.ToOutcome());
-        if (transforms.Contains(null)) return new(null, "One of its transforms cannot be read.");
-        if (Cancelled == (transforms.Count > 0)) return new(null, "It is neither cancelled nor has it transforms.");
+        if (transforms.Contains(null)) return new(null, "The outcome contains an invalid transform.");
+        if (Cancelled == (transforms.Count > 0))
+            return new(null, "The outcome must either be canceled or contain transforms, but not both.");
         var outcome = new JobOutcome
         {
             Id = id,
@@ -60,7 +62,7 @@ internal sealed class OutcomeForm : VersionedForm
     }
 }
 
-/// <summary>A <see cref="TransformOutcome"/> as it is stored.</summary>
+/// <summary>The stored representation of a <see cref="TransformOutcome"/>.</summary>
 internal sealed class TransformOutcomeForm
 {
     public string? Name { get; set; }
@@ -85,10 +87,10 @@ internal sealed class TransformOutcomeForm
     }
 }
 
-/// <summary>A <see cref="JobFailure"/> as it is stored.</summary>
+/// <summary>The stored representation of a <see cref="JobFailure"/>.</summary>
 internal sealed record FailureForm(int Number, string? Reason);
 
-/// <summary>A <see cref="JobResult"/> as it is stored.</summary>
+/// <summary>The stored representation of a <see cref="JobResult"/>.</summary>
 internal sealed class ResultForm
 {
     public string? Key { get; set; }

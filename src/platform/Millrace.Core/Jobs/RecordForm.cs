@@ -3,20 +3,20 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Core.Jobs;
 
-/// <summary>What every form has.</summary>
+/// <summary>The base class of stored job objects, which carries the format version.</summary>
 internal abstract class VersionedForm
 {
     public int V { get; set; }
 }
 
-/// <summary>Hashes as they are stored.</summary>
+/// <summary>Validates stored hashes.</summary>
 internal static class Sha256Text
 {
-    /// <summary>Whether a text is a SHA-256, 64 lower-case hexadecimal digits.</summary>
+    /// <summary>Returns whether a string is a SHA-256 hash of 64 lowercase hexadecimal digits.</summary>
     public static bool Is(string? hash) => hash is { Length: 64 } && hash.All(char.IsAsciiHexDigitLower);
 }
 
-/// <summary>A <see cref="JobRecord"/> as it is stored.</summary>
+/// <summary>The stored representation of a <see cref="JobRecord"/>.</summary>
 internal sealed class RecordForm : VersionedForm
 {
     public Guid? Id { get; set; }
@@ -53,9 +53,10 @@ internal sealed class RecordForm : VersionedForm
 
     public JobReading<JobRecord> ToRecord()
     {
-        if (Id is not { } id || string.IsNullOrEmpty(Tenant)) return new(null, "It lacks an id or a tenant.");
-        if (AcceptedAt is not { } accepted || ExpiresAt is not { } expires) return new(null, "It lacks its times.");
-        if (Source?.ToSource() is not { } source) return new(null, "Its source cannot be read.");
+        if (Id is not { } id || string.IsNullOrEmpty(Tenant)) return new(null, "The job record has no ID or tenant.");
+        if (AcceptedAt is not { } accepted || ExpiresAt is not { } expires)
+            return new(null, "The job record has no acceptance time or expiration time.");
+        if (Source?.ToSource() is not { } source) return new(null, "The job record has a missing or invalid source.");
         return ReadTransforms() is { } transforms
             ? Marked(new JobRecord
             {
@@ -68,7 +69,7 @@ internal sealed class RecordForm : VersionedForm
                 Webhook = Webhook,
                 Trace = Trace,
             })
-            : new(null, "Its transforms cannot be read.");
+            : new(null, "The job record has missing or invalid transforms.");
     }
 
     private JobReading<JobRecord> Marked(JobRecord record)
@@ -76,7 +77,7 @@ internal sealed class RecordForm : VersionedForm
         if (Watermark is null) return new(record, "");
         return Watermark.ToSource() is { } watermark
             ? new(record with { Watermark = watermark }, "")
-            : new(null, "Its watermark cannot be read.");
+            : new(null, "The job record has an invalid watermark.");
     }
 
     private List<JobTransform>? ReadTransforms()
@@ -93,10 +94,10 @@ internal sealed class RecordForm : VersionedForm
     }
 }
 
-/// <summary>A transform as it is stored.</summary>
+/// <summary>The stored representation of a <see cref="JobTransform"/>.</summary>
 internal sealed record TransformForm(string? Name, string? Transform);
 
-/// <summary>A <see cref="JobSource"/> as it is stored.</summary>
+/// <summary>The stored representation of a <see cref="JobSource"/>.</summary>
 internal sealed class SourceForm
 {
     public string? Key { get; set; }

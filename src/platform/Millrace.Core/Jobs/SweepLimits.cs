@@ -2,23 +2,20 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Core.Jobs;
 
-/// <summary>What one sweep does at most.</summary>
-/// <param name="ObjectsMax">Objects that it looks at.</param>
-/// <param name="CallsMax">Calls to the store that it makes at once.</param>
+/// <summary>Limits on the work done in one sweep.</summary>
+/// <param name="ObjectsMax">Maximum number of objects to examine.</param>
+/// <param name="CallsMax">Maximum number of concurrent calls to the object store.</param>
 public sealed record SweepLimits(int ObjectsMax, int CallsMax);
 
-/// <summary>Deletes many objects.</summary>
+/// <summary>Bulk deletion for object stores.</summary>
 public static class SweptObjects
 {
-    /// <summary>Deletes what is old, in the order of keys.</summary>
-    /// <param name="store">Where.</param>
-    /// <param name="prefix">How the keys begin.</param>
-    /// <param name="after">Only behind this key; null from the first.</param>
-    /// <param name="isOld">Whether an object goes.</param>
-    /// <param name="limits">Of this call.</param>
-    /// <param name="cancellationToken">Ends it; what was done is done.</param>
-    /// <returns>The last key that was looked at, when that was as much as may be; null at the end.</returns>
-    /// <exception cref="ObjectStoreException">The store cannot.</exception>
+    /// <summary>Lists the objects under a prefix in key order and deletes those that match a predicate.</summary>
+    /// <param name="after">The key after which to start, or null to start at the first key.</param>
+    /// <param name="isOld">Returns true for objects to delete.</param>
+    /// <param name="cancellationToken">Stops the sweep. Completed deletions are not undone.</param>
+    /// <returns>The last key examined if the object limit was reached, or null if the listing is complete.</returns>
+    /// <exception cref="ObjectStoreException">An object store operation failed.</exception>
     public static async Task<ObjectKey?> DeleteAsync(
         this IObjectStore store, string prefix, ObjectKey? after, Func<ObjectHead, bool> isOld, SweepLimits limits,
         CancellationToken cancellationToken)

@@ -3,29 +3,32 @@ using Millrace.Core.Objects;
 namespace Millrace.Core.Jobs;
 
 /// <summary>
-/// Walks over folders that each tenant has below a prefix, whose keys begin with the ids of what they hold, newest
-/// first: in each from what is old enough. It keeps its place between sweeps. Not safe for threads.
+/// A cursor over the per-tenant directories under a prefix. Keys in each directory start with an ID and sort newest
+/// first, so the cursor skips directly to the objects that are old enough. The position is preserved between sweeps.
+/// Not thread-safe.
 /// </summary>
-/// <param name="store">What is swept.</param>
-/// <param name="prefix">Whose keys go on with a tenant and an id, as <see cref="JobKeys"/> writes them.</param>
+/// <param name="prefix">
+/// The key prefix, which is followed by a tenant and an ID as encoded by <see cref="JobKeys"/>.
+/// </param>
 public sealed class SweepWalk(IObjectStore store, string prefix)
 {
     private string? _folder;
 
-    /// <summary>Behind which key it goes on; null before the first folder and between two of them.</summary>
+    /// <summary>
+    /// The key after which the sweep resumes, or null before the first directory and between directories.
+    /// </summary>
     public ObjectKey? At { get; private set; }
 
-    /// <summary>Prefix of the folder that it is in.</summary>
-    public string Folder => _folder ?? throw new InvalidOperationException("The walk is in no folder.");
+    /// <summary>The key prefix of the current directory.</summary>
+    public string Folder => _folder ?? throw new InvalidOperationException("The sweep has no current directory.");
 
-    /// <summary>A key behind all of the folder that it is in.</summary>
+    /// <summary>A key that sorts after every key in the current directory.</summary>
     public ObjectKey End => ObjectKey.Of(Folder + "~");
 
-    /// <summary>Finds the next folder unless it is within one.</summary>
-    /// <param name="before">What was made later is skipped.</param>
-    /// <param name="cancellationToken">Ends it.</param>
-    /// <returns>False at the end of all; the next call begins again.</returns>
-    /// <exception cref="ObjectStoreException">The store cannot.</exception>
+    /// <summary>Moves to the next directory, unless the cursor is already inside one.</summary>
+    /// <param name="before">Objects created after this time are skipped.</param>
+    /// <returns>False if there are no more directories. The next call then starts from the beginning.</returns>
+    /// <exception cref="ObjectStoreException">An object store operation failed.</exception>
     public async Task<bool> EnterAsync(DateTimeOffset before, CancellationToken cancellationToken)
     {
         if (At is not null) return true;
@@ -35,15 +38,15 @@ public sealed class SweepWalk(IObjectStore store, string prefix)
         return true;
     }
 
-    /// <summary>Goes on behind a key.</summary>
+    /// <summary>Moves the cursor past a key.</summary>
     public void GoOn(ObjectKey key) => At = key.CompareTo(End) < 0 ? key : null;
 
-    /// <summary>Deletes what was made, and stored, before a time; goes on where it ended.</summary>
-    /// <param name="before">The time.</param>
-    /// <param name="limits">What one sweep does at most.</param>
-    /// <param name="cancellationToken">Ends it; what was done is done.</param>
-    /// <returns>Whether it came to the end of all.</returns>
-    /// <exception cref="ObjectStoreException">The store cannot.</exception>
+    /// <summary>
+    /// Deletes objects that were created and last modified before a given time, resuming from the previous position.
+    /// </summary>
+    /// <param name="cancellationToken">Stops the sweep. Completed deletions are not undone.</param>
+    /// <returns>True if the sweep reached the end of the last directory.</returns>
+    /// <exception cref="ObjectStoreException">An object store operation failed.</exception>
     public async Task<bool> DeleteAsync(
         DateTimeOffset before, SweepLimits limits, CancellationToken cancellationToken)
     {
@@ -58,7 +61,7 @@ public sealed class SweepWalk(IObjectStore store, string prefix)
         return false;
     }
 
-    // The first key of each tenant tells its name.
+    // The next tenant's directory is derived from the first key after the current directory.
     private async Task<string?> NextAsync(ObjectKey? after, CancellationToken cancellationToken)
     {
         await foreach (var head in store.ListAsync(prefix, after, cancellationToken))

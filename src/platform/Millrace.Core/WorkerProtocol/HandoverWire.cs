@@ -1,50 +1,66 @@
 namespace Millrace.Core.WorkerProtocol;
 
 /// <summary>
-/// The HTTP between workers and an edge's internal listener. All of it carries
-/// <c>Authorization: Bearer SECRET</c>; a wrong one is answered 401.
-/// <list type="bullet">
-/// <item>Session: a WebSocket at <see cref="SessionPath"/>, one for each worker and edge, opened by the worker and kept
-/// while both live; pings each way find a peer that is silent. Text messages, <see cref="SessionText"/>. A worker is
-/// lost when its session ends; what its kernels had is struck unless it closed the session in order.</item>
-/// <item>Fetch: <c>GET <see cref="SourcePath"/>{id}</c>: 200 with source and watermark behind one another,
-/// <see cref="SourceBytes"/> and <see cref="RemainingMs"/>; 410 gone, 409 taken, 429 later, 412 without a
-/// session.</item>
-/// <item>Result: <c>POST <see cref="ResultPath"/>{id}</c>, the body a kernel's reply as
-/// <see cref="Imaging.KernelProtocol.KernelReplyHeader"/> has it (header, text, image): 204 taken, 410 nobody waits.</item>
-/// <item>Give up: <c>DELETE <see cref="SourcePath"/>{id}</c>: 204. A worker that gets no such answer says so in its
-/// session, which the edge hears or sees end.</item>
-/// </list>
+/// The paths and headers of the HTTP protocol between workers and an edge's internal listener. Every request carries
+/// <c>Authorization: Bearer SECRET</c>; an incorrect secret results in 401.
 /// </summary>
+/// <remarks>
+/// <list type="bullet">
+/// <item>Session: the worker opens one WebSocket per edge at <see cref="SessionPath"/> and keeps it open. Pings in both
+/// directions detect an unresponsive peer. <see cref="SessionText"/> defines the text messages. A worker is considered
+/// lost when its session ends. Unless the session was closed gracefully, each image in the worker's kernels receives a
+/// strike.</item>
+/// <item>Fetch: <c>GET <see cref="SourcePath"/>{id}</c> returns 200 with the source image followed by the watermark,
+/// and the <see cref="SourceBytes"/> and <see cref="RemainingMs"/> headers. Other statuses are 410 (conversion ended),
+/// 409 (claimed by another worker), 429 (retry later) and 412 (no session).</item>
+/// <item>Result: <c>POST <see cref="ResultPath"/>{id}</c> sends a kernel reply (header, text and image) as defined by
+/// <see cref="Kernels.KernelReplyHeader"/>. Returns 204 if the result is accepted, or 410 if no client is
+/// waiting.</item>
+/// <item>Release: <c>DELETE <see cref="SourcePath"/>{id}</c> releases the claim and returns 204. If the request fails,
+/// the worker reports the release over its session, so the edge either receives the message or sees the session
+/// end.</item>
+/// </list>
+/// </remarks>
 public static class HandoverWire
 {
-    /// <summary>The WebSocket of a worker's session.</summary>
+    /// <summary>The path of the WebSocket for worker sessions.</summary>
     public const string SessionPath = "/internal/v1/session";
 
-    /// <summary>Prefix of a ticket's bytes; the id follows as 32 hexadecimal digits.</summary>
+    /// <summary>The path prefix for a ticket's source image, followed by the ID as 32 hexadecimal digits.</summary>
     public const string SourcePath = "/internal/v1/sources/";
 
-    /// <summary>Prefix of a ticket's result; the id follows as 32 hexadecimal digits.</summary>
+    /// <summary>The path prefix for a ticket's result, followed by the ID as 32 hexadecimal digits.</summary>
     public const string ResultPath = "/internal/v1/results/";
 
-    /// <summary>Request header of fetch, result and give-up: the worker's instance, 32 hexadecimal digits.</summary>
+    /// <summary>
+    /// The request header that carries the worker's instance ID, as 32 hexadecimal digits, in fetch, result and release
+    /// requests.
+    /// </summary>
     public const string Worker = "Millrace-Worker";
 
     /// <summary>
-    /// Request header of a session: what the worker's object store is called (<see cref="Objects.StoreIdentity"/>).
-    /// Older workers do not send it, and older edges do not read it.
+    /// The session request header that identifies the worker's object store (see <see cref="Objects.StoreIdentity"/>).
+    /// Older workers do not send this header, and older edges ignore it.
     /// </summary>
     public const string Store = "Millrace-Store";
 
-    /// <summary>Request header of a fetch: the ticket's attempt; with a hedge, followed by <c>h</c>.</summary>
+    /// <summary>
+    /// The fetch request header that carries the ticket's attempt number, with the suffix <c>h</c> for a hedge.
+    /// </summary>
     public const string Attempt = "Millrace-Attempt";
 
-    /// <summary>Response header of a fetch: bytes of the source; what follows them is the watermark.</summary>
+    /// <summary>
+    /// The fetch response header that carries the size of the source image in bytes. The rest of the body is the
+    /// watermark.
+    /// </summary>
     public const string SourceBytes = "Millrace-Source-Bytes";
 
-    /// <summary>Response header of a fetch: milliseconds that the caller still waits.</summary>
+    /// <summary>The fetch response header that carries the time until the client's deadline, in milliseconds.</summary>
     public const string RemainingMs = "Millrace-Remaining-Ms";
 
-    /// <summary>Request header of a result: microseconds in kernels, and attempts, divided by a comma.</summary>
+    /// <summary>
+    /// The result request header that carries the kernel time in microseconds and the number of attempts, separated by
+    /// a comma.
+    /// </summary>
     public const string Converted = "Millrace-Converted";
 }

@@ -4,77 +4,89 @@ using Millrace.Imaging.Conversions;
 namespace Millrace.Core.WorkerProtocol;
 
 /// <summary>
-/// A worker's line to the edges whose tickets it leases: pixels go over it, never through the queue. The edge decides
-/// who works on a ticket, as it alone knows whether anybody still waits. Safe for any number of threads.
+/// A worker's connection to the edges whose tickets it leases. Image data travels over this connection, never through
+/// the queue. The edge decides which worker processes a ticket, because only the edge knows whether the client is still
+/// waiting. Thread-safe.
 /// </summary>
 public interface IEdgeLink
 {
     /// <summary>
-    /// Claims a ticket and fetches its bytes. The claim lasts until a result is delivered or this worker is lost.
+    /// Claims a ticket and fetches its source image. The claim lasts until a result is delivered or this worker is
+    /// lost.
     /// </summary>
-    /// <param name="ticket">As leased.</param>
-    /// <param name="cancellationToken">Abandons the fetch; the claim is given up.</param>
-    /// <exception cref="IOException">The edge cannot be reached or broke off; nothing was claimed.</exception>
+    /// <param name="cancellationToken">Cancels the fetch and releases the claim.</param>
+    /// <exception cref="IOException">
+    /// The edge is unreachable or the transfer was interrupted. The ticket was not claimed.
+    /// </exception>
     Task<Fetched> FetchAsync(Ticket ticket, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Tells the edge that a kernel gets the image now: if this worker is lost from here on, the image may be why.
-    /// Returns before the edge has heard of it; what was told before a loss is heard.
+    /// Notifies the edge that the image is being passed to a kernel, so that a later loss of this worker can be
+    /// attributed to the image. Does not wait for an acknowledgment, but the edge processes the notification before it
+    /// processes the loss.
     /// </summary>
     ValueTask StartedAsync(Ticket ticket);
 
-    /// <summary>Delivers an outcome and ends the claim; the outcome stays the caller's to dispose.</summary>
-    /// <returns>False when nobody waits for it any more, so that it was thrown away.</returns>
-    /// <exception cref="IOException">The edge cannot be reached; whether it has the outcome is unknown.</exception>
+    /// <summary>
+    /// Delivers an outcome and ends the claim. The caller remains responsible for disposing the outcome.
+    /// </summary>
+    /// <returns>False if the outcome was discarded because no client is waiting.</returns>
+    /// <exception cref="IOException">The edge is unreachable and may or may not have received the outcome.</exception>
     Task<bool> DeliverAsync(Ticket ticket, ConversionOutcome outcome, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Gives a claim up without an outcome, as the ticket goes back to the queue. The edge has heard of it then, or
-    /// will hear of it in the session, and enqueues the ticket again.
+    /// Releases a claim without an outcome because the ticket is being returned to the queue. If the edge cannot be
+    /// notified directly, it is notified over the session and enqueues the ticket again.
     /// </summary>
     ValueTask GiveUpAsync(Ticket ticket);
 }
 
-/// <summary>What came of a fetch.</summary>
+/// <summary>The status of a fetch.</summary>
 public enum FetchAnswer
 {
-    /// <summary>The ticket is this worker's, and here are the bytes.</summary>
+    /// <summary>The worker has claimed the ticket and received the source image.</summary>
     Granted,
 
-    /// <summary>Nobody waits for it any more: answered, hung up or past its deadline. Complete the lease.</summary>
+    /// <summary>
+    /// The client has received a response, disconnected or timed out. The worker should complete the lease.
+    /// </summary>
     Gone,
 
-    /// <summary>Another worker that lives has it. Complete the lease: the edge sees to it.</summary>
+    /// <summary>
+    /// Another connected worker holds the claim. The worker should complete the lease, because the edge handles any
+    /// retry.
+    /// </summary>
     Taken,
 
-    /// <summary>The edge finds this worker slow: release the lease with delay, others are quicker.</summary>
+    /// <summary>
+    /// The edge has deferred the fetch, for example because this worker is slow. The worker should release the lease
+    /// with a delay.
+    /// </summary>
     Later,
 }
 
 /// <summary>
-/// The answer to a fetch. No record, as a copy of it would give its bytes back a second time.
+/// The result of a fetch. This type is not a record, because a copy would release the buffers a second time.
 /// </summary>
-/// <param name="answer">What it is.</param>
-/// <param name="source">The encoded image; valid until disposed. Empty unless granted.</param>
-/// <param name="watermark">The encoded watermark; empty when there is none.</param>
-/// <param name="remaining">How long its caller still waits; zero unless granted.</param>
-/// <param name="release">Gives the bytes back; called once.</param>
+/// <param name="release">The callback that releases the buffers. Called at most once.</param>
 public sealed class Fetched(
     FetchAnswer answer, ReadOnlyMemory<byte> source = default, ReadOnlyMemory<byte> watermark = default,
     TimeSpan remaining = default, Action? release = null) : IDisposable
 {
     private int _released;
 
-    /// <summary>What it is.</summary>
+    /// <summary>The status of the fetch.</summary>
     public FetchAnswer Answer { get; } = answer;
 
-    /// <summary>The encoded image; valid until disposed. Empty unless granted.</summary>
+    /// <summary>
+    /// The encoded source image, valid until this instance is disposed. Empty unless the fetch was granted.
+    /// </summary>
     public ReadOnlyMemory<byte> Source { get; } = source;
 
-    /// <summary>The encoded watermark; empty when there is none.</summary>
+    /// <summary>The encoded watermark, or empty if there is none.</summary>
     public ReadOnlyMemory<byte> Watermark { get; } = watermark;
 
-    /// <summary>How long its caller still waits; zero unless granted.</summary>
+    /// <summary>The time until the client's deadline. Zero unless the fetch was granted.</summary>
     public TimeSpan Remaining { get; } = remaining;
 
     public void Dispose()
@@ -83,13 +95,15 @@ public sealed class Fetched(
     }
 }
 
-/// <summary>Who a worker is.</summary>
-/// <param name="Name">For people: the machine's name unless told otherwise.</param>
-/// <param name="Instance">UUID of this start of it: two workers of one name are two workers.</param>
-/// <param name="Build">What its kernels call themselves.</param>
-/// <param name="Kernels">Images it converts at the same time.</param>
+/// <summary>Identifies a worker.</summary>
+/// <param name="Name">The display name, which defaults to the machine name.</param>
+/// <param name="Instance">A UUID generated at startup, which distinguishes workers that have the same name.</param>
+/// <param name="Build">The build identifier that the worker's kernels report.</param>
+/// <param name="Kernels">The number of images that the worker converts concurrently.</param>
 public sealed record WorkerIdentity(string Name, Guid Instance, string Build, int Kernels)
 {
-    /// <summary>Its object store's name, as <see cref="Objects.StoreIdentity"/> has it; null: not told.</summary>
+    /// <summary>
+    /// The <see cref="Objects.StoreIdentity"/> of the worker's object store, or null if the worker did not report one.
+    /// </summary>
     public string? Store { get; init; }
 }

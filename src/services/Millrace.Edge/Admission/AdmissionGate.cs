@@ -9,12 +9,12 @@ using Millrace.Imaging.Formats;
 namespace Millrace.Edge.Admission;
 
 /// <summary>
-/// The one place at an edge where <see cref="TenantPlaces"/> changes; safe for any number of threads. What is refused
-/// took no place.
+/// A thread-safe wrapper that makes all changes to the edge's <see cref="TenantPlaces"/>. A rejected request holds no
+/// slot.
 /// </summary>
 internal sealed class AdmissionGate
 {
-    // Of tenants without limits, all claim the same.
+    // All tenants without limits have the same weight.
     private const long OpenWeight = 1;
 
     private readonly TenantPlaces _places;
@@ -35,7 +35,7 @@ internal sealed class AdmissionGate
         metrics.Watch(() => Tenants, () => _edges());
     }
 
-    /// <summary>A snapshot, for gauges.</summary>
+    /// <summary>A snapshot of the admission state, for gauges.</summary>
     public AdmissionState State
     {
         get
@@ -52,21 +52,20 @@ internal sealed class AdmissionGate
         }
     }
 
-    /// <summary>Takes a request from its tenant's rate.</summary>
-    /// <param name="caller">With limits.</param>
+    /// <summary>Takes a token from the tenant's rate limit.</summary>
+    /// <param name="caller">A caller whose <c>Limits</c> is not null.</param>
     public RateStep Ask(in Caller caller)
     {
         var share = ShareOf(caller);
         lock (_lock) return _places.Ask(caller.Tenant, share, Now());
     }
 
-    /// <summary>Takes a request in, or says why not and when to come again.</summary>
-    /// <param name="caller">Whose request it is.</param>
-    /// <param name="lane">As far as is known without the body.</param>
-    /// <param name="bytes">What its body will hold.</param>
-    /// <param name="deadline">How long its caller waits.</param>
-    /// <param name="refusal">Null when it is taken in.</param>
-    /// <returns>What to dispose when the request ends; null when refused.</returns>
+    /// <summary>Admits a request, or returns an error with a retry delay.</summary>
+    /// <param name="lane">The lane as determined before the body is read.</param>
+    /// <param name="bytes">The expected size of the body.</param>
+    /// <param name="deadline">How long the client is willing to wait.</param>
+    /// <param name="refusal">The error, or null if the request is admitted.</param>
+    /// <returns>A permit to dispose when the request ends, or null if the request is rejected.</returns>
     public Admitted? Enter(in Caller caller, Lane lane, long bytes, TimeSpan deadline, out Problem? refusal)
     {
         var limits = caller.Limits;
@@ -90,7 +89,7 @@ internal sealed class AdmissionGate
         return admitted;
     }
 
-    /// <summary>When a caller who was refused behind the gate should come again.</summary>
+    /// <summary>Returns the retry delay for a request that is rejected after admission.</summary>
     public TimeSpan RetryAfter() => State.RetryAfter(Now());
 
     internal Problem? Grow(Place place, long bytes)
@@ -136,12 +135,12 @@ internal sealed class AdmissionGate
         var problem = verdict == AdmissionVerdict.LaneFull
             ? PlanRefusal.OfInFlight(limits!, lane, retryAfter)
             : Overload.Of(verdict, retryAfter);
-        // A place that was taken away was counted then.
+        // A shed request was already counted when its slot was revoked.
         if (verdict != AdmissionVerdict.Shed) _metrics.Refused(problem);
         return problem;
     }
 
-    // Outside the lock: whoever is told goes on with its own request.
+    // Must be called outside the lock, because a notified request continues its own processing.
     private void Tell(PlaceStep step)
     {
         foreach (var place in step.Shed ?? [])
@@ -159,13 +158,18 @@ internal sealed class AdmissionGate
     private TimeSpan Now() => _time.GetElapsedTime(_start);
 }
 
-/// <summary>How many edges share a tenant's limits, at least 1; asked at each request, so it must not wait.</summary>
+/// <summary>
+/// Returns the number of edges that share a tenant's limits, at least 1. Called for every request, so it must not
+/// block.
+/// </summary>
 internal delegate int LiveEdges();
 
-/// <summary>The answer to a request that is refused for what the edge can hold: ours, 503.</summary>
+/// <summary>Creates the 503 errors for requests that are rejected because the edge is overloaded.</summary>
 internal static class Overload
 {
-    /// <summary>The problem; the request's body stands unread, so the connection ends with it.</summary>
+    /// <summary>
+    /// Creates the error for a verdict. The connection is closed because the request body has not been read.
+    /// </summary>
     public static Problem Of(AdmissionVerdict verdict, TimeSpan retryAfter) => Problem.Of(KindOf(verdict)) with
     {
         RetryAfter = retryAfter,
@@ -178,6 +182,6 @@ internal static class Overload
         AdmissionVerdict.BytesFull => ProblemKinds.BytesFull,
         AdmissionVerdict.WaitTooLong => ProblemKinds.WaitTooLong,
         AdmissionVerdict.Shed => ProblemKinds.Shed,
-        _ => throw new ArgumentOutOfRangeException(nameof(verdict), verdict, "not a refusal of ours"),
+        _ => throw new ArgumentOutOfRangeException(nameof(verdict), verdict, "The verdict does not indicate overload."),
     };
 }

@@ -4,7 +4,7 @@ using Millrace.Edge.Http.Problems;
 
 namespace Millrace.Edge.Admission;
 
-/// <summary>The instruments of admission; their tags come from a closed set, so no tenant is in them.</summary>
+/// <summary>Admission metrics. Tag values come from a fixed set and never include a tenant.</summary>
 internal sealed class AdmissionMetrics
 {
     private static readonly ProblemKind[] Refusals =
@@ -22,29 +22,29 @@ internal sealed class AdmissionMetrics
         _meter = meters.Create("Millrace.Edge");
         _decisions = _meter.CreateCounter<long>(
             "millrace.admission.decisions", "{decision}",
-            "Requests let in, and refused by tenant's rate, lane, number or by what the edge can hold.")
+            "Admission decisions by verdict: admitted, or rejected because of a tenant limit or edge overload.")
             .FromZero("verdict", Refusals.Select(kind => kind.Code).Prepend("admitted"));
     }
 
-    /// <summary>Measures what is remembered.</summary>
-    /// <param name="tenants">Tenants that are remembered.</param>
-    /// <param name="edges">Edges that tenants' limits are divided by.</param>
+    /// <summary>Registers the gauges.</summary>
+    /// <param name="tenants">Returns the number of tracked tenants.</param>
+    /// <param name="edges">Returns the number of edges that share tenant limits.</param>
     public void Watch(Func<int> tenants, Func<int> edges)
     {
         _meter.CreateObservableUpDownCounter("millrace.admission.tenants", tenants, "{tenant}",
-            "Tenants with a request under way, or whose rate is not whole again.");
+            "Tenants that have a request in flight or a partially used rate limit.");
         _meter.CreateObservableGauge("millrace.admission.edges", edges, "{edge}",
-            "Edges by which tenants' limits are divided.");
+            "Number of edges across which tenant limits are divided.");
     }
 
-    /// <summary>A request was let in.</summary>
+    /// <summary>Counts an admitted request.</summary>
     public void Admitted() => Count("admitted");
 
-    /// <summary>A request that had been let in lost its place.</summary>
+    /// <summary>Counts an admitted request that was later shed.</summary>
     public void Shed() => Count(ProblemKinds.Shed.Code);
 
-    /// <summary>A request was refused.</summary>
-    /// <param name="problem">Of a closed set of kinds.</param>
+    /// <summary>Counts a rejected request.</summary>
+    /// <param name="problem">The error, whose kind must come from a fixed set because it becomes a tag value.</param>
     public void Refused(Problem problem) => Count(problem.Kind.Code);
 
     private void Count(string verdict) =>

@@ -7,7 +7,7 @@ using Millrace.Imaging.Formats;
 namespace Millrace.Edge.Admission;
 
 /// <summary>
-/// One request's place at the edge; disposing it gives the place and its bytes back. For one thread at a time, but for
+/// An admitted request's permit. Disposing the permit releases its slot and reserved bytes. Not thread-safe, except for
 /// <see cref="GiveUp"/>.
 /// </summary>
 internal sealed class Admitted(AdmissionGate gate, TenantLimits? plan, ImageLimits limits) : IByteGrant, IDisposable
@@ -17,31 +17,36 @@ internal sealed class Admitted(AdmissionGate gate, TenantLimits? plan, ImageLimi
     private Caller _caller;
     private bool _finished;
 
-    /// <summary>What its image may cost: the smaller of what its plan and the service allow.</summary>
+    /// <summary>The effective image limits: the lower of the plan's limits and the service's limits.</summary>
     public ImageLimits Limits => limits;
 
-    /// <summary>What its tenant may; null when only the service's own limits hold.</summary>
+    /// <summary>The limits of the tenant's plan, or null if only the service's limits apply.</summary>
     public TenantLimits? Plan => plan;
 
-    /// <summary>Cancelled when the place was taken away, for a tenant within its share of a full edge.</summary>
+    /// <summary>
+    /// A token that is canceled when the request is shed in favor of a tenant that is within its fair share.
+    /// </summary>
     public CancellationToken Shed => _shed.Token;
 
     /// <summary>
-    /// Time that the request spent in kernels; set before disposing, so that the gate learns from it.
+    /// The time that the request spent in kernels. Set this before disposing to update the wait time estimate.
     /// </summary>
     public TimeSpan Converted { get; set; }
 
     public Problem? Hold(long bytesTotal) =>
         bytesTotal <= _place!.Bytes ? null : gate.Grow(_place, bytesTotal - _place.Bytes);
 
-    /// <summary>The lane is known, now that the image is; says why it may not go on there.</summary>
+    /// <summary>
+    /// Moves the request to its final lane after the image has been probed. Returns an error if the move is rejected.
+    /// </summary>
     public Problem? Take(Lane lane) => gate.Switch(_place!, lane, _caller);
 
-    /// <summary>The place is the request's own until it ends; says why not, when it was taken away before.</summary>
+    /// <summary>Protects the request from being shed. Returns an error if the request has already been shed.</summary>
     public Problem? Settle() => gate.Settle(_place!);
 
     /// <summary>
-    /// Why the request really ended: what broke it off when its place was taken away counts for nothing.
+    /// Returns the overload error if the request was shed, because any other error is then only a side effect.
+    /// Otherwise, returns the given error.
     /// </summary>
     public Problem Reason(Problem otherwise) => _place!.IsShed ? gate.Settle(_place)! : otherwise;
 
@@ -49,23 +54,25 @@ internal sealed class Admitted(AdmissionGate gate, TenantLimits? plan, ImageLimi
     {
         if (_finished || _place is null) return;
         _finished = true;
-        // Of a place that was taken away somebody may be cancelling the token at this moment.
+        // If the request was shed, another thread may still be canceling the token, so the source is not disposed.
         if (gate.Finish(_place, Converted)) _shed.Dispose();
     }
 
     internal void Begin(Place place, in Caller caller) => (_place, _caller) = (place, caller);
 
-    /// <summary>The place is another's: whatever the request waits for ends, on a thread of its own.</summary>
+    /// <summary>Cancels the shed request's pending operations on a thread pool thread.</summary>
     internal void GiveUp() => ThreadPool.UnsafeQueueUserWorkItem(
         static shed => shed.Cancel(), _shed, preferLocal: false);
 }
 
-/// <summary>Lets whoever reads an image hold its bytes, within bounds that are the grant's to know.</summary>
+/// <summary>Reserves memory for an image that is being read, within limits that the implementation defines.</summary>
 internal interface IByteGrant
 {
-    /// <summary>What the image may cost.</summary>
+    /// <summary>The limits that apply to the image.</summary>
     ImageLimits Limits { get; }
 
-    /// <summary>Makes sure that this many bytes in all are granted; says why not.</summary>
+    /// <summary>
+    /// Ensures that the given total number of bytes is reserved. Returns an error if the bytes cannot be reserved.
+    /// </summary>
     Problem? Hold(long bytesTotal);
 }

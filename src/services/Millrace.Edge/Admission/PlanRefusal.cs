@@ -6,52 +6,51 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Edge.Admission;
 
-/// <summary>The answers to what a tenant's own limits refuse; each names what is allowed.</summary>
+/// <summary>Creates the errors for requests that exceed a tenant's plan. Each error states the limit.</summary>
 internal static class PlanRefusal
 {
-    /// <summary>Too many requests a second.</summary>
+    /// <summary>Creates the error for an exceeded rate limit.</summary>
     public static Problem OfRate(TenantLimits limits, TimeSpan retryAfter) => Problem.Of(ProblemKinds.RateLimited) with
     {
-        Allowed = Text($"{limits.RequestsPerSecond:0.###} requests a second, {limits.Burst} at once after quiet"),
+        Allowed = Text($"{limits.RequestsPerSecond:0.###} requests per second, with bursts of up to {limits.Burst}"),
         RetryAfter = WholeSeconds(retryAfter),
     };
 
-    /// <summary>Too many conversions at once.</summary>
+    /// <summary>Creates the error for too many concurrent conversions.</summary>
     public static Problem OfInFlight(TenantLimits limits, Lane lane, TimeSpan retryAfter) =>
         Problem.Of(ProblemKinds.InFlightLimited) with
         {
-            Allowed = Text($"{limits.InFlight} conversions at once in the lane {lane.Name()}"),
+            Allowed = Text($"{limits.InFlight} concurrent conversions in the {lane.Name()} lane"),
             RetryAfter = retryAfter,
             Closes = true,
         };
 
-    /// <summary>Too many jobs that have not ended.</summary>
+    /// <summary>Creates the error for too many unfinished jobs.</summary>
     public static Problem OfJobsOpen(TenantLimits limits) => Problem.Of(ProblemKinds.JobsOpenLimited) with
     {
-        Allowed = Text($"{limits.JobsOpen} jobs that have not ended"),
+        Allowed = Text($"{limits.JobsOpen} unfinished jobs"),
         RetryAfter = OpenJobTable.LookInterval,
         Closes = true,
     };
 
     /// <summary>
-    /// Whether work may take this lane; the answer when not. Before the image is known, what seems quick goes on where
-    /// only slow work is allowed.
+    /// Returns an error if the plan does not allow the lane, or null otherwise. Until the image has been probed, an
+    /// interactive request passes if the plan allows the heavy lane, because the request may turn out to be heavy.
     /// </summary>
     public static Problem? OfLane(TenantLimits limits, Lane lane, bool isKnown)
     {
         if (limits.Lanes.Contains(lane)) return null;
         if (!isKnown && lane == Lane.Interactive && limits.Lanes.Contains(Lane.Heavy)) return null;
-        var lanes = limits.Lanes.Count == 0 ? "no lane" : string.Join(", ", limits.Lanes.Select(one => one.Name()));
-        return Problem.Of(ProblemKinds.LaneNotAllowed, $"This work takes the lane {lane.Name()}.") with
+        var lanes = limits.Lanes.Count == 0 ? "no lanes" : string.Join(", ", limits.Lanes.Select(one => one.Name()));
+        return Problem.Of(ProblemKinds.LaneNotAllowed, $"This request requires the {lane.Name()} lane.") with
         {
             Allowed = lanes,
             Closes = true,
         };
     }
 
-    /// <summary>What an image of a tenant may cost.</summary>
-    /// <param name="service">What the service allows.</param>
-    /// <param name="plan">What the tenant's plan allows; null: all that.</param>
+    /// <summary>Returns the lower of the service's image limits and the plan's.</summary>
+    /// <param name="plan">The plan's limits, or null to use the service's limits.</param>
     public static ImageLimits Smaller(ImageLimits service, TenantLimits? plan)
     {
         if (plan is null) return service;
@@ -65,14 +64,14 @@ internal static class PlanRefusal
         };
     }
 
-    /// <summary>Says of a refused image that it was the plan that refused it, where it was.</summary>
+    /// <summary>Adds the plan's limit to an image size error if that limit is stricter than the service's.</summary>
     public static Problem Named(Problem problem, ImageLimits service, TenantLimits? plan)
     {
         if (plan is null) return problem;
         if (problem.Kind == ProblemKinds.TooManyBytes && plan.BytesMax < service.BytesMax)
-            return problem with { Allowed = Text($"{plan.BytesMax} bytes an image, by the tenant's plan") };
+            return problem with { Allowed = Text($"{plan.BytesMax} bytes per image under the tenant's plan") };
         if (problem.Kind == ProblemKinds.TooManyPixels && plan.PixelsMax < service.PixelsAllFramesMax)
-            return problem with { Allowed = Text($"{plan.PixelsMax} pixels an image, by the tenant's plan") };
+            return problem with { Allowed = Text($"{plan.PixelsMax} pixels per image under the tenant's plan") };
         return problem;
     }
 

@@ -8,15 +8,16 @@ using Millrace.Edge.Http.Callers;
 namespace Millrace.Edge.Admission;
 
 /// <summary>
-/// Stands behind the gate of callers: every request of a tenant with limits counts against its rate, before anything
-/// of it is read, and every answer to one tells what is left (draft-ietf-httpapi-ratelimit-headers).
+/// Rate-limiting middleware that runs after authentication. Every request from a tenant with limits counts against the
+/// tenant's rate before the body is read, and every response reports the remaining quota as specified in
+/// draft-ietf-httpapi-ratelimit-headers.
 /// </summary>
 internal sealed class RateGate(AdmissionGate gate, AdmissionMetrics metrics)
 {
-    // Limits are one object for all tenants of a plan: their text is made once.
+    // All tenants on a plan share one limits object, so the header value is formatted once per plan.
     private readonly ConditionalWeakTable<TenantLimits, string> _policies = [];
 
-    /// <summary>Goes on with a request, or refuses it.</summary>
+    /// <summary>Passes the request to the next middleware, or rejects it if the rate limit is exceeded.</summary>
     public Task HandleAsync(HttpContext context, RequestDelegate next)
     {
         if (context.Features.Get<KnownCaller>()?.Caller is not { Limits: { } limits } caller) return next(context);
@@ -28,14 +29,14 @@ internal sealed class RateGate(AdmissionGate gate, AdmissionMetrics metrics)
         return ProblemWriter.WriteAsync(context, problem);
     }
 
-    // The policy is the tenant's, of the whole region; what is left is this edge's share of it.
+    // The policy header reports the tenant's regional limit. The remaining count refers to this edge's quota only.
     private void Tell(IHeaderDictionary headers, TenantLimits limits, RateStep step)
     {
         headers[RateHeaders.Policy] = _policies.GetValue(limits, static known => Policy(known.RequestsPerSecond));
         RateHeaders.SetLeft(headers, step.Left, step.MoreIn);
     }
 
-    // Whole requests in whole seconds: of half a request a second, one in two.
+    // The header requires integers, so a rate of 0.5 per second is reported as one request per two seconds.
     private static string Policy(double perSecond)
     {
         var quota = Math.Max(1, Math.Min(Math.Floor(perSecond), long.MaxValue / 2));

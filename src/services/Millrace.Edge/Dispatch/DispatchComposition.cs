@@ -9,13 +9,13 @@ using Millrace.Imaging.Conversions;
 
 namespace Millrace.Edge.Dispatch;
 
-/// <summary>Adds what hands conversions to workers through a queue.</summary>
+/// <summary>Registers the services that dispatch conversions to workers through a queue.</summary>
 public static class DispatchComposition
 {
     /// <summary>
-    /// Adds the <see cref="IConverter"/> of an edge; needs a <see cref="Core.Tickets.IJobQueue"/>, a
-    /// <see cref="IPoisonLedger"/> and <see cref="EdgeComposition.AddEdge"/> beside it. Options come from
-    /// the section <c>Edge:Dispatch</c>.
+    /// Registers the edge's <see cref="IConverter"/>. Requires a <see cref="Core.Tickets.IJobQueue"/>, an
+    /// <see cref="IPoisonLedger"/> and <see cref="EdgeComposition.AddEdge"/>. Options are read from the
+    /// <c>Edge:Dispatch</c> section.
     /// </summary>
     public static IServiceCollection AddEdgeDispatch(this IServiceCollection services)
     {
@@ -39,8 +39,8 @@ public static class DispatchComposition
     }
 
     /// <summary>
-    /// Has an edge with durable jobs check that workers on other machines have its object store; needs a
-    /// <see cref="StoreIdentity"/>.
+    /// Registers the check that remote workers use the same object store as this edge, which durable jobs depend on.
+    /// Requires a <see cref="StoreIdentity"/>.
     /// </summary>
     public static IServiceCollection AddWorkerStores(this IServiceCollection services) =>
         services.AddSingleton(provider =>
@@ -50,11 +50,12 @@ public static class DispatchComposition
         });
 
     /// <summary>
-    /// Adds the <see cref="IEdgeLink"/> of a worker in this process, whose only edge this is; no conversion is hedged
-    /// then, as there is no second worker.
+    /// Registers the <see cref="IEdgeLink"/> for an in-process worker that serves only this edge. Disables hedging,
+    /// because there is no second worker. Requires <see cref="AddEdgeDispatch"/>.
     /// </summary>
-    /// <param name="services">With <see cref="AddEdgeDispatch"/>.</param>
-    /// <param name="worker">Who the worker is; asked with its first fetch, when its kernels are warm.</param>
+    /// <param name="worker">
+    /// Returns the worker's identity. Called on the first fetch, after the kernels have warmed up.
+    /// </param>
     public static IServiceCollection AddInProcessLink(
         this IServiceCollection services, Func<IServiceProvider, WorkerIdentity> worker)
     {

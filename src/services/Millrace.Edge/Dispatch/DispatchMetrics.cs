@@ -6,7 +6,7 @@ using Millrace.Edge.Http.Telemetry;
 
 namespace Millrace.Edge.Dispatch;
 
-/// <summary>The instruments of dispatching; tags come from closed sets.</summary>
+/// <summary>Dispatch metrics. Tag values come from fixed sets.</summary>
 internal sealed class DispatchMetrics
 {
     private readonly Meter _meter;
@@ -19,43 +19,44 @@ internal sealed class DispatchMetrics
     private readonly Counter<long> _lost;
     private readonly Counter<long> _quarantined;
 
-    /// <summary>Makes the instruments.</summary>
     public DispatchMetrics(IMeterFactory meters, Fleet fleet, FirstSightGate gate)
     {
         _meter = meters.Create(EdgeMetrics.MeterName);
         _tickets = _meter.CreateCounter<long>("millrace.dispatch.tickets", "{ticket}", "Tickets enqueued, by lane.")
             .FromZero("lane", Lanes.Images.Select(lane => lane.Name()));
         _retries = _meter.CreateCounter<long>(
-            "millrace.dispatch.retries", "{ticket}", "Tickets enqueued again, by cause.")
+            "millrace.dispatch.retries", "{ticket}", "Tickets enqueued as retries, by cause.")
             .FromZero("cause", "worker_lost", "no_outcome");
         _hedges = _meter.CreateCounter<long>(
-            "millrace.dispatch.hedges", "{ticket}", "Second tickets of conversions that take long, by cause.")
+            "millrace.dispatch.hedges", "{ticket}", "Hedge tickets sent for slow or delayed conversions, by cause.")
             .FromZero("cause", "slow", "overtaken");
         _hedgeWins = _meter.CreateCounter<long>(
-            "millrace.dispatch.hedge_wins", "{ticket}", "Hedges whose result came first.").FromZero();
+            "millrace.dispatch.hedge_wins", "{ticket}", "Hedges that finished before the original ticket.").FromZero();
         _expired = _meter.CreateCounter<long>(
-            "millrace.dispatch.expired", "{request}", "Requests that nobody answered in time.").FromZero();
+            "millrace.dispatch.expired", "{request}", "Requests that timed out without a result.").FromZero();
         _gateWaits = _meter.CreateCounter<long>(
-            "millrace.dispatch.gate_waits", "{request}", "Requests that waited for an equal image's first.").FromZero();
+            "millrace.dispatch.gate_waits", "{request}",
+            "Requests that waited for the first conversion of an identical image.").FromZero();
         _lost = _meter.CreateCounter<long>(
-            "millrace.dispatch.lost_workers", "{worker}", "Sessions of workers that ended unexpectedly.").FromZero();
+            "millrace.dispatch.lost_workers", "{worker}", "Worker sessions that ended unexpectedly.").FromZero();
         _quarantined = _meter.CreateCounter<long>(
-            "millrace.dispatch.quarantined", "{request}", "Requests refused as their image is quarantined.").FromZero();
+            "millrace.dispatch.quarantined", "{request}",
+            "Requests rejected because the image is quarantined.").FromZero();
         _meter.CreateObservableUpDownCounter(
-            "millrace.dispatch.workers", () => fleet.Count, "{worker}", "Workers with a session.");
+            "millrace.dispatch.workers", () => fleet.Count, "{worker}", "Workers connected to this edge.");
         _meter.CreateObservableUpDownCounter(
-            "millrace.dispatch.gate_waiting", () => gate.Waiting, "{request}", "Requests that wait for their first.");
+            "millrace.dispatch.gate_waiting", () => gate.Waiting, "{request}",
+            "Requests currently waiting for the first conversion of an identical image.");
     }
 
-    /// <summary>Adds the gauge of conversions that are open.</summary>
+    /// <summary>Registers the gauge of conversions in flight.</summary>
     public void Observe(Func<int> open) => _meter.CreateObservableUpDownCounter(
-        "millrace.dispatch.open", open, "{request}", "Conversions that somebody waits for.");
+        "millrace.dispatch.open", open, "{request}", "Conversions in flight.");
 
-    /// <summary>A ticket goes out.</summary>
-    /// <param name="lane">Its lane.</param>
-    /// <param name="copy">Which ticket.</param>
+    /// <summary>Counts an enqueued ticket.</summary>
     /// <param name="cause">
-    /// Why it is enqueued again: worker_lost, no_outcome; of a hedge slow, overtaken; not looked at otherwise.
+    /// For a retry, <c>worker_lost</c> or <c>no_outcome</c>. For a hedge, <c>slow</c> or <c>overtaken</c>. Ignored for
+    /// other tickets.
     /// </param>
     public void Enqueued(Lane lane, TicketCopy copy, string cause)
     {
@@ -65,18 +66,18 @@ internal sealed class DispatchMetrics
         else if (copy.Attempt > 1) _retries.Add(1, tag);
     }
 
-    /// <summary>A hedge's result came first.</summary>
+    /// <summary>Counts a hedge that finished before the original ticket.</summary>
     public void HedgeWon() => _hedgeWins.Add(1);
 
-    /// <summary>A request's time ran out.</summary>
+    /// <summary>Counts a request that timed out.</summary>
     public void Expired() => _expired.Add(1);
 
-    /// <summary>A request waits at the gate.</summary>
+    /// <summary>Counts a request that had to wait at the first-sight gate.</summary>
     public void WaitedAtGate() => _gateWaits.Add(1);
 
-    /// <summary>A worker was lost.</summary>
+    /// <summary>Counts a lost worker.</summary>
     public void LostWorker() => _lost.Add(1);
 
-    /// <summary>A request was refused for its image's deaths.</summary>
+    /// <summary>Counts a request that was rejected because its image is quarantined.</summary>
     public void RefusedQuarantined() => _quarantined.Add(1);
 }

@@ -3,76 +3,78 @@ using Microsoft.Extensions.Options;
 
 namespace Millrace.Edge.Dispatch;
 
-/// <summary>How conversions are handed to workers. Configuration section <c>Edge:Dispatch</c>.</summary>
+/// <summary>Settings for dispatching conversions to workers. Configuration section: <c>Edge:Dispatch</c>.</summary>
 public sealed record DispatchOptions
 {
     /// <summary>
-    /// What this edge calls itself to people, in strikes and at <c>/internal/v1/status</c>; need not be unique. 1 to 64
-    /// characters; default: the machine's name.
+    /// Display name of this edge, shown in strikes and at <c>/internal/v1/status</c>. The name does not have to be
+    /// unique. Length: 1 to 64 characters. Default: the machine name.
     /// </summary>
     [Required, StringLength(64)]
     public string Name { get; init; } = Environment.MachineName;
 
     /// <summary>
-    /// How long a stored ticket may wait for a worker while its cell is healthy; past it the caller is told
-    /// <c>queue-deadline</c>. Half as long again after an outage of any cell, twice as long after the loss of a worker.
-    /// 100 ms to 10 min; default 10 s.
+    /// Maximum time that a ticket waits for a worker while its cell is healthy. After this time, the request fails with
+    /// <c>queue-deadline</c>. The timeout is extended by 50% after an outage of any cell, and doubled after the loss of
+    /// a worker. Range: 100 ms to 10 min. Default: 10 s.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.100", "00:10:00")]
     public TimeSpan QueueTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// Largest share of tickets that are hedged: sent to a second worker because they take long. Never with one worker.
-    /// 0 (none) to 0.5; default 0.02.
+    /// Maximum fraction of tickets that are hedged, that is, sent to a second worker because they are slow. Hedging
+    /// requires more than one worker. Range: 0 (disabled) to 0.5. Default: 0.02.
     /// </summary>
     [Range(0, 0.5)]
     public double HedgeShare { get; init; } = 0.02;
 
     /// <summary>
-    /// When a conversion is hedged, as a multiple of the time from enqueue to result that 95 of 100 lately kept in its
-    /// lane. 1 to 100; default 3.
+    /// Delay before a conversion is hedged, as a multiple of the lane's recent 95th percentile time from enqueue to
+    /// result. Range: 1 to 100. Default: 3.
     /// </summary>
     [Range(1, 100)]
     public double HedgeMultiple { get; init; } = 3;
 
-    /// <summary>A conversion is never hedged earlier than this. 1 ms to 1 min; default 500 ms.</summary>
+    /// <summary>Minimum delay before a conversion is hedged. Range: 1 ms to 1 min. Default: 500 ms.</summary>
     [Range(typeof(TimeSpan), "00:00:00.001", "00:01:00")]
     public TimeSpan HedgeMin { get; init; } = TimeSpan.FromMilliseconds(500);
 
     /// <summary>
-    /// Largest share of tickets that are sent twice because nobody has claimed them after <see cref="HedgeMin"/> while
-    /// later ones were: they are held up on their way, and only one of both is worked on. 0 (none) to 0.5; default 0.1,
-    /// which a tenth of all packets lost does not use up.
+    /// Maximum fraction of tickets that are sent twice because they are still unclaimed after <see cref="HedgeMin"/>
+    /// although later tickets have been claimed. Only one of the two copies is processed. Range: 0 (disabled) to 0.5.
+    /// Default: 0.1, which is enough for 10% packet loss.
     /// </summary>
     [Range(0, 0.5)]
     public double RepeatShare { get; init; } = 0.1;
 
-    /// <summary>Images remembered as harmless by the first-sight gate. 100 to 10,000,000; default 100,000.</summary>
+    /// <summary>
+    /// Maximum number of images that the first-sight gate remembers as safe to decode. Range: 100 to 10,000,000.
+    /// Default: 100,000.
+    /// </summary>
     [Range(100, 10_000_000)]
     public int SeenMax { get; init; } = 100_000;
 
     /// <summary>
-    /// Requests that wait at the first-sight gate; beyond it the caller is told <c>queue-full</c>. 0 to 100,000;
-    /// default 1,000.
+    /// Maximum number of requests that wait at the first-sight gate for the first conversion of an identical image.
+    /// Further requests fail with <c>queue-full</c>. Range: 0 to 100,000. Default: 1,000.
     /// </summary>
     [Range(0, 100_000)]
     public int GateWaitingMax { get; init; } = 1000;
 
     /// <summary>
-    /// How long the ledger may take to store the death of a worker before its conversion goes on without. 100 ms to 1
-    /// min; default 3 s.
+    /// Timeout for writing a strike to the poison ledger after a worker is lost. After the timeout, the conversion
+    /// continues without waiting for the write. Range: 100 ms to 1 min. Default: 3 s.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.100", "00:01:00")]
     public TimeSpan StrikeTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
     /// <summary>
-    /// How long after its caller's end a conversion is remembered whose worker has said nothing more of it. 1 s to 10
-    /// min; default 1 min.
+    /// How long the edge keeps tracking a conversion after its request has ended, if the worker has not reported an
+    /// outcome. Range: 1 s to 10 min. Default: 1 min.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:01", "00:10:00")]
     public TimeSpan AftermathMax { get; init; } = TimeSpan.FromMinutes(1);
 }
 
-/// <summary>Checks <see cref="DispatchOptions"/> before the host serves.</summary>
 [OptionsValidator]
 internal sealed partial class DispatchOptionsValidator : IValidateOptions<DispatchOptions>;

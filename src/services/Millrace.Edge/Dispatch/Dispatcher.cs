@@ -10,9 +10,10 @@ using Millrace.Imaging.Conversions;
 namespace Millrace.Edge.Dispatch;
 
 /// <summary>
-/// Sends conversions out as tickets and routes workers' calls to them. It checks the poison ledger and waits at the
-/// first-sight gate first. Thread-safe. Admission bounds the open conversions, and
-/// <see cref="DispatchOptions.AftermathMax"/> how long one stays after its caller has gone.
+/// Dispatches conversions as tickets and routes calls from workers to the matching conversion. Each conversion is first
+/// checked against the poison ledger and passes the first-sight gate. Admission control limits the number of open
+/// conversions, and <see cref="DispatchOptions.AftermathMax"/> limits how long one is tracked after its request has
+/// ended. Thread-safe.
 /// </summary>
 internal sealed partial class Dispatcher : IConverter
 {
@@ -49,15 +50,15 @@ internal sealed partial class Dispatcher : IConverter
 
     public TimeProvider Time { get; }
 
-    /// <summary>How many conversions are open.</summary>
+    /// <summary>The number of open conversions.</summary>
     public int Count => _all.Count;
 
-    /// <summary>How many of them a worker has.</summary>
+    /// <summary>The number of open conversions that a worker has claimed.</summary>
     public int Claimed => _all.Values.Count(conversion => conversion.IsClaimed);
 
     /// <summary>
-    /// What the simulation plants a bug with: the state before a step, and the step. Nothing else sets it, and
-    /// otherwise the step stays as it is.
+    /// A hook that the simulation uses to inject bugs. It receives the previous state and the computed step, and
+    /// returns the step to apply. The default returns the step unchanged.
     /// </summary>
     internal Func<DispatchState, DispatchStep, DispatchStep> Distort { get; init; } = static (_, step) => step;
 
@@ -72,7 +73,7 @@ internal sealed partial class Dispatcher : IConverter
         var verdict = Poison.Judge(order);
         if (verdict == PoisonVerdict.Quarantined)
         {
-            // Nothing went out: whoever waits behind is asked the same question.
+            // No ticket was sent, so the next waiting request performs the same check.
             permit.End(FirstSightEnd.Unknown);
             return Quarantined();
         }
@@ -82,36 +83,38 @@ internal sealed partial class Dispatcher : IConverter
         return outcome with { Timing = outcome.Timing with { Queued = outcome.Timing.Queued + waited } };
     }
 
-    /// <summary>What the caller is told of a failure that the edge itself decides on.</summary>
+    /// <summary>Returns the client-facing message for a failure that the edge itself detects.</summary>
     public static string ReasonOf(ConversionFailure failure) => failure switch
     {
-        ConversionFailure.Quarantined => "The image has killed its converter before, more than once.",
-        ConversionFailure.QueueFull => "As many images wait as may wait.",
-        ConversionFailure.QueueDeadline => "There was no result in time.",
-        ConversionFailure.QueueUnavailable => "The queue took no ticket in time.",
-        ConversionFailure.WorkerLost => "Every worker that tried it was lost.",
+        ConversionFailure.Quarantined => "The image is quarantined because it has repeatedly crashed the decoder.",
+        ConversionFailure.QueueFull => "The conversion queue is full.",
+        ConversionFailure.QueueDeadline => "The conversion did not finish before the deadline.",
+        ConversionFailure.QueueUnavailable => "The queue did not accept the conversion before the deadline.",
+        ConversionFailure.WorkerLost => "Every worker that attempted the conversion failed or disconnected.",
         _ => "",
     };
 
-    /// <exception cref="ArgumentException">There is one of that id.</exception>
+    /// <exception cref="ArgumentException">A conversion with the same ID is already open.</exception>
     public void Add(OpenConversion conversion)
     {
-        if (!_all.TryAdd(conversion.Order.Id, conversion)) throw new ArgumentException("The job's id is taken.");
+        if (!_all.TryAdd(conversion.Order.Id, conversion))
+            throw new ArgumentException("A conversion with the same ID is already open.");
     }
 
     public void Remove(Guid id) => _all.TryRemove(id, out _);
 
-    /// <summary>A worker asks for a ticket's bytes.</summary>
-    /// <param name="id">Of the ticket.</param>
-    /// <param name="worker">Its instance; it has a session.</param>
-    /// <param name="isHedge">Whether its ticket is the hedge.</param>
+    /// <summary>Handles a worker's request for a ticket's source image.</summary>
+    /// <param name="worker">The instance ID of a worker that has an open session.</param>
+    /// <param name="isHedge">Whether the worker leased the hedge ticket.</param>
     public FetchReply Fetch(Guid id, Guid worker, bool isHedge)
     {
         if (Find(id) is not { } conversion) return new FetchReply(FetchAnswer.Gone);
         return Fleet.Admits(worker) ? conversion.Fetch(worker, isHedge) : new FetchReply(FetchAnswer.Later);
     }
 
-    /// <summary>Whether somebody waits for the ticket's outcome, or a worker still has it.</summary>
+    /// <summary>
+    /// Returns whether a client is waiting for the ticket's outcome or a worker still holds a claim on it.
+    /// </summary>
     public bool Knows(Guid id) => Find(id) is not null;
 
     /// <inheritdoc cref="OpenConversion.Started"/>
@@ -121,18 +124,16 @@ internal sealed partial class Dispatcher : IConverter
     public void GaveUp(Guid id, Guid worker) => Find(id)?.GaveUp(worker, number: null);
 
     /// <summary>
-    /// A worker has not the ticket any more, and could not give it up before it went back to the queue: whoever got it
-    /// since was told that it is taken, so it is enqueued again.
+    /// Handles a worker that returned a ticket to the queue before it could release its claim. Any worker that leased
+    /// the ticket in the meantime was told that it is already claimed, so the ticket is enqueued again.
     /// </summary>
-    /// <param name="id">Of the ticket.</param>
-    /// <param name="worker">Its instance.</param>
     public void Left(Guid id, Guid worker) => Find(id)?.Abandoned(worker);
 
     /// <inheritdoc cref="OpenConversion.Deliver"/>
     public bool Deliver(Guid id, Guid worker, ConversionOutcome outcome) =>
         Find(id)?.Deliver(worker, outcome) ?? false;
 
-    /// <summary>A worker brought what is no outcome.</summary>
+    /// <summary>Handles an invalid outcome from a worker.</summary>
     public void Abandoned(Guid id, Guid worker)
     {
         Fleet.Failed(worker);
@@ -141,11 +142,12 @@ internal sealed partial class Dispatcher : IConverter
     }
 
     /// <summary>
-    /// A worker's session has ended: its claims fall away, and what nobody else has is enqueued again. If it was lost,
-    /// what its kernels had may have been why.
+    /// Handles the end of a worker's session. The worker's claims are released, and conversions that no other worker
+    /// has claimed are enqueued again. If the worker was lost, each image in its kernels receives a strike.
     /// </summary>
-    /// <param name="worker">Whose.</param>
-    /// <param name="isOrderly">Whether it signed off: no image is to blame then.</param>
+    /// <param name="isOrderly">
+    /// Whether the worker closed the session gracefully, in which case no strikes are recorded.
+    /// </param>
     public Task WorkerLeftAsync(WorkerIdentity worker, bool isOrderly)
     {
         if (isOrderly)
@@ -159,7 +161,7 @@ internal sealed partial class Dispatcher : IConverter
         return Task.WhenAll(_all.Values.Select(conversion => conversion.WorkerLostAsync(worker)));
     }
 
-    /// <summary>Whether a worker was lost so recently.</summary>
+    /// <summary>Returns whether a worker was lost within the given period.</summary>
     public bool LostWorkerWithin(TimeSpan span) =>
         Volatile.Read(ref _workerLostAt) is not long.MinValue and var at && Time.GetElapsedTime(at) <= span;
 
@@ -167,7 +169,7 @@ internal sealed partial class Dispatcher : IConverter
         ConversionOrder order, FirstSightPermit permit, TimeSpan waited, PoisonVerdict verdict,
         CancellationToken cancellationToken)
     {
-        // It lives on for a while when a worker still has it, and disposes of itself.
+        // The conversion disposes itself, because it can outlive this call while a worker still holds a claim.
         var conversion = new OpenConversion(order with { Remaining = order.Remaining - waited }, permit, this);
         var outcome = await conversion.RunAsync(verdict == PoisonVerdict.Clear ? 0 : 1, cancellationToken);
         if (outcome.Failure == ConversionFailure.QueueUnavailable) LogUnavailable(order.Id, Cells());
@@ -188,9 +190,11 @@ internal sealed partial class Dispatcher : IConverter
 
     private OpenConversion? Find(Guid id) => _all.GetValueOrDefault(id);
 
-    [LoggerMessage(3035, LogLevel.Warning, "The queue took no ticket in time, job {Job}; unhealthy: {Cells}.")]
+    [LoggerMessage(3035, LogLevel.Warning, "Timed out enqueuing the ticket for job {Job}. Unhealthy cells: {Cells}.")]
     private partial void LogUnavailable(Guid job, string cells);
 
-    [LoggerMessage(3032, LogLevel.Warning, "Worker {Worker} brought what is no outcome, job {Job}; others try.")]
+    [LoggerMessage(
+        3032, LogLevel.Warning,
+        "Worker {Worker} returned an invalid result for job {Job}; retrying on another worker.")]
     private partial void LogInvalidOutcome(Guid job, string worker);
 }

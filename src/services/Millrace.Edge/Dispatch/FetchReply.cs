@@ -2,7 +2,7 @@ using Millrace.Core.WorkerProtocol;
 
 namespace Millrace.Edge.Dispatch;
 
-/// <summary>The edge's answer to a fetch; when granted, disposing it ends the reading of the bytes.</summary>
+/// <summary>The edge's response to a fetch. Dispose a granted reply after the source image has been read.</summary>
 internal sealed class FetchReply : IDisposable
 {
     private readonly OpenConversion? _conversion;
@@ -10,33 +10,33 @@ internal sealed class FetchReply : IDisposable
     private readonly int _number;
     private int _ended;
 
-    /// <summary>A refusal.</summary>
+    /// <summary>Creates a reply that denies the claim.</summary>
     public FetchReply(FetchAnswer answer) => Answer = answer;
 
-    /// <summary>A grant.</summary>
-    /// <param name="conversion">Whose bytes.</param>
-    /// <param name="worker">Who has them now.</param>
-    /// <param name="number">Of its claim.</param>
-    /// <param name="remaining">How long the caller still waits.</param>
+    /// <summary>Creates a reply that grants the claim.</summary>
+    /// <param name="number">The claim number.</param>
+    /// <param name="remaining">The time until the client's deadline.</param>
     public FetchReply(OpenConversion conversion, Guid worker, int number, TimeSpan remaining)
     {
         (_conversion, _worker, _number, Remaining) = (conversion, worker, number, remaining);
         Answer = FetchAnswer.Granted;
     }
 
-    /// <summary>What it is.</summary>
+    /// <summary>The status of the fetch.</summary>
     public FetchAnswer Answer { get; }
 
-    /// <summary>How long the caller still waits; zero unless granted.</summary>
+    /// <summary>The time until the client's deadline. Zero unless the fetch was granted.</summary>
     public TimeSpan Remaining { get; }
 
-    /// <summary>The image; valid until disposed.</summary>
+    /// <summary>The source image, valid until this instance is disposed.</summary>
     public ReadOnlyMemory<byte> Source => _conversion?.Order.Request.Source ?? default;
 
-    /// <summary>The watermark; empty when there is none.</summary>
+    /// <summary>The watermark, or empty if there is none.</summary>
     public ReadOnlyMemory<byte> Watermark => _conversion?.Order.Request.Watermark ?? default;
 
-    /// <summary>The bytes did not reach the worker: the claim is given up, unless it was renewed since.</summary>
+    /// <summary>
+    /// Releases the claim after a failed transfer, unless the claim has been renewed in the meantime.
+    /// </summary>
     public void BreakOff() => _conversion?.GaveUp(_worker, _number);
 
     public void Dispose()

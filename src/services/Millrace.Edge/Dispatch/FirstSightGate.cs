@@ -5,7 +5,8 @@ using Millrace.Core.Poison;
 namespace Millrace.Edge.Dispatch;
 
 /// <summary>
-/// This edge's <see cref="FirstSight"/>: lets requests wait for their equals' first. Safe for any number of threads.
+/// A thread-safe wrapper around this edge's <see cref="FirstSight"/>. Requests for a new image wait until the first
+/// conversion of that image has finished.
 /// </summary>
 internal sealed class FirstSightGate(IOptions<DispatchOptions> options)
 {
@@ -13,7 +14,7 @@ internal sealed class FirstSightGate(IOptions<DispatchOptions> options)
     private readonly FirstSight _sight = new(options.Value.SeenMax, options.Value.GateWaitingMax);
     private readonly ConcurrentDictionary<Guid, TaskCompletionSource<FirstSightPermit>> _waiting = new();
 
-    /// <summary>Requests that wait now.</summary>
+    /// <summary>The number of requests that are currently waiting.</summary>
     public int Waiting
     {
         get
@@ -22,13 +23,12 @@ internal sealed class FirstSightGate(IOptions<DispatchOptions> options)
         }
     }
 
-    /// <summary>Comes to the gate.</summary>
-    /// <param name="contentHash">SHA-256 of the image.</param>
-    /// <param name="request">Its id.</param>
-    /// <param name="cancellationToken">Gives up waiting.</param>
-    /// <returns>
-    /// A permit to end; null when as many wait as may wait. It completes at once unless one has to wait.
-    /// </returns>
+    /// <summary>
+    /// Acquires a permit to dispatch an image. Completes synchronously unless the request has to wait.
+    /// </summary>
+    /// <param name="contentHash">The SHA-256 hash of the image.</param>
+    /// <param name="request">The request ID.</param>
+    /// <returns>A permit that the caller must end, or null if too many requests are already waiting.</returns>
     public Task<FirstSightPermit?> EnterAsync(string contentHash, Guid request, CancellationToken cancellationToken)
     {
         lock (_lock)
@@ -42,7 +42,7 @@ internal sealed class FirstSightGate(IOptions<DispatchOptions> options)
                 case var answer:
                     return Task.FromResult<FirstSightPermit?>(new FirstSightPermit(this, contentHash, answer));
             }
-            // Before the lock is left, so that the first cannot end in between.
+            // Register the waiter inside the lock, so that the first request cannot finish before the registration.
             _waiting[request] = new(TaskCreationOptions.RunContinuationsAsynchronously);
         }
         return WaitAsync(contentHash, request, cancellationToken);
@@ -56,7 +56,7 @@ internal sealed class FirstSightGate(IOptions<DispatchOptions> options)
             await using var leaving = cancellationToken.UnsafeRegister(
                 (_, gone) => Leave(contentHash, request, gone), null);
             var permit = await _waiting[request].Task;
-            // It was given a permit just now, which somebody else can use.
+            // The permit was granted just as the request was canceled, so pass it on to the next waiter.
             if (cancellationToken.IsCancellationRequested) permit.End(FirstSightEnd.Unknown);
             cancellationToken.ThrowIfCancellationRequested();
             return permit;
@@ -89,15 +89,15 @@ internal sealed class FirstSightGate(IOptions<DispatchOptions> options)
     }
 }
 
-/// <summary>A request's leave to go out.</summary>
+/// <summary>Permission from the first-sight gate to dispatch a request.</summary>
 internal sealed class FirstSightPermit(FirstSightGate gate, string contentHash, FirstSightAnswer answer)
 {
     private int _ended;
 
-    /// <summary>Whether it waited for another.</summary>
+    /// <summary>Whether the request had to wait for another request.</summary>
     public bool Waited { get; init; }
 
-    /// <summary>The request has ended; what is said after the first time is not heard.</summary>
+    /// <summary>Reports how the request ended. Only the first call has an effect.</summary>
     public void End(FirstSightEnd end)
     {
         if (Interlocked.Exchange(ref _ended, 1) == 0) gate.Ended(contentHash, answer == FirstSightAnswer.First, end);

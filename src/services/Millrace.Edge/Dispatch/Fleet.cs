@@ -5,7 +5,7 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Edge.Dispatch;
 
-/// <summary>The workers that have a session with this edge, and their pace. Safe for any number of threads.</summary>
+/// <summary>Tracks the workers that are connected to this edge and their relative speed. Thread-safe.</summary>
 internal sealed class Fleet(TimeProvider time) : IWorkerBuilds
 {
     private readonly long _start = time.GetTimestamp();
@@ -14,10 +14,10 @@ internal sealed class Fleet(TimeProvider time) : IWorkerBuilds
     private readonly PaceTable _pace = new();
     private volatile IReadOnlyList<string> _builds = [];
 
-    /// <summary>Builds of the kernels that live, each once.</summary>
+    /// <summary>The distinct kernel builds of the connected workers.</summary>
     public IReadOnlyList<string> Builds => _builds;
 
-    /// <summary>How many workers have a session.</summary>
+    /// <summary>The number of connected workers.</summary>
     public int Count
     {
         get
@@ -26,7 +26,7 @@ internal sealed class Fleet(TimeProvider time) : IWorkerBuilds
         }
     }
 
-    /// <summary>What each worker says that its object store is called; null where it says nothing.</summary>
+    /// <summary>The object store identity that each worker reported, or null for a worker that reported none.</summary>
     public IReadOnlyList<string?> Stores
     {
         get
@@ -35,11 +35,8 @@ internal sealed class Fleet(TimeProvider time) : IWorkerBuilds
         }
     }
 
-    /// <summary>A worker has said hello.</summary>
-    /// <param name="worker">Who it is.</param>
-    /// <param name="replaced">
-    /// Called when the same instance begins another session, which takes this one's place.
-    /// </param>
+    /// <summary>Adds a worker that has opened a session.</summary>
+    /// <param name="replaced">Called when a new session from the same worker instance replaces this one.</param>
     public Membership Join(WorkerIdentity worker, Action replaced)
     {
         var joined = new Membership(worker, replaced);
@@ -55,8 +52,8 @@ internal sealed class Fleet(TimeProvider time) : IWorkerBuilds
         return joined;
     }
 
-    /// <summary>A session has ended.</summary>
-    /// <returns>False when another one had taken its place: the worker lives.</returns>
+    /// <summary>Removes a worker whose session has ended.</summary>
+    /// <returns>False if a newer session has replaced this one, so that the worker is still connected.</returns>
     public bool Leave(Membership member)
     {
         lock (_lock)
@@ -69,37 +66,37 @@ internal sealed class Fleet(TimeProvider time) : IWorkerBuilds
         }
     }
 
-    /// <summary>The worker of an instance; null without a session.</summary>
+    /// <summary>Returns the worker with the given instance ID, or null if it is not connected.</summary>
     public WorkerIdentity? Find(Guid instance)
     {
         lock (_lock) return _members.GetValueOrDefault(instance)?.Worker;
     }
 
-    /// <summary>Whether a worker's fetch is answered now, or others go first.</summary>
+    /// <summary>Returns whether to serve a worker's fetch now or to defer it in favor of faster workers.</summary>
     public bool Admits(Guid instance)
     {
         lock (_lock) return _pace.Admits(instance, Now());
     }
 
-    /// <summary>A worker brought an image.</summary>
+    /// <summary>Records the duration of a worker's successful conversion.</summary>
     public void Learn(Guid instance, ImageFormat result, TimeSpan converted, long pixels)
     {
         lock (_lock) _pace.Learn(instance, result, converted, pixels);
     }
 
-    /// <summary>A worker was lost, or brought what is no outcome.</summary>
+    /// <summary>Records that a worker was lost or returned an invalid outcome.</summary>
     public void Failed(Guid instance)
     {
         lock (_lock) _pace.Failed(instance, Now());
     }
 
-    /// <summary>What a worker is told of its pace; null while unknown.</summary>
+    /// <summary>Returns the speed ratio to report to a worker, or null if it is not known yet.</summary>
     public double? Pace(Guid instance)
     {
         lock (_lock) return _pace.Told(instance, Now());
     }
 
-    /// <summary>All workers as they are now.</summary>
+    /// <summary>Returns a snapshot of all connected workers.</summary>
     public IReadOnlyList<FleetMember> List()
     {
         lock (_lock)
@@ -114,20 +111,19 @@ internal sealed class Fleet(TimeProvider time) : IWorkerBuilds
     private TimeSpan Now() => time.GetElapsedTime(_start);
 }
 
-/// <summary>One session's place in the fleet.</summary>
-/// <param name="worker">Whose.</param>
-/// <param name="replaced">Called when another session takes its place.</param>
+/// <summary>The registration of one worker session in the fleet.</summary>
+/// <param name="replaced">Called when a newer session replaces this one.</param>
 internal sealed class Membership(WorkerIdentity worker, Action replaced)
 {
-    /// <summary>Whose.</summary>
     public WorkerIdentity Worker { get; } = worker;
 
-    /// <summary>Another session has taken its place.</summary>
+    /// <summary>Notifies the session that a newer session has replaced it.</summary>
     public void Replaced() => replaced();
 }
 
-/// <summary>A worker as this edge sees it.</summary>
-/// <param name="Worker">Who.</param>
-/// <param name="Pace">Its time a megapixel as a multiple of the fleet's median; null while unknown.</param>
-/// <param name="IsPassedOver">Whether others are served before it.</param>
+/// <summary>A snapshot of a connected worker.</summary>
+/// <param name="Pace">
+/// The worker's time per megapixel as a multiple of the fleet median, or null if it is not known yet.
+/// </param>
+/// <param name="IsPassedOver">Whether the worker is skipped in favor of other workers.</param>
 internal sealed record FleetMember(WorkerIdentity Worker, double? Pace, bool IsPassedOver);

@@ -7,7 +7,7 @@ namespace Millrace.Edge.Dispatch;
 /// <summary>Decides when a conversion gets a second ticket. Thread-safe.</summary>
 internal interface IHedgingPolicy
 {
-    /// <summary>Whether tickets that are held up are ever repeated.</summary>
+    /// <summary>Whether delayed tickets can be duplicated.</summary>
     bool MayRepeat => false;
 
     /// <inheritdoc cref="HedgeClock.After"/>
@@ -16,7 +16,9 @@ internal interface IHedgingPolicy
     /// <inheritdoc cref="HedgeClock.TryTake"/>
     bool TryTake() => false;
 
-    /// <summary>Takes a second ticket from the budget, if later tickets have passed this one.</summary>
+    /// <summary>
+    /// Returns true and charges the budget if later tickets have overtaken this one and the budget allows a duplicate.
+    /// </summary>
     bool TryRepeat(Lane lane, int cell, long storedAt) => false;
 
     /// <inheritdoc cref="HedgeClock.Sent"/>
@@ -29,13 +31,13 @@ internal interface IHedgingPolicy
     void Claimed(Lane lane, int cell, long enqueuedAt) { }
 }
 
-/// <summary>For an edge whose only worker is in its own process.</summary>
+/// <summary>Disables hedging, for an edge whose only worker runs in the same process.</summary>
 internal sealed class NoHedging : IHedgingPolicy;
 
-/// <summary>Hedges what is slower than most, and repeats what is held up, each within a budget.</summary>
+/// <summary>Hedges slow conversions and duplicates delayed tickets, each within its own budget.</summary>
 internal sealed class HedgingPolicy(IOptions<DispatchOptions> options) : IHedgingPolicy
 {
-    // Of use at once: a ticket is held up as easily in an edge's first minute.
+    // The budget starts full, because tickets are just as likely to be delayed right after startup.
     private const int RepeatsSavedMax = 10;
 
     private readonly Lock _lock = new();

@@ -6,8 +6,8 @@ using Millrace.Imaging.Conversions;
 namespace Millrace.Edge.Dispatch;
 
 /// <summary>
-/// The line of a worker that is in the edge's own process: the same claims without the wire, and no byte is copied
-/// either way. Such a worker lives as long as the process.
+/// The link for a worker that runs in the edge's process. It uses the same claims as the HTTP protocol but copies no
+/// image data. The worker has the same lifetime as the process.
 /// </summary>
 internal sealed class InProcessLink : IEdgeLink, IDisposable
 {
@@ -15,9 +15,10 @@ internal sealed class InProcessLink : IEdgeLink, IDisposable
     private readonly Lazy<Membership> _member;
     private readonly ConcurrentDictionary<Guid, FetchReply> _reading = new();
 
-    /// <summary>The worker joins the fleet with its first fetch.</summary>
-    /// <param name="open">The edge's.</param>
-    /// <param name="worker">Who the worker is, once its kernels have said what they are.</param>
+    /// <summary>Creates the link. The worker joins the fleet on its first fetch.</summary>
+    /// <param name="worker">
+    /// Returns the worker's identity, which is available after the kernels have reported their build.
+    /// </param>
     public InProcessLink(Dispatcher open, Func<WorkerIdentity> worker)
     {
         _open = open;
@@ -44,7 +45,7 @@ internal sealed class InProcessLink : IEdgeLink, IDisposable
 
     public Task<bool> DeliverAsync(Ticket ticket, ConversionOutcome outcome, CancellationToken cancellationToken)
     {
-        // Its kernel has answered, so that nobody reads the source any more: the edge may use its buffer again.
+        // The kernel has finished reading the source image, so the edge can reuse the buffer.
         EndReading(ticket.Id);
         var shared = outcome with { Image = outcome.Image?.Share() };
         var isTaken = _open.Deliver(ticket.Id, Instance, shared);

@@ -4,13 +4,16 @@ using Millrace.Imaging.Conversions;
 
 namespace Millrace.Edge.Dispatch;
 
-/// <content>When things are due, how long they took, and what was learnt from them.</content>
+/// <content>Timers, deadlines and latency measurements.</content>
 internal sealed partial class OpenConversion
 {
-    /// <summary>Left of the caller's time for the answer itself: this, or a tenth when that is less.</summary>
+    /// <summary>
+    /// The maximum part of the client's deadline that is reserved for sending the response. A tenth of the deadline is
+    /// reserved if that is shorter.
+    /// </summary>
     private static readonly TimeSpan AnswerTimeMax = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>How soon a ticket in an unhealthy cell is looked at again.</summary>
+    /// <summary>The interval at which a ticket in an unhealthy cell is checked again.</summary>
     private static readonly TimeSpan UnhealthyRecheck = TimeSpan.FromMilliseconds(500);
 
     private readonly long _startedAt;
@@ -42,7 +45,7 @@ internal sealed partial class OpenConversion
         return worked with { Queued = queued > TimeSpan.Zero ? queued : TimeSpan.Zero };
     }
 
-    /// <summary>A ticket stands in the queue, and nobody has it: its wait begins.</summary>
+    /// <summary>Restarts the queue timeout if the ticket is stored and unclaimed.</summary>
     private void RestartWait()
     {
         lock (_lock)
@@ -54,25 +57,25 @@ internal sealed partial class OpenConversion
         Arm();
     }
 
-    /// <summary>Somebody has it: from here on it may take too long.</summary>
+    /// <summary>Schedules a hedge after a worker has claimed the conversion.</summary>
     private void PlanHedge()
     {
         if (_edge.Hedging.After(Lane) is not { } after) return;
         lock (_lock)
         {
             if (!_state.MayHedge || _hedgeDue != TimeSpan.MaxValue) return;
-            // What waited long in the queue still gets some time with its first worker.
+            // A conversion that waited a long time in the queue still gets the minimum delay with its first worker.
             _hedgeDue = Later(after, Now() + _edge.Options.HedgeMin);
         }
         Arm();
     }
 
-    /// <summary>The timer rings at the earliest of what is due; ringing for nothing is harmless.</summary>
+    /// <summary>Sets the timer to the earliest due time. A spurious timer callback is harmless.</summary>
     private void Arm()
     {
         lock (_lock)
         {
-            // After the end nothing is due until it is closed: the deadline is past, and would ring again and again.
+            // Do not set the timer after the conversion has ended. An expired deadline would make it fire repeatedly.
             if (_closed || _state.HasEnded) return;
             var due = Earlier(Earlier(_deadline, _unclaimedDue), Earlier(_repeatDue, _hedgeDue));
             if (due >= _armedFor) return;
@@ -97,14 +100,14 @@ internal sealed partial class OpenConversion
     private DispatchStep Due(TimeSpan now)
     {
         if (now >= _deadline) return Change(state => state.DeadlinePassed());
-        // Read whenever the timer rings, so that an outage is seen without other traffic too.
+        // Cell health is read on every timer callback, so that an outage is detected even without other traffic.
         var isHealthy = _edge.Tickets.IsHealthy(_cell);
         if (now >= _unclaimedDue && !TryExtendWait(now, isHealthy)) return Change(state => state.Unclaimed());
         if (now >= _repeatDue && RepeatDue(now) is { Enqueue: not null } repeat) return repeat;
         return now < _hedgeDue ? default : HedgeDue();
     }
 
-    // A cell without a leader is a pause, inside the deadline. Other faults extend the wait once.
+    // While the cell is unhealthy, the wait continues until the client's deadline. Other faults extend the wait once.
     private bool TryExtendWait(TimeSpan now, bool isHealthy)
     {
         lock (_lock)
@@ -119,23 +122,23 @@ internal sealed partial class OpenConversion
     private TimeSpan? Extension()
     {
         var timeout = _edge.Options.QueueTimeout;
-        // A worker that hangs is still handed tickets, and keeps them until the broker misses it: up to three
-        // heartbeats, long after this edge did.
+        // A hung worker keeps receiving and holding tickets until the broker detects the failure. That takes up to
+        // three heartbeats, much longer than it takes this edge.
         if (_edge.LostWorkerWithin(timeout * 2)) return timeout;
-        // A broker that hangs also holds up healthy cells whose consumers it has, for two heartbeats.
+        // A hung broker also delays healthy cells whose consumers are connected to it, for two heartbeats.
         return _edge.Tickets.SawOutageSince(_startedAt) ? timeout / 2 : null;
     }
 
     private DispatchStep HedgeDue()
     {
         lock (_lock) _hedgeDue = TimeSpan.MaxValue;
-        // What has killed a kernel takes long because it is tried again, alone: no second worker is to try beside it.
+        // An image that crashed a kernel is slow because it is being retried in isolation, so it must not be hedged.
         var isClear = _edge.Poison.Judge(Order) == PoisonVerdict.Clear;
         return Change(state =>
             isClear && state.MayHedge && _edge.Hedging.TryTake() ? state.HedgeDue() : new DispatchStep(state));
     }
 
-    // While nobody has it, it is looked at again and again: others may pass it later.
+    // An unclaimed ticket is checked repeatedly, because other tickets may overtake it later.
     private DispatchStep RepeatDue(TimeSpan now)
     {
         lock (_lock) _repeatDue = _state.MayRepeat ? now + _edge.Options.HedgeMin : TimeSpan.MaxValue;
@@ -144,7 +147,7 @@ internal sealed partial class OpenConversion
             : new DispatchStep(state));
     }
 
-    /// <summary>Its workers have said nothing for long: they are not waited for any more.</summary>
+    /// <summary>Stops tracking a conversion whose workers have not reported within the time limit.</summary>
     private void Forget()
     {
         _edge.Remove(Order.Id);
@@ -162,7 +165,10 @@ internal sealed partial class OpenConversion
             _edge.Fleet.Learn(worker, image.Format, outcome.Timing.Converted, Order.Header.PixelsOf(frames));
     }
 
-    /// <summary>What an outcome says of its image. A success after a death proves nothing yet.</summary>
+    /// <summary>
+    /// Classifies an outcome for the first-sight gate. A success that follows a crash does not prove that the image is
+    /// safe.
+    /// </summary>
     private FirstSightEnd SightEndOf(ConversionOutcome outcome)
     {
         var isDeath = outcome.Failure?.Kind() is FailureKind.Death or FailureKind.Quarantine;

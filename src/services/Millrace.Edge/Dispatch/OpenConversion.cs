@@ -7,8 +7,8 @@ using Millrace.Imaging.Conversions;
 namespace Millrace.Edge.Dispatch;
 
 /// <summary>
-/// One conversion from order to outcome: <see cref="DispatchState"/> with its effects, its times and its bytes. Safe
-/// for any number of threads; effects run outside its lock.
+/// One conversion in flight. Drives a <see cref="DispatchState"/>, performs its effects, and manages its timers and
+/// source image. Thread-safe. Effects run outside the lock.
 /// </summary>
 internal sealed partial class OpenConversion : IDisposable
 {
@@ -28,7 +28,7 @@ internal sealed partial class OpenConversion : IDisposable
     private bool _isTold;
     private bool _closed;
 
-    /// <summary>Nothing happens before <see cref="RunAsync"/>.</summary>
+    /// <summary>Creates the conversion. Call <see cref="RunAsync"/> to start it.</summary>
     public OpenConversion(ConversionOrder order, FirstSightPermit permit, Dispatcher edge)
     {
         (Order, _permit, _edge) = (order, permit, edge);
@@ -40,13 +40,13 @@ internal sealed partial class OpenConversion : IDisposable
             static open => ((OpenConversion)open!).OnTime(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
-    /// <summary>What to do.</summary>
+    /// <summary>The requested conversion.</summary>
     public ConversionOrder Order { get; }
 
-    /// <summary>The lane of its tickets.</summary>
+    /// <summary>The lane in which the tickets are enqueued.</summary>
     public Lane Lane { get; }
 
-    /// <summary>Whether a worker has it.</summary>
+    /// <summary>Whether a worker holds a claim.</summary>
     public bool IsClaimed
     {
         get
@@ -55,9 +55,9 @@ internal sealed partial class OpenConversion : IDisposable
         }
     }
 
-    /// <summary>Enqueues it and waits for its outcome.</summary>
-    /// <param name="strikes">Deaths that its image has caused before.</param>
-    /// <param name="cancellationToken">The caller has gone: later fetches find nothing.</param>
+    /// <summary>Enqueues the conversion and waits for its outcome.</summary>
+    /// <param name="strikes">The number of earlier crashes attributed to the image.</param>
+    /// <param name="cancellationToken">Signals that the client has disconnected. Later fetches are then denied.</param>
     public async Task<ConversionOutcome> RunAsync(int strikes, CancellationToken cancellationToken)
     {
         _strikesBefore = strikes;
@@ -76,7 +76,7 @@ internal sealed partial class OpenConversion : IDisposable
         }
     }
 
-    /// <summary>A worker asks for the bytes.</summary>
+    /// <summary>Handles a worker's request for the source image.</summary>
     public FetchReply Fetch(Guid worker, bool isHedge)
     {
         FetchStep step;
@@ -96,16 +96,15 @@ internal sealed partial class OpenConversion : IDisposable
         return new FetchReply(this, worker, step.Number, Remaining());
     }
 
-    /// <summary>A kernel of the worker gets the image.</summary>
+    /// <summary>Records that the worker has passed the image to a kernel.</summary>
     public void Started(Guid worker)
     {
         _edge.Trace.Started(Order.Id, worker);
         lock (_lock) _state = _state.Started(worker);
     }
 
-    /// <summary>The worker gives its claim up; the ticket goes back to the queue.</summary>
-    /// <param name="worker">Its instance.</param>
-    /// <param name="number">Only the claim of that number; null for any.</param>
+    /// <summary>Records that the worker has released its claim and returned the ticket to the queue.</summary>
+    /// <param name="number">The claim to release, or null to release any claim of the worker.</param>
     public void GaveUp(Guid worker, int? number)
     {
         _edge.Trace.Ended(nameof(GaveUp), Order.Id, worker);
@@ -114,8 +113,8 @@ internal sealed partial class OpenConversion : IDisposable
         TidyUp();
     }
 
-    /// <summary>A worker brings the outcome.</summary>
-    /// <returns>False when nobody waits for it; the image stays the worker's.</returns>
+    /// <summary>Handles an outcome from a worker.</summary>
+    /// <returns>False if no client is waiting, in which case the caller keeps ownership of the image.</returns>
     public bool Deliver(Guid worker, ConversionOutcome outcome)
     {
         bool isTaken, isHedge;
@@ -136,14 +135,16 @@ internal sealed partial class OpenConversion : IDisposable
         return isTaken;
     }
 
-    /// <summary>A worker brought what is no outcome, gave the image up, or signed off.</summary>
+    /// <summary>Ends the claim of a worker that returned an invalid outcome, gave up or shut down.</summary>
     public void Abandoned(Guid worker)
     {
         Act(Change(state => state.Abandoned(worker)), "no_outcome");
         TidyUp();
     }
 
-    /// <summary>A worker was lost; where a kernel of it had the image, that may have been why.</summary>
+    /// <summary>
+    /// Handles a lost worker. Records a strike if one of the worker's kernels was processing the image.
+    /// </summary>
     public async Task WorkerLostAsync(WorkerIdentity worker)
     {
         _edge.Trace.Ended("WorkerLost", Order.Id, worker.Instance);
@@ -158,7 +159,7 @@ internal sealed partial class OpenConversion : IDisposable
         TidyUp();
     }
 
-    /// <summary>A granted worker reads the bytes no longer.</summary>
+    /// <summary>Records that a worker has finished reading the source image.</summary>
     internal void EndReading()
     {
         lock (_lock) _readers--;
@@ -180,7 +181,7 @@ internal sealed partial class OpenConversion : IDisposable
         }
     }
 
-    // The caller has gone; an answer of the same moment is its answer all the same.
+    // Handles a client disconnect. An outcome that arrives at the same time takes precedence over the cancellation.
     private void Leave(CancellationToken gone)
     {
         if (HangUp()) _answer.TrySetCanceled(gone);
@@ -221,11 +222,12 @@ internal sealed partial class OpenConversion : IDisposable
         }
         catch (OperationCanceledException) when (_stopped.IsCancellationRequested)
         {
-            // Answered otherwise, or hung up: whoever leases the ticket will find it gone.
+            // The request has already been completed or canceled. A worker that leases the ticket will find it gone.
         }
         catch (Exception exception) when (!_answer.TrySetException(exception))
         {
-            // A broken queue, after the answer; before it the caller is told.
+            // Queue errors are passed to the waiting request by the filter, and are ignored once the request has
+            // completed.
         }
     }
 
@@ -242,7 +244,7 @@ internal sealed partial class OpenConversion : IDisposable
     private async Task CloseAsync()
     {
         HangUp();
-        // On this thread: what it ends is the wait of an enqueue, which has nothing to do afterwards.
+        // Canceling synchronously is safe, because it only ends enqueue operations, which have no further work to do.
         _stop.Cancel();
         Task[] enqueues;
         bool isRead;
@@ -255,8 +257,8 @@ internal sealed partial class OpenConversion : IDisposable
     }
 
     /// <summary>
-    /// Ends its permit at the gate once a kernel's outcome for the image is there, and forgets it once nobody waits for
-    /// it and nobody has it.
+    /// Ends the first-sight permit once a kernel has produced an outcome. Removes the conversion once no client is
+    /// waiting and no worker holds a claim.
     /// </summary>
     private void TidyUp()
     {

@@ -9,7 +9,8 @@ using Millrace.Imaging.Conversions;
 namespace Millrace.Edge.Dispatch;
 
 /// <summary>
-/// What the ledger says of an order, for the kernels that live now; and what it is told when a worker is lost.
+/// Checks conversions against the poison ledger for the kernel builds currently in use, and records strikes when a
+/// worker is lost.
 /// </summary>
 internal sealed partial class PoisonCheck(
     IPoisonLedger ledger, Fleet fleet, IOptions<DispatchOptions> options, TimeProvider time, ILogger<PoisonCheck> log)
@@ -17,8 +18,9 @@ internal sealed partial class PoisonCheck(
     private volatile string? _lostBuild;
 
     /// <summary>
-    /// Quarantined only if it is so for every build that lives, as another kernel may survive it; suspect if it is not
-    /// clear for any.
+    /// Returns the verdict for a conversion. The result is quarantined only if the image is quarantined for every
+    /// connected build, because another build may be able to decode it. The result is clear only if the image is clear
+    /// for every build, and suspect otherwise.
     /// </summary>
     public PoisonVerdict Judge(ConversionOrder order)
     {
@@ -42,17 +44,17 @@ internal sealed partial class PoisonCheck(
     }
 
     /// <summary>
-    /// Counts a lost worker against the image that a kernel of it had. A ledger that cannot store in time does not hold
-    /// the image up: its edge remembers the death, and there are only so many attempts.
+    /// Records a strike against an image that a lost worker was processing. A ledger timeout does not block the
+    /// conversion, because the edge also counts the strike locally and the number of attempts is limited.
     /// </summary>
-    /// <returns>What is to be done with the image now.</returns>
+    /// <returns>The updated verdict for the image.</returns>
     public async Task<PoisonVerdict> StrikeAsync(ConversionOrder order, WorkerIdentity worker)
     {
         LogStrike(order.Id, worker.Name);
         _lostBuild = worker.Build;
         var (fingerprint, request) = OfLoss(order, worker.Build);
-        // It counts against no tenant's budget: most workers are lost for other reasons than images, with many of them
-        // in progress, and a quarantine kernel would not save the next one.
+        // The strike does not count against the tenant's crash budget. Most workers are lost for reasons unrelated to
+        // the many images they are processing, and a quarantine kernel would not prevent the next loss.
         var strike = new Strike(
             LossId(worker.Instance, fingerprint), fingerprint, order.Tenant, DeathCause.Worker, options.Value.Name,
             time.GetUtcNow(), request, WorkKind.None);
@@ -69,17 +71,21 @@ internal sealed partial class PoisonCheck(
     }
 
     /// <summary>
-    /// The losses that a success of this order would disprove, while the ledger is away. Workers acquit otherwise, but
-    /// now they cannot hear of these. Ask before it is sent.
+    /// Returns the worker-loss strikes that a successful conversion would disprove while the ledger is unavailable.
+    /// Workers normally record acquittals, but they cannot see these strikes. Call this before dispatching the
+    /// conversion.
     /// </summary>
     public IReadOnlyList<Strike> UnsharedLosses(ConversionOrder order)
     {
-        // With several builds alive, the edge does not know which of them succeeded.
+        // If several builds are connected, the edge cannot tell which build succeeded.
         if (ledger.Behind is null || fleet.Builds is not [var build]) return [];
         return OfLoss(order, build) is (var image, { } request) ? ledger.Losses(image, request) : [];
     }
 
-    /// <summary>Lifts one of <see cref="UnsharedLosses"/>; no answer is to wait for it.</summary>
+    /// <summary>
+    /// Records an acquittal for a strike returned by <see cref="UnsharedLosses"/>. Responses must not wait for this
+    /// task.
+    /// </summary>
     public async Task AcquitAsync(Strike loss)
     {
         using var timeout = new CancellationTokenSource(options.Value.StrikeTimeout, time);
@@ -89,13 +95,15 @@ internal sealed partial class PoisonCheck(
         }
         catch (Exception exception) when (exception is OperationCanceledException or IOException or TimeoutException)
         {
-            // Expected of a ledger that is away: it counts the acquittal here, and stores it when it is back.
+            // This is expected while the ledger is unavailable. The acquittal applies locally and is stored after the
+            // ledger recovers.
         }
     }
 
     /// <summary>
-    /// What a lost worker's death counts against, and the request that may disprove it. A watermark may be the culprit:
-    /// then it counts against the request alone, and nothing disproves it, as the request's text does not tell which.
+    /// Returns the fingerprint that a worker loss counts against, and the request whose success can disprove the
+    /// strike. If the request has a watermark, the watermark may be the cause. The strike then counts against the
+    /// request only and cannot be disproved, because the request text does not identify the watermark.
     /// </summary>
     public static (Fingerprint Subject, Fingerprint? Request) OfLoss(ConversionOrder order, string build)
     {
@@ -105,12 +113,13 @@ internal sealed partial class PoisonCheck(
             : (request, null);
     }
 
-    // With no worker alive, the next to come judges by the ledger. While that is away, only this edge can.
+    // When no worker is connected, the next worker to connect normally checks the ledger itself. While the ledger is
+    // unavailable, only this edge can apply the strikes.
     private IReadOnlyList<string> Builds() =>
         fleet.Builds is [] && ledger.Behind is not null && _lostBuild is { } lost ? [lost] : fleet.Builds;
 
-    // One loss is one strike, however many copies of an image the worker had and whichever edges tell of it: a picture
-    // that many ask for at once would otherwise be quarantined by a single kill.
+    // The ID is deterministic, so one worker loss produces one strike regardless of how many copies of the image the
+    // worker held or how many edges report it. Otherwise, a single kill could quarantine a popular image.
     private static Guid LossId(Guid instance, Fingerprint fingerprint)
     {
         const int idBytes = 16;
@@ -118,9 +127,9 @@ internal sealed partial class PoisonCheck(
         return new Guid(SHA256.HashData(named).AsSpan(0, idBytes));
     }
 
-    [LoggerMessage(3030, LogLevel.Warning, "Worker {Worker} was lost while a kernel of it had the image, job {Job}.")]
+    [LoggerMessage(3030, LogLevel.Warning, "Worker {Worker} was lost while converting the image for job {Job}.")]
     private partial void LogStrike(Guid job, string worker);
 
-    [LoggerMessage(3031, LogLevel.Error, "The ledger did not store a worker's death in time, job {Job}: {Reason}")]
+    [LoggerMessage(3031, LogLevel.Error, "Could not write the strike for job {Job} to the poison ledger: {Reason}")]
     private partial void LogStrikeLost(Guid job, string reason);
 }

@@ -4,8 +4,9 @@ using Millrace.Edge.Http.Health;
 namespace Millrace.Edge.Dispatch;
 
 /// <summary>
-/// Keeps traffic from a new edge while it reads the poison ledger, as its verdicts would be too mild. Only for a while:
-/// all edges share the ledger, so a broken one would take the whole region off its balancer.
+/// Reports a new edge as not ready while it loads the poison ledger, because it could otherwise dispatch quarantined
+/// images. The wait is limited: all edges share the ledger, so a ledger outage would otherwise remove the whole region
+/// from its load balancer.
 /// </summary>
 internal sealed class PoisonLedgerReadiness(IPoisonLedger ledger, TimeProvider time) : IReadinessCheck
 {

@@ -5,16 +5,15 @@ using Millrace.Imaging.Conversions;
 
 namespace Millrace.Edge.Dispatch;
 
-/// <summary>Writes the tickets of orders.</summary>
+/// <summary>Creates the queue tickets for conversions.</summary>
 internal sealed class TicketWriter(IJobQueue queue, EdgeAddress address, TimeProvider time)
 {
     private long _outageSeenAt = long.MinValue;
 
-    /// <summary>A ticket, for the tenant's cell as the cells are now.</summary>
-    /// <param name="order">What to do.</param>
-    /// <param name="lane">Its lane.</param>
-    /// <param name="copy">Which ticket of it.</param>
-    /// <param name="remaining">How long its caller still waits.</param>
+    /// <summary>
+    /// Creates a ticket and selects its cell based on the tenant and the current health of the cells.
+    /// </summary>
+    /// <param name="remaining">The time until the client's deadline.</param>
     public Ticket Write(ConversionOrder order, Lane lane, TicketCopy copy, TimeSpan remaining) => new()
     {
         Id = order.Id,
@@ -34,10 +33,10 @@ internal sealed class TicketWriter(IJobQueue queue, EdgeAddress address, TimePro
         Trace = order.Trace,
     };
 
-    /// <summary>Whether a cell takes and gives tickets.</summary>
+    /// <summary>Returns whether a cell can accept and deliver tickets.</summary>
     public bool IsHealthy(int cell) => IsHealthy(ReadHealth(), cell);
 
-    /// <summary>Whether any cell has been seen unhealthy since a timestamp.</summary>
+    /// <summary>Returns whether any cell has been observed as unhealthy since the given timestamp.</summary>
     public bool SawOutageSince(long timestamp) => Volatile.Read(ref _outageSeenAt) >= timestamp;
 
     private IReadOnlyList<CellHealth> ReadHealth()
@@ -63,9 +62,9 @@ internal sealed class TicketWriter(IJobQueue queue, EdgeAddress address, TimePro
     }
 }
 
-/// <summary>Where workers find this edge's bytes.</summary>
+/// <summary>The address from which workers fetch this edge's source images.</summary>
 internal sealed class EdgeAddress
 {
-    /// <summary>Of every ticket; set once, before the first.</summary>
+    /// <summary>The address written into every ticket. Set once, before the first ticket is created.</summary>
     public string Source { get; set; } = Ticket.Here;
 }

@@ -3,7 +3,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Millrace.Edge.Internal;
 
-/// <summary>Lets in who has a secret of the cluster; the others are told 401, and the log once a minute.</summary>
+/// <summary>
+/// Middleware that requires the cluster secret as a bearer token. Other requests receive 401 and are logged at most
+/// once per minute.
+/// </summary>
 internal sealed partial class BearerCheck(AcceptedSecrets secrets, TimeProvider time, ILogger<BearerCheck> log)
 {
     private const string Scheme = "Bearer ";
@@ -13,7 +16,7 @@ internal sealed partial class BearerCheck(AcceptedSecrets secrets, TimeProvider 
     private long? _toldAt;
     private int _untold;
 
-    /// <summary>Goes on with a request, or refuses it.</summary>
+    /// <summary>Passes an authenticated request to the next middleware, and rejects any other request.</summary>
     public Task HandleAsync(HttpContext context, RequestDelegate next)
     {
         if (Holds(context.Request.Headers.Authorization.ToString())) return next(context);
@@ -43,6 +46,7 @@ internal sealed partial class BearerCheck(AcceptedSecrets secrets, TimeProvider 
     }
 
     [LoggerMessage(3040, LogLevel.Warning,
-        "{Peer} came to the internal listener without the cluster's secret; {Untold} others did since this was told.")]
+        "Rejected a request from {Peer} to the internal listener because the cluster secret was missing or incorrect. "
+        + "{Untold} similar messages were suppressed.")]
     private partial void LogWrong(string peer, int untold);
 }

@@ -1,8 +1,8 @@
 namespace Millrace.Edge.Internal;
 
-/// <summary>Where workers and operators are heard, for whoever composed the edge.</summary>
+/// <summary>Exposes the addresses of the internal listener to the host.</summary>
 public sealed class InternalAddresses
 {
-    /// <summary>Addresses with their ports; empty until the listener has started.</summary>
+    /// <summary>The bound addresses, including ports. Empty until the listener has started.</summary>
     public IReadOnlyCollection<string> All { get; internal set; } = [];
 }

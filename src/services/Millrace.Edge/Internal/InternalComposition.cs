@@ -3,13 +3,13 @@ using Microsoft.Extensions.Options;
 
 namespace Millrace.Edge.Internal;
 
-/// <summary>Adds the listener for workers and operators.</summary>
+/// <summary>Registers the internal listener for workers and operators.</summary>
 public static class InternalComposition
 {
     /// <summary>
-    /// Adds the internal listener, which starts before the public one and stops after it; needs
-    /// <see cref="Dispatch.DispatchComposition.AddEdgeDispatch"/>. Options come from the section <c>Edge:Internal</c>;
-    /// without addresses in it nothing listens.
+    /// Registers the internal listener, which starts before the public listener and stops after it. Requires
+    /// <see cref="Dispatch.DispatchComposition.AddEdgeDispatch"/>. Options are read from the <c>Edge:Internal</c>
+    /// section. The listener is disabled if no URLs are configured.
     /// </summary>
     public static IServiceCollection AddEdgeInternal(this IServiceCollection services)
     {

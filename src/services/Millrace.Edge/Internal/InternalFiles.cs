@@ -5,7 +5,9 @@ using Microsoft.Extensions.Options;
 
 namespace Millrace.Edge.Internal;
 
-/// <summary>Checks before the host serves that what the options name is there and fits together.</summary>
+/// <summary>
+/// Validates at startup that the files and addresses in <see cref="InternalOptions"/> are usable and consistent.
+/// </summary>
 internal sealed class InternalFiles : IValidateOptions<InternalOptions>
 {
     public ValidateOptionsResult Validate(string? name, InternalOptions options)
@@ -18,7 +20,7 @@ internal sealed class InternalFiles : IValidateOptions<InternalOptions>
             if (addresses.Any(IsSecure)) Certificate(options);
             if (options.ClientAuthority.Length > 0) Authority(options);
             return options.Advertised.Length == 0 && IsWildcard(addresses[0])
-                ? Refuse($"Advertised is needed, as no worker can reach '{options.Urls}' by that name")
+                ? Refuse($"Advertised must be set because workers cannot connect to the wildcard in '{options.Urls}'")
                 : ValidateOptionsResult.Success;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or FormatException
@@ -28,25 +30,25 @@ internal sealed class InternalFiles : IValidateOptions<InternalOptions>
         }
     }
 
-    /// <summary>The addresses to listen at.</summary>
-    /// <exception cref="FormatException">One of them is none.</exception>
+    /// <summary>Parses the addresses to listen on.</summary>
+    /// <exception cref="FormatException">An address is invalid.</exception>
     public static IReadOnlyList<BindingAddress> Addresses(InternalOptions options) =>
         [.. options.Urls.Split(';', StringSplitOptions.RemoveEmptyEntries).Select(url => BindingAddress.Parse(url))];
 
-    /// <summary>This server's certificate with its key.</summary>
+    /// <summary>Loads the server certificate and its private key.</summary>
     public static X509Certificate2 Certificate(InternalOptions options) =>
         X509Certificate2.CreateFromPemFile(options.Certificate, options.CertificateKey);
 
-    /// <summary>The authority of the workers' certificates.</summary>
+    /// <summary>Loads the certificate of the authority that signs worker certificates.</summary>
     public static X509Certificate2 Authority(InternalOptions options) =>
         X509CertificateLoader.LoadCertificateFromFile(options.ClientAuthority);
 
-    /// <summary>Whether an address is https.</summary>
+    /// <summary>Returns whether an address uses HTTPS.</summary>
     public static bool IsSecure(BindingAddress address) =>
         string.Equals(address.Scheme, Uri.UriSchemeHttps, StringComparison.OrdinalIgnoreCase);
 
     private static bool IsWildcard(BindingAddress address) => address.Host is "*" or "+" or "0.0.0.0" or "[::]";
 
     private static ValidateOptionsResult Refuse(string reason) =>
-        ValidateOptionsResult.Fail($"Edge:Internal cannot be used: {reason.TrimEnd('.')}.");
+        ValidateOptionsResult.Fail($"The Edge:Internal settings are invalid: {reason.TrimEnd('.')}.");
 }

@@ -9,13 +9,13 @@ using Millrace.Imaging.KernelProtocol;
 
 namespace Millrace.Edge.Internal;
 
-/// <summary>Sets up the Kestrel of the internal listener.</summary>
+/// <summary>Configures Kestrel for the internal listener.</summary>
 internal static class InternalListener
 {
     private static readonly TimeSpan KeepAlive = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan HeadersTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>Listens at every address, with certificates where it is https.</summary>
+    /// <summary>Sets the limits and listens on each configured address, using TLS for HTTPS addresses.</summary>
     public static void Configure(KestrelServerOptions server, InternalOptions options)
     {
         server.AddServerHeader = false;
@@ -27,7 +27,9 @@ internal static class InternalListener
         foreach (var address in InternalFiles.Addresses(options)) Listen(server, address, options);
     }
 
-    /// <summary>Most bytes of a result with its header and text.</summary>
+    /// <summary>
+    /// Returns the maximum size of a result request body in bytes, including the reply header and text.
+    /// </summary>
     public static long ResultBodyMax(InternalOptions options) =>
         KernelFrames.ReplyHeaderBytes + KernelFrames.TextBytesMax + options.ResultBytesMax;
 
@@ -54,7 +56,7 @@ internal static class InternalListener
             (errors & SslPolicyErrors.RemoteCertificateNotAvailable) == 0 && IsSignedBy(authority, certificate);
     }
 
-    // A private authority publishes no revocation lists; a worker's certificate ends with its short life.
+    // A private certificate authority publishes no revocation lists. Worker certificates are short-lived instead.
     private static bool IsSignedBy(X509Certificate2 authority, X509Certificate2 certificate)
     {
         using var chain = new X509Chain();

@@ -4,66 +4,80 @@ using Microsoft.Extensions.Options;
 namespace Millrace.Edge.Internal;
 
 /// <summary>
-/// The listener for workers and operators, apart from the public one. Configuration section <c>Edge:Internal</c>.
+/// Settings for the internal listener, which serves workers and operators separately from the public API. Configuration
+/// section: <c>Edge:Internal</c>.
 /// </summary>
 public sealed record InternalOptions
 {
     /// <summary>
-    /// Where to listen, for example <c>http://10.0.0.5:9000</c>; several divided by semicolons. Empty, the default: no
-    /// such listener, for a worker in the same process. https needs a certificate.
+    /// Semicolon-separated URLs to listen on, for example <c>http://10.0.0.5:9000</c>. HTTPS requires a certificate.
+    /// Default: empty, which disables the listener and is suitable when the worker runs in the same process.
     /// </summary>
     public string Urls { get; init; } = "";
 
     /// <summary>
-    /// The address that workers reach it by, part of every ticket. Empty, the default: the first of <see cref="Urls"/>
-    /// as bound; then that must be no wildcard.
+    /// URL that workers use to reach this edge, which is included in every ticket. Default: the bound address of the
+    /// first entry in <see cref="Urls"/>. Required if that entry is a wildcard address.
     /// </summary>
     public string Advertised { get; init; } = "";
 
     /// <summary>
-    /// File with the cluster's secret, 16 characters or more in its first line; all edges and workers have the same. A
-    /// second one in the next line is taken from callers too, while it is replaced.
+    /// Path of the file that contains the cluster secret, which all edges and workers share. The first line is the
+    /// secret and must have at least 16 characters. During rotation, a second secret on the next line is also accepted.
     /// </summary>
     public string SecretFile { get; init; } = "";
 
-    /// <summary>PEM file of this server's certificate, for https; its key in <see cref="CertificateKey"/>.</summary>
+    /// <summary>
+    /// Path of the PEM file that contains the server certificate for HTTPS. Set the private key in
+    /// <see cref="CertificateKey"/>.
+    /// </summary>
     public string Certificate { get; init; } = "";
 
-    /// <summary>PEM file of the certificate's key.</summary>
+    /// <summary>Path of the PEM file that contains the private key of the server certificate.</summary>
     public string CertificateKey { get; init; } = "";
 
     /// <summary>
-    /// PEM file of the authority that signed the workers' certificates; when given, nobody comes in without one.
+    /// Path of the PEM file of the certificate authority that signs worker certificates. If set, every HTTPS client
+    /// must present a certificate signed by this authority.
     /// </summary>
     public string ClientAuthority { get; init; } = "";
 
-    /// <summary>How often a silent session is pinged. 50 ms to 1 min; default 1 s.</summary>
+    /// <summary>Interval between pings on an idle worker session. Range: 50 ms to 1 min. Default: 1 s.</summary>
     [Range(typeof(TimeSpan), "00:00:00.050", "00:01:00")]
     public TimeSpan PingInterval { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// How long a ping may go unanswered until the worker is taken for lost. 50 ms to 1 min; default 3 s.
+    /// Time to wait for a ping response before the worker is considered lost. Range: 50 ms to 1 min. Default: 3 s.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.050", "00:01:00")]
     public TimeSpan PingTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>How long a new session may take to say hello. 100 ms to 1 min; default 5 s.</summary>
+    /// <summary>
+    /// Time to wait for a worker's hello message on a new session. Range: 100 ms to 1 min. Default: 5 s.
+    /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.100", "00:01:00")]
     public TimeSpan HelloTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>How often a worker is told its pace, if it has changed. 100 ms to 10 min; default 2 s.</summary>
+    /// <summary>
+    /// Interval at which each worker is sent its speed relative to other workers, if the value has changed. Range: 100
+    /// ms to 10 min. Default: 2 s.
+    /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.100", "00:10:00")]
     public TimeSpan PaceInterval { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>Largest result image, bytes. 1 KiB to 1 GiB; default 256 MiB, as the kernels' own limit.</summary>
+    /// <summary>
+    /// Maximum size of a result image, in bytes. Range: 1 KiB to 1 GiB. Default: 256 MiB, which matches the kernel's
+    /// limit.
+    /// </summary>
     [Range(1L << 10, 1L << 30)]
     public long ResultBytesMax { get; init; } = 256L << 20;
 
-    /// <summary>Open connections of workers and operators. 1 to 100,000; default 5,000.</summary>
+    /// <summary>
+    /// Maximum number of concurrent connections from workers and operators. Range: 1 to 100,000. Default: 5,000.
+    /// </summary>
     [Range(1, 100_000)]
     public int ConnectionsMax { get; init; } = 5_000;
 }
 
-/// <summary>Checks the ranges of <see cref="InternalOptions"/> before the host serves.</summary>
 [OptionsValidator]
 internal sealed partial class InternalOptionsValidator : IValidateOptions<InternalOptions>;

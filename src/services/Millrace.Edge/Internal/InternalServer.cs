@@ -15,8 +15,8 @@ using Millrace.Edge.Http.Serving;
 namespace Millrace.Edge.Internal;
 
 /// <summary>
-/// The internal listener: a Kestrel of its own, so that neither listener answers what is the other's, and so that it
-/// outlives the public one at a stop: what is in flight there is finished by workers that must still get through here.
+/// Hosts the internal listener on a separate Kestrel instance. This keeps internal and public endpoints apart, and lets
+/// the internal listener stay open during shutdown so that workers can finish the public requests in flight.
 /// </summary>
 internal sealed partial class InternalServer(
     SessionEndpoint session, SourceEndpoint source, ResultEndpoint result, OperatorEndpoints operators,
@@ -28,7 +28,7 @@ internal sealed partial class InternalServer(
 
     private WebApplication? _app;
 
-    /// <summary>The addresses that are listened at; empty while there are none.</summary>
+    /// <summary>The bound addresses, or an empty collection if the listener is not running.</summary>
     public IReadOnlyCollection<string> Urls => [.. _app?.Urls ?? []];
 
     public async Task StartAsync(CancellationToken cancellationToken)
@@ -55,7 +55,8 @@ internal sealed partial class InternalServer(
         builder.Services.AddSingleton(logs);
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>, BlockPool>();
 
-        // Its end is the outer host's to say: a signal must not end the sessions of workers whose results are awaited.
+        // The outer host controls shutdown. A signal must not close the sessions of workers whose results are still
+        // pending.
         builder.Services.AddSingleton<IHostLifetime, OuterHostLifetime>();
         var app = builder.Build();
         var secrets = AcceptedSecrets.Read(options.Value.SecretFile);
@@ -92,6 +93,6 @@ internal sealed partial class InternalServer(
         routes.MapGet(Prefix + "usage", (RequestDelegate)usage.GetAnyAsync).Reads(["tenant", .. UsageQuery.Names]);
     }
 
-    [LoggerMessage(3045, LogLevel.Information, "Workers are heard at {Urls}, and told to come to {Advertised}.")]
+    [LoggerMessage(3045, LogLevel.Information, "Listening for workers on {Urls}, advertised as {Advertised}.")]
     private partial void LogListening(string urls, string advertised);
 }

@@ -3,30 +3,30 @@ using Millrace.Core.Jobs;
 
 namespace Millrace.Edge.Internal;
 
-/// <summary>A fingerprint and what is held against it.</summary>
+/// <summary>A fingerprint and its strikes in the poison ledger.</summary>
 internal sealed record PoisonAnswer(
     string Fingerprint, int Strikes, bool Quarantined, string Tenant, string Cause, string Witness,
     DateTimeOffset LastAt, DateTimeOffset ExpiresAt);
 
-/// <summary>What an edge sees.</summary>
+/// <summary>An edge's view of its workers, queue and conversions.</summary>
 internal sealed record StatusAnswer(
     string Edge, Guid Instance, IReadOnlyList<WorkerAnswer> Workers, IReadOnlyList<CellAnswer> Cells, int Open,
     int Claimed, int WaitingAtGate, string? LedgerBehind);
 
-/// <summary>A worker with a session.</summary>
+/// <summary>The status of a connected worker.</summary>
 internal sealed record WorkerAnswer(
     string Name, Guid Instance, string Build, int Kernels, double? Pace, bool Limps);
 
-/// <summary>A cell of the queue.</summary>
+/// <summary>The status of a queue cell.</summary>
 internal sealed record CellAnswer(int Cell, bool Healthy, string Reason, IReadOnlyList<LaneAnswer> Lanes);
 
-/// <summary>A lane of a cell.</summary>
+/// <summary>The status of one lane in a cell.</summary>
 internal sealed record LaneAnswer(string Lane, long Depth, double OldestSeconds);
 
-/// <summary>How many pictures were purged.</summary>
+/// <summary>The number of images purged from the cache.</summary>
 internal sealed record PurgeAnswer(int Purged);
 
-/// <summary>Source-generated writing.</summary>
+/// <summary>The source-generated JSON context for operator responses.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, WriteIndented = true)]
 [JsonSerializable(typeof(IReadOnlyList<PoisonAnswer>))]
 [JsonSerializable(typeof(IReadOnlyList<DeadJob>))]

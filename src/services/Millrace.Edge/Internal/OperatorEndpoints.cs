@@ -10,22 +10,26 @@ using Millrace.Edge.Dispatch;
 
 namespace Millrace.Edge.Internal;
 
-/// <summary>What operators ask of an edge: quarantined images, releases, its view of workers and queue.</summary>
+/// <summary>
+/// Operator endpoints that list and release quarantined images, list dead jobs, and report worker and queue status.
+/// </summary>
 internal sealed partial class OperatorEndpoints(
     IPoisonLedger ledger, IJobQueue queue, Fleet fleet, Dispatcher open, FirstSightGate gate,
     IOptions<DispatchOptions> options, TimeProvider time, ILogger<OperatorEndpoints> log, DeadJobs? dead = null)
 {
-    /// <summary>Request header of a release: who says so.</summary>
+    /// <summary>The request header that names the operator who performs an action.</summary>
     public const string Operator = "Millrace-Operator";
 
     private const int LimitDefault = 100;
     private const int LimitMax = 1000;
     private const int OperatorLengthMax = 64;
-    private const string LimitRefusal = "limit is no number from 0 to 1000.";
+    private const string LimitRefusal = "The limit parameter must be an integer from 0 to 1000.";
 
     private readonly Guid _instance = Guid.CreateVersion7(time.GetUtcNow());
 
-    /// <summary><c>GET /internal/v1/poison?limit=100</c>: latest first; at most 1,000.</summary>
+    /// <summary>
+    /// Handles <c>GET /internal/v1/poison?limit=100</c>. Returns up to 1,000 ledger entries, newest first.
+    /// </summary>
     public Task ListAsync(HttpContext context)
     {
         if (LimitOf(context) is not { } limit) return RefuseAsync(context, LimitRefusal);
@@ -35,19 +39,22 @@ internal sealed partial class OperatorEndpoints(
             list, OperatorAnswers.Default.IReadOnlyListPoisonAnswer, cancellationToken: context.RequestAborted);
     }
 
-    /// <summary><c>DELETE /internal/v1/poison/{fingerprint}</c>: 204 forgotten, 404 unknown.</summary>
+    /// <summary>
+    /// Handles <c>DELETE /internal/v1/poison/{fingerprint}</c>. Returns 204 if the fingerprint was released, or 404 if
+    /// it is unknown.
+    /// </summary>
     public async Task ReleaseAsync(HttpContext context)
     {
         var text = Uri.UnescapeDataString(context.Request.RouteValues["fingerprint"] as string ?? "");
         var name = context.Request.Headers[Operator].ToString();
         if (text.Length is 0 or > Fingerprint.LengthMax || !text.All(c => c == '/' || char.IsAsciiHexDigitLower(c)))
         {
-            await RefuseAsync(context, "This is no fingerprint.");
+            await RefuseAsync(context, "The fingerprint is not valid.");
             return;
         }
         if (name.Length is 0 or > OperatorLengthMax)
         {
-            await RefuseAsync(context, $"The header {Operator} must say who releases it, in 1 to 64 characters.");
+            await RefuseAsync(context, $"The {Operator} header must contain the operator's name (1 to 64 characters).");
             return;
         }
         var isKnown = await ledger.ReleaseAsync(
@@ -56,7 +63,9 @@ internal sealed partial class OperatorEndpoints(
         context.Response.StatusCode = isKnown ? StatusCodes.Status204NoContent : StatusCodes.Status404NotFound;
     }
 
-    /// <summary><c>GET /internal/v1/dead?limit=100</c>: jobs that were given up, newest first; at most 1,000.</summary>
+    /// <summary>
+    /// Handles <c>GET /internal/v1/dead?limit=100</c>. Returns up to 1,000 abandoned jobs, newest first.
+    /// </summary>
     public async Task ListDeadAsync(HttpContext context)
     {
         if (LimitOf(context) is not { } limit)
@@ -69,7 +78,7 @@ internal sealed partial class OperatorEndpoints(
             list, OperatorAnswers.Default.IReadOnlyListDeadJob, cancellationToken: context.RequestAborted);
     }
 
-    /// <summary><c>GET /internal/v1/status</c>.</summary>
+    /// <summary>Handles <c>GET /internal/v1/status</c>.</summary>
     public Task StatusAsync(HttpContext context) => context.Response.WriteAsJsonAsync(
         new StatusAnswer(
             options.Value.Name, _instance, [.. fleet.List().Select(Answer)], [.. queue.Health.Select(Answer)],

@@ -5,17 +5,19 @@ using Millrace.Edge.Delivery.Cache;
 namespace Millrace.Edge.Internal;
 
 /// <summary>
-/// <c>DELETE /internal/v1/pictures?tenant=…</c>, with <c>source=…</c> or <c>tag=…</c> for fewer: deletes pictures
-/// that this edge keeps. Others of its region keep their own, and are asked for themselves.
+/// Handles <c>DELETE /internal/v1/pictures?tenant=…</c>, which purges a tenant's images from this edge's cache,
+/// optionally filtered by <c>source</c> or <c>tag</c>. Each edge has its own cache and must be purged separately.
 /// </summary>
 internal sealed partial class PurgeEndpoint(ILogger<PurgeEndpoint> log, PictureCache? cache = null)
 {
-    /// <summary>What of the query is read.</summary>
+    /// <summary>The accepted query parameters.</summary>
     public static readonly string[] Names = ["tenant", "source", "tag"];
 
     private const int OperatorLengthMax = 64;
 
-    /// <summary>Answers 200 with their number; 503 where the disk does not let them go now.</summary>
+    /// <summary>
+    /// Returns 200 with the number of purged images, or 503 if the disk cache is temporarily unable to delete them.
+    /// </summary>
     public async Task HandleAsync(HttpContext context)
     {
         var query = context.Request.Query;
@@ -23,13 +25,13 @@ internal sealed partial class PurgeEndpoint(ILogger<PurgeEndpoint> log, PictureC
         var name = context.Request.Headers[OperatorEndpoints.Operator].ToString();
         if (tenant is null)
         {
-            await RefuseAsync(context, StatusCodes.Status400BadRequest, "tenant must say whose pictures are purged.");
+            await RefuseAsync(context, StatusCodes.Status400BadRequest, "The tenant parameter is required.");
             return;
         }
         if (name.Length is 0 or > OperatorLengthMax)
         {
             await RefuseAsync(context, StatusCodes.Status400BadRequest,
-                $"The header {OperatorEndpoints.Operator} must say who purges them, in 1 to 64 characters.");
+                $"The {OperatorEndpoints.Operator} header must contain the operator's name (1 to 64 characters).");
             return;
         }
         var purged = cache is null ? 0 : await cache.PurgeAsync(tenant, source, tag);
@@ -38,7 +40,7 @@ internal sealed partial class PurgeEndpoint(ILogger<PurgeEndpoint> log, PictureC
             ? context.Response.WriteAsJsonAsync(
                 new PurgeAnswer(count), OperatorAnswers.Default.PurgeAnswer, cancellationToken: context.RequestAborted)
             : RefuseAsync(context, StatusCodes.Status503ServiceUnavailable,
-                "The disk with the pictures does not let them be deleted now; ask again in a moment."));
+                "The disk cache cannot delete images at the moment. Retry shortly."));
 
         string? Text(string wanted) => query[wanted].ToString() is { Length: > 0 } text ? text : null;
     }
@@ -50,6 +52,6 @@ internal sealed partial class PurgeEndpoint(ILogger<PurgeEndpoint> log, PictureC
     }
 
     [LoggerMessage(3106, LogLevel.Information,
-        "Kept pictures of {Tenant}, source {Source}, tag {Tag}, were purged by {Operator}: {Purged}")]
+        "{Operator} purged {Purged} cached images of tenant {Tenant} (source {Source}, tag {Tag}).")]
     private partial void LogPurged(string tenant, string? source, string? tag, string @operator, int? purged);
 }

@@ -7,12 +7,12 @@ using Millrace.Imaging.Conversions;
 namespace Millrace.Edge.Internal;
 
 /// <summary>
-/// <c>POST /internal/v1/results/{id}</c>, as <see cref="HandoverWire"/> has it: 204 when the caller gets it, 410 when
-/// nobody waits, 400 when it is no result (then others try), 412 without a session.
+/// Handles <c>POST /internal/v1/results/{id}</c> as defined by <see cref="HandoverWire"/>. Returns 204 if the result is
+/// accepted, 410 if no client is waiting, 412 if the worker has no session, or 400 if the result is invalid. After an
+/// invalid result, the conversion is retried.
 /// </summary>
 internal sealed class ResultEndpoint(Dispatcher open, Fleet fleet, IOptions<InternalOptions> options)
 {
-    /// <summary>Answers one request.</summary>
     public async Task HandleAsync(HttpContext context)
     {
         context.Response.StatusCode = WorkerHeaders.Ticket(context) is { } id
@@ -24,7 +24,7 @@ internal sealed class ResultEndpoint(Dispatcher open, Fleet fleet, IOptions<Inte
     private async Task<int> TakeAsync(HttpContext context, Guid id, Guid worker)
     {
         if (fleet.Find(worker) is null) return StatusCodes.Status412PreconditionFailed;
-        // Its body need not come: nobody would look at it.
+        // Skip reading the body, because the result is no longer needed.
         if (!open.Knows(id)) return StatusCodes.Status410Gone;
         try
         {
@@ -37,7 +37,7 @@ internal sealed class ResultEndpoint(Dispatcher open, Fleet fleet, IOptions<Inte
         }
         catch (Exception exception) when (exception is IOException or OperationCanceledException)
         {
-            // The connection broke: the worker may deliver again, or is lost.
+            // The connection failed. The worker either delivers the result again or is detected as lost.
             fleet.Failed(worker);
             return StatusCodes.Status408RequestTimeout;
         }

@@ -6,17 +6,16 @@ using Millrace.Imaging.KernelProtocol;
 namespace Millrace.Edge.Internal;
 
 /// <summary>
-/// Reads a result's body: a kernel's reply, with its lengths held against limits before they are believed.
+/// Parses the kernel reply in the body of a result request. Declared lengths are checked against limits before they are
+/// used.
 /// </summary>
 internal static class ResultReader
 {
-    /// <summary>Reads an outcome.</summary>
-    /// <param name="body">The request's body.</param>
-    /// <param name="timing">From the request's head.</param>
-    /// <param name="imageBytesMax">Largest image.</param>
-    /// <param name="cancellationToken">Ends the reading.</param>
-    /// <returns>Null when it is no reply.</returns>
-    /// <exception cref="IOException">The body broke off.</exception>
+    /// <summary>Reads a conversion outcome.</summary>
+    /// <param name="timing">The timing from the request headers.</param>
+    /// <param name="imageBytesMax">The maximum image size in bytes.</param>
+    /// <returns>The outcome, or null if the body is not a valid reply.</returns>
+    /// <exception cref="IOException">The transfer was interrupted.</exception>
     public static async Task<ConversionOutcome?> ReadAsync(
         Stream body, ConversionTiming timing, long imageBytesMax, CancellationToken cancellationToken)
     {

@@ -8,17 +8,16 @@ using Millrace.Edge.Http.Health;
 namespace Millrace.Edge.Internal;
 
 /// <summary>
-/// <c>GET /internal/v1/session</c>: a worker's WebSocket. The worker is lost when it ends, whichever way; pings find
-/// one that is silent.
+/// Handles <c>GET /internal/v1/session</c>, a worker's WebSocket. The worker leaves the fleet when the session ends for
+/// any reason. Pings detect an unresponsive worker.
 /// </summary>
 internal sealed partial class SessionEndpoint(
     Dispatcher open, Fleet fleet, IOptions<InternalOptions> options, TimeProvider time,
     ILogger<SessionEndpoint> log,
     WorkerStores? stores = null)
 {
-    /// <summary>Serves one session to its end.</summary>
-    /// <param name="context">Of the request.</param>
-    /// <param name="stopping">This edge stops: the session is closed in order.</param>
+    /// <summary>Runs one session until it ends.</summary>
+    /// <param name="stopping">Signals that the edge is shutting down, which ends the session gracefully.</param>
     public async Task HandleAsync(HttpContext context, CancellationToken stopping)
     {
         if (!context.WebSockets.IsWebSocketRequest)
@@ -48,34 +47,36 @@ internal sealed partial class SessionEndpoint(
     {
         var member = fleet.Join(worker, session.Abort);
         LogJoined(worker.Name, worker.Instance, worker.Kernels, worker.Build);
-        var end = SessionEnd.Broken("It broke.");
+        var end = SessionEnd.Broken("The session failed unexpectedly.");
         try
         {
             end = await session.RunAsync(worker.Instance, stopping);
         }
         finally
         {
-            // Another session of the same instance has the worker's claims from now on.
+            // If a newer session from the same worker instance has replaced this one, that session keeps the claims.
             if (fleet.Leave(member)) await open.WorkerLeftAsync(worker, end.IsOrderly);
         }
         LogLeft(worker.Name, worker.Instance, end.Reason);
     }
 
-    [LoggerMessage(3041, LogLevel.Warning, "{Peer} opened a session and said no hello.")]
+    [LoggerMessage(3041, LogLevel.Warning, "{Peer} opened a worker session but did not send a valid hello message.")]
     private partial void LogNoHello(string peer);
 
-    [LoggerMessage(3042, LogLevel.Information, "Worker {Worker} ({Instance}) is here: {Kernels} kernels, {Build}.")]
+    [LoggerMessage(
+        3042, LogLevel.Information, "Worker {Worker} ({Instance}) connected with {Kernels} kernels, build {Build}.")]
     private partial void LogJoined(string worker, Guid instance, int kernels, string build);
 
     [LoggerMessage(3046, LogLevel.Error,
-        "Worker {Worker} has another object store than this edge, or none: it ends no durable job of this edge. Give "
-        + "both the same settings under Storage.")]
+        "Worker {Worker} does not use the same object store as this edge and cannot process its durable jobs. "
+        + "Configure the same Storage settings on both.")]
     private partial void LogOtherStore(string worker);
 
     [LoggerMessage(3047, LogLevel.Warning,
-        "Worker {Worker} is of an older build and does not say which object store it has: see that it is this edge's.")]
+        "Worker {Worker} runs an older build that does not report its object store. Verify that it uses the same "
+        + "store as this edge.")]
     private partial void LogUntoldStore(string worker);
 
-    [LoggerMessage(3043, LogLevel.Information, "The session of worker {Worker} ({Instance}) has ended: {Reason}")]
+    [LoggerMessage(3043, LogLevel.Information, "Worker {Worker} ({Instance}) disconnected: {Reason}")]
     private partial void LogLeft(string worker, Guid instance, string reason);
 }

@@ -5,10 +5,12 @@ using Millrace.Edge.Dispatch;
 
 namespace Millrace.Edge.Internal;
 
-/// <summary>Fetch and give-up, as <see cref="HandoverWire"/> has them.</summary>
+/// <summary>Handles the fetch and release requests defined by <see cref="HandoverWire"/>.</summary>
 internal sealed class SourceEndpoint(Dispatcher open, Fleet fleet)
 {
-    /// <summary><c>GET /internal/v1/sources/{id}</c>: a claim, answered with the bytes.</summary>
+    /// <summary>
+    /// Handles <c>GET /internal/v1/sources/{id}</c>, which claims a ticket and returns its source image.
+    /// </summary>
     public async Task FetchAsync(HttpContext context)
     {
         if (WorkerHeaders.Ticket(context) is not { } id || WorkerHeaders.Worker(context) is not { } worker
@@ -27,7 +29,10 @@ internal sealed class SourceEndpoint(Dispatcher open, Fleet fleet)
         if (reply.Answer == FetchAnswer.Granted) await SendAsync(context, reply);
     }
 
-    /// <summary><c>DELETE /internal/v1/sources/{id}</c>: the claim ends, the ticket goes back to the queue.</summary>
+    /// <summary>
+    /// Handles <c>DELETE /internal/v1/sources/{id}</c>, which releases a claim when the ticket is returned to the
+    /// queue.
+    /// </summary>
     public Task GiveUpAsync(HttpContext context)
     {
         if (WorkerHeaders.Ticket(context) is { } id && WorkerHeaders.Worker(context) is { } worker)
@@ -56,7 +61,7 @@ internal sealed class SourceEndpoint(Dispatcher open, Fleet fleet)
         }
         catch (Exception exception) when (exception is OperationCanceledException or IOException)
         {
-            // The worker, or somebody else, fetches again.
+            // Release the claim so that this worker or another one can fetch the image again.
             reply.BreakOff();
             context.Abort();
         }

@@ -5,18 +5,18 @@ using Millrace.Imaging.Conversions;
 
 namespace Millrace.Edge.Internal;
 
-/// <summary>Reads what a worker says of itself in a request's head.</summary>
+/// <summary>Parses the route values and headers of worker requests.</summary>
 internal static class WorkerHeaders
 {
     private const string RouteId = "id";
 
-    /// <summary>The ticket that the address names; null when it names none.</summary>
+    /// <summary>Returns the ticket ID from the route, or null if it is invalid.</summary>
     public static Guid? Ticket(HttpContext context) => Read(context.Request.RouteValues[RouteId] as string);
 
-    /// <summary>The worker's instance; null when there is none.</summary>
+    /// <summary>Returns the worker's instance ID, or null if the header is missing or invalid.</summary>
     public static Guid? Worker(HttpContext context) => Read(context.Request.Headers[HandoverWire.Worker].ToString());
 
-    /// <summary>Whether the ticket fetched is the hedge; null when the header is missing or wrong.</summary>
+    /// <summary>Returns whether the fetched ticket is a hedge, or null if the header is missing or invalid.</summary>
     public static bool? IsHedge(HttpContext context)
     {
         var text = context.Request.Headers[HandoverWire.Attempt].ToString();
@@ -26,7 +26,9 @@ internal static class WorkerHeaders
         return isNumber ? isHedge : null;
     }
 
-    /// <summary>Time in kernels and attempts; null when the header is missing or wrong.</summary>
+    /// <summary>
+    /// Returns the kernel time and the number of attempts, or null if the header is missing or invalid.
+    /// </summary>
     public static ConversionTiming? Converted(HttpContext context)
     {
         var parts = context.Request.Headers[HandoverWire.Converted].ToString().Split(',');

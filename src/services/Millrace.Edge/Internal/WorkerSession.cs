@@ -5,7 +5,9 @@ using Millrace.Edge.Dispatch;
 
 namespace Millrace.Edge.Internal;
 
-/// <summary>One WebSocket of a worker: text messages, as <see cref="SessionText"/> has them.</summary>
+/// <summary>
+/// A worker's WebSocket session, which carries the text messages defined by <see cref="SessionText"/>.
+/// </summary>
 internal sealed class WorkerSession(
     WebSocket socket, Dispatcher dispatcher, Fleet fleet, InternalOptions options, TimeProvider time)
 {
@@ -13,8 +15,8 @@ internal sealed class WorkerSession(
 
     private readonly byte[] _buffer = new byte[SessionText.LengthMax];
 
-    /// <summary>Waits for the worker's hello, and welcomes it.</summary>
-    /// <returns>Null when something else came, or nothing in time.</returns>
+    /// <summary>Waits for the worker's hello message and replies with a welcome message.</summary>
+    /// <returns>The worker's identity, or null if no valid hello message arrived in time.</returns>
     public async Task<WorkerIdentity?> HelloAsync(CancellationToken aborted)
     {
         using var timeout = new CancellationTokenSource(options.HelloTimeout, time);
@@ -32,13 +34,12 @@ internal sealed class WorkerSession(
         }
     }
 
-    /// <summary>Ends it at once.</summary>
+    /// <summary>Aborts the session immediately.</summary>
     public void Abort() => socket.Abort();
 
-    /// <summary>Hears the worker and tells it its pace until the session ends.</summary>
-    /// <param name="worker">The instance that said hello.</param>
-    /// <param name="stopping">This edge stops.</param>
-    /// <returns>How it ended.</returns>
+    /// <summary>Receives the worker's messages and sends speed updates until the session ends.</summary>
+    /// <param name="worker">The instance ID from the hello message.</param>
+    /// <param name="stopping">Signals that the edge is shutting down.</param>
     public async Task<SessionEnd> RunAsync(Guid worker, CancellationToken stopping)
     {
         using var over = CancellationTokenSource.CreateLinkedTokenSource(stopping);
@@ -49,7 +50,7 @@ internal sealed class WorkerSession(
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
         {
-            return SessionEnd.Orderly("This edge stops.");
+            return SessionEnd.Orderly("The edge is shutting down.");
         }
         catch (Exception exception) when (exception is WebSocketException or OperationCanceledException or IOException)
         {
@@ -59,7 +60,7 @@ internal sealed class WorkerSession(
         {
             await over.CancelAsync();
             await telling;
-            // What remains of the handshake of closing may not hold anybody up: a worker that reads sees the end.
+            // Do not wait for the closing handshake. The worker detects the closed connection on its next read.
             socket.Abort();
         }
     }
@@ -70,11 +71,11 @@ internal sealed class WorkerSession(
         {
             if (SessionText.ReadStarted(text) is { } started) dispatcher.Started(started, worker);
             else if (SessionText.ReadLeft(text) is { } left) dispatcher.Left(left, worker);
-            else return SessionEnd.Broken("It said what no worker says.");
+            else return SessionEnd.Broken("The worker sent an unrecognized message.");
         }
         return socket.CloseStatus is null
-            ? SessionEnd.Broken("It said what no worker says.")
-            : SessionEnd.Orderly("It closed it.");
+            ? SessionEnd.Broken("The worker sent an oversized or non-text message.")
+            : SessionEnd.Orderly("The worker closed the session.");
     }
 
     private async Task TellPaceAsync(Guid worker, CancellationToken over)
@@ -92,14 +93,14 @@ internal sealed class WorkerSession(
         }
         catch (Exception exception) when (exception is OperationCanceledException or WebSocketException)
         {
-            // Whoever hears the worker sees the same end.
+            // The receive loop observes the same failure and handles it.
         }
     }
 
     private Task SendAsync(string text, CancellationToken cancellationToken) => socket.SendAsync(
         Encoding.UTF8.GetBytes(text), WebSocketMessageType.Text, endOfMessage: true, cancellationToken);
 
-    /// <returns>Null at the end, and for what is longer than a message may be or no text.</returns>
+    /// <returns>The next message, or null if the session has closed or the message is too long or not text.</returns>
     private async Task<string?> ReceiveAsync(CancellationToken cancellationToken)
     {
         var length = 0;
@@ -114,14 +115,16 @@ internal sealed class WorkerSession(
     }
 }
 
-/// <summary>How a session ended.</summary>
-/// <param name="Reason">One sentence for the operator.</param>
-/// <param name="IsOrderly">Whether the worker closed it, or this edge stops: no death then.</param>
+/// <summary>Describes how a session ended.</summary>
+/// <param name="Reason">A one-sentence explanation for operators.</param>
+/// <param name="IsOrderly">
+/// Whether the worker closed the session or the edge is shutting down, so that the worker does not count as lost.
+/// </param>
 internal readonly record struct SessionEnd(string Reason, bool IsOrderly)
 {
-    /// <summary>In order.</summary>
+    /// <summary>Creates the result of a graceful close.</summary>
     public static SessionEnd Orderly(string reason) => new(reason, true);
 
-    /// <summary>By a death, a silence or a breach.</summary>
+    /// <summary>Creates the result of a crash, timeout or protocol violation.</summary>
     public static SessionEnd Broken(string reason) => new(reason, false);
 }

@@ -1,12 +1,12 @@
 namespace Millrace.Edge.Admission.State;
 
 /// <summary>
-/// The tenants that are active: those with a place, and those whose bucket is not full again. What is left of the
-/// others would say nothing, so they are forgotten, a few at each event.
+/// Tracks the tenants that hold a slot or whose token bucket has not refilled yet. Other tenants have no state worth
+/// keeping and are evicted, a few per event.
 /// </summary>
 /// <param name="idleMax">
-/// Tenants without a place that are remembered; beyond them the one whose bucket is full soonest begins again. At least
-/// 1.
+/// Maximum number of tracked tenants that hold no slot, at least 1. Above this limit, the tenant whose bucket refills
+/// soonest is evicted, which resets its bucket.
 /// </param>
 internal sealed class ActiveTenants(int idleMax)
 {
@@ -14,7 +14,7 @@ internal sealed class ActiveTenants(int idleMax)
 
     private readonly Dictionary<string, TenantLoad> _loads = new(StringComparer.Ordinal);
 
-    // Every tenant without a place is in it, by the time at which its bucket was to be full when it came in.
+    // Contains every tenant that holds no slot, ordered by the bucket's refill time as of when the tenant was added.
     private readonly PriorityQueue<TenantLoad, TimeSpan> _idle = new();
 
     public int Count => _loads.Count;
@@ -29,7 +29,9 @@ internal sealed class ActiveTenants(int idleMax)
         return load;
     }
 
-    /// <summary>To be called at the end of each event, for the tenant that it was about.</summary>
+    /// <summary>
+    /// Evicts idle tenants. Call this at the end of each event, passing the tenant that the event concerned.
+    /// </summary>
     public void Tidy(TenantLoad load, TimeSpan now)
     {
         Watch(load, now);
@@ -37,7 +39,8 @@ internal sealed class ActiveTenants(int idleMax)
         while (_idle.Count > idleMax) Release(TimeSpan.MaxValue);
     }
 
-    // One that has a place now is let go of: it comes back when its last place ends.
+    // A tenant that has since acquired a slot only leaves the idle queue. It is added again when its last slot is
+    // released.
     private void Release(TimeSpan now)
     {
         var load = _idle.Dequeue();

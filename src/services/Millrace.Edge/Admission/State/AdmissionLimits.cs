@@ -1,35 +1,40 @@
 namespace Millrace.Edge.Admission.State;
 
-/// <summary>What may be under way at once at one edge.</summary>
-/// <param name="RequestsMax">Requests between admission and the end of their answer. At least 1.</param>
-/// <param name="BytesMax">Bytes of request bodies held or promised by Content-Length. At least 1.</param>
-/// <param name="Lanes">Conversions that run side by side, so that an expected wait can be told. At least 1.</param>
+/// <summary>The concurrency limits of one edge.</summary>
+/// <param name="RequestsMax">
+/// Maximum number of requests between admission and the end of the response. At least 1.
+/// </param>
+/// <param name="BytesMax">
+/// Maximum total size of request bodies, in bytes, whether buffered or announced by Content-Length. At least 1.
+/// </param>
+/// <param name="Lanes">Number of conversions that run in parallel, used to estimate the wait time. At least 1.</param>
 public readonly record struct AdmissionLimits(int RequestsMax, long BytesMax, int Lanes);
 
-/// <summary>Whether a request may go on, and if not, why.</summary>
+/// <summary>Indicates whether a request is admitted, or why it is rejected.</summary>
 public enum AdmissionVerdict
 {
-    /// <summary>It may.</summary>
+    /// <summary>The request is admitted.</summary>
     Admitted,
 
-    /// <summary>As many requests are under way as may be.</summary>
+    /// <summary>The maximum number of requests is already in flight.</summary>
     RequestsFull,
 
-    /// <summary>Its body does not fit beside those already held.</summary>
+    /// <summary>The request body would exceed the limit on buffered bytes.</summary>
     BytesFull,
 
-    /// <summary>Those before it would take longer than its deadline.</summary>
+    /// <summary>The expected wait time exceeds the request's deadline.</summary>
     WaitTooLong,
 
-    /// <summary>It had a place, which a tenant within its share needed more.</summary>
+    /// <summary>The request lost its slot to a tenant that is within its fair share.</summary>
     Shed,
 
-    /// <summary>Its tenant has as many conversions under way in the lane as it may: the tenant's own limit.</summary>
+    /// <summary>The tenant has reached its own limit on concurrent conversions in the lane.</summary>
     LaneFull,
 }
 
-/// <summary>The outcome of one step.</summary>
-/// <param name="State">The state after it; unchanged when refused.</param>
-/// <param name="Verdict">Admitted or why not.</param>
-/// <param name="RetryAfter">When to come again, whole seconds, 1 to 30; zero when admitted.</param>
+/// <summary>The result of one admission event.</summary>
+/// <param name="State">The new state, which is unchanged if the request was rejected.</param>
+/// <param name="RetryAfter">
+/// The retry delay in whole seconds, from 1 to 30, or zero if the request was admitted.
+/// </param>
 public readonly record struct AdmissionStep(AdmissionState State, AdmissionVerdict Verdict, TimeSpan RetryAfter);

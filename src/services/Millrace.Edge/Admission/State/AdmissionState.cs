@@ -1,46 +1,48 @@
 namespace Millrace.Edge.Admission.State;
 
 /// <summary>
-/// What one edge knows of its own load; each method is one event: state and event in, state and verdict out. Times are
-/// spans since any fixed moment and never go back. A request is one <see cref="Arrive"/> that was admitted, any number
-/// of <see cref="Grow"/>, one <see cref="Finish"/> that gives back all its bytes.
+/// The current load of one edge, as an immutable state machine in which each method handles one event. Times are
+/// monotonic offsets from an arbitrary origin. An admitted request consists of one <see cref="Arrive"/> call, any
+/// number of <see cref="Grow"/> calls, and one <see cref="Finish"/> call that releases all of its bytes.
 /// </summary>
 public readonly record struct AdmissionState
 {
-    /// <summary>Shortest wait told to a refused caller.</summary>
+    /// <summary>The minimum retry delay returned for a rejected request.</summary>
     public static readonly TimeSpan RetryAfterMin = TimeSpan.FromSeconds(1);
 
-    /// <summary>Longest wait told to a refused caller.</summary>
+    /// <summary>The maximum retry delay returned for a rejected request.</summary>
     public static readonly TimeSpan RetryAfterMax = TimeSpan.FromSeconds(30);
 
-    /// <summary>How far back the rate of completion looks: what ended this long ago counts for 1/e.</summary>
+    /// <summary>The decay time constant of the completion rate. A completion of this age has a weight of 1/e.</summary>
     private static readonly TimeSpan Memory = TimeSpan.FromSeconds(5);
 
-    /// <summary>Share of the mean that a new conversion time replaces: one in so many.</summary>
+    /// <summary>The smoothing divisor of the moving average. Each new conversion time has a weight of 1/N.</summary>
     private const int MeanOver = 16;
 
-    /// <summary>Requests admitted and not finished.</summary>
+    /// <summary>The number of requests that have been admitted and have not finished.</summary>
     public int InFlight { get; private init; }
 
-    /// <summary>Bytes that they hold or have been promised.</summary>
+    /// <summary>The number of bytes buffered by or reserved for requests in flight.</summary>
     public long BytesHeld { get; private init; }
 
-    /// <summary>Moving mean of conversion times; zero until the first.</summary>
+    /// <summary>The moving average of conversion times, or zero before the first conversion.</summary>
     public TimeSpan MeanConversion { get; private init; }
 
-    /// <summary>Finished requests, each fading with <see cref="Memory"/>, as of <see cref="FinishedAt"/>.</summary>
+    /// <summary>
+    /// The number of finished requests as of <see cref="FinishedAt"/>, decayed exponentially with <see cref="Memory"/>.
+    /// </summary>
     private double FinishedLately { get; init; }
 
     private TimeSpan FinishedAt { get; init; }
 
-    /// <summary>How long those in flight keep the lanes busy, by the mean.</summary>
+    /// <summary>
+    /// Estimates the time needed to finish the requests in flight, based on the average conversion time.
+    /// </summary>
     public TimeSpan ExpectedWait(AdmissionLimits limits) => MeanConversion * ((double)InFlight / limits.Lanes);
 
-    /// <summary>A request arrives, its body unread.</summary>
-    /// <param name="limits">What may be under way.</param>
-    /// <param name="now">The time of the event.</param>
-    /// <param name="bytes">What its body will hold; a first share when it does not say.</param>
-    /// <param name="deadline">How long its caller waits.</param>
+    /// <summary>Admits or rejects a request before its body is read.</summary>
+    /// <param name="bytes">The size of the body, or an initial reservation if the size is unknown.</param>
+    /// <param name="deadline">How long the client is willing to wait.</param>
     public AdmissionStep Arrive(AdmissionLimits limits, TimeSpan now, long bytes, TimeSpan deadline)
     {
         if (InFlight >= limits.RequestsMax) return Refuse(AdmissionVerdict.RequestsFull, now);
@@ -49,19 +51,17 @@ public readonly record struct AdmissionState
         return Admit(this with { InFlight = InFlight + 1, BytesHeld = BytesHeld + bytes });
     }
 
-    /// <summary>An admitted request's body turns out longer by some bytes.</summary>
-    /// <param name="limits">What may be under way.</param>
-    /// <param name="now">The time of the event.</param>
-    /// <param name="bytes">How many more.</param>
+    /// <summary>Reserves additional bytes for an admitted request whose body is larger than its reservation.</summary>
     public AdmissionStep Grow(AdmissionLimits limits, TimeSpan now, long bytes) =>
         bytes > limits.BytesMax - BytesHeld
             ? Refuse(AdmissionVerdict.BytesFull, now)
             : Admit(this with { BytesHeld = BytesHeld + bytes });
 
-    /// <summary>An admitted request has ended, whichever way.</summary>
-    /// <param name="now">The time of the event.</param>
-    /// <param name="bytes">All that it was granted.</param>
-    /// <param name="converted">Time in kernels; zero when it reached none, which teaches nothing.</param>
+    /// <summary>Records that an admitted request has ended, successfully or not.</summary>
+    /// <param name="bytes">The total number of bytes reserved for the request.</param>
+    /// <param name="converted">
+    /// The time spent in kernels. Zero means that the request reached no kernel, and leaves the average unchanged.
+    /// </param>
     public AdmissionState Finish(TimeSpan now, long bytes, TimeSpan converted) => this with
     {
         InFlight = InFlight - 1,
@@ -71,17 +71,18 @@ public readonly record struct AdmissionState
         FinishedAt = now,
     };
 
-    /// <summary>An admitted request gives its place to another: nothing has ended, so nothing is learnt.</summary>
-    /// <param name="bytes">All that it was granted.</param>
+    /// <summary>Removes a shed request without updating the completion statistics.</summary>
+    /// <param name="bytes">The total number of bytes reserved for the request.</param>
     public AdmissionState Leave(long bytes) => this with { InFlight = InFlight - 1, BytesHeld = BytesHeld - bytes };
 
-    /// <summary>A request that had left keeps its place after all.</summary>
-    /// <param name="bytes">All that it was granted.</param>
+    /// <summary>Reverses <see cref="Leave"/> for a request that keeps its slot.</summary>
+    /// <param name="bytes">The total number of bytes reserved for the request.</param>
     public AdmissionState Return(long bytes) => this with { InFlight = InFlight + 1, BytesHeld = BytesHeld + bytes };
 
     /// <summary>
-    /// When a refused caller should come again: the time in which those in flight end at the recent rate, whole seconds
-    /// from <see cref="RetryAfterMin"/> to <see cref="RetryAfterMax"/>; the longest when nothing has ended lately.
+    /// Computes the retry delay for a rejected request: the time needed to finish the requests in flight at the recent
+    /// completion rate. The result is in whole seconds, from <see cref="RetryAfterMin"/> to
+    /// <see cref="RetryAfterMax"/>, and is the maximum if no request has finished recently.
     /// </summary>
     public TimeSpan RetryAfter(TimeSpan now)
     {

@@ -1,20 +1,20 @@
 namespace Millrace.Edge.Admission.State;
 
 /// <summary>
-/// The tenants from which a place can be taken, the one with the greatest key first: a binary heap in which a key can
-/// change, so that neither admission nor the end of a request looks at all tenants.
+/// An indexed binary max-heap of the tenants whose requests can be shed. Keys can be updated in place, so admitting or
+/// finishing a request does not require a scan of all tenants.
 /// </summary>
 internal sealed class FairOrder
 {
     private readonly List<TenantLoad> _heap = [];
 
-    /// <summary>The one with the greatest key; null when there is none.</summary>
+    /// <summary>The tenant with the largest key, or null if the heap is empty.</summary>
     public TenantLoad? First => _heap.Count > 0 ? _heap[0] : null;
 
-    /// <summary>All of them, the first first and the others in no order.</summary>
+    /// <summary>All tenants in the heap. The first element has the largest key; the rest are unordered.</summary>
     public IReadOnlyList<TenantLoad> All => _heap;
 
-    /// <summary>Gives a tenant its key; 0 takes it out.</summary>
+    /// <summary>Sets a tenant's key. A key of 0 removes the tenant.</summary>
     public void Set(TenantLoad load, double key)
     {
         if (key <= 0)

@@ -1,33 +1,33 @@
 namespace Millrace.Edge.Admission.State;
 
 /// <summary>
-/// The durable jobs that one edge has accepted and does not know to have ended. What edges before it accepted, and
-/// what is older than its last <paramref name="jobsMax"/>, it does not count. For one thread at a time.
+/// Tracks the durable jobs that this edge has accepted and that are not known to have finished. Only the most recent
+/// <paramref name="jobsMax"/> jobs are counted, and jobs accepted by earlier edge processes are not. Not thread-safe.
 /// </summary>
-/// <param name="jobsMax">Jobs of all tenants that are remembered, at least 1: some 200 bytes each.</param>
+/// <param name="jobsMax">
+/// Maximum number of tracked jobs across all tenants, at least 1. Each job uses about 200 bytes.
+/// </param>
 public sealed class OpenJobTable(int jobsMax = 100_000)
 {
-    /// <summary>Most jobs that are looked at at once.</summary>
+    /// <summary>The maximum number of jobs in one status check.</summary>
     public const int LooksMax = 16;
 
-    /// <summary>Least time between two looks at a tenant's jobs.</summary>
+    /// <summary>The minimum interval between two status checks of a tenant's jobs.</summary>
     public static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<string, OpenJobs> _tenants = new(StringComparer.Ordinal);
     private readonly Dictionary<Guid, LinkedListNode<OpenJob>> _jobs = [];
 
-    // Those of the latest that were accepted, ended or not.
+    // The IDs of the most recently accepted jobs, including those that have finished.
     private readonly Queue<Guid> _latest = new();
 
-    /// <summary>Jobs that are remembered, of all tenants.</summary>
+    /// <summary>The number of tracked jobs across all tenants.</summary>
     public int Count => _jobs.Count;
 
-    /// <summary>A tenant's jobs that are not known to have ended.</summary>
+    /// <summary>Returns the number of a tenant's jobs that are not known to have finished.</summary>
     public int CountOf(string tenant) => _tenants.GetValueOrDefault(tenant)?.Jobs.Count ?? 0;
 
-    /// <summary>A job was accepted.</summary>
-    /// <param name="tenant">Whose it is.</param>
-    /// <param name="id">Its id; nothing happens when it is there already.</param>
+    /// <summary>Adds an accepted job. Does nothing if the job is already tracked.</summary>
     public void Add(string tenant, Guid id)
     {
         if (_jobs.ContainsKey(id)) return;
@@ -37,7 +37,7 @@ public sealed class OpenJobTable(int jobsMax = 100_000)
         _latest.Enqueue(id);
     }
 
-    /// <summary>A job has ended; nothing happens when it is not there.</summary>
+    /// <summary>Removes a finished job. Does nothing if the job is not tracked.</summary>
     public void End(Guid id)
     {
         if (!_jobs.Remove(id, out var node)) return;
@@ -47,11 +47,10 @@ public sealed class OpenJobTable(int jobsMax = 100_000)
     }
 
     /// <summary>
-    /// A tenant's jobs that should be looked at, the ones not looked at for longest first; none when they were within
-    /// the last <see cref="LookInterval"/>.
+    /// Returns the tenant's jobs whose status should be checked next, least recently checked first. Returns an empty
+    /// list if the previous check was less than <see cref="LookInterval"/> ago.
     /// </summary>
-    /// <param name="tenant">Whose.</param>
-    /// <param name="now">Since any fixed moment.</param>
+    /// <param name="now">The current time, as an offset from an arbitrary origin.</param>
     public IReadOnlyList<Guid> Look(string tenant, TimeSpan now)
     {
         if (!_tenants.TryGetValue(tenant, out var open) || now < open.LookAt) return [];

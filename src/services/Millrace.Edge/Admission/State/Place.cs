@@ -3,8 +3,8 @@ using Millrace.Core.Tickets;
 namespace Millrace.Edge.Admission.State;
 
 /// <summary>
-/// One request's place at an edge, from its admission to the end of its answer; changed by <see cref="TenantPlaces"/>
-/// alone.
+/// The slot that a request holds at an edge from admission until the end of the response. Only
+/// <see cref="TenantPlaces"/> modifies a slot.
 /// </summary>
 public sealed class Place
 {
@@ -13,16 +13,16 @@ public sealed class Place
         (Load, Lane, Bytes, WhenShed) = (load, request.Lane, request.Bytes, request.WhenShed);
     }
 
-    /// <summary>All bytes that it was granted.</summary>
+    /// <summary>The total number of bytes reserved for the request.</summary>
     public long Bytes { get; internal set; }
 
-    /// <summary>The lane in which it counts.</summary>
+    /// <summary>The lane that the request counts against.</summary>
     public Lane Lane { get; internal set; }
 
-    /// <summary>Whether it was taken away, for a tenant within its share.</summary>
+    /// <summary>Whether the slot was revoked in favor of a tenant that is within its fair share.</summary>
     public bool IsShed { get; internal set; }
 
-    /// <summary>For whoever acts on a step: to be called when it was taken away.</summary>
+    /// <summary>The callback to invoke when the slot appears in <see cref="PlaceStep.Shed"/>.</summary>
     public Action? WhenShed { get; }
 
     internal TenantLoad Load { get; }
@@ -34,23 +34,28 @@ public sealed class Place
     internal bool IsLinked { get; set; }
 }
 
-/// <summary>What a request asks for as it arrives, its body unread.</summary>
-/// <param name="Tenant">Whose it is.</param>
+/// <summary>The resources that a request needs when it arrives, before its body is read.</summary>
 /// <param name="Weight">
-/// The tenant's claim on a full edge, against the other tenants' claims; at least 1. Kept while it has a place.
+/// The tenant's relative weight when the edge is full, at least 1. The weight does not change while the tenant holds a
+/// slot.
 /// </param>
-/// <param name="Lane">As far as is known before the body: <see cref="TenantPlaces.Switch"/> corrects it.</param>
-/// <param name="LaneMax">Most places of the tenant in the lane; null: any number.</param>
-/// <param name="Bytes">What its body will hold; a first share when it does not say.</param>
-/// <param name="Deadline">How long its caller waits.</param>
-/// <param name="WhenShed">Kept with the place.</param>
+/// <param name="Lane">
+/// The lane as determined before the body is read. <see cref="TenantPlaces.Switch"/> can change the lane later.
+/// </param>
+/// <param name="LaneMax">Maximum number of the tenant's slots in the lane, or null for no limit.</param>
+/// <param name="Bytes">The size of the body, or an initial reservation if the size is unknown.</param>
+/// <param name="Deadline">How long the client is willing to wait.</param>
+/// <param name="WhenShed">The callback to invoke if the request is shed.</param>
 public readonly record struct AdmissionRequest(
     string Tenant, long Weight, Lane Lane, int? LaneMax, long Bytes, TimeSpan Deadline, Action? WhenShed = null);
 
-/// <summary>The outcome of one step.</summary>
-/// <param name="Verdict">Admitted or why not.</param>
-/// <param name="RetryAfter">When to come again, whole seconds, 1 to 30; zero when admitted.</param>
-/// <param name="Place">The place; null when it is refused.</param>
-/// <param name="Shed">Places that were taken away for it: tell their requests. Null: none.</param>
+/// <summary>The result of requesting or enlarging a slot.</summary>
+/// <param name="RetryAfter">
+/// The retry delay in whole seconds, from 1 to 30, or zero if the request was admitted.
+/// </param>
+/// <param name="Place">The slot, or null if the request was rejected.</param>
+/// <param name="Shed">
+/// The slots that were revoked to admit the request, or null if there are none. The caller must notify their requests.
+/// </param>
 public readonly record struct PlaceStep(
     AdmissionVerdict Verdict, TimeSpan RetryAfter, Place? Place, IReadOnlyList<Place>? Shed);

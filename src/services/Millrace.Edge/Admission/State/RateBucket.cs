@@ -1,20 +1,19 @@
 namespace Millrace.Edge.Admission.State;
 
 /// <summary>
-/// A token bucket as one moment: when it is full again. Its default is a full one. Pure; times are spans since any
-/// fixed moment and never go back.
+/// An immutable token bucket, represented by the time at which the bucket is full again. The default value is a full
+/// bucket. Times are monotonic offsets from an arbitrary origin.
 /// </summary>
-/// <param name="FullAt">When no request of the past counts any more.</param>
+/// <param name="FullAt">The time at which all consumed tokens have been replenished.</param>
 public readonly record struct RateBucket(TimeSpan FullAt)
 {
-    /// <summary>A request asks for a token.</summary>
-    /// <param name="share">What the edge may let through.</param>
-    /// <param name="now">The time of the event.</param>
+    /// <summary>Attempts to take one token for a request.</summary>
+    /// <param name="share">The tenant's quota at this edge.</param>
     public RateStep Take(TenantShare share, TimeSpan now)
     {
         var debt = FullAt > now ? FullAt - now : TimeSpan.Zero;
         var after = debt + share.Interval;
-        // A bucket of another rate may owe more than this one holds: it then waits as if it were empty.
+        // After a rate change, the deficit can exceed the bucket's capacity. The bucket is then treated as empty.
         if (after <= share.Fill) return Of(new RateBucket(now + after), true, after, share, TimeSpan.Zero);
         debt = debt <= share.Fill ? debt : share.Fill;
         return Of(new RateBucket(now + debt), false, debt, share, debt + share.Interval - share.Fill);
@@ -27,11 +26,11 @@ public readonly record struct RateBucket(TimeSpan FullAt)
     }
 }
 
-/// <summary>What came of asking for a token.</summary>
-/// <param name="Bucket">After it.</param>
-/// <param name="IsTaken">Whether the request may go on.</param>
-/// <param name="Left">Requests that could come now, at least 0.</param>
-/// <param name="MoreIn">Time until one more could come.</param>
-/// <param name="RetryAfter">Time until there is a token; zero when one was taken.</param>
+/// <summary>The result of an attempt to take a token.</summary>
+/// <param name="Bucket">The bucket after the attempt.</param>
+/// <param name="IsTaken">Whether a token was available, so that the request can proceed.</param>
+/// <param name="Left">The number of remaining tokens, at least 0.</param>
+/// <param name="MoreIn">The time until the next token is added.</param>
+/// <param name="RetryAfter">The time until a token is available, or zero if a token was taken.</param>
 public readonly record struct RateStep(
     RateBucket Bucket, bool IsTaken, int Left, TimeSpan MoreIn, TimeSpan RetryAfter);

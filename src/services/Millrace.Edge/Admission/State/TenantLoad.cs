@@ -2,7 +2,7 @@ using Millrace.Core.Tickets;
 
 namespace Millrace.Edge.Admission.State;
 
-/// <summary>What an edge holds of one tenant while it is active.</summary>
+/// <summary>The admission state of one active tenant at an edge.</summary>
 internal sealed class TenantLoad(string tenant)
 {
     private int _interactive;
@@ -10,7 +10,7 @@ internal sealed class TenantLoad(string tenant)
 
     public string Tenant => tenant;
 
-    /// <summary>Its claim on a full edge, against the other tenants' claims.</summary>
+    /// <summary>The tenant's relative weight when the edge is full.</summary>
     public long Weight { get; set; } = 1;
 
     public int InFlight { get; private set; }
@@ -19,16 +19,16 @@ internal sealed class TenantLoad(string tenant)
 
     public RateBucket Bucket { get; set; }
 
-    /// <summary>Whether it is in the line of those that may be forgotten.</summary>
+    /// <summary>Whether the tenant is in the idle queue, from which it can be evicted.</summary>
     public bool IsWatched { get; set; }
 
-    /// <summary>The latest of its places that can be taken away; null when none can.</summary>
+    /// <summary>The tenant's most recent slot that can be shed, or null if there is none.</summary>
     public Place? Newest { get; private set; }
 
-    /// <summary>Its rank and place in <see cref="FairOrder"/>.</summary>
+    /// <summary>The tenant's sort key in <see cref="FairOrder"/>.</summary>
     public double Key { get; set; }
 
-    /// <summary>-1 while it is not there.</summary>
+    /// <summary>The tenant's position in <see cref="FairOrder"/>, or -1 if the tenant is not in the heap.</summary>
     public int Index { get; set; } = -1;
 
     public int In(Lane lane) => lane switch
@@ -57,7 +57,7 @@ internal sealed class TenantLoad(string tenant)
         Bytes += bytes;
     }
 
-    /// <summary>Its newest place from now on, which can be taken away.</summary>
+    /// <summary>Adds a slot as the newest entry in the list of slots that can be shed.</summary>
     public void Link(Place place)
     {
         place.Older = Newest;
@@ -66,7 +66,9 @@ internal sealed class TenantLoad(string tenant)
         place.IsLinked = true;
     }
 
-    /// <summary>It cannot be taken away any more; does nothing when it could not before.</summary>
+    /// <summary>
+    /// Removes a slot from the list of slots that can be shed. Does nothing if the slot is not in the list.
+    /// </summary>
     public void Unlink(Place place)
     {
         if (!place.IsLinked) return;

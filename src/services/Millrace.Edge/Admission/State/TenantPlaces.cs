@@ -3,39 +3,44 @@ using Millrace.Core.Tickets;
 namespace Millrace.Edge.Admission.State;
 
 /// <summary>
-/// Who may come in at one edge: each tenant by its own limits, and all of them by what the edge can hold. While it is
-/// not full everybody comes in. When it is, each tenant with a place has a share of it, by weight; a tenant above its
-/// share is refused, and one within it takes a place of the tenant that is furthest above, the latest first. A tenant
-/// with one place is within its share. So nobody within a share is refused while anybody who can be shed is above it.
-/// Every method is one event; times are spans since any fixed moment and never go back. For one thread at a time.
+/// Admission control for one edge. Enforces each tenant's own limits and the total capacity of the edge. Not
+/// thread-safe.
 /// </summary>
-/// <param name="limits">What may be under way.</param>
-/// <param name="idleMax">Tenants without a place that are remembered, at least 1: some 200 bytes each.</param>
+/// <remarks>
+/// While the edge has free capacity, every request within its tenant's limits is admitted. When the edge is full, each
+/// tenant that holds a slot is entitled to a weighted fair share. A tenant above its fair share is rejected. A tenant
+/// within its fair share takes the newest slot of the tenant that exceeds its share the most. A tenant with a single
+/// slot is always within its share. Each method handles one event, and times are monotonic offsets from an arbitrary
+/// origin.
+/// </remarks>
+/// <param name="idleMax">
+/// Maximum number of tracked tenants that hold no slot, at least 1. Each tenant uses about 200 bytes.
+/// </param>
 public sealed class TenantPlaces(AdmissionLimits limits, int idleMax = 200_000)
 {
-    /// <summary>Most places that are taken away for one request; where they do not suffice, none is.</summary>
+    /// <summary>
+    /// The maximum number of slots to shed for one request. If that many would not be enough, none are shed.
+    /// </summary>
     public const int ShedMax = 16;
 
-    // So that what is exactly a share counts as within it.
+    // A floating-point tolerance, so that usage exactly equal to the fair share counts as within the share.
     private const double Slack = 1 + 1e-9;
 
     private readonly ActiveTenants _loads = new(idleMax);
     private readonly FairOrder _order = new();
     private long _weights;
 
-    /// <summary>The edge as a whole.</summary>
+    /// <summary>The total load of the edge.</summary>
     public AdmissionState State { get; private set; }
 
-    /// <summary>Tenants that are remembered.</summary>
+    /// <summary>The number of tracked tenants.</summary>
     public int Tenants => _loads.Count;
 
-    /// <summary>A tenant's conversions under way in a lane.</summary>
+    /// <summary>Returns the number of a tenant's conversions in flight in a lane.</summary>
     public int InFlight(string tenant, Lane lane) => _loads.Find(tenant)?.In(lane) ?? 0;
 
-    /// <summary>A request of a tenant has come: may it go on, by the tenant's rate?</summary>
-    /// <param name="tenant">Whose it is.</param>
-    /// <param name="share">What this edge may let the tenant do.</param>
-    /// <param name="now">The time of the event.</param>
+    /// <summary>Applies the tenant's rate limit to a new request.</summary>
+    /// <param name="share">The tenant's quota at this edge.</param>
     public RateStep Ask(string tenant, TenantShare share, TimeSpan now)
     {
         var load = _loads.FindOrAdd(tenant);
@@ -45,9 +50,7 @@ public sealed class TenantPlaces(AdmissionLimits limits, int idleMax = 200_000)
         return step;
     }
 
-    /// <summary>A request asks for a place.</summary>
-    /// <param name="request">What it asks for.</param>
-    /// <param name="now">The time of the event.</param>
+    /// <summary>Attempts to acquire a slot for a request.</summary>
     public PlaceStep Arrive(AdmissionRequest request, TimeSpan now)
     {
         var load = _loads.FindOrAdd(request.Tenant);
@@ -56,10 +59,7 @@ public sealed class TenantPlaces(AdmissionLimits limits, int idleMax = 200_000)
         return step;
     }
 
-    /// <summary>A request's body turns out longer by some bytes.</summary>
-    /// <param name="place">Its place.</param>
-    /// <param name="bytes">How many more.</param>
-    /// <param name="now">The time of the event.</param>
+    /// <summary>Reserves additional bytes for a request whose body is larger than its reservation.</summary>
     public PlaceStep Grow(Place place, long bytes, TimeSpan now)
     {
         if (place.IsShed) return Shed(now);
@@ -72,10 +72,10 @@ public sealed class TenantPlaces(AdmissionLimits limits, int idleMax = 200_000)
         return new(AdmissionVerdict.Admitted, TimeSpan.Zero, place, shed);
     }
 
-    /// <summary>A request's lane is known.</summary>
-    /// <param name="place">Its place; stays in its lane when it is refused.</param>
-    /// <param name="lane">The lane.</param>
-    /// <param name="laneMax">Most places of its tenant in that lane; null: any number.</param>
+    /// <summary>
+    /// Moves a request to its final lane. If the move is rejected, the slot stays in its current lane.
+    /// </summary>
+    /// <param name="laneMax">Maximum number of the tenant's slots in the new lane, or null for no limit.</param>
     public static AdmissionVerdict Switch(Place place, Lane lane, int? laneMax)
     {
         if (place.IsShed) return AdmissionVerdict.Shed;
@@ -88,10 +88,9 @@ public sealed class TenantPlaces(AdmissionLimits limits, int idleMax = 200_000)
     }
 
     /// <summary>
-    /// A request's work is done, or cannot be given up any more: its place is its own until it finishes.
+    /// Protects a slot from being shed, because the request's work is complete or can no longer be abandoned.
     /// </summary>
-    /// <param name="place">Its place.</param>
-    /// <returns>False when it was taken away before.</returns>
+    /// <returns>False if the slot has already been shed.</returns>
     public bool Settle(Place place)
     {
         if (place.IsShed) return false;
@@ -100,11 +99,9 @@ public sealed class TenantPlaces(AdmissionLimits limits, int idleMax = 200_000)
         return true;
     }
 
-    /// <summary>An admitted request has ended, whichever way. Once for each place.</summary>
-    /// <param name="place">Its place.</param>
-    /// <param name="now">The time of the event.</param>
-    /// <param name="converted">Time in kernels; zero when it reached none.</param>
-    /// <returns>False when its place was taken away before, and is another's now.</returns>
+    /// <summary>Releases the slot of a request that has ended, successfully or not. Call this once per slot.</summary>
+    /// <param name="converted">The time spent in kernels, or zero if the request reached no kernel.</param>
+    /// <returns>False if the slot has already been shed and given to another request.</returns>
     public bool Finish(Place place, TimeSpan now, TimeSpan converted)
     {
         if (place.IsShed) return false;
@@ -129,10 +126,11 @@ public sealed class TenantPlaces(AdmissionLimits limits, int idleMax = 200_000)
         return new(AdmissionVerdict.Admitted, TimeSpan.Zero, place, shed);
     }
 
-    // What one tenant needs more, the weight of all that are then active, and how many requests are a full edge to it.
+    // The additional resources that a tenant needs, the total weight of the active tenants including this one, and the
+    // effective request capacity of the edge.
     private readonly record struct Need(int Requests, long Bytes, long Weights, double RequestsMax);
 
-    // Where images are slow, the edge is full with fewer requests for those who do not wait that long.
+    // When conversions are slow, the effective capacity is lower for requests with a short deadline.
     private double RequestsWithin(TimeSpan deadline) => State.MeanConversion == TimeSpan.Zero
         ? limits.RequestsMax
         : Math.Clamp(deadline / State.MeanConversion * limits.Lanes, 1, limits.RequestsMax);
@@ -166,19 +164,21 @@ public sealed class TenantPlaces(AdmissionLimits limits, int idleMax = 200_000)
             || Part(requests, load.Bytes + need.Bytes, need.RequestsMax) * need.Weights <= load.Weight * Slack;
     }
 
-    // The latest place of the tenant furthest above its share; never the asking tenant's own.
+    // Returns the newest slot of the tenant that exceeds its fair share the most, never a slot of the requesting
+    // tenant.
     private Place? AboveShare(TenantLoad asking, Need need)
     {
         if (_order.First is not { } first) return null;
         if (IsAbove(first)) return first.Newest;
-        // By wait, another may be the furthest: the order is by what the edge can hold.
+        // The heap is ordered by the configured capacity. When a deadline lowers the effective capacity, a different
+        // tenant may exceed its share.
         return need.RequestsMax < limits.RequestsMax ? _order.All.FirstOrDefault(IsAbove)?.Newest : null;
 
         bool IsAbove(TenantLoad load) => load != asking
             && Part(load.InFlight, load.Bytes, need.RequestsMax) * need.Weights > load.Weight * Slack;
     }
 
-    // The greater of its parts of all requests and all bytes.
+    // Returns the larger of the tenant's fraction of the request limit and its fraction of the byte limit.
     private double Part(int requests, long bytes, double requestsMax) =>
         Math.Max(requests / requestsMax, (double)bytes / limits.BytesMax);
 

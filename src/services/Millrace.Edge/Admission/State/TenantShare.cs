@@ -3,19 +3,19 @@ using Millrace.Core.Plans;
 namespace Millrace.Edge.Admission.State;
 
 /// <summary>
-/// What one edge may let a tenant do: the tenant's limits, divided by the edges that live. The edges together allow at
-/// most one more of each count an edge than the tenant's limits say, as nobody is left without one.
+/// A tenant's quota at one edge: the tenant's regional limits divided by the number of live edges. Counts are rounded
+/// up, so the edges together can exceed each limit by at most one per edge.
 /// </summary>
-/// <param name="PerSecond">Requests a second, over time. Above 0.</param>
-/// <param name="Burst">Requests at once after quiet. At least 1.</param>
-/// <param name="InFlight">Conversions under way at once in each lane. At least 1.</param>
-/// <param name="JobsOpen">Durable jobs accepted here and not ended. At least 1.</param>
+/// <param name="PerSecond">The sustained number of requests per second. Greater than 0.</param>
+/// <param name="Burst">The number of requests allowed in a burst after an idle period. At least 1.</param>
+/// <param name="InFlight">Maximum number of concurrent conversions in each lane. At least 1.</param>
+/// <param name="JobsOpen">Maximum number of unfinished durable jobs accepted by this edge. At least 1.</param>
 public readonly record struct TenantShare(double PerSecond, int Burst, int InFlight, int JobsOpen)
 {
     private static readonly TimeSpan IntervalMax = TimeSpan.FromDays(1);
     private static readonly TimeSpan FillMax = TimeSpan.FromDays(100_000);
 
-    /// <summary>Time after which one more request may come. 100 ns to a day.</summary>
+    /// <summary>The time needed to replenish one token, from 100 ns to one day.</summary>
     public TimeSpan Interval
     {
         get
@@ -25,12 +25,11 @@ public readonly record struct TenantShare(double PerSecond, int Burst, int InFli
         }
     }
 
-    /// <summary>Time in which an empty bucket fills.</summary>
+    /// <summary>The time needed to refill an empty bucket.</summary>
     public TimeSpan Fill => Burst < FillMax / Interval ? Interval * Burst : FillMax;
 
-    /// <summary>One edge's share.</summary>
-    /// <param name="limits">Of the tenant, in the whole region.</param>
-    /// <param name="liveEdges">Edges that share them; less than 1 counts as 1.</param>
+    /// <summary>Computes one edge's quota from a tenant's regional limits.</summary>
+    /// <param name="liveEdges">The number of edges that share the limits. Values below 1 are treated as 1.</param>
     public static TenantShare Of(TenantLimits limits, int liveEdges)
     {
         var edges = Math.Max(1, liveEdges);
@@ -39,6 +38,6 @@ public readonly record struct TenantShare(double PerSecond, int Burst, int InFli
             Part(limits.JobsOpen, edges));
     }
 
-    // Rounded up: two edges of a tenant with three in flight have two each.
+    // Rounds up. For example, a limit of three across two edges gives each edge two.
     private static int Part(int whole, int edges) => (int)((Math.Max(1L, whole) + edges - 1) / edges);
 }

@@ -3,13 +3,11 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Edge.Api.Jobs;
 
-/// <summary>The jobs that were given up, for operators.</summary>
+/// <summary>Lists abandoned jobs for operators.</summary>
 internal sealed class DeadJobs(IObjectStore store, JobObjects objects)
 {
-    /// <summary>Reads them, the newest job first.</summary>
-    /// <param name="limit">At most so many.</param>
-    /// <param name="cancellationToken">Ends it.</param>
-    /// <exception cref="IOException">The store cannot.</exception>
+    /// <summary>Returns up to <paramref name="limit"/> abandoned jobs, newest first.</summary>
+    /// <exception cref="IOException">An object store operation failed.</exception>
     public async Task<IReadOnlyList<DeadJob>> ListAsync(int limit, CancellationToken cancellationToken)
     {
         var dead = new List<DeadJob>();

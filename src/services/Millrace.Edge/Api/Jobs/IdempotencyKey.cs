@@ -4,18 +4,18 @@ using Millrace.Edge.Http.Problems;
 
 namespace Millrace.Edge.Api.Jobs;
 
-/// <summary>Reads the header <c>Idempotency-Key</c>: a string of structured fields (RFC 9651), in quotes.</summary>
+/// <summary>
+/// Parses the <c>Idempotency-Key</c> header, whose value is a quoted structured field string (RFC 9651).
+/// </summary>
 internal static class IdempotencyKey
 {
-    /// <summary>The header's name.</summary>
     public const string Name = "Idempotency-Key";
 
     private const int LengthMax = 255;
 
-    /// <summary>Reads it.</summary>
-    /// <param name="request">The request.</param>
-    /// <param name="key">The string without quotes and escapes; null when there is no such header.</param>
-    /// <returns>What is wrong with it; null when nothing is.</returns>
+    /// <summary>Reads the idempotency key from a request.</summary>
+    /// <param name="key">The unquoted and unescaped key, or null if the header is absent.</param>
+    /// <returns>An error if the header is invalid; otherwise, null.</returns>
     public static Problem? Read(HttpRequest request, out string? key)
     {
         key = null;
@@ -24,7 +24,7 @@ internal static class IdempotencyKey
         return key is null ? Problem.Of(ProblemKinds.BadIdempotencyKey) with { Closes = true } : null;
     }
 
-    /// <summary>The string that a quoted text stands for; null when it is none.</summary>
+    /// <summary>Removes the quotes and escapes from a string. Returns null if the string is invalid.</summary>
     internal static string? Unquote(string text)
     {
         var quoted = text.Trim(' ');

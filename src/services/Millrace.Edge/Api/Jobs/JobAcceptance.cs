@@ -9,9 +9,10 @@ using Millrace.Edge.Http.Problems;
 namespace Millrace.Edge.Api.Jobs;
 
 /// <summary>
-/// Accepts jobs: source stored, record stored, ticket confirmed, and only then the caller is told. A crash between any
-/// two steps leaves what a sweep removes, or a job that completes. With an idempotency key, its entry is there before
-/// the source, and every later request of that key goes on with the same job.
+/// Accepts durable jobs. Stores the source image, stores the record and enqueues the ticket, in that order, before the
+/// client receives a response. A crash between steps leaves either a job that completes or objects that a sweep
+/// deletes. An idempotency entry is stored before the source image, so later requests with the same key resume the same
+/// job.
 /// </summary>
 internal sealed partial class JobAcceptance(
     IObjectStore store, JobObjects objects, IJobQueue queue, IOptions<JobsOptions> options, TimeProvider time,
@@ -22,7 +23,7 @@ internal sealed partial class JobAcceptance(
     private static readonly TimeSpan FaultRetry = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Accepts a job, or says why not. It is not cancelled when the caller hangs up: what is begun is ended within
+    /// Accepts a job or returns an error. A client disconnect does not cancel the operation, which is limited by
     /// <see cref="JobsOptions.AcceptTimeout"/>.
     /// </summary>
     public async Task<Acceptance> AcceptAsync(JobDraft draft)
@@ -64,7 +65,7 @@ internal sealed partial class JobAcceptance(
     }
 
     /// <returns>
-    /// The entry to go on with, and null; or the answer, where another request of the key has the job.
+    /// The entry to continue with, and a final result if another request with the same key owns the job.
     /// </returns>
     private async Task<(IdempotencyEntry Entry, Acceptance? Answer)> EnterAsync(
         JobDraft draft, string key, IdempotencyEntry mine, CancellationToken cancellationToken)
@@ -73,7 +74,7 @@ internal sealed partial class JobAcceptance(
         if (put == PutOutcome.Stored) return (mine, null);
         if (await objects.IdempotencyAsync(draft.Tenant, key, cancellationToken) is not { } first)
             return (mine, new(null, Pending()));
-        // After a put whose answer was lost it may be one's own.
+        // If the response to the put was lost, the existing entry may be this request's own.
         if (first == mine) return (mine, null);
         switch (first.Judge(mine.PayloadHash, time.GetUtcNow()))
         {
@@ -98,7 +99,8 @@ internal sealed partial class JobAcceptance(
         JobRecord? record = null;
         try
         {
-            // What is there already is one's own, from a try before: the key's entry has the payload's hash.
+            // Existing objects come from an earlier attempt at the same job. The idempotency entry has verified the
+            // payload hash.
             var wanted = draft.ToRecord(time.GetUtcNow());
             await store.PutAsync(wanted.Source.Key, draft.Source.Bytes, PutMode.Create, cancellationToken);
             if (draft.Watermark is { } mark)
@@ -131,16 +133,16 @@ internal sealed partial class JobAcceptance(
     }
 
     /// <summary>
-    /// Takes back what was stored for a job that is refused. Where its ticket may be in the queue all the same, the
-    /// claim decides whether a worker had it before.
+    /// Deletes the objects of a rejected job. If the ticket may have reached the queue anyway, the claim determines
+    /// whether a worker has already started the job.
     /// </summary>
-    /// <returns>False when a worker has begun it, so that it is accepted after all.</returns>
+    /// <returns>False if a worker has started the job, which then counts as accepted.</returns>
     private async Task<bool> UndoAsync(JobDraft draft, bool mayBeQueued)
     {
         using var timeout = new CancellationTokenSource(CleanupTimeout, time);
         try
         {
-            // The claim stays for the sweep: a worker that has read the record must find it.
+            // The claim is left for the sweep to delete, because a worker that has already read the record must see it.
             var mine = new JobClaim(draft.Id, JobClaimant.Caller, "edge", time.GetUtcNow(), 0);
             if (mayBeQueued && (await objects.ClaimAsync(draft.Tenant, mine, timeout.Token)).By == JobClaimant.Worker)
                 return false;
@@ -156,7 +158,8 @@ internal sealed partial class JobAcceptance(
         return true;
     }
 
-    // The ticket is in the queue or it is not: this says it sooner to the next request of the key.
+    // Recording the stage is only an optimization. It saves the next request with the same key from waiting for the
+    // takeover timeout.
     private async Task MarkAsync(JobDraft draft, string key, IdempotencyEntry entry)
     {
         using var timeout = new CancellationTokenSource(CleanupTimeout, time);
@@ -187,33 +190,35 @@ internal sealed partial class JobAcceptance(
     private static bool IsExpected(Exception exception) =>
         exception is IOException or TimeoutException or OperationCanceledException;
 
-    /// <summary>What came of storing a job.</summary>
-    /// <param name="Record">As it stands in the store; null when that is not known.</param>
-    /// <param name="Problem">Why it is not accepted; null when it is.</param>
-    /// <param name="MayBeQueued">Whether its ticket is, or may be, in the queue.</param>
+    /// <summary>The result of storing a job.</summary>
+    /// <param name="Record">The stored record, or null if it is not known to have been stored.</param>
+    /// <param name="Problem">The error, or null if the job was accepted.</param>
+    /// <param name="MayBeQueued">Whether the ticket is or may be in the queue.</param>
     private readonly record struct Stored(JobRecord? Record, Problem? Problem, bool MayBeQueued)
     {
         public Acceptance ToAcceptance() => new(Problem is null ? Record : null, Problem);
     }
 
-    /// <summary>The queue failed, and not the store.</summary>
-    private sealed class QueueFailedException(Exception inner) : IOException("The queue took no ticket.", inner);
+    /// <summary>Distinguishes a queue failure from an object store failure.</summary>
+    private sealed class QueueFailedException(Exception inner) : IOException("Could not enqueue the ticket.", inner);
 
-    [LoggerMessage(3050, LogLevel.Warning, "A job was not accepted, {Job}.")]
+    [LoggerMessage(3050, LogLevel.Warning, "Could not accept job {Job}.")]
     private partial void LogNotAccepted(Guid job, Exception exception);
 
-    [LoggerMessage(3051, LogLevel.Warning, "What was stored for the refused job {Job} is left to the sweep: {Reason}")]
+    [LoggerMessage(
+        3051, LogLevel.Warning,
+        "Could not delete the objects of rejected job {Job}; a later sweep will delete them: {Reason}")]
     private partial void LogNotUndone(Guid job, string reason);
 
-    [LoggerMessage(3052, LogLevel.Information, "The idempotency key of job {Job} does not tell its end: {Reason}")]
+    [LoggerMessage(3052, LogLevel.Information, "Could not update the idempotency entry of job {Job}: {Reason}")]
     private partial void LogNotMarked(Guid job, string reason);
 }
 
-/// <summary>Whether a job is accepted: with a problem it is not.</summary>
-/// <param name="Record">Of the job; null when it is not accepted.</param>
-/// <param name="Problem">Why not; null when it is.</param>
+/// <summary>The result of submitting a job.</summary>
+/// <param name="Record">The job's record, or null if the job was rejected.</param>
+/// <param name="Problem">The error, or null if the job was accepted.</param>
 internal readonly record struct Acceptance(JobRecord? Record, Problem? Problem)
 {
-    /// <summary>Whether an earlier request of the same key made it.</summary>
+    /// <summary>Whether the job was created by an earlier request with the same idempotency key.</summary>
     public bool IsSame { get; init; }
 }

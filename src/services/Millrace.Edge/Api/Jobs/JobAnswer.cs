@@ -9,21 +9,20 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Edge.Api.Jobs;
 
-/// <summary>Writes jobs as callers see them.</summary>
+/// <summary>Writes the API representation of jobs.</summary>
 internal static class JobAnswer
 {
-    /// <summary>Address of all jobs.</summary>
+    /// <summary>The path of the jobs collection.</summary>
     public const string Path = "/v1/jobs";
 
-    // What is read by people and programs, and never put into a page, needs no escapes of & and quotes.
+    // The JSON is never embedded in HTML, so ampersands and quotes do not need Unicode escapes.
     private static readonly JsonWriterOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    /// <summary>Address of a job.</summary>
-    /// <param name="root">What a proxy has taken off the path.</param>
-    /// <param name="id">The job's.</param>
+    /// <summary>Returns the URL path of a job.</summary>
+    /// <param name="root">The path base that a reverse proxy has removed from the request.</param>
     public static string Of(PathString root, Guid id) => $"{root}{Path}/{id}";
 
-    /// <summary>Address of a result.</summary>
+    /// <summary>Returns the URL path of a result.</summary>
     public static string Of(PathString root, JobRecord record, string name) => record.Transforms.Count == 1
         ? $"{Of(root, record.Id)}/result"
         : $"{Of(root, record.Id)}/result/{name}";
@@ -31,7 +30,7 @@ internal static class JobAnswer
     public static Task WriteAsync(HttpContext context, JobView view, int status) =>
         SendAsync(context, status, writer => Write(writer, context.Request.PathBase, view));
 
-    /// <summary>Answers with some jobs.</summary>
+    /// <summary>Writes a page of jobs.</summary>
     public static Task WriteAsync(HttpContext context, IReadOnlyList<JobView> views, string? next) =>
         SendAsync(context, StatusCodes.Status200OK, writer =>
         {
@@ -43,7 +42,7 @@ internal static class JobAnswer
             writer.WriteEndObject();
         });
 
-    /// <summary>Answers with JSON that nobody may keep.</summary>
+    /// <summary>Writes a JSON response that must not be cached.</summary>
     public static Task SendAsync(HttpContext context, int status, Action<Utf8JsonWriter> write)
     {
         var json = new ArrayBufferWriter<byte>(1024);
@@ -58,7 +57,7 @@ internal static class JobAnswer
             : response.Body.WriteAsync(json.WrittenMemory, context.RequestAborted).AsTask();
     }
 
-    /// <summary>The problem of a failure, as the interactive call would have told it.</summary>
+    /// <summary>Converts a stored failure to the error that an interactive request would have returned.</summary>
     public static Problem ProblemOf(JobFailure failure) =>
         Problem.Of(ProblemKinds.OfStored(failure.Failure), failure.Reason);
 
@@ -125,7 +124,7 @@ internal static class JobAnswer
         writer.WriteString("etag", result.Tag);
     }
 
-    /// <summary>A number of seconds as a header has it.</summary>
+    /// <summary>Formats a duration as whole seconds for a header value.</summary>
     public static string Seconds(TimeSpan span) =>
         Math.Max(0, (long)span.TotalSeconds).ToString(CultureInfo.InvariantCulture);
 }

@@ -3,48 +3,51 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Edge.Api.Jobs;
 
-/// <summary>A job whose image is in memory and checked, before anything of it is stored.</summary>
+/// <summary>A validated job whose image is in memory and that has not been stored yet.</summary>
 internal sealed record JobDraft
 {
-    /// <summary>Its id; a request with a known idempotency key takes that of the first.</summary>
+    /// <summary>The job ID. A request that reuses an idempotency key takes the ID of the first request.</summary>
     public required Guid Id { get; init; }
 
-    /// <summary>Whose it is.</summary>
+    /// <summary>The tenant that owns the job.</summary>
     public required string Tenant { get; init; }
 
-    /// <summary>The image; valid until the request ends.</summary>
+    /// <summary>The source image, valid until the request ends.</summary>
     public required DraftImage Source { get; init; }
 
-    /// <summary>The watermark; null when there is none.</summary>
+    /// <summary>The watermark, or null if there is none.</summary>
     public DraftImage? Watermark { get; init; }
 
-    /// <summary>With formats and watermark resolved.</summary>
+    /// <summary>The transforms, with their output formats and watermark resolved.</summary>
     public required IReadOnlyList<JobTransform> Transforms { get; init; }
 
-    /// <summary>Null: nowhere.</summary>
+    /// <summary>The webhook destination, or null for no notification.</summary>
     public string? Webhook { get; init; }
 
-    /// <summary>How long source and results are kept.</summary>
+    /// <summary>The retention period of the source image and results.</summary>
     public required TimeSpan Keep { get; init; }
 
-    /// <summary>The caller's idempotency key; null when it sent none.</summary>
+    /// <summary>The client's idempotency key, or null if none was sent.</summary>
     public string? Key { get; init; }
 
-    /// <summary>The caller's <c>traceparent</c>; null when there is none.</summary>
+    /// <summary>The client's <c>traceparent</c> header, or null if none was sent.</summary>
     public string? Trace { get; init; }
 
-    /// <summary>Where the image was fetched from; null when it came, or stood in the store.</summary>
+    /// <summary>
+    /// The URL from which the source image was fetched, or null if the image was uploaded or read from the object
+    /// store.
+    /// </summary>
     public string? SourceUrl { get; init; }
 
     /// <summary>
-    /// What the request asks for, as one hash. Of a URL it is its text that counts: what is there may have changed when
-    /// the request comes again.
+    /// The hash of the request's content. For a URL source, the URL is hashed instead of the image, because the image
+    /// may have changed by the time the request is retried.
     /// </summary>
     public string PayloadHash => JobPayload.Hash(
         SourceUrl ?? Source.ContentHash, Watermark?.ContentHash, Transforms, Webhook, Keep);
 
-    /// <summary>The record of it.</summary>
-    /// <param name="now">When it is accepted.</param>
+    /// <summary>Creates the job record.</summary>
+    /// <param name="now">The time at which the job is accepted.</param>
     public JobRecord ToRecord(DateTimeOffset now) => new()
     {
         Id = Id,
@@ -59,12 +62,11 @@ internal sealed record JobDraft
     };
 }
 
-/// <summary>An image in memory.</summary>
-/// <param name="Bytes">The encoded image.</param>
-/// <param name="ContentHash">Its SHA-256, lower-case hexadecimal.</param>
-/// <param name="Header">What it claims to be.</param>
+/// <summary>An encoded image in memory.</summary>
+/// <param name="ContentHash">The SHA-256 hash of the image, in lowercase hexadecimal.</param>
+/// <param name="Header">The properties declared in the image header.</param>
 internal sealed record DraftImage(ReadOnlyMemory<byte> Bytes, string ContentHash, ImageHeader Header)
 {
-    /// <summary>It, once it is stored.</summary>
+    /// <summary>Describes the image as stored under the given key.</summary>
     public JobSource At(Core.Objects.ObjectKey key) => new(key, ContentHash, Bytes.Length, Header);
 }

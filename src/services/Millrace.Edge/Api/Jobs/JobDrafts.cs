@@ -13,17 +13,16 @@ using Millrace.Imaging.Transforms;
 namespace Millrace.Edge.Api.Jobs;
 
 /// <summary>
-/// Checks an image that has come, by the same rules as one whose caller waits, and makes a job of it.
+/// Validates a received image by the same rules as an interactive request and creates a job draft for it.
 /// </summary>
 internal sealed class JobDrafts(PoisonCheck poison, WrittenFormats written, TimeProvider time)
 {
-    /// <summary>Makes a draft.</summary>
-    /// <param name="context">The request.</param>
-    /// <param name="call">Whose it is, and how the image came.</param>
-    /// <param name="upload">The image, which stays the caller's.</param>
-    /// <param name="requested">What is asked for; how long it is kept is said.</param>
-    /// <param name="draft">Null when it is refused.</param>
-    /// <returns>Why it is refused; null when it is not.</returns>
+    /// <summary>Creates a job draft.</summary>
+    /// <param name="call">The tenant, limits and media type of the request.</param>
+    /// <param name="upload">The received image. The caller keeps ownership of it.</param>
+    /// <param name="requested">The job request, whose retention period must be set.</param>
+    /// <param name="draft">The draft, or null if the request is rejected.</param>
+    /// <returns>An error if the request is rejected; otherwise, null.</returns>
     public Problem? Make(
         HttpContext context, ConvertCall call, Upload upload, JobRequest requested, out JobDraft? draft)
     {

@@ -9,8 +9,8 @@ using Millrace.Edge.Http.Problems;
 namespace Millrace.Edge.Api.Jobs;
 
 /// <summary>
-/// <c>GET /v1/jobs</c>, <c>GET /v1/jobs/{id}</c> and <c>DELETE /v1/jobs/{id}</c>. What is another tenant's does not
-/// exist.
+/// Handles <c>GET /v1/jobs</c>, <c>GET /v1/jobs/{id}</c> and <c>DELETE /v1/jobs/{id}</c>. Jobs of other tenants are
+/// reported as not found.
 /// </summary>
 internal sealed partial class JobEndpoint(
     JobErrorHandler errors, JobViews views, JobList list, JobObjects objects, IJobQueue queue,
@@ -20,13 +20,16 @@ internal sealed partial class JobEndpoint(
     private const int LimitMax = 100;
     private static readonly TimeSpan NextPoll = TimeSpan.FromSeconds(1);
 
-    /// <summary>Answers with a job; or sends a caller who does not ask for JSON to its only result.</summary>
+    /// <summary>
+    /// Returns a job. If the job succeeded with a single result and the client does not request JSON, redirects to that
+    /// result.
+    /// </summary>
     public Task GetAsync(HttpContext context) => errors.AnswerAsync(context, JobCall.Look, AnswerAsync);
 
-    /// <summary>Answers with the tenant's jobs, newest first.</summary>
+    /// <summary>Returns the tenant's jobs, newest first.</summary>
     public Task ListAsync(HttpContext context) => errors.AnswerAsync(context, JobCall.Look, AnswerListAsync);
 
-    /// <summary>Cancels a job that no worker has begun.</summary>
+    /// <summary>Cancels a job that no worker has started.</summary>
     public Task CancelAsync(HttpContext context) => errors.AnswerAsync(context, JobCall.Cancel, AnswerCancelAsync);
 
     private async Task<Problem?> AnswerAsync(HttpContext context)
@@ -61,9 +64,10 @@ internal sealed partial class JobEndpoint(
         var limit = LimitDefault;
         if (text.Length > 0 && !int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out limit))
             limit = 0;
-        if (limit is < 1 or > LimitMax) return Bad("limit", $"a number from 1 to {LimitMax}");
+        if (limit is < 1 or > LimitMax) return Bad("limit", $"an integer from 1 to {LimitMax}");
         var cursor = query["cursor"].ToString();
-        if (cursor.Length > 0 && JobKeys.ReadId(cursor) is null) return Bad("cursor", "next of an earlier answer");
+        if (cursor.Length > 0 && JobKeys.ReadId(cursor) is null)
+            return Bad("cursor", "the value of 'next' from a previous response");
         var page = await list.ReadAsync(JobErrorHandler.TenantOf(context), cursor, limit, context.RequestAborted);
         await JobAnswer.WriteAsync(context, page.Jobs, page.Next);
         return null;
@@ -74,13 +78,15 @@ internal sealed partial class JobEndpoint(
         var (view, problem) = await FindAsync(context);
         if (view is null) return problem;
         if (view.State != JobState.Cancelled && view.State.IsFinal())
-            return Problem.Of(ProblemKinds.JobBegun, "It has ended.");
+            return Problem.Of(ProblemKinds.JobBegun, "The job has already finished.");
         var record = view.Record;
         var mine = new JobClaim(record.Id, JobClaimant.Caller, "caller", time.GetUtcNow(), 0);
         var held = await objects.ClaimAsync(record.Tenant, mine, context.RequestAborted);
-        if (held.By == JobClaimant.Worker) return Problem.Of(ProblemKinds.JobBegun, "A worker has begun it.");
+        if (held.By == JobClaimant.Worker)
+            return Problem.Of(ProblemKinds.JobBegun, "A worker has already started the job.");
 
-        // From here on it is cancelled, whoever writes that down: the worker that gets its ticket does too.
+        // The claim makes the cancellation final. If this write fails, the worker that leases the ticket stores the
+        // outcome.
         var now = time.GetUtcNow();
         var outcome = JobOutcome.Cancelled(record.Tenant, record.Id, Guid.CreateVersion7(now), now);
         await objects.FinishAsync(outcome, CancellationToken.None);
@@ -90,7 +96,8 @@ internal sealed partial class JobEndpoint(
         return null;
     }
 
-    // The job's own ticket is still in the queue: the worker that gets it tells of the end too.
+    // A failure here is harmless. The job's ticket is still in the queue, and the worker that leases it also enqueues
+    // the webhook.
     private async Task TellAsync(JobRecord record)
     {
         if (record.Webhook is null) return;
@@ -122,6 +129,6 @@ internal sealed partial class JobEndpoint(
         Problem.Of(ProblemKinds.BadParameter) with { Parameter = parameter, Allowed = allowed };
 
     [LoggerMessage(3055, LogLevel.Information,
-        "The end of job {Job} is told by the worker that gets its ticket: {Reason}")]
+        "Could not enqueue the webhook for canceled job {Job}; a worker will enqueue it later: {Reason}")]
     private partial void LogToldLater(Guid job, string reason);
 }

@@ -9,16 +9,16 @@ using Millrace.Imaging.Formats;
 namespace Millrace.Edge.Api.Jobs;
 
 /// <summary>
-/// What is around every answer about jobs: whose request it is, refusals, a store that is away, hang-ups.
+/// Wraps the job endpoints with metrics and with common handling of rejections, object store outages and client
+/// disconnects.
 /// </summary>
 internal sealed partial class JobErrorHandler(JobMetrics metrics, ImageLimits limits, ILogger<JobErrorHandler> log)
 {
     private static readonly TimeSpan FaultRetry = TimeSpan.FromSeconds(5);
 
-    /// <summary>Answers one request.</summary>
-    /// <param name="context">The request.</param>
-    /// <param name="kind">What is asked for, for the metrics.</param>
-    /// <param name="answer">Answers, or says why not.</param>
+    /// <summary>Runs a request handler and writes any error that it returns.</summary>
+    /// <param name="kind">The operation, used as a metric tag.</param>
+    /// <param name="answer">The handler, which either writes a response and returns null or returns an error.</param>
     public async Task AnswerAsync(HttpContext context, JobCall kind, Func<HttpContext, Task<Problem?>> answer)
     {
         try
@@ -40,7 +40,7 @@ internal sealed partial class JobErrorHandler(JobMetrics metrics, ImageLimits li
         }
     }
 
-    /// <summary>Whose request it is.</summary>
+    /// <summary>Returns the tenant of an authenticated request.</summary>
     public static string TenantOf(HttpContext context) => KnownCaller.Of(context).Caller.Tenant;
 
     private Task RefuseAsync(HttpContext context, Problem problem)
@@ -50,9 +50,9 @@ internal sealed partial class JobErrorHandler(JobMetrics metrics, ImageLimits li
         return ProblemWriter.WriteAsync(context, problem);
     }
 
-    [LoggerMessage(3053, LogLevel.Debug, "Refused as {Code}, request {Request}.")]
+    [LoggerMessage(3053, LogLevel.Debug, "Request {Request} was rejected with {Code}.")]
     private partial void LogRefused(string code, string request);
 
-    [LoggerMessage(3054, LogLevel.Warning, "The object store cannot be reached, request {Request}.")]
+    [LoggerMessage(3054, LogLevel.Warning, "Request {Request} failed because the object store is unavailable.")]
     private partial void LogStoreAway(string request, Exception exception);
 }

@@ -7,9 +7,7 @@ using Millrace.Imaging.Conversions;
 
 namespace Millrace.Edge.Api.Jobs;
 
-/// <summary>
-/// Does with one job what its age demands, as <see cref="JobSweeping"/> decides. Safe for any number of threads.
-/// </summary>
+/// <summary>Performs the cleanup action that <see cref="JobSweeping"/> selects for a job. Thread-safe.</summary>
 internal sealed partial class JobExpiry(
     IObjectStore store, JobObjects objects, IJobQueue queue, JobMetrics metrics, IOptions<JobsOptions> options,
     TimeProvider time, ILogger<JobExpiry> log)
@@ -18,11 +16,10 @@ internal sealed partial class JobExpiry(
 
     private readonly SweepRules _rules = new(options.Value.OrphanAge, options.Value.RecordKeep);
 
-    /// <summary>Looks at a job, and does what is due.</summary>
-    /// <param name="parts">All there is of it.</param>
-    /// <param name="cancellationToken">Ends it; what was done is done.</param>
-    /// <returns>What is left of it, and until when there is nothing to do.</returns>
-    /// <exception cref="IOException">The store cannot.</exception>
+    /// <summary>Examines a job and performs any cleanup that is due.</summary>
+    /// <param name="parts">All stored objects of the job.</param>
+    /// <returns>The number of remaining objects and the time of the next check.</returns>
+    /// <exception cref="IOException">An object store operation failed.</exception>
     public async Task<SweptJob> SweepAsync(IReadOnlyList<JobObject> parts, CancellationToken cancellationToken)
     {
         var kinds = parts.Select(part => part.Part).ToHashSet();
@@ -42,14 +39,14 @@ internal sealed partial class JobExpiry(
         return new(left.Count, JobSweeping.QuietUntil(id, kinds, record, _rules) ?? now);
     }
 
-    // What is left afterwards.
+    // Returns the objects that remain after the action.
     private async Task<IReadOnlyList<JobObject>> DoAsync(
         SweepStep step, IReadOnlyList<JobObject> parts, JobRecord? record, CancellationToken cancellationToken)
     {
         switch (step)
         {
             case SweepStep.GiveUp:
-                // One that has expired is counted with what is deleted of it next.
+                // An expired job is counted later, when its images are deleted.
                 if (!await GiveUpAsync(record!, cancellationToken)) metrics.Swept("given-up");
                 return parts;
             case SweepStep.Expire:
@@ -57,7 +54,7 @@ internal sealed partial class JobExpiry(
                 metrics.Swept("expired");
                 return [.. parts.Where(part => !IsBytes(part.Part))];
             case SweepStep.Forget:
-                // The record last: until then the next sweep knows what this is.
+                // Delete the record last, so that the next sweep can still identify the job after an interruption.
                 await DeleteAsync(parts.OrderBy(part => part.Part == JobPart.Record), cancellationToken);
                 metrics.Swept("forgotten");
                 return [];
@@ -66,10 +63,10 @@ internal sealed partial class JobExpiry(
         }
     }
 
-    /// <returns>Whether its own time was over, which is no fault of ours.</returns>
+    /// <returns>True if the job reached its own expiration time, which is not a server-side failure.</returns>
     private async Task<bool> GiveUpAsync(JobRecord record, CancellationToken cancellationToken)
     {
-        var failure = new JobFailure(ConversionFailure.NotWorkedOn, "No worker ended it in time.");
+        var failure = new JobFailure(ConversionFailure.NotWorkedOn, "No worker finished the job in time.");
         var outcome = JobOutcome.Failed(
             record, failure, Guid.CreateVersion7(time.GetUtcNow()), attempts: 0, time.GetUtcNow());
         if (outcome.IsExpired) LogExpired(record.Id);
@@ -90,7 +87,7 @@ internal sealed partial class JobExpiry(
         await queue.EnqueueAsync(JobTickets.Webhook(record, cell, time.GetUtcNow()), linked.Token);
     }
 
-    // One that cannot be read is left to people: it may be of a newer build.
+    // An unreadable record is left for an operator to inspect, because a newer build may have written it.
     private async Task<JobRecord?> ReadAsync(ObjectKey key, CancellationToken cancellationToken)
     {
         try
@@ -111,17 +108,17 @@ internal sealed partial class JobExpiry(
 
     private static bool IsBytes(JobPart part) => part is JobPart.Source or JobPart.Watermark or JobPart.Result;
 
-    [LoggerMessage(3057, LogLevel.Error, "Job {Job} was ended by no worker in time and is given up.")]
+    [LoggerMessage(3057, LogLevel.Error, "Job {Job} was abandoned because no worker finished it in time.")]
     private partial void LogGivenUp(Guid job);
 
-    [LoggerMessage(3059, LogLevel.Information, "Job {Job} has expired before a worker had ended it.")]
+    [LoggerMessage(3059, LogLevel.Information, "Job {Job} expired before a worker finished it.")]
     private partial void LogExpired(Guid job);
 
-    [LoggerMessage(3058, LogLevel.Warning, "The record {Key} is left where it is: {Reason}")]
+    [LoggerMessage(3058, LogLevel.Warning, "The sweep skipped the unreadable job record {Key}: {Reason}")]
     private partial void LogUnreadable(string key, string reason);
 }
 
-/// <summary>A job that a sweep has looked at.</summary>
-/// <param name="Objects">What is left of it.</param>
-/// <param name="QuietUntil">There is nothing to do before.</param>
+/// <summary>The result of sweeping one job.</summary>
+/// <param name="Objects">The number of remaining objects.</param>
+/// <param name="QuietUntil">The time before which the job needs no further cleanup.</param>
 internal readonly record struct SweptJob(int Objects, DateTimeOffset QuietUntil);

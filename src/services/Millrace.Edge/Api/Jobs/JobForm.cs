@@ -7,8 +7,8 @@ using Millrace.Imaging.Transforms;
 namespace Millrace.Edge.Api.Jobs;
 
 /// <summary>
-/// Reads a job from JSON, strictly: <c>source</c>, one of <c>transform</c> and <c>transforms</c>, and what may stand
-/// beside them. A transform is a query string or an object of parameters.
+/// Strictly parses a JSON job request, which contains <c>source</c>, either <c>transform</c> or <c>transforms</c>, and
+/// optional fields. A transform is a query string or an object of parameters.
 /// </summary>
 internal static class JobForm
 {
@@ -19,10 +19,9 @@ internal static class JobForm
     private const string TransformAllowed =
         "a query string such as \"width=300&format=webp\", or an object of its parameters";
 
-    /// <summary>Reads a whole body.</summary>
-    /// <param name="text">UTF-8.</param>
-    /// <param name="problem">What is wrong; null when nothing is.</param>
-    /// <returns>Null when something is wrong.</returns>
+    /// <summary>Parses a UTF-8 request body.</summary>
+    /// <param name="problem">The error, or null if the body is valid.</param>
+    /// <returns>The request, or null if the body is invalid.</returns>
     public static JobRequest? Read(ReadOnlyMemory<byte> text, out Problem? problem)
     {
         try
@@ -32,8 +31,8 @@ internal static class JobForm
         }
         catch (Exception exception) when (exception is JsonException or InvalidOperationException)
         {
-            // The latter for texts that are no Unicode.
-            problem = JobRequest.Bad("body", "it is no JSON", "an object with " + Allowed);
+            // InvalidOperationException is thrown for strings that are not valid Unicode.
+            problem = JobRequest.Bad("body", "the content is not valid JSON", "an object with " + Allowed);
             return null;
         }
     }
@@ -42,7 +41,7 @@ internal static class JobForm
     {
         problem = root.ValueKind == JsonValueKind.Object
             ? null
-            : JobRequest.Bad("body", "it is no object", "an object with " + Allowed);
+            : JobRequest.Bad("body", "the value must be a JSON object", "an object with " + Allowed);
         if (problem is not null) return null;
         var draft = new Draft();
         foreach (var field in root.EnumerateObject())
@@ -54,7 +53,7 @@ internal static class JobForm
         return problem is null ? draft.ToRequest() : null;
     }
 
-    /// <summary>A job while its fields are read.</summary>
+    /// <summary>Accumulates the fields of a job request during parsing.</summary>
     private sealed class Draft
     {
         private readonly List<(string Name, Transform Transform)> _transforms = [];
@@ -65,7 +64,8 @@ internal static class JobForm
 
         public Problem? Take(JsonProperty field)
         {
-            if (!_taken.Add(field.Name)) return JobRequest.Bad(field.Name, "it came twice", "it once");
+            if (!_taken.Add(field.Name))
+                return JobRequest.Bad(field.Name, "the field is specified more than once", "a single value");
             return field.Name switch
             {
                 "source" => Text(field, out _source),
@@ -74,16 +74,17 @@ internal static class JobForm
                 "transform" => TakeTransform(field.Name, JobTransform.DefaultName, field.Value),
                 "transforms" => TakeTransforms(field.Value),
                 _ => JobRequest.Bad(
-                    Shorten(field.Name), "it is no known field." + NearestName.Hint(field.Name, Fields), Allowed),
+                    Shorten(field.Name), "the field is not recognized." + NearestName.Hint(field.Name, Fields),
+                    Allowed),
             };
         }
 
         public Problem? Missing()
         {
             if (_source is null)
-                return JobRequest.Bad("source", "it is missing", "upload:ID, s3://bucket/key or a URL");
+                return JobRequest.Bad("source", "the field is required", "upload:ID, s3://bucket/key or a URL");
             if (_taken.Contains("transform") == _taken.Contains("transforms"))
-                return JobRequest.Bad("transform", "there must be it or transforms", TransformAllowed);
+                return JobRequest.Bad("transform", "specify exactly one of transform and transforms", TransformAllowed);
             return null;
         }
 
@@ -92,38 +93,41 @@ internal static class JobForm
         private static Problem? Text(JsonProperty field, out string? text)
         {
             text = field.Value.ValueKind == JsonValueKind.String ? field.Value.GetString() : null;
-            return text is null ? JobRequest.Bad(field.Name, "it is no text", "a string") : null;
+            return text is null ? JobRequest.Bad(field.Name, "the value must be a string", "a string") : null;
         }
 
         private Problem? Seconds(JsonProperty field)
         {
             var isNumber = field.Value.ValueKind == JsonValueKind.Number;
             if (!isNumber || !field.Value.TryGetInt32(out var seconds))
-                return JobRequest.Bad(field.Name, "it is no number", "whole seconds");
+                return JobRequest.Bad(field.Name, "the value must be an integer", "a whole number of seconds");
             _keep = TimeSpan.FromSeconds(seconds);
             return null;
         }
 
         private Problem? TakeTransforms(JsonElement transforms)
         {
-            const string allowed = "an object of 1 to 16 names, each with a transform";
+            const string allowed = "an object that maps 1 to 16 names to transforms";
             if (transforms.ValueKind != JsonValueKind.Object)
-                return JobRequest.Bad("transforms", "it is no object", allowed);
+                return JobRequest.Bad("transforms", "the value must be a JSON object", allowed);
             foreach (var field in transforms.EnumerateObject())
             {
                 if (TakeTransform("transforms." + Shorten(field.Name), field.Name, field.Value) is { } problem)
                     return problem;
             }
-            return _transforms.Count == 0 ? JobRequest.Bad("transforms", "it is empty", allowed) : null;
+            return _transforms.Count == 0 ? JobRequest.Bad("transforms", "the object is empty", allowed) : null;
         }
 
         private Problem? TakeTransform(string field, string name, JsonElement value)
         {
-            if (!JobTransform.IsName(name)) return JobRequest.Bad(field, "it is no name", JobTransform.NameAllowed);
-            if (_transforms.Exists(one => one.Name == name)) return JobRequest.Bad(field, "it came twice", "it once");
+            if (!JobTransform.IsName(name))
+                return JobRequest.Bad(field, "the transform name is not valid", JobTransform.NameAllowed);
+            if (_transforms.Exists(one => one.Name == name))
+                return JobRequest.Bad(field, "the transform name is used more than once", "a unique name");
             if (_transforms.Count == JobRecord.TransformsMax)
-                return JobRequest.Bad(field, "it is one too many", $"at most {JobRecord.TransformsMax} transforms");
-            if (Parse(value) is not { } parsing) return JobRequest.Bad(field, "it is no transform", TransformAllowed);
+                return JobRequest.Bad(field, "too many transforms", $"at most {JobRecord.TransformsMax} transforms");
+            if (Parse(value) is not { } parsing)
+                return JobRequest.Bad(field, "the value is not a valid transform", TransformAllowed);
             if (parsing.Refusal is { } refusal) return RequestHead.Of(refusal) with { Closes = true };
             _transforms.Add((name, parsing.Transform!));
             return null;

@@ -3,21 +3,21 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Edge.Api.Jobs;
 
-/// <summary>Lists a tenant's jobs, newest first, from the keys of their objects.</summary>
+/// <summary>Lists a tenant's jobs, newest first, by scanning object keys.</summary>
 internal sealed class JobList(IObjectStore store, JobViews views)
 {
-    /// <summary>Jobs that are read at once.</summary>
+    /// <summary>The maximum number of jobs that are read concurrently.</summary>
     private const int ReadsMax = 8;
 
-    /// <summary>Objects walked over for each job asked for: a job has at most 4 and 16 for each attempt.</summary>
+    /// <summary>
+    /// The maximum number of objects to scan per requested job. A job has up to 4 objects, plus 16 for each attempt.
+    /// </summary>
     private const int WalkMax = 64;
 
-    /// <summary>Reads a page.</summary>
-    /// <param name="tenant">Whose jobs.</param>
-    /// <param name="cursor">Where the page before ended; empty from the newest.</param>
-    /// <param name="limit">At least 1.</param>
-    /// <param name="cancellationToken">Ends it.</param>
-    /// <exception cref="IOException">The store cannot.</exception>
+    /// <summary>Reads a page of jobs.</summary>
+    /// <param name="cursor">The cursor from the previous page, or an empty string to start at the newest job.</param>
+    /// <param name="limit">The maximum number of jobs, at least 1.</param>
+    /// <exception cref="IOException">An object store operation failed.</exception>
     public async Task<JobPage> ReadAsync(
         string tenant, string cursor, int limit, CancellationToken cancellationToken)
     {
@@ -44,14 +44,13 @@ internal sealed class JobList(IObjectStore store, JobViews views)
                 if (ids.Count == limit) return (ids, JobKeys.Id(ids[^1]));
                 ids.Add(known.Id);
             }
-            // Of a job whose claim was walked over, the record is still to come.
+            // Do not stop at a claim, because the same job's record sorts after it and would be skipped.
             if (++walked >= limit * WalkMax && known.Part != JobPart.Claim) return (ids, JobKeys.Id(known.Id));
         }
         return (ids, null);
     }
 }
 
-/// <summary>Some of a tenant's jobs.</summary>
-/// <param name="Jobs">Newest first.</param>
-/// <param name="Next">Where the next page begins; null when there is none.</param>
+/// <summary>A page of a tenant's jobs, newest first.</summary>
+/// <param name="Next">The cursor for the next page, or null if this is the last page.</param>
 internal sealed record JobPage(IReadOnlyList<JobView> Jobs, string? Next);

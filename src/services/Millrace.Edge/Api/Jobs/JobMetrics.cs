@@ -5,28 +5,28 @@ using Millrace.Edge.Http.Telemetry;
 
 namespace Millrace.Edge.Api.Jobs;
 
-/// <summary>What is asked for at the addresses of jobs.</summary>
+/// <summary>The operations of the job endpoints.</summary>
 internal enum JobCall
 {
-    /// <summary>A new job.</summary>
+    /// <summary>Submit a job.</summary>
     Submit,
 
-    /// <summary>A job's state, or a list of jobs.</summary>
+    /// <summary>Get a job or list jobs.</summary>
     Look,
 
-    /// <summary>A result.</summary>
+    /// <summary>Download a result.</summary>
     Fetch,
 
-    /// <summary>A job's cancellation.</summary>
+    /// <summary>Cancel a job.</summary>
     Cancel,
 
     Upload,
 
-    /// <summary>What became of its webhook.</summary>
+    /// <summary>Get the delivery status of a job's webhook.</summary>
     Webhooks,
 }
 
-/// <summary>The edge's instruments for durable jobs, meter <c>Millrace.Edge</c>.</summary>
+/// <summary>The edge's metrics for durable jobs, in the <c>Millrace.Edge</c> meter.</summary>
 internal sealed class JobMetrics
 {
     private const string Ok = "ok";
@@ -34,28 +34,26 @@ internal sealed class JobMetrics
     private readonly Counter<long> _calls;
     private readonly Counter<long> _swept;
 
-    /// <summary>Makes the instruments.</summary>
     public JobMetrics(IMeterFactory meters)
     {
         var meter = meters.Create(EdgeMetrics.MeterName);
         _calls = meter.CreateCounter<long>(
-            "millrace.edge.jobs.requests", "{request}", "Requests about durable jobs, by call and end.")
+            "millrace.edge.jobs.requests", "{request}", "Requests to the job endpoints, by operation and outcome.")
             .FromZero(("call", "outcome"), Ends());
         _swept = meter.CreateCounter<long>(
-            "millrace.edge.jobs.swept", "{job}", "Jobs that sweeps changed, by what they did.")
+            "millrace.edge.jobs.swept", "{job}", "Jobs changed by cleanup sweeps, by action.")
             .FromZero("did", "given-up", "expired", "forgotten");
     }
 
-    /// <summary>A request was answered.</summary>
-    /// <param name="call">What it asked for.</param>
-    /// <param name="problem">The code of its problem; null when it has none.</param>
+    /// <summary>Counts a completed request.</summary>
+    /// <param name="problem">The error code, or null if the request succeeded.</param>
     public void Answered(JobCall call, string? problem) => Count(call, problem ?? Ok);
 
-    /// <summary>The caller went away before its answer.</summary>
+    /// <summary>Counts a request whose client disconnected before the response.</summary>
     public void HungUp(JobCall call) => Count(call, HungUpCode);
 
-    /// <summary>A sweep changed a job.</summary>
-    /// <param name="did">One of a closed set.</param>
+    /// <summary>Counts a job that a sweep has changed.</summary>
+    /// <param name="did">The action: <c>given-up</c>, <c>expired</c> or <c>forgotten</c>.</param>
     public void Swept(string did) => _swept.Add(1, new KeyValuePair<string, object?>("did", did));
 
     private static IEnumerable<(string Call, string Outcome)> Ends() =>

@@ -5,27 +5,27 @@ using Millrace.Imaging.Transforms;
 
 namespace Millrace.Edge.Api.Jobs;
 
-/// <summary>What a request for a job asks for beside the image itself.</summary>
-/// <param name="Transforms">1 to 16, each with its name; their format may be auto.</param>
-/// <param name="Source">Where the image is; null: the request's body.</param>
-/// <param name="Webhook">Where the end is told; null: nowhere.</param>
-/// <param name="Keep">How long source and results are kept; null: the default.</param>
+/// <summary>The parameters of a job request, excluding the image data.</summary>
+/// <param name="Transforms">From 1 to 16 named transforms, whose format may still be <c>auto</c>.</param>
+/// <param name="Source">The location of the source image, or null if the image is the request body.</param>
+/// <param name="Webhook">The webhook destination, or null for no notification.</param>
+/// <param name="Keep">The retention period of the source image and results, or null for the default.</param>
 internal sealed record JobRequest(
     IReadOnlyList<(string Name, Transform Transform)> Transforms, string? Source, string? Webhook, TimeSpan? Keep)
 {
-    /// <summary>Longest webhook, in characters.</summary>
+    /// <summary>The maximum length of a webhook destination, in characters.</summary>
     public const int WebhookLengthMax = 2_048;
 
-    /// <summary>The field, and query parameter, of how long to keep.</summary>
+    /// <summary>The name of the JSON field and query parameter for the retention period.</summary>
     public const string KeepField = "keepSeconds";
 
-    /// <summary>The field, and query parameter, of the webhook.</summary>
+    /// <summary>The name of the JSON field and query parameter for the webhook.</summary>
     public const string WebhookField = "webhook";
 
     private static readonly string[] Parameters =
         [WebhookField, KeepField, .. TransformParameters.All.Select(parameter => parameter.Name)];
 
-    /// <summary>The answer to a field that is not as expected.</summary>
+    /// <summary>Creates the error for an invalid field.</summary>
     public static Problem Bad(string field, string found, string allowed) =>
         Problem.Of(ProblemKinds.BadJob, $"{field}: {found}{(found[^1] is '.' or '?' ? "" : ".")}") with
         {
@@ -34,36 +34,42 @@ internal sealed record JobRequest(
             Closes = true,
         };
 
-    /// <summary>Whether a time to keep is allowed; the answer when it is not.</summary>
+    /// <summary>Returns an error if the retention period is outside the allowed range.</summary>
     public static Problem? Check(TimeSpan? keep, TimeSpan least, TimeSpan most)
     {
         if (keep is null || (keep >= least && keep <= most)) return null;
         var allowed = string.Create(
             CultureInfo.InvariantCulture,
-            $"whole seconds from {least.TotalSeconds:0} to {most.TotalSeconds:0}");
-        return Bad(KeepField, "it is out of range", allowed);
+            $"a whole number of seconds from {least.TotalSeconds:0} to {most.TotalSeconds:0}");
+        return Bad(KeepField, "the value is out of range", allowed);
     }
 
-    /// <summary>Whether a webhook can be one; the answer when it cannot.</summary>
+    /// <summary>Returns an error if the webhook destination is malformed.</summary>
     public static Problem? Check(string? webhook) =>
         webhook is null
         || (webhook.Length is > 0 and <= WebhookLengthMax && webhook.All(letter => letter is > ' ' and <= '~'))
             ? null
-            : Bad(WebhookField, "it is no address", "a URL, or an endpoint's name, of printable ASCII without spaces");
+            : Bad(
+                WebhookField, "the value is not a valid webhook destination",
+                "a URL or endpoint name in printable ASCII without spaces");
 
-    /// <summary>The answer to a query beside a job in JSON, which is all in the body; null: there is none.</summary>
+    /// <summary>
+    /// Returns an error if a JSON job request has query parameters, because all parameters must be in the body.
+    /// </summary>
     public static Problem? CheckNoQuery(HttpRequest request) => request.Query.Keys.FirstOrDefault() is { } name
         ? Problem.Of(
             ProblemKinds.BadParameter,
-            $"'{UnknownName.Shown(name)}' stands in the query, and a job in JSON is read from the body alone.") with
+            $"The query parameter '{UnknownName.Shown(name)}' is not allowed when the job is submitted as JSON.") with
         {
             Parameter = UnknownName.Shown(name),
-            Allowed = $"no parameter; {WebhookField} and {KeepField} are fields of the JSON, beside transform",
+            Allowed = $"no query parameters; set transform, {WebhookField} and {KeepField} in the JSON body",
             Closes = true,
         }
         : null;
 
-    /// <summary>Takes the job's own parameters out of a query; the rest is the transform.</summary>
+    /// <summary>
+    /// Extracts the job parameters from the query string. The remaining parameters form the transform.
+    /// </summary>
     public static Problem? Split(HttpRequest request, out string transform, out string? webhook, out TimeSpan? keep)
     {
         var rest = new List<string>();
@@ -74,12 +80,14 @@ internal sealed record JobRequest(
             var pair = part.Split('=', 2);
             if (pair[0] == WebhookField)
             {
-                if (webhook is not null) problem ??= Bad(WebhookField, "it came twice", "it once");
+                if (webhook is not null)
+                    problem ??= Bad(WebhookField, "the parameter is specified more than once", "a single value");
                 webhook = Decoded(pair);
             }
             else if (pair[0] == KeepField)
             {
-                if (keep is not null) problem ??= Bad(KeepField, "it came twice", "it once");
+                if (keep is not null)
+                    problem ??= Bad(KeepField, "the parameter is specified more than once", "a single value");
                 problem ??= ReadKeep(Decoded(pair), out keep);
             }
             else
@@ -91,7 +99,7 @@ internal sealed record JobRequest(
         return problem;
     }
 
-    // Before the transform is read, which knows nothing of the job's own.
+    // Names are checked here because the transform parser does not know the job parameters.
     private static Problem? CheckName(string name) => Parameters.Contains(name)
         ? null
         : UnknownName.InQuery(name, Parameters) with { Closes = true };
@@ -100,7 +108,7 @@ internal sealed record JobRequest(
     {
         var isNumber = int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds);
         keep = isNumber ? TimeSpan.FromSeconds(seconds) : null;
-        return isNumber ? null : Bad(KeepField, "it is no number", "whole seconds");
+        return isNumber ? null : Bad(KeepField, "the value must be an integer", "a whole number of seconds");
     }
 
     private static string Decoded(string[] pair) =>

@@ -9,15 +9,16 @@ using Millrace.Core.Retries;
 namespace Millrace.Edge.Api.Jobs;
 
 /// <summary>
-/// Deletes what has expired, and ends what nobody has ended. Every edge sweeps, at times of chance: what one has done,
-/// another finds done. A sweep looks at so many objects of each kind and no more; when that was not all, the next
-/// follows at once and goes on where it ended.
+/// A background service that deletes expired objects and fails jobs that no worker has finished. Every edge sweeps at
+/// randomized intervals, which is safe because the actions are idempotent. Each sweep examines a limited number of
+/// objects of each kind. If objects remain, the next sweep starts almost immediately and resumes from the same
+/// position.
 /// </summary>
 internal sealed partial class JobSweep(
     IObjectStore store, JobExpiry expiry, IOptions<JobsOptions> options, TimeProvider time, ILogger<JobSweep> log)
     : BackgroundService
 {
-    // Between two sweeps of which the first did not come to the end.
+    // The pause before resuming an incomplete sweep.
     private static readonly TimeSpan Breath = TimeSpan.FromMilliseconds(100);
 
     private readonly JobsOptions _options = options.Value;
@@ -26,9 +27,9 @@ internal sealed partial class JobSweep(
     private readonly SeenJobs _seen = new();
     private readonly OldObjectSweep _others = new(store, options.Value, time);
 
-    /// <summary>Sweeps once; one at a time.</summary>
-    /// <returns>Whether it came to the end of everything.</returns>
-    /// <exception cref="IOException">The store cannot; what was done is done.</exception>
+    /// <summary>Runs one sweep. Must not be called concurrently.</summary>
+    /// <returns>True if the sweep reached the end of all objects.</returns>
+    /// <exception cref="IOException">An object store operation failed. Completed work is not undone.</exception>
     public async Task<bool> SweepAsync(CancellationToken cancellationToken)
     {
         var areJobsDone = await SweepJobsAsync(cancellationToken);
@@ -48,11 +49,11 @@ internal sealed partial class JobSweep(
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
         {
-            // The host stops.
+            // The host is shutting down.
         }
     }
 
-    [SuppressMessage("Design", "CA1031", Justification = "The role's outermost loop: the next sweep tries again.")]
+    [SuppressMessage("Design", "CA1031", Justification = "This is the top-level loop, and the next sweep retries.")]
     private async Task<bool> TrySweepAsync(CancellationToken stopping)
     {
         try
@@ -77,7 +78,7 @@ internal sealed partial class JobSweep(
         return false;
     }
 
-    /// <returns>Objects that were looked at.</returns>
+    /// <returns>The number of objects examined.</returns>
     private async Task<int> SweepRangeAsync(int objectsMax, CancellationToken cancellationToken)
     {
         var from = _seen.Leap(_jobs.At!.Value, time.GetUtcNow());
@@ -89,7 +90,7 @@ internal sealed partial class JobSweep(
         return jobs.Sum(job => job.Count);
     }
 
-    // Whole jobs, up to what is known to want nothing yet.
+    // Reads the objects of complete jobs, stopping at a range that is known to need no cleanup yet.
     private async Task<(List<List<JobObject>> Jobs, ObjectKey To)> ReadAsync(
         ObjectKey from, int objectsMax, CancellationToken cancellationToken)
     {
@@ -126,6 +127,6 @@ internal sealed partial class JobSweep(
             swept.Select(job => job.QuietUntil).DefaultIfEmpty(DateTimeOffset.MaxValue).Min());
     }
 
-    [LoggerMessage(3056, LogLevel.Warning, "A sweep of expired jobs broke off; the next goes on.")]
+    [LoggerMessage(3056, LogLevel.Warning, "The sweep of expired jobs failed and will resume at the next interval.")]
     private partial void LogBroken(Exception exception);
 }

@@ -3,13 +3,11 @@ using Millrace.Core.Jobs;
 
 namespace Millrace.Edge.Api.Jobs;
 
-/// <summary>A job as it stands.</summary>
-/// <param name="Record">As accepted.</param>
-/// <param name="Outcome">Null while there is none.</param>
-/// <param name="State">Derived from what exists.</param>
+/// <summary>The current status of a job.</summary>
+/// <param name="Outcome">The outcome, or null if the job has not finished.</param>
 internal sealed record JobView(JobRecord Record, JobOutcome? Outcome, JobState State);
 
-/// <summary>Looks at jobs, and waits for their ends. Safe for any number of threads.</summary>
+/// <summary>Reads the status of jobs and waits for them to finish. Thread-safe.</summary>
 internal sealed class JobViews(
     JobObjects objects, Draining draining, IOptions<JobsOptions> options, TimeProvider time)
 {
@@ -17,16 +15,16 @@ internal sealed class JobViews(
     private readonly JobsOptions _options = options.Value;
     private int _waiting;
 
-    /// <summary>A job as it stands; null when the tenant has none of this id.</summary>
-    /// <exception cref="IOException">The store cannot.</exception>
+    /// <summary>Returns the status of a job, or null if the tenant has no job with this ID.</summary>
+    /// <exception cref="IOException">An object store operation failed.</exception>
     public async Task<JobView?> FindAsync(string tenant, Guid id, CancellationToken cancellationToken)
     {
         var record = await objects.RecordAsync(tenant, id, cancellationToken);
         return record is null ? null : await LookAsync(record, cancellationToken);
     }
 
-    /// <summary>How a job stands.</summary>
-    /// <exception cref="IOException">The store cannot.</exception>
+    /// <summary>Returns the status of the job with the given record.</summary>
+    /// <exception cref="IOException">An object store operation failed.</exception>
     public async Task<JobView> LookAsync(JobRecord record, CancellationToken cancellationToken)
     {
         var outcome = await objects.OutcomeAsync(record.Tenant, record.Id, cancellationToken);
@@ -35,13 +33,13 @@ internal sealed class JobViews(
     }
 
     /// <summary>
-    /// How a job stands once it has ended or the wait is over. When as many wait as may, or the listener closes, at
-    /// once.
+    /// Waits until a job has finished or the wait time has elapsed, and returns its status. Returns immediately if too
+    /// many requests are waiting or the listener is closing.
     /// </summary>
-    /// <param name="record">Of the job.</param>
-    /// <param name="wait">At most <see cref="JobsOptions.WaitMax"/> of it is given; null: none.</param>
-    /// <param name="cancellationToken">The caller has gone.</param>
-    /// <exception cref="IOException">The store cannot.</exception>
+    /// <param name="wait">
+    /// The maximum wait time, capped at <see cref="JobsOptions.WaitMax"/>, or null to return immediately.
+    /// </param>
+    /// <exception cref="IOException">An object store operation failed.</exception>
     public async Task<JobView> WaitAsync(JobRecord record, TimeSpan? wait, CancellationToken cancellationToken)
     {
         var limit = wait is null ? TimeSpan.Zero : Shorter(wait.Value, _options.WaitMax);
@@ -77,7 +75,7 @@ internal sealed class JobViews(
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            // The listener closes: one more look.
+            // The listener is closing, so the caller checks the status one last time.
         }
     }
 

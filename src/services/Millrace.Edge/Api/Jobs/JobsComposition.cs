@@ -18,9 +18,9 @@ namespace Millrace.Edge.Api.Jobs;
 public static class JobsComposition
 {
     /// <summary>
-    /// Adds durable jobs; needs an <c>IObjectStore</c>, <see cref="EdgeComposition.AddEdge"/> and
-    /// <see cref="Dispatch.DispatchComposition.AddEdgeDispatch"/>. Options come from the section <c>Edge:Jobs</c>;
-    /// webhooks and URLs are accepted that the sections <c>Webhooks</c> and <c>Outbound</c> allow.
+    /// Registers the services for durable jobs. Requires an <c>IObjectStore</c>, <see cref="EdgeComposition.AddEdge"/>
+    /// and <see cref="Dispatch.DispatchComposition.AddEdgeDispatch"/>. Options are read from the <c>Edge:Jobs</c>
+    /// section. The <c>Webhooks</c> and <c>Outbound</c> sections determine which webhooks and URLs are accepted.
     /// </summary>
     public static IServiceCollection AddEdgeJobs(this IServiceCollection services)
     {
@@ -52,14 +52,14 @@ public static class JobsComposition
         return services;
     }
 
-    /// <summary>Maps the addresses of jobs, if this edge has them.</summary>
+    /// <summary>Maps the job endpoints if durable jobs are enabled.</summary>
     internal static void Map(IEndpointRouteBuilder routes, IServiceProvider services)
     {
         if (services.GetService<SubmitEndpoint>() is not { } submit) return;
         var job = services.GetRequiredService<JobEndpoint>();
         var result = services.GetRequiredService<ResultEndpoint>();
         string[] reading = [HttpMethods.Get, HttpMethods.Head];
-        // What a key without the scope can be told here is nothing, not even that a job is another's.
+        // A key without the jobs scope gets no information from these endpoints, not even whether a job exists.
         var jobs = routes.MapGroup("").Requires(KeyScopes.Jobs);
         jobs.MapPost(JobAnswer.Path, submit.HandleAsync).ReadsItself();
         jobs.MapMethods(JobAnswer.Path, reading, job.ListAsync).Reads("limit", "cursor");
@@ -71,7 +71,8 @@ public static class JobsComposition
     }
 
     /// <summary>
-    /// Who answers at the address of conversions: where there are jobs, one that prefers not to wait becomes one.
+    /// Returns the handler for the conversion endpoint. If durable jobs are enabled, a request with <c>Prefer:
+    /// respond-async</c> is submitted as a job.
     /// </summary>
     internal static RequestDelegate Convert(IServiceProvider services)
     {

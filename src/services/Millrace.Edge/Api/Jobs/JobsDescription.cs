@@ -9,7 +9,7 @@ using static Millrace.Edge.Api.OpenApi.Schemas;
 
 namespace Millrace.Edge.Api.Jobs;
 
-/// <summary>Adds the addresses of jobs to the OpenAPI document.</summary>
+/// <summary>Adds the job endpoints to the OpenAPI document.</summary>
 internal sealed class JobsDescription : IOpenApiDocumentTransformer
 {
     private const string JobSchema = "Job";
@@ -37,14 +37,14 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
         ((OpenApiPathItem)item).AddOperation(method, operation);
     }
 
-    // A conversion that prefers not to wait becomes a job.
+    // Documents the Prefer header, which turns a conversion request into a job.
     private static void AddPreference(OpenApiDocument document)
     {
         var convert = document.Paths[ConvertEndpoint.Path].Operations![HttpMethod.Post];
-        // Its 202 is described there alone: generators of clients give an address one type of answer, and this one's is
-        // an image.
-        convert.Parameters!.Add(Header("Prefer", "respond-async has the image converted as a durable job, and answers "
-            + $"as {JobAnswer.Path} does."));
+        // The 202 response is documented only on the jobs endpoint. Client generators allow one response type per
+        // operation, and this operation returns an image.
+        convert.Parameters!.Add(Header("Prefer", "Set to respond-async to convert the image as a durable job. The "
+            + $"response is then the same as for {JobAnswer.Path}."));
     }
 
     private static OpenApiOperation DescribeSubmit(OpenApiDocument document)
@@ -53,16 +53,17 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
         return new OpenApiOperation
         {
             OperationId = "submitJob",
-            Summary = "Have an image converted, durably",
-            Description = "202 means that it will be done, whichever machine is lost: fetch the end at Location, or "
-                + "have it sent to a webhook. The image is the body, with the transform in the query; or JSON names "
-                + "a source and one or many transforms.",
+            Summary = "Submit a durable conversion job",
+            Description = "A 202 response guarantees that the job is processed even if a machine fails. Poll the URL "
+                + "in the Location header or use a webhook to get the outcome. Send either the image as the body with "
+                + "the transform in the query string, or a JSON body with a source and one or more transforms.",
             Tags = new HashSet<OpenApiTagReference>(),
             Parameters =
             [
                 .. convert.Parameters!.Where(parameter => parameter.In == ParameterLocation.Query),
-                Query(JobRequest.KeepField, "How long source and results are kept, seconds. Default: a day.", Whole()),
-                Query(JobRequest.WebhookField, "Where the end is told."),
+                Query(JobRequest.KeepField,
+                    "Retention period of the source image and results, in seconds. Default: one day.", Whole()),
+                Query(JobRequest.WebhookField, "The URL or endpoint name to notify when the job finishes."),
                 .. SubmitHeaders(),
             ],
             RequestBody = new OpenApiRequestBody
@@ -74,28 +75,30 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
                 },
             },
             Responses = Answers(document, [400, 403, 404, 408, 409, 413, 415, 422, 503],
-                ("200", Job(document, "The job has ended: it was waited for, or the key stands for it.")),
-                ("202", Job(document, "Accepted. Location is the job, Retry-After when to look."))),
+                ("200", Job(document, "The job has finished. Returned after waiting or for a reused idempotency key.")),
+                ("202", Job(document, "The job was accepted. Poll the Location URL after the Retry-After delay."))),
         };
     }
 
     private static OpenApiSchema DescribeRequest() => Object(
-        ("source", Text("upload:ID of an earlier upload, s3://bucket/key, or a URL of an allowed source.")),
-        ("transform", Text("A query string, or an object of its parameters; one of it and transforms.")),
+        ("source", Text("The source image: upload:ID from an earlier upload, s3://bucket/key, or an allowed URL.")),
+        ("transform", Text("A query string or an object of parameters. Specify either transform or transforms.")),
         ("transforms", new OpenApiSchema
         {
             Type = JsonSchemaType.Object,
-            Description = $"Up to {JobRecord.TransformsMax} names, each with a transform; a name is "
+            Description = $"Up to {JobRecord.TransformsMax} transforms, keyed by name. Each name consists of "
                 + $"{JobTransform.NameAllowed}.",
-            AdditionalProperties = Text("As transform."),
+            AdditionalProperties = Text("A transform in the same format as the transform field."),
         }),
-        (JobRequest.WebhookField, Text("Where the end is told.")),
-        (JobRequest.KeepField, Whole("How long source and results are kept, seconds."))).Having("source");
+        (JobRequest.WebhookField, Text("The URL or endpoint name to notify when the job finishes.")),
+        (JobRequest.KeepField, Whole("Retention period of the source image and results, in seconds.")))
+        .Having("source");
 
     private static IEnumerable<IOpenApiParameter> SubmitHeaders() =>
     [
-        Header(IdempotencyKey.Name, "A string in double quotes; the same key and payload give the same job for a day."),
-        Header("Prefer", "wait=N holds the answer until the job has ended, or N seconds."),
+        Header(IdempotencyKey.Name, "A string in double quotes. For 24 hours, requests with the same key and payload "
+            + "return the same job."),
+        Header("Prefer", "Set to wait=N to wait up to N seconds for the job to finish."),
     ];
 
     private static OpenApiOperation DescribeList(OpenApiDocument document) => new()
@@ -103,9 +106,13 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
         OperationId = "listJobs",
         Summary = "List jobs, newest first",
         Tags = new HashSet<OpenApiTagReference>(),
-        Parameters = [Query("limit", "1 to 100; default 20.", Whole()), Query("cursor", "next of the answer before.")],
+        Parameters =
+        [
+            Query("limit", "Maximum number of jobs to return. Range: 1 to 100. Default: 20.", Whole()),
+            Query("cursor", "The value of 'next' from the previous response."),
+        ],
         Responses = Answers(document, [400, 503],
-            ("200", Json("A page.", Object(
+            ("200", Json("A page of jobs.", Object(
                 ("jobs", List(new OpenApiSchemaReference(JobSchema, document))),
                 ("next", Next())).Having("jobs", "next")))),
     };
@@ -113,49 +120,50 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
     private static OpenApiOperation DescribeGet(OpenApiDocument document) => new()
     {
         OperationId = "getJob",
-        Summary = "Look at a job",
+        Summary = "Get a job",
         Tags = new HashSet<OpenApiTagReference>(),
         Parameters =
         [
-            InPath("id", "The job."),
-            Header("Prefer", "wait=N holds the answer until the job has ended, or N seconds."),
+            InPath("id", "The job ID."),
+            Header("Prefer", "Set to wait=N to wait up to N seconds for the job to finish."),
         ],
         Responses = Answers(document, [404, 503],
             ("200", Job(document, "The job.")),
-            ("303", Job(document, "It succeeded, has one result, and Accept does not name application/json."))),
+            ("303", Job(document, "Redirects to the result if the job succeeded with a single result and the Accept "
+                + "header does not include application/json."))),
     };
 
     private static OpenApiOperation DescribeCancel(OpenApiDocument document) => new()
     {
         OperationId = "cancelJob",
-        Summary = "Cancel a job that no worker has begun",
+        Summary = "Cancel a job that has not started",
         Tags = new HashSet<OpenApiTagReference>(),
-        Parameters = [InPath("id", "The job.")],
-        Responses = Answers(document, [404, 409, 503], ("200", Job(document, "It is cancelled."))),
+        Parameters = [InPath("id", "The job ID.")],
+        Responses = Answers(document, [404, 409, 503], ("200", Job(document, "The job was canceled."))),
     };
 
     private static OpenApiOperation DescribeResult(OpenApiDocument document, bool isNamed) => new()
     {
         OperationId = isNamed ? "getNamedResult" : "getResult",
-        Summary = isNamed ? "Fetch one of a job's results" : "Fetch the result of a job that has one",
+        Summary = isNamed ? "Download a job result by name" : "Download the result of a job with a single transform",
         Tags = new HashSet<OpenApiTagReference>(),
         Parameters =
         [
-            InPath("id", "The job."),
-            .. isNamed ? [InPath("name", "Of the transform.")] : Array.Empty<IOpenApiParameter>(),
-            Header("Range", "One range of bytes."),
-            Header("If-None-Match", "ETags that the caller has."),
+            InPath("id", "The job ID."),
+            .. isNamed ? [InPath("name", "The transform name.")] : Array.Empty<IOpenApiParameter>(),
+            Header("Range", "A single byte range."),
+            Header("If-None-Match", "The ETags of the client's cached copies."),
         ],
         Responses = Answers(document, [404, 409, 410, 416, 422, 503],
-            ("200", Image("The result.")),
-            ("206", Image("The part of it that Range asks for.")),
-            ("304", new OpenApiResponse { Description = "The caller has it already." })),
+            ("200", Image("The converted image.")),
+            ("206", Image("The requested byte range of the image.")),
+            ("304", new OpenApiResponse { Description = "The client's cached copy is up to date." })),
     };
 
     private static OpenApiOperation DescribeUpload(OpenApiDocument document) => new()
     {
         OperationId = "upload",
-        Summary = "Store an image for jobs to name",
+        Summary = "Upload a source image for later jobs",
         Tags = new HashSet<OpenApiTagReference>(),
         RequestBody = new OpenApiRequestBody
         {
@@ -167,38 +175,38 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
             },
         },
         Responses = Answers(document, [400, 408, 411, 413, 415, 503],
-            ("201", Json("It is stored.", Object(
-                ("id", Text()), ("source", Text("upload:ID, for jobs to name.")), ("bytes", Whole()),
+            ("201", Json("The image was stored.", Object(
+                ("id", Text()), ("source", Text("The upload:ID value to use as a job's source.")), ("bytes", Whole()),
                 ("sha256", Text()), ("expiresAt", Time())).Having("id", "source", "bytes", "sha256", "expiresAt")))),
     };
 
     private static OpenApiSchema DescribeJob(OpenApiDocument document) => Object(
-        ("id", Text("UUID of version 7.")),
+        ("id", Text("The job ID, a version 7 UUID.")),
         ("state", Text(null, Enum.GetValues<JobState>().Select(state => state.Name()))),
-        ("href", Text("Its address.")),
+        ("href", Text("The URL of the job.")),
         ("acceptedAt", Time()),
-        ("expiresAt", Time("Until when source and results are kept.")),
-        ("finishedAt", Time("Once it has ended.")),
-        ("attempts", Whole("Once it has ended.")),
-        ("webhook", Text("Where the end is told.")),
+        ("expiresAt", Time("The time until which the source image and results are retained.")),
+        ("finishedAt", Time("The time at which the job finished. Present only for finished jobs.")),
+        ("attempts", Whole("The number of times the job was started. Present only for finished jobs.")),
+        ("webhook", Text("The URL or endpoint name to notify when the job finishes.")),
         ("source", Object(OfImage())),
         ("results", List(DescribeJobResult(document))))
             .Having("id", "state", "href", "acceptedAt", "expiresAt", "source", "results");
 
     private static OpenApiSchema DescribeJobResult(OpenApiDocument document) => Object(
     [
-        ("name", Text("Of the transform.")),
-        ("transform", Text("What is done, in canonical form.")),
-        ("href", Text("Where it is, once it is made.")),
+        ("name", Text("The transform name.")),
+        ("transform", Text("The transform in canonical form.")),
+        ("href", Text("The URL of the result. Present while the result is available.")),
         .. OfImage(),
-        ("damaged", Flag("true where pixels of the source were missing.")),
+        ("damaged", Flag("True if the source image had missing or corrupt pixel data.")),
         ("etag", Text()),
         ("problem", new OpenApiSchemaReference(ApiDescription.ProblemSchema, document)),
     ]).Having("name", "transform");
 
     private static (string, IOpenApiSchema)[] OfImage() =>
     [
-        ("type", Text("Its media type.")), ("bytes", Whole()), ("width", Whole()), ("height", Whole()),
+        ("type", Text("The media type of the image.")), ("bytes", Whole()), ("width", Whole()), ("height", Whole()),
         ("frames", Whole()), ("sha256", Text()),
     ];
 

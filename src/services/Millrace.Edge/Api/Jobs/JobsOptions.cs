@@ -4,108 +4,124 @@ using Millrace.Core.Identity;
 
 namespace Millrace.Edge.Api.Jobs;
 
-/// <summary>Durable jobs at an edge. Configuration section <c>Edge:Jobs</c>.</summary>
+/// <summary>Settings for durable jobs. Configuration section: <c>Edge:Jobs</c>.</summary>
 public sealed record JobsOptions
 {
     /// <summary>
-    /// How long source and results are kept when the request does not say, from its acceptance. 1 min to 366 days;
-    /// default 24 h.
+    /// Retention period of a job's source image and results when the request does not specify one, measured from
+    /// acceptance. Range: 1 min to 366 days. Default: 24 h.
     /// </summary>
     [Range(typeof(TimeSpan), "00:01:00", "366.00:00:00")]
     public TimeSpan KeepDefault { get; init; } = TimeSpan.FromHours(24);
 
     /// <summary>
-    /// Shortest time that a request may ask for. 1 s to 1 day; default 1 h: younger jobs are never looked at by sweeps.
+    /// Minimum retention period that a request can specify. Cleanup sweeps skip jobs younger than this. Range: 1 s to 1
+    /// day. Default: 1 h.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:01", "1.00:00:00")]
     public TimeSpan KeepMin { get; init; } = TimeSpan.FromHours(1);
 
-    /// <summary>Longest time that a request may ask for. 1 min to 366 days; default 30 days.</summary>
+    /// <summary>
+    /// Maximum retention period that a request can specify. Range: 1 min to 366 days. Default: 30 days.
+    /// </summary>
     [Range(typeof(TimeSpan), "00:01:00", "366.00:00:00")]
     public TimeSpan KeepMax { get; init; } = TimeSpan.FromDays(30);
 
-    /// <summary>How long a job is known after its results have expired. 0 to 366 days; default 7 days.</summary>
+    /// <summary>
+    /// How long a job's status remains available after its results have expired. Range: 0 to 366 days. Default: 7 days.
+    /// </summary>
     [Range(typeof(TimeSpan), "00:00:00", "366.00:00:00")]
     public TimeSpan RecordKeep { get; init; } = TimeSpan.FromDays(7);
 
-    /// <summary>How long an upload is kept. 1 min to 366 days; default 24 h.</summary>
+    /// <summary>Retention period of uploads. Range: 1 min to 366 days. Default: 24 h.</summary>
     [Range(typeof(TimeSpan), "00:01:00", "366.00:00:00")]
     public TimeSpan UploadKeep { get; init; } = TimeSpan.FromHours(24);
 
     /// <summary>
-    /// Age at which a job that no worker has ended is given up, and at which what was stored for a job that was never
-    /// accepted is deleted. 1 min to 7 days; default 24 h.
+    /// Age at which an unfinished job is marked as failed, and at which objects left by an incomplete submission are
+    /// deleted. Range: 1 min to 7 days. Default: 24 h.
     /// </summary>
     [Range(typeof(TimeSpan), "00:01:00", "7.00:00:00")]
     public TimeSpan OrphanAge { get; init; } = TimeSpan.FromHours(24);
 
     /// <summary>
-    /// How long store and queue may take to accept a job once its image is there; then the answer is 503. 100 ms to 45
-    /// s, which is less than a request with the same idempotency key waits to take over; default 20 s.
+    /// Timeout for storing and enqueuing a job after its image has been received. On timeout, the request fails with
+    /// 503. The maximum is below the 60 s after which a retry with the same idempotency key takes over. Range: 100 ms
+    /// to 45 s. Default: 20 s.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.100", "00:00:45")]
     public TimeSpan AcceptTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
-    /// <summary>Longest wait that <c>Prefer: wait</c> is given. 0 to 10 min; default 60 s.</summary>
+    /// <summary>Maximum wait time for requests with <c>Prefer: wait</c>. Range: 0 to 10 min. Default: 60 s.</summary>
     [Range(typeof(TimeSpan), "00:00:00", "00:10:00")]
     public TimeSpan WaitMax { get; init; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>Requests that wait so at once; further ones are answered at once. 0 to 100,000; default 256.</summary>
+    /// <summary>
+    /// Maximum number of concurrent requests that wait for a job to finish. Further requests return the current status
+    /// immediately. Range: 0 to 100,000. Default: 256.
+    /// </summary>
     [Range(0, 100_000)] public int WaitersMax { get; init; } = 256;
 
-    /// <summary>How often such a request looks for the outcome. 10 ms to 1 min; default 250 ms.</summary>
+    /// <summary>
+    /// Maximum interval at which a waiting request polls for the job's outcome. Range: 10 ms to 1 min. Default: 250 ms.
+    /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.010", "00:01:00")]
     public TimeSpan PollInterval { get; init; } = TimeSpan.FromMilliseconds(250);
 
     /// <summary>
-    /// The name of the object store's bucket in sources such as <c>s3://bucket/sources/TENANT/photo.jpg</c>; empty, the
-    /// default: no such source is allowed. Tenants may name only what is under <c>sources/TENANT/</c>.
+    /// Bucket name accepted in job sources such as <c>s3://bucket/sources/TENANT/photo.jpg</c>, which refer to the
+    /// service's object store. A tenant can reference only objects under <c>sources/TENANT/</c>. Default: empty, which
+    /// disables these sources.
     /// </summary>
     public string SourceBucket { get; init; } = "";
 
     /// <summary>
-    /// URLs that images are fetched from, with <c>--open</c> only: with keys each tenant's sources stand in management.
-    /// Default none. The settings under <c>Outbound</c> hold too.
+    /// Origins from which source images can be fetched. Applies only with <c>--open</c>; with API keys, each tenant's
+    /// sources are configured in the management service. The <c>Outbound</c> settings also apply. Default: none.
     /// </summary>
     public IReadOnlyList<UrlSource> UrlSources { get; init; } = [];
 
     /// <summary>
-    /// How long fetching an image from a URL may take in all, redirects and body included. 100 ms to 2 min; default 15
-    /// s.
+    /// Total timeout for fetching a source image from a URL, including redirects and the response body. Range: 100 ms
+    /// to 2 min. Default: 15 s.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.100", "00:02:00")]
     public TimeSpan FetchTimeout { get; init; } = TimeSpan.FromSeconds(15);
 
-    /// <summary>Time between two sweeps of this edge, with ±50 % jitter. 1 s to 1 day; default 10 min.</summary>
+    /// <summary>
+    /// Interval between cleanup sweeps on this edge, with ±50% jitter. Range: 1 s to 1 day. Default: 10 min.
+    /// </summary>
     [Range(typeof(TimeSpan), "00:00:01", "1.00:00:00")]
     public TimeSpan SweepInterval { get; init; } = TimeSpan.FromMinutes(10);
 
     /// <summary>
-    /// Objects of a kind that one sweep looks at; when that was not all, the next follows at once and goes on where it
-    /// ended. 1 to 10,000,000; default 100,000.
+    /// Maximum number of objects of each kind that one sweep examines. If objects remain, the next sweep starts
+    /// immediately and resumes from the same position. Range: 1 to 10,000,000. Default: 100,000.
     /// </summary>
     [Range(1, 10_000_000)] public int SweepObjectsMax { get; init; } = 100_000;
 
     /// <summary>
-    /// Jobs that a sweep has in progress at once, each with one call to the object store. 1 to 256; default 32.
+    /// Maximum number of jobs that a sweep processes concurrently, each with one object store call at a time. Range: 1
+    /// to 256. Default: 32.
     /// </summary>
     [Range(1, 256)] public int SweepCallsMax { get; init; } = 32;
 }
 
-/// <summary>Checks <see cref="JobsOptions"/> before the host serves.</summary>
 [OptionsValidator]
 internal sealed partial class JobsOptionsValidator : IValidateOptions<JobsOptions>;
 
-/// <summary>URLs that images may be fetched from.</summary>
+/// <summary>An origin from which source images can be fetched.</summary>
 public sealed record UrlSource
 {
-    /// <summary><c>https</c> (default) or <c>http</c>, where <c>Outbound:AllowHttp</c> lets it be dialled.</summary>
+    /// <summary>
+    /// URL scheme: <c>https</c>, or <c>http</c> if <c>Outbound:AllowHttp</c> permits it. Default: <c>https</c>.
+    /// </summary>
     public string Scheme { get; init; } = Uri.UriSchemeHttps;
 
-    /// <summary>A host, or with a leading dot all hosts below it; lower case.</summary>
+    /// <summary>Host name in lowercase. With a leading dot, it matches all subdomains.</summary>
     public string HostSuffix { get; init; } = "";
 
-    /// <summary>1 to 65535; null: the scheme's.</summary>
+    /// <summary>Port number. Range: 1 to 65535. Default: the scheme's default port.</summary>
     public int? Port { get; init; }
 
     internal bool IsWhole =>
@@ -115,12 +131,15 @@ public sealed record UrlSource
     internal AllowedSource ToAllowed() => new(Scheme, HostSuffix, Port);
 }
 
-/// <summary>Checks that each source of <see cref="JobsOptions.UrlSources"/> is one, and that they are heeded.</summary>
-/// <param name="tenants">What management tells; null without it.</param>
+/// <summary>
+/// Validates the entries of <see cref="JobsOptions.UrlSources"/> and rejects the setting when it would be ignored.
+/// </summary>
+/// <param name="tenants">The tenant directory, or null if API keys are disabled.</param>
 internal sealed class UrlSourcesValidator(ITenantDirectory? tenants = null) : IValidateOptions<JobsOptions>
 {
-    private const string Twice = "Edge:Jobs:UrlSources is read with --open only. With keys a tenant's sources stand in "
-        + "management: PUT /v1/account/sources, or /admin/v1/tenants/TENANT/sources.";
+    private const string Twice = "Edge:Jobs:UrlSources applies only with --open. With API keys, configure each "
+        + "tenant's sources in the management service with PUT /v1/account/sources or "
+        + "/admin/v1/tenants/TENANT/sources.";
 
     public ValidateOptionsResult Validate(string? name, JobsOptions options)
     {
@@ -128,7 +147,7 @@ internal sealed class UrlSourcesValidator(ITenantDirectory? tenants = null) : IV
         return options.UrlSources.All(source => source.IsWhole)
             ? ValidateOptionsResult.Success
             : ValidateOptionsResult.Fail(
-                "UrlSources: each has the Scheme http or https, a HostSuffix in lower case (with a leading dot: all "
-                + "hosts below it), and a Port of 1 to 65535 or none.");
+                "Each UrlSources entry must have a Scheme of http or https and a lowercase HostSuffix (a leading dot "
+                + "matches all subdomains). Port is optional and must be from 1 to 65535.");
     }
 }

@@ -4,17 +4,16 @@ using Millrace.Edge.Http.Problems;
 
 namespace Millrace.Edge.Api.Jobs;
 
-/// <summary>Reads a small body of JSON.</summary>
+/// <summary>Buffers a small JSON request body.</summary>
 internal static class JsonBody
 {
-    /// <summary>Longest body: sixteen long transforms, and room.</summary>
+    /// <summary>The maximum body size in bytes, which fits 16 long transforms with a margin.</summary>
     public const int BytesMax = 128 * 1024;
 
-    /// <summary>Reads a body to its end.</summary>
-    /// <param name="context">Its body has not been read.</param>
-    /// <param name="body">Knows what is wrong with a broken one.</param>
-    /// <param name="cancellationToken">The time for the body is over, or the client has hung up.</param>
-    /// <exception cref="OperationCanceledException">The client has hung up.</exception>
+    /// <summary>Reads the entire request body.</summary>
+    /// <param name="body">The reader that translates read failures into errors.</param>
+    /// <param name="cancellationToken">Signals the body timeout or a client disconnect.</param>
+    /// <exception cref="OperationCanceledException">The client disconnected.</exception>
     public static async Task<(ReadOnlyMemory<byte> Text, Problem? Problem)> ReadAsync(
         HttpContext context, BodyReader body, CancellationToken cancellationToken)
     {

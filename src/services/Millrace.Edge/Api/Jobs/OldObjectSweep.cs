@@ -3,13 +3,10 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Edge.Api.Jobs;
 
-/// <summary>
-/// Deletes what is old and belongs to no job: uploads, idempotency keys, and what operators were told of jobs that were
-/// given up.
-/// </summary>
+/// <summary>Deletes expired uploads, idempotency entries and dead job entries.</summary>
 internal sealed class OldObjectSweep(IObjectStore store, JobsOptions options, TimeProvider time)
 {
-    // Their keys do not tell their age, so that all are listed each time.
+    // Idempotency keys do not encode their age, so each pass must list all entries and runs less often.
     private static readonly TimeSpan EntriesInterval = IdempotencyEntry.Lifetime / 24;
 
     private readonly SweepWalk _uploads = new(store, JobKeys.Uploads);
@@ -17,9 +14,9 @@ internal sealed class OldObjectSweep(IObjectStore store, JobsOptions options, Ti
     private ObjectKey? _entriesDone;
     private DateTimeOffset _entriesAt;
 
-    /// <summary>Sweeps once; one at a time.</summary>
-    /// <returns>Whether it came to the end of everything.</returns>
-    /// <exception cref="IOException">The store cannot; what was done is done.</exception>
+    /// <summary>Runs one sweep. Must not be called concurrently.</summary>
+    /// <returns>True if the sweep reached the end of all objects.</returns>
+    /// <exception cref="IOException">An object store operation failed. Completed work is not undone.</exception>
     public async Task<bool> SweepAsync(CancellationToken cancellationToken)
     {
         var now = time.GetUtcNow();
@@ -34,7 +31,7 @@ internal sealed class OldObjectSweep(IObjectStore store, JobsOptions options, Ti
     {
         if (_entriesDone is null)
         {
-            // A clock that was set back is no reason to wait.
+            // The absolute value prevents a backward clock change from delaying the sweep.
             if ((now - _entriesAt).Duration() < EntriesInterval) return true;
             _entriesAt = now;
         }

@@ -8,9 +8,8 @@ using Millrace.Edge.Admission.State;
 namespace Millrace.Edge.Api.Jobs;
 
 /// <summary>
-/// Holds tenants to their number of open jobs, as far as this edge can know without a scan: it counts the jobs that it
-/// has accepted itself against its share, and looks into the store only for a tenant that has reached it. Safe for any
-/// number of threads.
+/// Enforces each tenant's limit on unfinished jobs without scanning the object store. The edge counts the jobs that it
+/// accepted against its own quota, and queries the store only when a tenant has reached that quota. Thread-safe.
 /// </summary>
 internal sealed class OpenJobs
 {
@@ -28,7 +27,7 @@ internal sealed class OpenJobs
         (_store, _edges, _metrics, _time, _start) = (store, edges, metrics, time, time.GetTimestamp());
         meters.Create("Millrace.Edge").CreateObservableUpDownCounter(
             "millrace.admission.open_jobs", () => Count, "{job}",
-            "Jobs of tenants with limits that were accepted here and are not known to have ended.");
+            "Jobs accepted by this edge for tenants with limits that are not known to have finished.");
     }
 
     private int Count
@@ -39,8 +38,8 @@ internal sealed class OpenJobs
         }
     }
 
-    /// <summary>Whether a tenant may have one more; the answer when not.</summary>
-    /// <exception cref="ObjectStoreException">The store cannot say which jobs have ended.</exception>
+    /// <summary>Returns an error if the tenant has reached its limit on unfinished jobs.</summary>
+    /// <exception cref="ObjectStoreException">The status of the jobs could not be read.</exception>
     public async ValueTask<Problem?> CheckAsync(Caller caller, CancellationToken cancellationToken)
     {
         if (caller.Limits is not { } limits) return null;
@@ -64,7 +63,7 @@ internal sealed class OpenJobs
         return problem;
     }
 
-    /// <summary>A job was accepted here.</summary>
+    /// <summary>Records a job that this edge has accepted.</summary>
     public void Add(in Caller caller, Guid id)
     {
         if (caller.Limits is null) return;

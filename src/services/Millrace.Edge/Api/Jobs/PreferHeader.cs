@@ -3,17 +3,19 @@ using Microsoft.AspNetCore.Http;
 
 namespace Millrace.Edge.Api.Jobs;
 
-/// <summary>What a caller prefers, as RFC 7240 has it; what is not understood is skipped.</summary>
-/// <param name="RespondAsync">Whether it would rather have a job than wait.</param>
-/// <param name="Wait">How long it waits for the outcome; null when it does not say.</param>
+/// <summary>The parsed <c>Prefer</c> header (RFC 7240). Unrecognized preferences are ignored.</summary>
+/// <param name="RespondAsync">Whether the client requests a job instead of a synchronous conversion.</param>
+/// <param name="Wait">How long the client wants to wait for the outcome, or null if not specified.</param>
 internal readonly record struct PreferHeader(bool RespondAsync, TimeSpan? Wait)
 {
-    /// <summary>The name of the header that says what was heeded.</summary>
+    /// <summary>The name of the response header that lists the applied preferences.</summary>
     public const string Applied = "Preference-Applied";
 
     private const int SecondsMax = 86_400;
 
-    /// <summary>Reads all headers of that name; of two of one kind the first counts.</summary>
+    /// <summary>
+    /// Parses all <c>Prefer</c> headers of a request. If a preference is repeated, the first value is used.
+    /// </summary>
     public static PreferHeader Read(HttpRequest request)
     {
         var read = default(PreferHeader);

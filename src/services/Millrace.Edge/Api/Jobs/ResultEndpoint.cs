@@ -9,14 +9,13 @@ using Millrace.Imaging.Formats;
 namespace Millrace.Edge.Api.Jobs;
 
 /// <summary>
-/// <c>GET</c> and <c>HEAD /v1/jobs/{id}/result[/{name}]</c>: a stored result, whole or in part; or the problem that the
-/// interactive call would have told.
+/// Handles <c>GET</c> and <c>HEAD /v1/jobs/{id}/result[/{name}]</c>. Returns a stored result or a byte range of it. For
+/// a failed transform, returns the same error as an interactive request.
 /// </summary>
 internal sealed class ResultEndpoint(JobErrorHandler errors, JobViews views, IObjectStore store, TimeProvider time)
 {
     private static readonly TimeSpan NextPoll = TimeSpan.FromSeconds(1);
 
-    /// <summary>Answers one request.</summary>
     public Task HandleAsync(HttpContext context) => errors.AnswerAsync(context, JobCall.Fetch, AnswerAsync);
 
     private async Task<Problem?> AnswerAsync(HttpContext context)
@@ -41,7 +40,7 @@ internal sealed class ResultEndpoint(JobErrorHandler errors, JobViews views, IOb
 
     private static Problem NoResult(JobRecord record) => Problem.Of(
         ProblemKinds.ResultNotFound,
-        "Its results are " + string.Join(", ", record.Transforms.Select(transform => transform.Name)) + ".");
+        "The job has these results: " + string.Join(", ", record.Transforms.Select(transform => transform.Name)) + ".");
 
     private static Problem NotThere(JobState state) => state switch
     {
@@ -85,7 +84,7 @@ internal sealed class ResultEndpoint(JobErrorHandler errors, JobViews views, IOb
         }
         catch (ObjectStoreException) when (response.HasStarted)
         {
-            // Nothing else tells the client that what it got is not the whole.
+            // The response has started, so aborting the connection is the only way to signal that it is incomplete.
             context.Abort();
         }
         return null;

@@ -5,14 +5,14 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Edge.Api.Jobs;
 
-/// <summary>Which part of a result a request asks for, as RFC 9110, section 14 has it.</summary>
-/// <param name="Bytes">With its length; null for all.</param>
-/// <param name="IsUnsatisfiable">Whether it asks for nothing that is there.</param>
+/// <summary>The requested byte range of a result (RFC 9110, section 14).</summary>
+/// <param name="Bytes">The range with an explicit length, or null for the entire result.</param>
+/// <param name="IsUnsatisfiable">Whether the range lies outside the result.</param>
 internal readonly record struct ResultRange(ByteRange? Bytes, bool IsUnsatisfiable)
 {
     /// <summary>
-    /// Reads the header Range. Several ranges, other units, a range under a condition that does not hold, and one of a
-    /// method other than GET are skipped: the answer is the whole.
+    /// Parses the Range header. The header is ignored, and the entire result is returned, if it has multiple ranges or
+    /// another unit, if the If-Range condition fails, or if the method is not GET.
     /// </summary>
     public static ResultRange Read(HttpRequest request, JobResult result)
     {
@@ -28,7 +28,7 @@ internal readonly record struct ResultRange(ByteRange? Bytes, bool IsUnsatisfiab
 
     private static ResultRange Of(RangeItemHeaderValue range, long length)
     {
-        // Only an end: so many bytes from the end.
+        // A range without a start selects that many bytes from the end.
         var from = range.From ?? Math.Max(0, length - range.To!.Value);
         var to = range.From is null ? length - 1 : Math.Min(range.To ?? long.MaxValue, length - 1);
         return from > to ? new(null, true) : new(new ByteRange(from, to - from + 1), false);

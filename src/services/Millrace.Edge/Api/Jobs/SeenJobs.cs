@@ -3,23 +3,27 @@ using Millrace.Core.Objects;
 namespace Millrace.Edge.Api.Jobs;
 
 /// <summary>
-/// Ranges of jobs' keys that a sweep has looked at, each with the time at which the first of its jobs wants something
-/// next: until then sweeps leap over it, so that they cost what expires and not what is kept. It stands in memory
-/// alone: an edge that has started looks at everything once. Pure.
+/// An in-memory index of the job key ranges that sweeps have examined, each with the earliest time at which one of its
+/// jobs needs cleanup. Sweeps skip a range until that time, so their cost depends on the number of expiring jobs rather
+/// than stored jobs. After a restart, the edge examines every job once.
 /// </summary>
-/// <param name="rangesMax">Beyond it all is forgotten, and looked at again; one takes some 300 bytes.</param>
+/// <param name="rangesMax">The number of ranges at which the index is cleared. Each range uses about 300 bytes.</param>
 internal sealed class SeenJobs(int rangesMax = 100_000)
 {
-    /// <summary>Objects of one range, about: what is looked at again when one of its jobs wants something.</summary>
+    /// <summary>
+    /// The approximate number of objects per range. The whole range is examined again when one of its jobs is due.
+    /// </summary>
     public const int RangeObjects = 1_000;
 
-    // In the order of their keys; none overlaps another.
+    // The ranges are sorted by key and do not overlap.
     private readonly List<SeenRange> _ranges = [];
 
-    /// <summary>How many ranges are known.</summary>
+    /// <summary>The number of ranges in the index.</summary>
     public int Count => _ranges.Count;
 
-    /// <summary>Where a sweep goes on that has come to a key: there, or behind what wants nothing yet.</summary>
+    /// <summary>
+    /// Returns the key at which a sweep should continue, skipping any ranges at the given key that are not due yet.
+    /// </summary>
     public ObjectKey Leap(ObjectKey at, DateTimeOffset now)
     {
         for (var index = IndexOf(at); index >= 0 && index < _ranges.Count; index++)
@@ -31,27 +35,30 @@ internal sealed class SeenJobs(int rangesMax = 100_000)
         return at;
     }
 
-    /// <summary>Where the range begins that a key stands in, if it wants nothing yet; null when it does.</summary>
+    /// <summary>
+    /// Returns the start of the range that contains a key if that range is not due yet, or null otherwise.
+    /// </summary>
     public ObjectKey? QuietFrom(ObjectKey at, DateTimeOffset now) =>
         IndexOf(at) is >= 0 and var index && _ranges[index] is var range && range.To.CompareTo(at) > 0
             && range.QuietUntil > now
                 ? range.From
                 : null;
 
-    /// <summary>Notes what was looked at, in place of what was known of it.</summary>
+    /// <summary>Records an examined range, replacing any overlapping entries.</summary>
     public void Note(SeenRange range)
     {
         if (_ranges.Count >= rangesMax) _ranges.Clear();
         var first = CutOff(range);
         _ranges.Insert(first, range);
 
-        // Small ones are joined: each sweep sees the few jobs that have grown old enough since the last.
+        // Merge small ranges, because each sweep adds only the few jobs that have become old enough since the previous
+        // sweep.
         if (first + 1 < _ranges.Count && TryJoin(first)) return;
         if (first > 0) TryJoin(first - 1);
     }
 
-    /// <summary>Takes away what is known of a range.</summary>
-    /// <returns>The index at which the range belongs now.</returns>
+    /// <summary>Removes or trims the entries that overlap a range.</summary>
+    /// <returns>The index at which to insert the range.</returns>
     private int CutOff(SeenRange range)
     {
         var first = IndexOf(range.From);
@@ -74,7 +81,7 @@ internal sealed class SeenJobs(int rangesMax = 100_000)
         return true;
     }
 
-    // Of the last range that begins at a key or before it; -1 when there is none.
+    // Returns the index of the last range that starts at or before the key, or -1 if there is none.
     private int IndexOf(ObjectKey key)
     {
         var (low, high) = (0, _ranges.Count - 1);
@@ -88,9 +95,9 @@ internal sealed class SeenJobs(int rangesMax = 100_000)
     }
 }
 
-/// <summary>Keys that were looked at.</summary>
-/// <param name="From">Behind this key.</param>
-/// <param name="To">Up to this one.</param>
-/// <param name="Objects">How many are left there.</param>
-/// <param name="QuietUntil">None of its jobs wants anything before.</param>
+/// <summary>A range of keys that a sweep has examined.</summary>
+/// <param name="From">The exclusive lower bound.</param>
+/// <param name="To">The upper bound.</param>
+/// <param name="Objects">The number of objects that remain in the range.</param>
+/// <param name="QuietUntil">The time before which no job in the range needs cleanup.</param>
 internal readonly record struct SeenRange(ObjectKey From, ObjectKey To, int Objects, DateTimeOffset QuietUntil);

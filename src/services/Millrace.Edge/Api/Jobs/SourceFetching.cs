@@ -10,21 +10,24 @@ using Millrace.Outbound;
 namespace Millrace.Edge.Api.Jobs;
 
 /// <summary>
-/// Fetches images from URLs that tenants name, of sources that each is allowed. Once: who retries is the caller.
+/// Fetches source images from URLs that match the tenant's allowed sources. Failed fetches are not retried; retrying is
+/// left to the client.
 /// </summary>
-/// <param name="client">Dials nothing that is not public.</param>
-/// <param name="options">The sources where there is no management, and how long it may take.</param>
-/// <param name="tenants">What management tells; null without it.</param>
+/// <param name="client">An HTTP client that connects only to public addresses.</param>
+/// <param name="options">Provides the fetch timeout, and the allowed sources when API keys are disabled.</param>
+/// <param name="tenants">The tenant directory, or null if API keys are disabled.</param>
 internal sealed class SourceFetching(
     GuardedClient client, IOptions<JobsOptions> options, ITenantDirectory? tenants = null)
 {
     private readonly IReadOnlyList<AllowedSource> _settled =
         [.. options.Value.UrlSources.Select(source => source.ToAllowed())];
 
-    /// <summary>How long it may take in all.</summary>
+    /// <summary>The total timeout of a fetch.</summary>
     public TimeSpan Timeout => options.Value.FetchTimeout;
 
-    /// <summary>Why nothing is fetched from a URL; null when it may be, as far as its text tells.</summary>
+    /// <summary>
+    /// Returns an error if a URL is not allowed. Only the URL text is checked, and the host is not resolved.
+    /// </summary>
     public Problem? Check(string tenant, string text)
     {
         var verdict = OutboundUrl.Check(text, client.Rules);
@@ -32,12 +35,11 @@ internal sealed class SourceFetching(
         return IsAllowed(tenant, verdict.Url!) ? null : Refused(OutboundRefusal.HostNotListed.Told());
     }
 
-    /// <summary>Reads the image into memory, hashing it.</summary>
-    /// <param name="tenant">Whose sources are allowed, also of each redirect.</param>
-    /// <param name="url">Checked.</param>
-    /// <param name="admitted">The request's grant, which bounds the bytes.</param>
-    /// <param name="cancellationToken">Ends the reading.</param>
-    /// <exception cref="OperationCanceledException">Cancelled while the body came.</exception>
+    /// <summary>Downloads an image into memory and computes its hash.</summary>
+    /// <param name="tenant">The tenant whose allowed sources apply to each redirect.</param>
+    /// <param name="url">A URL that has passed <see cref="Check"/>.</param>
+    /// <param name="admitted">The request's permit, which limits the number of bytes.</param>
+    /// <exception cref="OperationCanceledException">The operation was canceled while reading the body.</exception>
     public async Task<UploadReading> ReadAsync(
         string tenant, string url, Admitted admitted, CancellationToken cancellationToken)
     {
@@ -66,7 +68,7 @@ internal sealed class SourceFetching(
         }
         catch (Exception exception) when (exception is IOException or HttpRequestException)
         {
-            return new(null, Failed("The connection broke while the image came."));
+            return new(null, Failed("The connection failed while the source image was being downloaded."));
         }
     }
 
@@ -85,7 +87,7 @@ internal sealed class SourceFetching(
     {
         HttpStatusCode.OK => null,
         HttpStatusCode.NotFound or HttpStatusCode.Gone => Problem.Of(ProblemKinds.SourceNotFound),
-        _ => Failed($"Its server answered {(int)status}."),
+        _ => Failed($"The source server responded with status {(int)status}."),
     };
 
     private static Problem Explain(OutboundFault fault) => fault.Kind switch

@@ -8,20 +8,20 @@ using Millrace.Edge.Http.Uploads;
 namespace Millrace.Edge.Api.Jobs;
 
 /// <summary>
-/// Reads an image that a job names instead of sending it. It is copied into the job, so that what is accepted cannot be
-/// changed or taken away behind it.
+/// Reads a source image that a job request references instead of including. The image is copied into the job, so later
+/// changes to the original cannot affect an accepted job.
 /// </summary>
 internal sealed class SourceReading(IObjectStore store, SourceFetching fetching, IOptions<JobsOptions> options)
 {
     private const string UploadScheme = "upload:";
     private const string BucketScheme = "s3://";
 
-    /// <summary>Whether it is fetched from elsewhere, if it may be.</summary>
+    /// <summary>Returns whether a source is an HTTP or HTTPS URL.</summary>
     public static bool IsUrl(string? source) => source is not null
         && (source.StartsWith("http:", StringComparison.OrdinalIgnoreCase)
             || source.StartsWith("https:", StringComparison.OrdinalIgnoreCase));
 
-    /// <summary>Where the named image stands; or why it may not be read.</summary>
+    /// <summary>Resolves a source reference. Returns an error if the reference is invalid or not allowed.</summary>
     public Problem? Find(string tenant, string source, out NamedSource named)
     {
         named = default;
@@ -37,19 +37,18 @@ internal sealed class SourceReading(IObjectStore store, SourceFetching fetching,
             named = new(tenant, key, null);
             return barred;
         }
-        if (!IsUrl(source)) return JobRequest.Bad("source", "it names nothing that is known", Allowed(tenant));
+        if (!IsUrl(source)) return JobRequest.Bad("source", "the source type is not supported", Allowed(tenant));
         named = new(tenant, default, source);
         return fetching.Check(tenant, source);
     }
 
-    /// <summary>How long reading it may take; null: what the store has to accept a job.</summary>
+    /// <summary>
+    /// Returns the fetch timeout for a URL, or null for a stored object, to which the job acceptance timeout applies.
+    /// </summary>
     public TimeSpan? TimeoutOf(NamedSource named) => named.Url is null ? null : fetching.Timeout;
 
-    /// <summary>Reads it into memory, hashing it.</summary>
-    /// <param name="named">Where it stands.</param>
-    /// <param name="admitted">The request's grant.</param>
-    /// <param name="cancellationToken">Ends the reading.</param>
-    /// <exception cref="IOException">The store cannot.</exception>
+    /// <summary>Reads the source image into memory and computes its hash.</summary>
+    /// <exception cref="IOException">An object store operation failed.</exception>
     public async Task<UploadReading> ReadAsync(
         NamedSource named, Admitted admitted, CancellationToken cancellationToken)
     {
@@ -67,7 +66,7 @@ internal sealed class SourceReading(IObjectStore store, SourceFetching fetching,
         var prefix = $"{BucketScheme}{bucket}/{JobKeys.SourcesOf(tenant)}";
         if (bucket.Length == 0 || !source.StartsWith(prefix, StringComparison.Ordinal))
         {
-            return Problem.Of(ProblemKinds.SourceRefused, $"Only {allowed} may be named.") with
+            return Problem.Of(ProblemKinds.SourceRefused, $"The source must be {allowed}.") with
             {
                 Parameter = "source",
                 Allowed = allowed,
@@ -77,14 +76,13 @@ internal sealed class SourceReading(IObjectStore store, SourceFetching fetching,
     }
 
     private string Allowed(string tenant) => options.Value.SourceBucket is { Length: > 0 } bucket
-        ? $"upload:ID, {BucketScheme}{bucket}/{JobKeys.SourcesOf(tenant)}…, and URLs of allowed sources"
-        : "upload:ID, and URLs of allowed sources";
+        ? $"upload:ID, {BucketScheme}{bucket}/{JobKeys.SourcesOf(tenant)}… or the URL of an allowed source"
+        : "upload:ID or the URL of an allowed source";
 
     private static Problem NotFound() => Problem.Of(ProblemKinds.SourceNotFound);
 }
 
-/// <summary>An image that a job names.</summary>
-/// <param name="Tenant">Who names it.</param>
-/// <param name="Key">Where it stands in the store; without meaning for a URL.</param>
-/// <param name="Url">The URL; null when it stands in the store.</param>
+/// <summary>A resolved reference to a job's source image.</summary>
+/// <param name="Key">The object store key. Not used for a URL.</param>
+/// <param name="Url">The URL, or null if the image is in the object store.</param>
 internal readonly record struct NamedSource(string Tenant, ObjectKey Key, string? Url);

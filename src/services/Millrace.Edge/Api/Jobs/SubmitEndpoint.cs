@@ -14,8 +14,9 @@ using Millrace.Outbound;
 namespace Millrace.Edge.Api.Jobs;
 
 /// <summary>
-/// <c>POST /v1/jobs</c>, and <c>POST /v1/images:convert</c> of a caller who prefers not to wait: opens, admits, reads,
-/// checks the image, accepts, answers. Nothing is stored of what is refused.
+/// Handles <c>POST /v1/jobs</c>, and <c>POST /v1/images:convert</c> with <c>Prefer: respond-async</c>. Validates and
+/// admits the request, reads and checks the image, and then accepts the job. Nothing is stored for a request that fails
+/// these checks.
 /// </summary>
 internal sealed class SubmitEndpoint(
     JobErrorHandler errors, BodyReader body, SourceReading sources, JobDrafts drafts, TruncationCheck cut,
@@ -24,11 +25,10 @@ internal sealed class SubmitEndpoint(
 {
     private const string Json = "application/json";
 
-    // A job waits for no conversion: only requests and bytes are counted.
+    // A job submission does not wait for a conversion, so only the request and byte limits apply to its admission.
     internal static readonly TimeSpan AnyWait = TimeSpan.FromDays(1);
     private static readonly TimeSpan FirstPoll = TimeSpan.FromSeconds(1);
 
-    /// <summary>Answers one request.</summary>
     public Task HandleAsync(HttpContext context) => errors.AnswerAsync(context, JobCall.Submit, AnswerAsync);
 
     private async Task<Problem?> AnswerAsync(HttpContext context)
@@ -62,7 +62,7 @@ internal sealed class SubmitEndpoint(
         if (reading.Upload is not { } upload) return (default, reading.Problem);
         using (upload)
         {
-            // What is being stored is not given up any more.
+            // Once storing begins, the request can no longer be shed.
             if (admitted.Settle() is { } shed) return (default, shed);
             return await AcceptAsync(context, asked, call, upload, named!);
         }
@@ -86,7 +86,7 @@ internal sealed class SubmitEndpoint(
         return (accepted, accepted.Problem);
     }
 
-    // What a request's head can be refused for. Of JSON, the job request comes with the body.
+    // Validates the headers and query string. For a JSON request, the job parameters are read from the body later.
     private Problem? Open(HttpRequest request, ConvertCall call, Asked asked, out JobRequest? requested)
     {
         requested = null;
@@ -125,7 +125,7 @@ internal sealed class SubmitEndpoint(
         {
             if (admitted.Settle() is { } shed) return new(null, shed);
             if (named.Url is not null) return new(null, Problem.Of(ProblemKinds.SourceTimedOut));
-            throw new TimeoutException("The object store did not give a source in time.");
+            throw new TimeoutException("Timed out reading the source image from the object store.");
         }
     }
 
@@ -147,23 +147,25 @@ internal sealed class SubmitEndpoint(
         return null;
     }
 
-    // What cannot be sent is not accepted.
+    // Rejects a job whose webhook could not be delivered.
     private Problem? CheckWebhook(Asked asked, string? webhook)
     {
         if (JobRequest.Check(webhook) is { } odd) return odd;
         if (webhook is null) return null;
         var found = destinations.Find(asked.Tenant, webhook).Refusal.TrimEnd('.');
-        const string allowed = "the name of a webhook endpoint, or a URL that is one or below one";
+        const string allowed = "the name of a webhook endpoint, or a URL equal to or under an endpoint's URL";
         return found.Length == 0 ? null : JobRequest.Bad(JobRequest.WebhookField, found, allowed);
     }
 
     private static bool IsJson(HttpRequest request) =>
         request.ContentType?.Split(';')[0].Trim().Equals(Json, StringComparison.OrdinalIgnoreCase) ?? false;
 
-    /// <summary>Who asks, and how.</summary>
+    /// <summary>The tenant, idempotency key, body type and retention limits of a submission.</summary>
     private sealed record Asked(string Tenant, string? Key, bool IsJson, TimeSpan KeepDefault, TimeSpan KeepMax)
     {
-        /// <summary>With the smaller of what plan and service keep, but never less than the service's least.</summary>
+        /// <summary>
+        /// Uses the lower of the plan's and the service's maximum retention, but not less than the service's minimum.
+        /// </summary>
         public static Asked Of(in Caller caller, string? key, bool isJson, JobsOptions options)
         {
             var most = caller.Limits is { } plan && plan.Retention < options.KeepMax ? plan.Retention : options.KeepMax;

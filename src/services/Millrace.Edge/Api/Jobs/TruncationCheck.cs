@@ -8,16 +8,16 @@ using Millrace.Imaging.Transforms;
 namespace Millrace.Edge.Api.Jobs;
 
 /// <summary>
-/// Finds images that end early before jobs are made of them. Some programs leave out the end mark and no pixels, which
-/// only a decoder can tell: so an image without one is made very small once.
+/// Detects truncated images before a job is accepted. Some encoders omit the end marker without losing any pixel data,
+/// which only a decoder can determine. An image without the marker is therefore test-converted to a thumbnail.
 /// </summary>
 internal sealed class TruncationCheck(IConverter converter, TimeProvider time)
 {
     private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(5);
     private static readonly Transform Small = Transform.None with { Width = 16, Format = OutputFormat.Jpeg };
 
-    /// <summary>Looks at a draft's source.</summary>
-    /// <returns>Why it is refused; null when it is whole, or that cannot be found out now.</returns>
+    /// <summary>Checks the source image of a draft.</summary>
+    /// <returns>An error if the image is truncated, or null if it is complete or the check was inconclusive.</returns>
     public async Task<Problem?> CheckAsync(JobDraft draft)
     {
         if (!MayBeCut(draft.Source) || draft.Transforms.Any(KeepsDamaged)) return null;
@@ -40,7 +40,7 @@ internal sealed class TruncationCheck(IConverter converter, TimeProvider time)
     {
         Id = Guid.CreateVersion7(time.GetUtcNow()),
         Tenant = draft.Tenant,
-        // A copy: one that is given up may still be read while the job is stored.
+        // Copy the bytes, because a timed-out conversion may still be reading them while the job is being stored.
         Request = new ConversionRequest(draft.Source.Bytes.ToArray(), Small),
         ContentHash = draft.Source.ContentHash,
         Header = draft.Source.Header,
@@ -51,7 +51,7 @@ internal sealed class TruncationCheck(IConverter converter, TimeProvider time)
     private static bool KeepsDamaged(JobTransform transform) =>
         TransformText.Read(transform.Transform).Transform is { KeepsDamaged: true };
 
-    // The end mark of a thumbnail stands before the pixels.
+    // An embedded thumbnail has its own end marker, so only a marker after the last scan counts.
     private static bool HasNoEnd(ReadOnlySpan<byte> jpeg)
     {
         ReadOnlySpan<byte> end = [0xFF, 0xD9];

@@ -15,17 +15,16 @@ using Millrace.Imaging.Formats;
 namespace Millrace.Edge.Api.Jobs;
 
 /// <summary>
-/// <c>POST /v1/uploads</c>: an image that several jobs may name. As a body it is streamed into the store; a form's file
-/// is read first, as its length comes with its end. Not resumable: what breaks off is sent again from its beginning.
+/// Handles <c>POST /v1/uploads</c>, which stores an image that multiple jobs can reference. A raw body is streamed to
+/// the object store. A multipart file is buffered first, because its length is not known in advance. Interrupted
+/// uploads cannot be resumed.
 /// </summary>
 internal sealed class UploadEndpoint(
     JobErrorHandler errors, IObjectStore store, BodyReader body, AdmissionGate gate, ImageLimits limits,
     IOptions<JobsOptions> options, IOptions<ConvertOptions> convert, TimeProvider time)
 {
-    /// <summary>Its address.</summary>
     public const string Path = "/v1/uploads";
 
-    /// <summary>Answers one request.</summary>
     public Task HandleAsync(HttpContext context) => errors.AnswerAsync(context, JobCall.Upload, AnswerAsync);
 
     private async Task<Problem?> AnswerAsync(HttpContext context)
@@ -54,7 +53,8 @@ internal sealed class UploadEndpoint(
         if (reading.Upload is not { } upload) return reading.Problem;
         using (upload)
         {
-            if (!upload.Watermark.IsEmpty) return JobRequest.Bad("watermark", "an upload is one image", "file alone");
+            if (!upload.Watermark.IsEmpty)
+                return JobRequest.Bad("watermark", "an upload cannot include a watermark", "only the file field");
             if (admitted.Settle() is { } shed) return shed;
             var id = Guid.CreateVersion7(time.GetUtcNow());
             deadline.Restart(options.Value.AcceptTimeout);
@@ -64,7 +64,7 @@ internal sealed class UploadEndpoint(
             }
             catch (OperationCanceledException) when (!context.RequestAborted.IsCancellationRequested)
             {
-                throw new TimeoutException("The object store did not take an upload in time.");
+                throw new TimeoutException("Timed out writing the upload to the object store.");
             }
             await SendAsync(
                 context, id, upload.Source.Length, System.Convert.ToHexStringLower(upload.SourceHash));

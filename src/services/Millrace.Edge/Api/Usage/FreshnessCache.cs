@@ -4,21 +4,21 @@ using Millrace.Core.Usage;
 namespace Millrace.Edge.Api.Usage;
 
 /// <summary>
-/// How fresh the ledger is, asked at most every few seconds however many want to know. What it tells is of before the
-/// sums are read, so that it holds for them.
+/// Caches the freshness of the usage ledger for a few seconds. Freshness is read before the usage totals, so the totals
+/// are at least as complete as reported.
 /// </summary>
 internal sealed class FreshnessCache(
     IUsageLedger ledger, IOptions<UsageOptions> options, TimeProvider time) : IDisposable
 {
-    /// <summary>Epochs that ended before are nothing to wait for.</summary>
+    /// <summary>Epochs that ended longer ago than this are ignored.</summary>
     private static readonly TimeSpan EndedFor = TimeSpan.FromHours(1);
 
     private readonly SemaphoreSlim _reading = new(1);
     private UsageFreshness? _last;
     private long _readAt;
 
-    /// <summary>Reads it, unless that was done just now.</summary>
-    /// <exception cref="UsageLedgerException">The ledger cannot tell.</exception>
+    /// <summary>Returns the cached freshness, or reads it from the ledger if the cached value has expired.</summary>
+    /// <exception cref="UsageLedgerException">The ledger could not be read.</exception>
     public async Task<UsageFreshness> ReadAsync(CancellationToken cancellationToken)
     {
         await _reading.WaitAsync(cancellationToken);

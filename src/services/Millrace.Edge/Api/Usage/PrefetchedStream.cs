@@ -1,7 +1,8 @@
 namespace Millrace.Edge.Api.Usage;
 
 /// <summary>
-/// A stream whose first element has been read, so that what fails at once fails before an answer has begun.
+/// An asynchronous sequence whose first element has been prefetched, so that an immediate failure occurs before the
+/// response starts.
 /// </summary>
 internal sealed class PrefetchedStream<T> : IAsyncDisposable
 {
@@ -10,7 +11,7 @@ internal sealed class PrefetchedStream<T> : IAsyncDisposable
 
     private PrefetchedStream(IAsyncEnumerator<T> stream, bool isEmpty) => (_stream, _isEmpty) = (stream, isEmpty);
 
-    /// <summary>Reads the first element.</summary>
+    /// <summary>Wraps a sequence and prefetches its first element.</summary>
     public static async Task<PrefetchedStream<T>> OfAsync(
         IAsyncEnumerable<T> stream, CancellationToken cancellationToken)
     {
@@ -26,7 +27,7 @@ internal sealed class PrefetchedStream<T> : IAsyncDisposable
         }
     }
 
-    /// <summary>All elements, once.</summary>
+    /// <summary>Enumerates all elements. Can be called only once.</summary>
     public async IAsyncEnumerable<T> AllAsync()
     {
         if (_isEmpty) yield break;

@@ -7,22 +7,17 @@ using Millrace.Core.Usage;
 
 namespace Millrace.Edge.Api.Usage;
 
-/// <summary>Writes usage as it is read, so that no answer is held whole.</summary>
+/// <summary>Streams usage to the response as it is read, without buffering the whole response.</summary>
 internal static class UsageAnswer
 {
-    /// <summary>Header of a CSV: until when nothing is missing.</summary>
+    /// <summary>The header of a CSV response that gives the time up to which the data is complete.</summary>
     public const string CompleteUntil = "Millrace-Usage-Complete-Until";
 
-    // Periods after which what was written is sent.
+    // The number of periods between flushes.
     private const int SentEvery = 50;
 
-    /// <summary>Answers with a page of JSON.</summary>
-    /// <param name="context">The request.</param>
-    /// <param name="tenant">Whose it is; null for everybody's together.</param>
-    /// <param name="query">What was asked for.</param>
-    /// <param name="freshness">How fresh the ledger is.</param>
-    /// <param name="periods">Ready to be read from.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <summary>Writes one page of usage as JSON.</summary>
+    /// <param name="tenant">The tenant, or null for the total of all tenants.</param>
     public static async Task WriteJsonAsync(
         HttpContext context, string? tenant, UsageQuery query, UsageFreshness freshness,
         PrefetchedStream<IReadOnlyList<UsageSum>> periods, CancellationToken cancellationToken)
@@ -56,7 +51,7 @@ internal static class UsageAnswer
         await json.FlushAsync(cancellationToken);
     }
 
-    /// <summary>Answers with CSV (RFC 4180), all of it.</summary>
+    /// <summary>Writes the entire range as CSV (RFC 4180).</summary>
     public static async Task WriteCsvAsync(
         HttpContext context, UsageFreshness freshness, PrefetchedStream<IReadOnlyList<UsageSum>> periods,
         CancellationToken cancellationToken)
@@ -79,7 +74,7 @@ internal static class UsageAnswer
         }
     }
 
-    // From here on a failure cuts the answer off: it can be no other one.
+    // After the response has started, a failure can only abort it.
     private static Task BeginAsync(HttpContext context, string type, CancellationToken cancellationToken)
     {
         context.Response.ContentType = type;
@@ -125,7 +120,7 @@ internal static class UsageAnswer
     private static string Text(DateTimeOffset time) =>
         time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.FFF'Z'", CultureInfo.InvariantCulture);
 
-    // Of a newer build there may be others.
+    // A newer build may have written values that this build does not define.
     private static string Name(Lane lane) => Enum.IsDefined(lane) ? lane.Name() : $"{lane:D}";
 
     private static string Name(UsageClass kind) =>

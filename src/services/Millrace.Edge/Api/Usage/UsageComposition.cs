@@ -9,12 +9,13 @@ using Millrace.Edge.Http.Serving;
 
 namespace Millrace.Edge.Api.Usage;
 
-/// <summary>Adds the telling of usage to an edge.</summary>
+/// <summary>Adds usage reporting to an edge.</summary>
 public static class UsageComposition
 {
     /// <summary>
-    /// Tells tenants, and operators at the internal listener, what was used; needs an <c>IUsageLedger</c> with its
-    /// <c>IUsageRows</c>, and <see cref="EdgeComposition.AddEdge"/>. Options come from the section <c>Edge:Usage</c>.
+    /// Registers the usage endpoints for tenants and, on the internal listener, for operators. Requires an
+    /// <c>IUsageLedger</c>, its <c>IUsageRows</c> and <see cref="EdgeComposition.AddEdge"/>. Options are read from the
+    /// <c>Edge:Usage</c> section.
     /// </summary>
     public static IServiceCollection AddEdgeUsage(this IServiceCollection services)
     {
@@ -27,7 +28,7 @@ public static class UsageComposition
         return services;
     }
 
-    /// <summary>Maps its address, if this edge has it.</summary>
+    /// <summary>Maps the usage endpoint if usage reporting is enabled.</summary>
     internal static void Map(IEndpointRouteBuilder routes, IServiceProvider services)
     {
         if (services.GetService<UsageEndpoint>() is not { } usage) return;

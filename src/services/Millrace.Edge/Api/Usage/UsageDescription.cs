@@ -6,7 +6,7 @@ using static Millrace.Edge.Api.OpenApi.Schemas;
 
 namespace Millrace.Edge.Api.Usage;
 
-/// <summary>Adds the telling of usage to the OpenAPI document.</summary>
+/// <summary>Adds the usage endpoint to the OpenAPI document.</summary>
 internal sealed class UsageDescription : IOpenApiDocumentTransformer
 {
     private static readonly int[] Refusals = [400, 401, 403, 503];
@@ -17,9 +17,9 @@ internal sealed class UsageDescription : IOpenApiDocumentTransformer
         var operation = new OpenApiOperation
         {
             OperationId = "readUsage",
-            Summary = "Read what the tenant has used",
-            Description = "Sums by period, lane and class, of UTC. A ledger may be behind: freshness.completeUntil "
-                + "says until when nothing of interactive and heavy work is missing.",
+            Summary = "Get the tenant's usage",
+            Description = "Returns usage totals by period (in UTC), lane and class. Recent usage may be delayed. "
+                + "freshness.completeUntil is the time up to which interactive and heavy usage is complete.",
             Tags = new HashSet<OpenApiTagReference>(),
             Parameters = Parameters(),
             Responses = new OpenApiResponses { ["200"] = Answer() },
@@ -37,30 +37,31 @@ internal sealed class UsageDescription : IOpenApiDocumentTransformer
 
     private static List<IOpenApiParameter> Parameters() =>
     [
-        Query("from", "First time, such as 2026-11-25 or 2026-11-25T12:00:00Z; rounded down to a period."),
-        Query("to", "First time that is not wanted, rounded up. Default: now."),
-        Query("granularity", "Periods; a minute's range is a day at most, an hour's 31, a day's 366.",
-            Text(null, "hour", "minute", "day")),
-        Query("format", "Default: as Accept says, JSON otherwise. CSV has no pages.", Text(null, "json", "csv")),
-        Query("limit", "Periods of a page, 1 to 1,440; default 1,000.", Whole()),
-        Query("cursor", "next of the answer before, with its from and to."),
+        Query("from", "Start of the range, such as 2026-11-25 or 2026-11-25T12:00:00Z, rounded down to a period."),
+        Query("to", "Exclusive end of the range, rounded up to a period. Default: now."),
+        Query("granularity", "Length of each period. The range is limited to 1 day for minute, 31 days for hour and "
+            + "366 days for day.", Text(null, "hour", "minute", "day")),
+        Query("format", "Response format. Defaults to the Accept header, or JSON. CSV responses are not paginated.",
+            Text(null, "json", "csv")),
+        Query("limit", "Maximum number of periods per page. Range: 1 to 1,440. Default: 1,000.", Whole()),
+        Query("cursor", "The value of 'next' from the previous response. Also pass that response's 'from' and 'to'."),
     ];
 
     private static OpenApiResponse Answer()
     {
-        var answer = Json("As far as it is known now.", Object(
-            ("tenant", Text("Whose it is.")), ("from", Time("Beginning of the first period.")),
-            ("to", Time("End of the last.")), ("granularity", Text("minute, hour or day.")),
+        var answer = Json("The usage recorded so far.", Object(
+            ("tenant", Text("The tenant.")), ("from", Time("The start of the first period.")),
+            ("to", Time("The end of the last period.")), ("granularity", Text("One of minute, hour or day.")),
             ("freshness", Object(
-                ("completeUntil", Time("Until when nothing is missing.")), ("recorders", Whole()),
+                ("completeUntil", Time("The time up to which the data is complete.")), ("recorders", Whole()),
                 ("behind", List(
-                    Object(("completeUntil", Time())), "Recorders that should have delivered more.")))),
-            ("usage", List(Sum(), "Of each sum that is not nothing.")), ("next", Next())));
-        answer.Content!["text/csv"] = new OpenApiMediaType { Schema = Text("A line for each sum.") };
+                    Object(("completeUntil", Time())), "The recorders that are late in delivering usage.")))),
+            ("usage", List(Sum(), "The totals for each period, lane and class that had usage.")), ("next", Next())));
+        answer.Content!["text/csv"] = new OpenApiMediaType { Schema = Text("One row per period, lane and class.") };
         return answer;
     }
 
     private static OpenApiSchema Sum() => Object(
-        ("at", Time("Beginning of its period.")), ("lane", Text()), ("class", Text()), ("answers", Whole()),
+        ("at", Time("The start of the period.")), ("lane", Text()), ("class", Text()), ("answers", Whole()),
         ("billable", Whole()), ("bytesIn", Whole()), ("bytesOut", Whole()), ("pixels", Whole()));
 }

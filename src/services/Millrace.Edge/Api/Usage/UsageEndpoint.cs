@@ -9,14 +9,14 @@ using Millrace.Edge.Http.Problems;
 namespace Millrace.Edge.Api.Usage;
 
 /// <summary>
-/// <c>GET /v1/account/usage</c>: what the caller's tenant has used; and the same for operators, of any tenant or of all
-/// together.
+/// Handles <c>GET /v1/account/usage</c>, which returns the usage of the caller's tenant, and the operator endpoint that
+/// returns the usage of any tenant or of all tenants.
 /// </summary>
 internal sealed partial class UsageEndpoint(
     IUsageLedger ledger, UsageTotals totals, FreshnessCache board, IOptions<UsageOptions> options, TimeProvider time,
     ILogger<UsageEndpoint> log) : IDisposable
 {
-    /// <summary>Address of a tenant's own.</summary>
+    /// <summary>The path of the tenant endpoint.</summary>
     public const string Path = "/v1/account/usage";
 
     private const int TenantLengthMax = 64;
@@ -24,12 +24,13 @@ internal sealed partial class UsageEndpoint(
 
     private readonly SemaphoreSlim _places = new(options.Value.ReadsMax);
 
-    /// <summary>Answers a tenant.</summary>
+    /// <summary>Returns the usage of the caller's tenant.</summary>
     public Task GetAsync(HttpContext context) =>
         AnswerAsync(context, KnownCaller.Of(context).Caller.Tenant, isOperator: false);
 
     /// <summary>
-    /// Answers an operator: <c>GET /internal/v1/usage?tenant=…</c>; without a tenant everybody's together.
+    /// Handles <c>GET /internal/v1/usage?tenant=…</c> for operators. Without a tenant, returns the total of all
+    /// tenants.
     /// </summary>
     public Task GetAnyAsync(HttpContext context)
     {
@@ -81,14 +82,14 @@ internal sealed partial class UsageEndpoint(
         catch (Exception e) when (context.RequestAborted.IsCancellationRequested
             && e is OperationCanceledException or IOException)
         {
-            // The caller has gone.
+            // The client has disconnected.
         }
         catch (Exception e) when (e is UsageLedgerException or OperationCanceledException)
         {
             LogAway(context.TraceIdentifier, e);
             if (context.Response.HasStarted)
             {
-                // A cut answer is seen to be none.
+                // Abort the connection so that the client can tell that the response is incomplete.
                 context.Abort();
                 return;
             }
@@ -119,6 +120,6 @@ internal sealed partial class UsageEndpoint(
         }
     }
 
-    [LoggerMessage(3080, LogLevel.Warning, "The usage ledger cannot be read, request {Request}.")]
+    [LoggerMessage(3080, LogLevel.Warning, "Request {Request} failed because the usage ledger could not be read.")]
     private partial void LogAway(string request, Exception exception);
 }

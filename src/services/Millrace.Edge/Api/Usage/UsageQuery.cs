@@ -5,50 +5,49 @@ using Millrace.Edge.Http.Problems;
 
 namespace Millrace.Edge.Api.Usage;
 
-/// <summary>What a caller wants to know of usage.</summary>
-/// <param name="From">Beginning of the first period.</param>
-/// <param name="To">End of the last.</param>
-/// <param name="Granularity">Of the periods.</param>
-/// <param name="Begin">Beginning of the first period of this page.</param>
-/// <param name="Limit">Periods of a page of JSON in which there was anything.</param>
-/// <param name="IsCsv">Whether as CSV, which has no pages.</param>
+/// <summary>The parameters of a usage query.</summary>
+/// <param name="From">The start of the first period.</param>
+/// <param name="To">The end of the last period.</param>
+/// <param name="Begin">The start of the first period on this page.</param>
+/// <param name="Limit">The maximum number of non-empty periods on a JSON page.</param>
+/// <param name="IsCsv">Whether to return CSV, which is not paginated.</param>
 internal sealed record UsageQuery(
     DateTimeOffset From, DateTimeOffset To, UsageGranularity Granularity, DateTimeOffset Begin, int Limit, bool IsCsv)
 {
-    /// <summary>What it is read from.</summary>
+    /// <summary>The accepted query parameters.</summary>
     public static readonly string[] Names = ["from", "to", "granularity", "limit", "cursor", "format"];
 
     private const int LimitDefault = 1_000;
     private const int LimitMax = 1_440;
-    private const string TimeAllowed = "a time such as 2026-11-25T12:00:00Z or a day such as 2026-11-25, since 2000";
+    private const string TimeAllowed =
+        "a timestamp such as 2026-11-25T12:00:00Z or a date such as 2026-11-25, in the year 2000 or later";
 
     private static readonly string[] Forms =
         ["yyyy-MM-dd", "yyyy-MM-dd'T'HH:mmK", "yyyy-MM-dd'T'HH:mm:ssK", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK"];
 
-    /// <summary>Whether the answer names machines: to operators.</summary>
+    /// <summary>Whether the response includes recorder names, which only operators may see.</summary>
     public bool NamesRecorders { get; init; }
 
-    /// <summary>Before this there was no Millrace.</summary>
+    /// <summary>The earliest time that a query can specify.</summary>
     private static readonly DateTimeOffset Earliest = new(2000, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     private static readonly DateTimeOffset Latest = new(2200, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
-    /// <summary>Reads a request, or says what is wrong with it.</summary>
-    /// <param name="request">The request.</param>
-    /// <param name="now">What is asked for without a time is of the time before this.</param>
-    /// <param name="longest">How long a time may be asked for at once.</param>
+    /// <summary>Parses a usage query, or returns an error.</summary>
+    /// <param name="now">The default end of the range.</param>
+    /// <param name="longest">Returns the maximum length of the range for a granularity.</param>
     public static (UsageQuery? Query, Problem? Problem) Read(
         HttpRequest request, DateTimeOffset now, Func<UsageGranularity, TimeSpan> longest)
     {
         if (GranularityOf(Text(request, "granularity")) is not { } granularity)
             return Bad("granularity", "minute, hour or day");
-        if (LimitOf(Text(request, "limit")) is not { } limit) return Bad("limit", $"a number from 1 to {LimitMax}");
+        if (LimitOf(Text(request, "limit")) is not { } limit) return Bad("limit", $"an integer from 1 to {LimitMax}");
         if (IsCsvOf(request) is not { } isCsv) return Bad("format", "json or csv");
         if (TimeOf(Text(request, "to"), now) is not { } to) return Bad("to", TimeAllowed);
         if (TimeOf(Text(request, "from"), to - Usual(granularity)) is not { } from) return Bad("from", TimeAllowed);
-        if (from >= to) return Bad("from", "a time before to");
+        if (from >= to) return Bad("from", "a time earlier than 'to'");
         if (to - from > longest(granularity))
-            return Bad("from", $"a time at most {longest(granularity).TotalDays:0} days before to");
+            return Bad("from", $"a time at most {longest(granularity).TotalDays:0} days before 'to'");
         var length = granularity.Length();
         var whole = new UsageQuery(
             UsagePeriods.Floor(from, length), UsagePeriods.Ceiling(to, length), granularity,
@@ -57,12 +56,13 @@ internal sealed record UsageQuery(
     }
 
     /// <summary>
-    /// The time of this page in parts that are read one after the other: the first as long as the page is when there
-    /// was something in each of its periods, each further one twice as long. So a page costs what it shows.
+    /// Splits the page's time range into chunks that are read sequentially. The first chunk is long enough to fill the
+    /// page if every period has usage, and each later chunk is twice as long. The cost of a page is therefore
+    /// proportional to its content.
     /// </summary>
     public IEnumerable<(DateTimeOffset From, DateTimeOffset Until)> Parts()
     {
-        // One period more tells that there is a next page, and one more that it is whole.
+        // One extra period shows whether there is a next page, and a second shows that the extra period is complete.
         var length = IsCsv ? To - Begin : Granularity.Length() * (Limit + 2);
         for (var (from, until) = (Begin, Begin); from < To; from = until, length *= 2)
         {
@@ -71,7 +71,9 @@ internal sealed record UsageQuery(
         }
     }
 
-    /// <summary>How long a time a tenant may ask for at once: at most some 10,000 sums.</summary>
+    /// <summary>
+    /// Returns the maximum range that a tenant can query, which limits a response to about 10,000 totals.
+    /// </summary>
     public static TimeSpan Longest(UsageGranularity granularity) => granularity switch
     {
         UsageGranularity.Minute => TimeSpan.FromDays(1),
@@ -87,7 +89,7 @@ internal sealed record UsageQuery(
         return isOfARange && TimeOf(text, default) is { } begin && begin >= whole.From && begin < whole.To
             && UsagePeriods.Floor(begin, whole.Granularity.Length()) == begin
                 ? (whole with { Begin = begin }, null)
-                : Bad("cursor", "next of an earlier answer, with the from and to of that answer");
+                : Bad("cursor", "the value of 'next' from a previous response, with that response's 'from' and 'to'");
     }
 
     private static UsageGranularity? GranularityOf(string text) => text switch

@@ -4,14 +4,17 @@ using Millrace.Core.Usage;
 
 namespace Millrace.Edge.Api.Usage;
 
-/// <summary>Everybody's usage together, by hour or longer: all rows are read, and a sum a period is held.</summary>
+/// <summary>
+/// Computes the total usage of all tenants by reading every ledger row and keeping one total per period, lane and class
+/// in memory.
+/// </summary>
 internal sealed class UsageTotals(IUsageRows rows)
 {
-    /// <summary>How long a time may be asked for at once.</summary>
+    /// <summary>Returns the maximum range of one query.</summary>
     public static TimeSpan Longest(UsageGranularity granularity) =>
         granularity == UsageGranularity.Minute ? TimeSpan.FromHours(1) : TimeSpan.FromDays(1);
 
-    /// <summary>The sums, each of no tenant.</summary>
+    /// <summary>Returns the totals for each period, with an empty tenant.</summary>
     public async IAsyncEnumerable<IReadOnlyList<UsageSum>> ReadAsync(
         UsageQuery query, [EnumeratorCancellation] CancellationToken cancellationToken)
     {

@@ -5,13 +5,13 @@ using Millrace.Edge.Api.Jobs;
 
 namespace Millrace.Edge.Api.Webhooks;
 
-/// <summary>Writes deliveries as their tenants see them.</summary>
+/// <summary>Writes the API representation of webhook deliveries.</summary>
 internal static class DeliveryAnswer
 {
     public static Task WriteAsync(HttpContext context, WebhookDelivery delivery, int status) =>
         JobAnswer.SendAsync(context, status, writer => Write(writer, delivery));
 
-    /// <summary>Answers with some deliveries.</summary>
+    /// <summary>Writes a page of deliveries.</summary>
     public static Task WriteAsync(HttpContext context, IReadOnlyList<WebhookDelivery> page, string? next) =>
         JobAnswer.SendAsync(context, StatusCodes.Status200OK, writer =>
         {

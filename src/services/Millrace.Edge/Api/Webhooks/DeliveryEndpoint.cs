@@ -10,24 +10,25 @@ using Millrace.Edge.Http.Problems;
 namespace Millrace.Edge.Api.Webhooks;
 
 /// <summary>
-/// <c>GET /v1/webhooks/deliveries</c>, <c>GET /v1/webhooks/deliveries/{id}</c> and
-/// <c>POST /v1/webhooks/deliveries/{id}:replay</c>. A delivery's id is its job's; another tenant's does not exist.
+/// Handles <c>GET /v1/webhooks/deliveries</c>, <c>GET /v1/webhooks/deliveries/{id}</c> and <c>POST
+/// /v1/webhooks/deliveries/{id}:replay</c>. A delivery has the same ID as its job. Deliveries of other tenants are
+/// reported as not found.
 /// </summary>
 internal sealed partial class DeliveryEndpoint(
     JobErrorHandler errors, IObjectStore store, WebhookObjects objects, TimeProvider time,
     ILogger<DeliveryEndpoint> log)
 {
-    /// <summary>Address of all deliveries.</summary>
+    /// <summary>The path of the deliveries collection.</summary>
     public const string Path = "/v1/webhooks/deliveries";
 
     private const int LimitDefault = 20;
     private const int LimitMax = 100;
     private const string Replay = ":replay";
 
-    /// <summary>Answers with the tenant's deliveries, those of the newest jobs first.</summary>
+    /// <summary>Returns the tenant's deliveries, newest job first.</summary>
     public Task ListAsync(HttpContext context) => errors.AnswerAsync(context, JobCall.Webhooks, AnswerListAsync);
 
-    /// <summary>Answers with a delivery and its tries.</summary>
+    /// <summary>Returns a delivery and its attempts.</summary>
     public Task GetAsync(HttpContext context) => errors.AnswerAsync(context, JobCall.Webhooks, async inner =>
     {
         var (delivery, problem) = await FindAsync(inner, Text(inner));
@@ -36,7 +37,7 @@ internal sealed partial class DeliveryEndpoint(
         return null;
     });
 
-    /// <summary>Has a message sent once more, whatever became of it before.</summary>
+    /// <summary>Schedules a message to be sent again, regardless of its current state.</summary>
     public Task ReplayAsync(HttpContext context) => errors.AnswerAsync(context, JobCall.Webhooks, async inner =>
     {
         if (!Text(inner).EndsWith(Replay, StringComparison.Ordinal)) return Problem.Of(ProblemKinds.NotFound);
@@ -57,10 +58,10 @@ internal sealed partial class DeliveryEndpoint(
         var limit = LimitDefault;
         if (text.Length > 0 && !int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out limit))
             limit = 0;
-        if (limit is < 1 or > LimitMax) return Bad("limit", $"a number from 1 to {LimitMax}");
+        if (limit is < 1 or > LimitMax) return Bad("limit", $"an integer from 1 to {LimitMax}");
         var cursor = query["cursor"].ToString();
         var before = JobKeys.ReadId(cursor);
-        if (cursor.Length > 0 && before is null) return Bad("cursor", "next of an earlier answer");
+        if (cursor.Length > 0 && before is null) return Bad("cursor", "the value of 'next' from a previous response");
         var (page, next) = await ReadAsync(tenant, before, limit, context.RequestAborted);
         await DeliveryAnswer.WriteAsync(context, page, next);
         return null;
@@ -93,13 +94,13 @@ internal sealed partial class DeliveryEndpoint(
 
     private static string Text(HttpContext context) => context.Request.RouteValues["id"] as string ?? "";
 
-    // As its key tells it.
+    // Object keys store times with millisecond precision.
     private static DateTimeOffset Whole(DateTimeOffset at) =>
         DateTimeOffset.FromUnixTimeMilliseconds(at.ToUnixTimeMilliseconds());
 
     private static Problem Bad(string parameter, string allowed) =>
         Problem.Of(ProblemKinds.BadParameter) with { Parameter = parameter, Allowed = allowed };
 
-    [LoggerMessage(3070, LogLevel.Information, "The webhook of job {Job} is sent once more, as its tenant asks.")]
+    [LoggerMessage(3070, LogLevel.Information, "The tenant requested a replay of the webhook for job {Job}.")]
     private partial void LogReplay(Guid job);
 }

@@ -12,12 +12,12 @@ using Millrace.Edge.Http.Serving;
 
 namespace Millrace.Edge.Api.Webhooks;
 
-/// <summary>Adds the delivery log of webhooks to an edge.</summary>
+/// <summary>Adds the webhook delivery log to an edge.</summary>
 public static class WebhooksComposition
 {
     /// <summary>
-    /// Adds the delivery log; needs <see cref="JobsComposition.AddEdgeJobs"/>. Who sends is elsewhere: they meet in
-    /// the object store.
+    /// Registers the delivery log endpoints. Requires <see cref="JobsComposition.AddEdgeJobs"/>. The webhook sender is
+    /// a separate component that shares data with the edge through the object store.
     /// </summary>
     public static IServiceCollection AddEdgeWebhooks(this IServiceCollection services)
     {
@@ -27,7 +27,7 @@ public static class WebhooksComposition
         return services;
     }
 
-    /// <summary>Maps its addresses, if this edge has them.</summary>
+    /// <summary>Maps the delivery log endpoints if they are enabled.</summary>
     internal static void Map(IEndpointRouteBuilder routes, IServiceProvider services)
     {
         if (services.GetService<DeliveryEndpoint>() is not { } deliveries) return;

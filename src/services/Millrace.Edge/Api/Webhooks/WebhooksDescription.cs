@@ -21,13 +21,13 @@ internal sealed class WebhooksDescription : IOpenApiDocumentTransformer
         var delivery = new OpenApiSchemaReference(DeliverySchema, document);
         Add(document, "", HttpMethod.Get, "listDeliveries", "List webhook deliveries, newest jobs first", 200,
             Object(("deliveries", List(delivery)), ("next", Next())).Having("deliveries", "next"),
-            [Query("limit", "1 to 100; default 20.", Whole()),
-                Query("cursor", "next of the answer before.")]);
-        Add(document, "/{id}", HttpMethod.Get, "getDelivery", "Look at a delivery and its tries", 200, delivery,
-            [InPath("id", "The job.")]);
+            [Query("limit", "Maximum number of deliveries to return. Range: 1 to 100. Default: 20.", Whole()),
+                Query("cursor", "The value of 'next' from the previous response.")]);
+        Add(document, "/{id}", HttpMethod.Get, "getDelivery", "Get a delivery and its attempts", 200, delivery,
+            [InPath("id", "The job ID.")]);
         Add(document, "/{id}:replay", HttpMethod.Post, "replayDelivery",
-            "Send a message once more, with the same webhook-id", 202, delivery,
-            [InPath("id", "The job.")]);
+            "Resend a message with the same webhook-id", 202, delivery,
+            [InPath("id", "The job ID.")]);
         return Task.CompletedTask;
     }
 
@@ -41,7 +41,7 @@ internal sealed class WebhooksDescription : IOpenApiDocumentTransformer
             Summary = summary,
             Tags = new HashSet<OpenApiTagReference>(),
             Parameters = parameters,
-            Responses = new OpenApiResponses { [$"{status}"] = Json("As it stands now.", answer) },
+            Responses = new OpenApiResponses { [$"{status}"] = Json("The current delivery status.", answer) },
         };
         foreach (var refusal in path.Length == 0 ? [400, 503] : new[] { 404, 503 })
         {
@@ -54,14 +54,15 @@ internal sealed class WebhooksDescription : IOpenApiDocumentTransformer
     }
 
     private static OpenApiSchema DescribeDelivery() => Object(
-        ("id", Text("The job's id.")),
-        ("messageId", Text("The webhook-id, the same for every try.")),
+        ("id", Text("The job ID.")),
+        ("messageId", Text("The value of the webhook-id header, which is the same for every attempt.")),
         ("type", Text(null, WebhookEvents.All.Select(told => told.Type()))),
-        ("endpoint", Text("Its name.")),
+        ("endpoint", Text("The name of the webhook endpoint.")),
         ("state", Text(null, "pending", "delivered", "failed")),
-        ("reason", Text("Why it failed.")),
-        ("nextAt", Time("When it is tried next.")),
+        ("reason", Text("The reason that the delivery failed.")),
+        ("nextAt", Time("The time of the next attempt.")),
         ("tries", List(
-            Object(("at", Time()), ("durationMs", Whole()), ("status", Whole()), ("reason", Text())), "The latest.")))
+            Object(("at", Time()), ("durationMs", Whole()), ("status", Whole()), ("reason", Text())),
+            "The most recent delivery attempts.")))
                 .Having("id", "messageId", "type", "endpoint", "state", "tries");
 }

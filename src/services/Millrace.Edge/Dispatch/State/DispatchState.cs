@@ -5,99 +5,106 @@ using Millrace.Imaging.Conversions;
 namespace Millrace.Edge.Dispatch.State;
 
 /// <summary>
-/// The life of one conversion at its edge, which is the arbiter of who works on it: each method is one event, state in
-/// and state with effects out. A fetch is a claim; at most one worker has it, two while it is hedged. What comes after
-/// the end changes nothing but the claims.
+/// The immutable state machine of one conversion at its edge, which decides which worker processes the conversion. Each
+/// method handles one event and returns the new state and its effects. A worker claims the conversion by fetching the
+/// source. At most one worker holds a claim, or two while the conversion is hedged. After the conversion has ended,
+/// events only update the claims.
 /// </summary>
 public readonly record struct DispatchState
 {
-    /// <summary>How often a conversion is enqueued at most, hedges not counted.</summary>
+    /// <summary>The maximum number of times a conversion is enqueued, excluding hedges.</summary>
     public const int AttemptsMax = 3;
 
-    /// <summary>Number of the latest ticket, from 1; 0 before <see cref="Begin"/>.</summary>
+    /// <summary>The attempt number of the latest ticket, starting at 1, or 0 before <see cref="Begin"/>.</summary>
     public int Attempt { get; private init; }
 
-    /// <summary>Deaths that its image has caused, as far as this edge has heard.</summary>
+    /// <summary>The number of crashes attributed to the image that this edge knows about.</summary>
     public int Strikes { get; private init; }
 
-    /// <summary>Whether there has been a hedge.</summary>
+    /// <summary>Whether a hedge ticket has been sent.</summary>
     public bool IsHedged { get; private init; }
 
-    /// <summary>Whether the queue has the latest ticket.</summary>
+    /// <summary>Whether the queue has stored the latest ticket.</summary>
     public bool IsStored { get; private init; }
 
-    /// <summary>Whether its caller has been answered, or has gone.</summary>
+    /// <summary>Whether the client has received a response or disconnected.</summary>
     public bool HasEnded { get; private init; }
 
-    /// <summary>Strikes that are being stored; nobody gets the image meanwhile.</summary>
+    /// <summary>
+    /// The number of strikes being written to the poison ledger. No worker can fetch the image until the writes finish.
+    /// </summary>
     public int Striking { get; private init; }
 
-    /// <summary>Who has it; null when nobody has.</summary>
+    /// <summary>The first claim, or null if no worker holds a claim.</summary>
     public Claim? First { get; private init; }
 
-    /// <summary>Who has it beside the first; null unless it is hedged.</summary>
+    /// <summary>The second claim, or null unless the conversion is hedged.</summary>
     public Claim? Second { get; private init; }
 
     private int Claims { get; init; }
 
-    /// <summary>Whether nobody has it.</summary>
+    /// <summary>Whether no worker holds a claim.</summary>
     public bool IsUnclaimed => First is null && Second is null;
 
-    /// <summary>Whether a hedge makes sense: one worker has it, and there has been none.</summary>
+    /// <summary>
+    /// Whether the conversion can be hedged: exactly one worker holds a claim and no hedge has been sent.
+    /// </summary>
     public bool MayHedge => !HasEnded && !IsHedged && Striking == 0 && First is not null && Second is null;
 
     /// <summary>
-    /// Whether a second ticket makes sense while nobody has claimed the stored one: there has been none, and its image
-    /// is no suspect, which waits for a quarantine kernel before it is claimed.
+    /// Whether a stored but unclaimed ticket can be duplicated. This requires that no hedge has been sent and that the
+    /// image has no strikes, because a suspect image waits for a quarantine kernel before it is claimed.
     /// </summary>
     public bool MayRepeat => IsStored && IsIdle && !IsHedged && Strikes == 0;
 
-    /// <summary>Whether a worker has it by the hedge.</summary>
+    /// <summary>Returns whether the worker claimed the conversion through the hedge ticket.</summary>
     public bool IsHedgeOf(Guid worker) => Of(worker)?.IsHedge ?? false;
 
-    /// <summary>The caller's request is here; its first ticket goes out.</summary>
-    /// <param name="strikes">Deaths that its image has caused before.</param>
+    /// <summary>Starts a conversion and enqueues its first ticket.</summary>
+    /// <param name="strikes">The number of earlier crashes attributed to the image.</param>
     public static DispatchStep Begin(int strikes)
     {
         var state = new DispatchState { Attempt = 1, Strikes = strikes };
         return new DispatchStep(state) { Enqueue = state.Copy(isHedge: false) };
     }
 
-    /// <summary>The queue has stored a ticket.</summary>
+    /// <summary>Records that the queue has stored a ticket.</summary>
     public DispatchState Stored(TicketCopy copy) => IsLatest(copy) ? this with { IsStored = true } : this;
 
-    /// <summary>The queue has refused a ticket as it is full.</summary>
+    /// <summary>Handles a ticket that was rejected because the queue is full.</summary>
     public DispatchStep Refused(TicketCopy copy) =>
         IsLatest(copy) && IsIdle ? End(ConversionFailure.QueueFull) : new DispatchStep(this);
 
-    /// <summary>A worker asks for the bytes.</summary>
-    /// <param name="worker">Its instance; it has a session.</param>
-    /// <param name="isHedge">Whether its ticket is the hedge.</param>
+    /// <summary>Handles a worker's request for the source image.</summary>
+    /// <param name="worker">The instance ID of a worker that has an open session.</param>
+    /// <param name="isHedge">Whether the worker leased the hedge ticket.</param>
     public FetchStep Fetch(Guid worker, bool isHedge)
     {
         if (HasEnded) return new FetchStep(this, FetchAnswer.Gone, 0);
         if (Striking > 0) return new FetchStep(this, FetchAnswer.Later, 0);
-        // One of both is of no use to whoever works on the other; of the same it lost the answer to its fetch.
+        // A worker that already holds a claim has no use for the other ticket. If it fetches the same ticket again, the
+        // response to its earlier fetch was lost.
         if (Of(worker) is { } own) return isHedge == own.IsHedge ? Grant(own) : Taken();
         if (First is { } first) return isHedge && Second is null && !first.IsHedge ? Grant(worker, true) : Taken();
         return Grant(worker, isHedge);
     }
 
-    /// <summary>A kernel of the worker gets the image.</summary>
+    /// <summary>Records that the worker has passed the image to a kernel.</summary>
     public DispatchState Started(Guid worker) =>
         Of(worker) is { } claim ? With(claim with { HasStarted = true }) : this;
 
-    /// <summary>The worker gives its claim up and the ticket back to the queue.</summary>
-    /// <param name="worker">Its instance.</param>
-    /// <param name="number">Only the claim of this number, when an answer broke off; null for any.</param>
+    /// <summary>Records that the worker has released its claim and returned the ticket to the queue.</summary>
+    /// <param name="number">
+    /// The claim to release after an interrupted fetch response, or null to release any claim of the worker.
+    /// </param>
     public DispatchState GaveUp(Guid worker, int? number) =>
         Of(worker) is { } claim && (number ?? claim.Number) == claim.Number ? Without(worker) : this;
 
     /// <summary>
-    /// The worker brings an outcome. The first counts, even from a worker whose claim has fallen away, as the caller
-    /// still waits.
+    /// Handles an outcome from a worker. The first outcome is accepted even if the worker's claim has ended, because
+    /// the client is still waiting.
     /// </summary>
-    /// <returns>The state, and whether the outcome is the caller's answer.</returns>
+    /// <returns>The new state, and whether the outcome becomes the response to the client.</returns>
     public (DispatchState State, bool IsTaken) Delivered(Guid worker)
     {
         var without = Without(worker);
@@ -105,7 +112,8 @@ public readonly record struct DispatchState
     }
 
     /// <summary>
-    /// The worker's session has ended; if it had started, its death is counted before anybody goes on.
+    /// Handles the loss of a worker's session. If the worker had started the conversion, a strike is recorded before
+    /// the conversion is retried.
     /// </summary>
     public DispatchStep WorkerLost(Guid worker)
     {
@@ -116,11 +124,13 @@ public readonly record struct DispatchState
             : without.Retry();
     }
 
-    /// <summary>The worker brought no outcome, gave it up or signed off: its claim ends, others try.</summary>
+    /// <summary>
+    /// Ends the claim of a worker that returned an invalid outcome, gave up or shut down, and retries the conversion.
+    /// </summary>
     public DispatchStep Abandoned(Guid worker) => Of(worker) is null ? new DispatchStep(this) : Without(worker).Retry();
 
-    /// <summary>A strike is stored, or could not be; either way it counts here.</summary>
-    /// <param name="verdict">What the ledger says of the image now.</param>
+    /// <summary>Counts a strike, whether or not it could be written to the poison ledger.</summary>
+    /// <param name="verdict">The ledger's current verdict on the image.</param>
     public DispatchStep StrikeCounted(PoisonVerdict verdict)
     {
         var counted = this with { Striking = Striking - 1, Strikes = Strikes + 1 };
@@ -129,20 +139,20 @@ public readonly record struct DispatchState
             : counted.Retry();
     }
 
-    /// <summary>There was no result for so long that a second worker gets a chance.</summary>
+    /// <summary>Sends a hedge ticket because the hedge delay has elapsed without a result.</summary>
     public DispatchStep HedgeDue() => Hedge(MayHedge);
 
     /// <summary>
-    /// Nobody claimed the stored ticket, and later ones were claimed: it is held up on its way. A hedge goes out; of
-    /// both whoever claims first has it.
+    /// Sends a hedge ticket because the stored ticket is delayed: later tickets have been claimed but this one has not.
+    /// The first worker to claim either ticket gets the conversion.
     /// </summary>
     public DispatchStep Overtaken() => Hedge(MayRepeat);
 
-    /// <summary>Nobody claimed the stored ticket for as long as one may wait.</summary>
+    /// <summary>Fails the conversion if its stored ticket was not claimed within the maximum wait time.</summary>
     public DispatchStep Unclaimed() =>
         IsStored && IsIdle ? End(ConversionFailure.QueueDeadline) : new DispatchStep(this);
 
-    /// <summary>The caller's time is over.</summary>
+    /// <summary>Fails the conversion because the client's deadline has passed.</summary>
     public DispatchStep DeadlinePassed()
     {
         if (HasEnded) return new DispatchStep(this);
@@ -150,7 +160,7 @@ public readonly record struct DispatchState
         return End(neverStored ? ConversionFailure.QueueUnavailable : ConversionFailure.QueueDeadline);
     }
 
-    /// <summary>The caller has gone.</summary>
+    /// <summary>Records that the client has disconnected.</summary>
     public DispatchState HungUp() => this with { HasEnded = true };
 
     private bool IsIdle => !HasEnded && IsUnclaimed && Striking == 0;
@@ -186,7 +196,7 @@ public readonly record struct DispatchState
     {
         var claim = new Claim(worker, Claims + 1, isHedge, HasStarted: false);
         var claimed = First is null ? this with { First = claim } : this with { Second = claim };
-        // A ticket that was fetched was stored, whether or not the queue has said so yet.
+        // A ticket that was fetched must have been stored, even if the queue has not confirmed it yet.
         return new FetchStep(
             claimed with { Claims = claim.Number, IsStored = true }, FetchAnswer.Granted, claim.Number);
     }

@@ -3,37 +3,40 @@ using Millrace.Imaging.Conversions;
 
 namespace Millrace.Edge.Dispatch.State;
 
-/// <summary>What an event leads to; at most one of the effects.</summary>
-/// <param name="State">Afterwards.</param>
+/// <summary>The result of a dispatch event: the new state and at most one effect.</summary>
 public readonly record struct DispatchStep(DispatchState State)
 {
     public TicketCopy? Enqueue { get; init; }
 
     /// <summary>
-    /// Whether the lost worker's death is to be counted against the image; then
+    /// Whether to record a strike against the image for the lost worker. After recording the strike, call
     /// <see cref="DispatchState.StrikeCounted"/>.
     /// </summary>
     public bool IsStrike { get; init; }
 
-    /// <summary>The failure that the caller is told; null for none.</summary>
+    /// <summary>The failure to return to the client, or null if there is none.</summary>
     public ConversionFailure? End { get; init; }
 }
 
-/// <summary>What came of a fetch.</summary>
-/// <param name="State">Afterwards.</param>
-/// <param name="Answer">What the worker is told.</param>
-/// <param name="Number">Of the claim; 0 unless granted.</param>
+/// <summary>The result of a fetch event.</summary>
+/// <param name="Answer">The status to return to the worker.</param>
+/// <param name="Number">The claim number, or 0 if the fetch was not granted.</param>
 public readonly record struct FetchStep(DispatchState State, FetchAnswer Answer, int Number);
 
-/// <summary>What tells one ticket of a conversion from the others.</summary>
-/// <param name="Attempt">From 1; a hedge repeats its original's.</param>
-/// <param name="Strikes">Deaths that the image had caused when it was written.</param>
-/// <param name="IsHedge">Whether it is a second copy beside one that is worked on.</param>
+/// <summary>Distinguishes one ticket of a conversion from the others.</summary>
+/// <param name="Attempt">
+/// The attempt number, starting at 1. A hedge has the same number as the ticket that it duplicates.
+/// </param>
+/// <param name="Strikes">The number of crashes attributed to the image when the ticket was created.</param>
+/// <param name="IsHedge">Whether the ticket duplicates one that is still in flight.</param>
 public readonly record struct TicketCopy(int Attempt, int Strikes, bool IsHedge);
 
-/// <summary>A worker's hold on a conversion.</summary>
-/// <param name="Worker">Its instance.</param>
-/// <param name="Number">From 1 within the conversion: tells a renewed claim from the one before.</param>
-/// <param name="IsHedge">Whether it came by the hedge.</param>
-/// <param name="HasStarted">Whether a kernel has had the image.</param>
+/// <summary>A worker's claim on a conversion.</summary>
+/// <param name="Worker">The worker's instance ID.</param>
+/// <param name="Number">
+/// The claim's sequence number within the conversion, starting at 1. Distinguishes a renewed claim from the previous
+/// one.
+/// </param>
+/// <param name="IsHedge">Whether the claim was made through the hedge ticket.</param>
+/// <param name="HasStarted">Whether a kernel has received the image.</param>
 public readonly record struct Claim(Guid Worker, int Number, bool IsHedge, bool HasStarted);

@@ -3,25 +3,26 @@ using Millrace.Core.Tickets;
 namespace Millrace.Edge.Dispatch.State;
 
 /// <summary>
-/// When a conversion has taken so long that a second worker gets a chance: a multiple of the time in which most lately
-/// came back, by lane. And how many such hedges there may be: a share of the traffic, saved up to a few. Pure but for
-/// its own memory; for one thread at a time.
+/// Decides when a slow conversion is sent to a second worker. The delay is a multiple of the lane's recent 95th
+/// percentile latency, and a budget limits hedges to a fraction of the traffic. Performs no I/O. Not thread-safe.
 /// </summary>
 public sealed class HedgeClock(HedgeRules rules)
 {
     private readonly RecentTimes[] _lanes = [new(), new()];
     private readonly RetryBudget _saved = new(rules.Share, rules.SavedMax);
 
-    /// <summary>A ticket went out, which is no hedge: it earns its share of one.</summary>
+    /// <summary>Records that a regular ticket was sent, which adds to the hedge budget.</summary>
     public void Sent() => _saved.Earn();
 
-    /// <summary>A conversion came back with its result.</summary>
-    /// <param name="lane">Interactive or heavy.</param>
-    /// <param name="took">From enqueue to result.</param>
+    /// <summary>Records the latency of a completed conversion.</summary>
+    /// <param name="lane">The interactive or heavy lane.</param>
+    /// <param name="took">The time from enqueue to result.</param>
     public void Learn(Lane lane, TimeSpan took) => _lanes[(int)lane].Add(took);
 
-    /// <summary>How long after its enqueue a conversion is hedged; null while too little is known, or never.</summary>
-    /// <param name="lane">Interactive or heavy.</param>
+    /// <summary>
+    /// Returns the delay from enqueue to hedge, or null if hedging is disabled or there are too few samples.
+    /// </summary>
+    /// <param name="lane">The interactive or heavy lane.</param>
     public TimeSpan? After(Lane lane)
     {
         if (rules.Share <= 0 || _lanes[(int)lane].Slow is not { } slow) return null;
@@ -29,11 +30,11 @@ public sealed class HedgeClock(HedgeRules rules)
         return after < rules.Min ? rules.Min : after;
     }
 
-    /// <summary>Takes one hedge out of what is saved.</summary>
-    /// <returns>False when too little is saved.</returns>
+    /// <summary>Takes one hedge from the budget.</summary>
+    /// <returns>False if the budget is exhausted.</returns>
     public bool TryTake() => _saved.TryTake();
 
-    /// <summary>The latest times, and their 95th percentile, computed again now and then.</summary>
+    /// <summary>A ring buffer of recent latencies whose 95th percentile is recomputed periodically.</summary>
     private sealed class RecentTimes
     {
         private const int Kept = 512;
@@ -61,9 +62,11 @@ public sealed class HedgeClock(HedgeRules rules)
     }
 }
 
-/// <summary>The rules of hedging.</summary>
-/// <param name="Share">Hedges a ticket, 0 to 1; 0 switches them off.</param>
-/// <param name="Multiple">Of the 95th percentile of the time from enqueue to result.</param>
-/// <param name="Min">Never earlier than this.</param>
-/// <param name="SavedMax">Hedges that a quiet time may save up.</param>
+/// <summary>The hedging parameters.</summary>
+/// <param name="Share">The allowed number of hedges per ticket, from 0 to 1. A value of 0 disables hedging.</param>
+/// <param name="Multiple">
+/// The hedge delay as a multiple of the 95th percentile of the time from enqueue to result.
+/// </param>
+/// <param name="Min">The minimum hedge delay.</param>
+/// <param name="SavedMax">The maximum number of unused hedges that the budget can accumulate.</param>
 public sealed record HedgeRules(double Share, double Multiple, TimeSpan Min, int SavedMax = 10);

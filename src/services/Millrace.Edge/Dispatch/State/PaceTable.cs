@@ -3,34 +3,35 @@ using Millrace.Imaging.Formats;
 namespace Millrace.Edge.Dispatch.State;
 
 /// <summary>
-/// How quick each worker is beside its siblings, by what its edge sees: milliseconds a megapixel of the source, by the
-/// result's format. A worker that is slow or keeps failing is skipped now and then; never more than a third of
-/// those that live, and never for long. Pure but for its own memory; for one thread at a time. Times are spans
-/// since any fixed moment.
+/// Compares the speed of workers as observed by one edge, in milliseconds per source megapixel for each output format.
+/// Workers that are slow or fail repeatedly are skipped temporarily, but never more than a third of the connected
+/// workers. Times are offsets from an arbitrary origin. Performs no I/O. Not thread-safe.
 /// </summary>
 public sealed class PaceTable
 {
-    /// <summary>A worker is slow above this multiple of the fleet's median.</summary>
+    /// <summary>The multiple of the fleet median above which a worker is considered slow.</summary>
     public const double SlowAbove = 2;
 
-    /// <summary>A worker is slow at this many failures, each fading.</summary>
+    /// <summary>The decayed failure count at which a worker is treated as slow.</summary>
     public const double FailuresMax = 2;
 
-    /// <summary>How long until a failure counts half.</summary>
+    /// <summary>The half-life of a failure in the failure count.</summary>
     public static readonly TimeSpan FailureHalfLife = TimeSpan.FromSeconds(30);
 
-    /// <summary>How often a worker that is slow is let through, to show that it has recovered.</summary>
+    /// <summary>
+    /// The interval at which a skipped worker is given one conversion to check whether it has recovered.
+    /// </summary>
     public static readonly TimeSpan RecheckEvery = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan ComputedEvery = TimeSpan.FromSeconds(1);
 
-    /// <summary>Workers that went are remembered with their failures, up to so many.</summary>
+    /// <summary>The maximum number of disconnected workers whose failure history is retained.</summary>
     private const int GoneMax = 1000;
 
     private readonly Dictionary<Guid, WorkerPace> _workers = [];
     private TimeSpan? _computedAt;
 
-    /// <summary>A worker's session has begun.</summary>
+    /// <summary>Records that a worker's session has started.</summary>
     public void Join(Guid worker)
     {
         if (_workers.TryGetValue(worker, out var known)) known.Lives = true;
@@ -38,7 +39,9 @@ public sealed class PaceTable
         _computedAt = null;
     }
 
-    /// <summary>A worker's session has ended; its failures are remembered for when it comes back.</summary>
+    /// <summary>
+    /// Records that a worker's session has ended. The failure history is retained in case the worker reconnects.
+    /// </summary>
     public void Leave(Guid worker)
     {
         if (_workers.TryGetValue(worker, out var known)) known.Lives = false;
@@ -47,25 +50,26 @@ public sealed class PaceTable
         _computedAt = null;
     }
 
-    /// <summary>A worker has brought a result.</summary>
-    /// <param name="worker">Its instance.</param>
-    /// <param name="result">The result's format.</param>
-    /// <param name="converted">Time in kernels.</param>
-    /// <param name="pixels">Of the source, all frames that were used.</param>
+    /// <summary>Records the duration of a successful conversion.</summary>
+    /// <param name="result">The output format.</param>
+    /// <param name="converted">The time spent in kernels.</param>
+    /// <param name="pixels">The number of source pixels across all frames that were used.</param>
     public void Learn(Guid worker, ImageFormat result, TimeSpan converted, long pixels)
     {
         if (pixels > 0 && converted > TimeSpan.Zero && _workers.TryGetValue(worker, out var pace))
             pace.Learn(result, converted.TotalMilliseconds / (pixels / 1_000_000.0));
     }
 
-    /// <summary>A worker was lost, or what it delivered was broken.</summary>
+    /// <summary>Records that a worker was lost or delivered an invalid result.</summary>
     public void Failed(Guid worker, TimeSpan now)
     {
         if (_workers.TryGetValue(worker, out var pace)) pace.Fail(now);
         _computedAt = null;
     }
 
-    /// <summary>Its time a megapixel as a multiple of the fleet's median; null while too little is known.</summary>
+    /// <summary>
+    /// Returns the worker's time per megapixel as a multiple of the fleet median, or null if there are too few samples.
+    /// </summary>
     public double? Ratio(Guid worker, TimeSpan now)
     {
         Compute(now);
@@ -73,9 +77,9 @@ public sealed class PaceTable
     }
 
     /// <summary>
-    /// What a worker is told of its ratio: no more than <see cref="SlowAbove"/> unless it is one of those that are
-    /// passed over, so that no more than a third of a fleet takes less work upon itself. Of two workers that share a
-    /// machine either may be the slower one for a while.
+    /// Returns the ratio to report to a worker. The ratio is capped at <see cref="SlowAbove"/> unless the worker is
+    /// being skipped, so that at most a third of the fleet reduces its intake. When two workers share a machine, either
+    /// one can be temporarily slower.
     /// </summary>
     public double? Told(Guid worker, TimeSpan now)
     {
@@ -83,7 +87,7 @@ public sealed class PaceTable
         return ratio > SlowAbove && !IsPassedOver(worker, now) ? SlowAbove : ratio;
     }
 
-    /// <summary>Whether others are served before it.</summary>
+    /// <summary>Returns whether the worker is skipped in favor of other workers.</summary>
     public bool IsPassedOver(Guid worker, TimeSpan now)
     {
         Compute(now);
@@ -91,7 +95,7 @@ public sealed class PaceTable
     }
 
     /// <summary>
-    /// Whether a worker's fetch is answered now: yes unless it is skipped and was let through lately.
+    /// Returns whether to serve a worker's fetch now. A skipped worker is served once per <see cref="RecheckEvery"/>.
     /// </summary>
     public bool Admits(Guid worker, TimeSpan now)
     {
@@ -114,7 +118,7 @@ public sealed class PaceTable
         foreach (var pace in living) pace.IsPassedOver = worst.Contains(pace);
     }
 
-    // The lower one of two, so that with two workers the quicker is the measure.
+    // Uses the lower median, so that the faster worker is the baseline in a fleet of two.
     private static double? Median(WorkerPace[] living, ImageFormat format)
     {
         var own = living.Select(pace => pace.Own(format)).OfType<double>().Order().ToArray();

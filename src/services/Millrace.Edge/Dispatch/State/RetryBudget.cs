@@ -1,20 +1,20 @@
 namespace Millrace.Edge.Dispatch.State;
 
 /// <summary>
-/// How many of something there may be: a share of the traffic, saved up to a few. For one thread at a time.
+/// Limits retries or hedges to a fraction of the traffic, with a small reserve for bursts. Not thread-safe.
 /// </summary>
-/// <param name="share">Earned by each, 0 to 1; 0: there is never one.</param>
-/// <param name="max">Most that is saved.</param>
-/// <param name="saved">Saved at the start.</param>
+/// <param name="share">The credit earned per request, from 0 to 1. A value of 0 allows no retries.</param>
+/// <param name="max">The maximum balance.</param>
+/// <param name="saved">The initial balance.</param>
 public sealed class RetryBudget(double share, double max, double saved = 0)
 {
     private double _saved = saved;
 
-    /// <summary>There was one more of what earns the share.</summary>
+    /// <summary>Adds the credit for one request.</summary>
     public void Earn() => _saved = Math.Min(max, _saved + share);
 
-    /// <summary>Takes one out of what is saved.</summary>
-    /// <returns>False when too little is saved.</returns>
+    /// <summary>Takes one retry from the budget.</summary>
+    /// <returns>False if the budget is exhausted.</returns>
     public bool TryTake()
     {
         if (share <= 0 || _saved < 1) return false;

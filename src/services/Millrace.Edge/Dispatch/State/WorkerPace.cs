@@ -2,19 +2,20 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Edge.Dispatch.State;
 
-/// <summary>What a <see cref="PaceTable"/> knows of one worker.</summary>
+/// <summary>The speed and failure statistics of one worker in a <see cref="PaceTable"/>.</summary>
 internal sealed class WorkerPace
 {
     /// <summary>
-    /// Results before a format's mean says anything: photographs differ ten times in time a megapixel, and the first of
-    /// a worker are slow.
+    /// The number of samples required before a format's mean is used. The time per megapixel varies tenfold between
+    /// photographs, and a worker's first conversions are slow.
     /// </summary>
     private const int Enough = 40;
 
-    /// <summary>Share of the mean that a new time replaces: one in so many.</summary>
+    /// <summary>The smoothing divisor of the moving average. Each new sample has a weight of 1/N.</summary>
     private const int MeanOver = 64;
 
-    // Logarithms, so that one image that took ten times as long weighs no more than one that took a tenth.
+    // The means are logarithmic, so an image that takes ten times as long has no more influence than one that takes a
+    // tenth of the time.
     private readonly Dictionary<ImageFormat, (double Mean, int Count)> _formats = [];
     private double _failures;
     private TimeSpan _failedAt;
@@ -25,7 +26,7 @@ internal sealed class WorkerPace
 
     public TimeSpan AdmittedAt { get; set; }
 
-    /// <summary>Failures that still count, as last computed.</summary>
+    /// <summary>The decayed failure count as of the last computation.</summary>
     public double Failures { get; private set; }
 
     public double? Ratio { get; private set; }
@@ -45,7 +46,7 @@ internal sealed class WorkerPace
         _failedAt = now;
     }
 
-    /// <summary>Its geometric mean for a format; null while it has had too few.</summary>
+    /// <summary>Returns the worker's geometric mean for a format, or null if there are too few samples.</summary>
     public double? Own(ImageFormat format) =>
         _formats.TryGetValue(format, out var known) && known.Count >= Enough ? Math.Exp(known.Mean) : null;
 

@@ -6,19 +6,21 @@ using Millrace.Edge.Http.Problems;
 namespace Millrace.Edge.Http.Callers;
 
 /// <summary>
-/// Stands before every address that demands a scope: nothing of a request is read, counted or admitted before its
-/// caller is known and may do this.
+/// Middleware that authenticates and authorizes requests to endpoints that require a scope. It runs before the request
+/// body is read and before metering and admission.
 /// </summary>
 internal sealed class CallerGate(ICallerSource source, TimeProvider time)
 {
-    /// <summary>Goes on with a request, or refuses it.</summary>
+    /// <summary>Passes an authorized request to the next middleware, and rejects any other request.</summary>
     public Task HandleAsync(HttpContext context, RequestDelegate next)
     {
         var required = context.GetEndpoint()?.Metadata.GetMetadata<RequiredScope>();
         return required is null ? next(context) : CheckAsync(context, required.Scope, next);
     }
 
-    /// <summary>Why a known caller may not do something more than the address demands; null when it may.</summary>
+    /// <summary>
+    /// Checks that an authenticated caller has an additional scope. Returns an error if the scope is missing.
+    /// </summary>
     public static Problem? Check(HttpContext context, KeyScopes scope) =>
         Check(KnownCaller.Of(context).Caller, scope);
 
@@ -37,42 +39,40 @@ internal sealed class CallerGate(ICallerSource source, TimeProvider time)
 
     private static Problem? Check(Caller caller, KeyScopes scope) => (caller.Scopes & scope) == scope
         ? null
-        : Problem.Of(ProblemKinds.ScopeMissing, $"It needs a key with the scope {scope.Name()}.") with
+        : Problem.Of(ProblemKinds.ScopeMissing, $"This request requires an API key with the {scope.Name()} scope.") with
         {
             Challenge = $"Bearer realm=\"millrace\", error=\"insufficient_scope\", scope=\"{scope.Name()}\"",
             Closes = true,
         };
 }
 
-/// <summary>Who sent a request, as <see cref="CallerGate"/> leaves it with the request.</summary>
-/// <param name="Caller">Who.</param>
-/// <param name="Took">How long it took to know.</param>
+/// <summary>The authenticated caller, which <see cref="CallerGate"/> stores as a request feature.</summary>
+/// <param name="Took">The time that authentication took.</param>
 internal sealed record KnownCaller(Caller Caller, TimeSpan Took)
 {
-    /// <summary>Of a request that has passed the gate.</summary>
-    /// <exception cref="InvalidOperationException">Its address demands no scope.</exception>
+    /// <summary>Returns the authenticated caller of a request.</summary>
+    /// <exception cref="InvalidOperationException">The endpoint does not require a scope.</exception>
     public static KnownCaller Of(HttpContext context) => context.Features.Get<KnownCaller>()
         ?? throw new InvalidOperationException($"{context.Request.Path} is mapped without RequiredScope.");
 }
 
-/// <summary>What an address demands of its callers.</summary>
-/// <param name="Scope">The scope, one.</param>
+/// <summary>Endpoint metadata that specifies the single scope that callers must have.</summary>
 internal sealed record RequiredScope(KeyScopes Scope) : IAccessPolicy;
 
-/// <summary>Says what addresses demand, where they are mapped.</summary>
+/// <summary>Extension methods for declaring the scope that an endpoint requires.</summary>
 internal static class RequiredScopes
 {
-    /// <summary>Only callers with the scope get to this address.</summary>
+    /// <summary>Restricts the endpoint to callers that have the given scope.</summary>
     public static TBuilder Requires<TBuilder>(this TBuilder route, KeyScopes scope)
         where TBuilder : IEndpointConventionBuilder => route.WithMetadata(new RequiredScope(scope));
 
-    /// <summary>The scope's name in answers.</summary>
+    /// <summary>Returns the name of the scope as it appears in responses.</summary>
     public static string Name(this KeyScopes scope) => scope switch
     {
         KeyScopes.Convert => "convert",
         KeyScopes.Jobs => "jobs",
         KeyScopes.Usage => "usage",
         KeyScopes.Account => "account",
-        _ => throw new ArgumentOutOfRangeException(nameof(scope), scope, "not one scope"),
+        _ => throw new ArgumentOutOfRangeException(nameof(scope), scope, "Exactly one scope must be specified."),
     };
 }

@@ -3,18 +3,18 @@ using Millrace.Core.Identity;
 
 namespace Millrace.Edge.Http.Callers;
 
-/// <summary>Finds out who sends a request: by its key, or without keys by a header.</summary>
+/// <summary>Identifies the caller of a request by API key, or by a header when keys are disabled.</summary>
 internal interface ICallerSource
 {
-    /// <summary>Who sent a request, or why it is not known.</summary>
+    /// <summary>Returns the caller of a request, or an authentication error.</summary>
     ValueTask<CallerReading> ReadAsync(HttpContext context);
 }
 
-/// <summary>Who sent a request, or the answer to whom is not known.</summary>
-/// <param name="Caller">Nothing of use when there is a problem.</param>
-/// <param name="Problem">Null when the caller is known.</param>
+/// <summary>The result of identifying a caller.</summary>
+/// <param name="Caller">The caller. Not meaningful if there is an error.</param>
+/// <param name="Problem">The error, or null if the caller was identified.</param>
 internal readonly record struct CallerReading(Caller Caller, Problem? Problem)
 {
-    /// <summary>Nobody, for a reason.</summary>
+    /// <summary>Creates a failed result.</summary>
     public static CallerReading Of(Problem problem) => new(default, problem);
 }

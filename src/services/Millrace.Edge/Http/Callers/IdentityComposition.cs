@@ -7,12 +7,14 @@ using Millrace.Identity;
 namespace Millrace.Edge.Http.Callers;
 
 /// <summary>
-/// Says how an edge knows its callers. One of these stands beside <see cref="EdgeComposition.AddEdge"/>.
+/// Configures how an edge identifies callers. Call one of these methods together with
+/// <see cref="EdgeComposition.AddEdge"/>.
 /// </summary>
 public static class IdentityComposition
 {
     /// <summary>
-    /// Serves everybody without keys; for loopback alone. Options come from the section <c>Edge:Open</c>.
+    /// Accepts all requests without API keys. Use this only on a loopback address. Options are read from the
+    /// <c>Edge:Open</c> section.
     /// </summary>
     public static IServiceCollection AddEdgeOpen(this IServiceCollection services)
     {
@@ -23,12 +25,13 @@ public static class IdentityComposition
     }
 
     /// <summary>
-    /// Knows callers by their API keys, as an <see cref="IIdentityFeed"/> that is registered beside it tells. Options
-    /// come from the sections <c>Identity</c> and <c>Edge:Keys</c>.
+    /// Authenticates callers by API key, using a separately registered <see cref="IIdentityFeed"/>. Options are read
+    /// from the <c>Identity</c> and <c>Edge:Keys</c> sections.
     /// </summary>
-    /// <param name="services">The host's.</param>
-    /// <param name="seed">For waits and counts; another in each process, and not to be known outside.</param>
-    /// <param name="role">What this process is beside an edge.</param>
+    /// <param name="seed">
+    /// The random seed for retry delays and invalid-key counters. It must differ between processes and remain secret.
+    /// </param>
+    /// <param name="role">The role of this process.</param>
     public static IServiceCollection AddEdgeIdentity(
         this IServiceCollection services, int seed, IdentityRole role = IdentityRole.Edge)
     {
@@ -47,12 +50,13 @@ public static class IdentityComposition
         return services;
     }
 
-    /// <summary>Puts the gate before all addresses.</summary>
-    /// <exception cref="InvalidOperationException">Nobody said how callers are known.</exception>
+    /// <summary>Adds the authentication middleware for all endpoints.</summary>
+    /// <exception cref="InvalidOperationException">No caller source is registered.</exception>
     internal static void Use(WebApplication app)
     {
         var gate = app.Services.GetService<CallerGate>()
-            ?? throw new InvalidOperationException("Add AddEdgeIdentity, or AddEdgeOpen to serve everybody.");
+            ?? throw new InvalidOperationException(
+                "No caller source is registered. Call AddEdgeIdentity, or AddEdgeOpen to disable authentication.");
         app.Use(next => context => gate.HandleAsync(context, next));
     }
 }

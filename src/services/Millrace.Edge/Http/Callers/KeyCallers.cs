@@ -8,8 +8,9 @@ using Millrace.Identity.Following;
 namespace Millrace.Edge.Http.Callers;
 
 /// <summary>
-/// Knows callers by their keys: form, hash, table. Only a key that is well formed and not in the table is asked for.
-/// The key itself goes no further than here.
+/// Authenticates callers by validating the format of the API key, hashing the key and looking up the hash in the local
+/// table. The management service is queried only for well-formed keys that are not in the table. The plaintext key
+/// never leaves this class.
 /// </summary>
 internal sealed class KeyCallers(
     KnownTenants known, KeyLookup inquiry, WrongKeys wrong, KeyMetrics metrics, TimeProvider time) : ICallerSource
@@ -30,7 +31,7 @@ internal sealed class KeyCallers(
 
     private async ValueTask<CallerReading> AskAsync(HttpContext context, KeyHash hash)
     {
-        // Whoever has sent too many wrong keys has management asked for none.
+        // Do not query the management service for an IP address that has sent too many invalid keys.
         if (wrong.IsSpent(context.Connection.RemoteIpAddress)) return Wrong(context, "unknown");
         await inquiry.AskAsync(hash, context.RequestAborted);
         return known.Usable is { } table
@@ -54,7 +55,8 @@ internal sealed class KeyCallers(
         }
     }
 
-    // A key that is known is served whatever else came from its address: many callers share one.
+    // Only invalid keys are throttled. Valid keys from the same IP address still work, because many clients can share
+    // one address.
     private CallerReading Wrong(HttpContext context, string outcome)
     {
         var wait = wrong.Count(context.Connection.RemoteIpAddress);
@@ -71,7 +73,7 @@ internal sealed class KeyCallers(
 
     private static KeyHash? HashOf(HttpContext context, string header)
     {
-        // A connection of HTTP/2 has many requests at a time, and its items are not made for that.
+        // HTTP/2 runs concurrent requests on one connection, and the connection's items are not thread-safe.
         var items = HttpProtocol.IsHttp11(context.Request.Protocol)
             ? context.Features.Get<IConnectionItemsFeature>()?.Items
             : null;
@@ -100,14 +102,15 @@ internal sealed class KeyCallers(
     };
 
     /// <summary>
-    /// The key that came last over a connection. Where the next request has the same header, the server gives the very
-    /// same string again, which it holds anyway: form and hash, nearly all that a known key costs, are known then.
+    /// Caches the most recent key hash per connection. Kestrel reuses the same string instance when a header value
+    /// repeats, so a reference comparison skips format validation and hashing, which are most of the cost of
+    /// authentication.
     /// </summary>
     private sealed record SeenKey(string Header, KeyHash Hash)
     {
         public static readonly object Item = new();
 
-        // No key in any log.
+        // Prevents the key from appearing in logs.
         public override string ToString() => nameof(SeenKey);
     }
 }

@@ -3,15 +3,15 @@ using Millrace.Core.Telemetry;
 
 namespace Millrace.Edge.Http.Callers;
 
-/// <summary>The instrument of keys that were looked at; its tags come from a closed set.</summary>
+/// <summary>API key authentication metrics. Tag values come from a fixed set.</summary>
 internal sealed class KeyMetrics(IMeterFactory meters)
 {
     private readonly Counter<long> _checks = meters.Create("Millrace.Edge").CreateCounter<long>(
-        "millrace.identity.checks", "{request}", "Requests whose caller was looked for, by what was found.")
+        "millrace.identity.checks", "{request}", "API key checks, by outcome.")
         .FromZero(
             "outcome", "live", "missing", "malformed", "unknown", "void", "suspended", "slowed", "unavailable");
 
-    /// <summary>A request's caller was looked for.</summary>
-    /// <param name="outcome">live, missing, malformed, unknown, void, suspended, slowed or unavailable.</param>
+    /// <summary>Counts an API key check.</summary>
+    /// <param name="outcome">One of live, missing, malformed, unknown, void, suspended, slowed or unavailable.</param>
     public void Checked(string outcome) => _checks.Add(1, new KeyValuePair<string, object?>("outcome", outcome));
 }

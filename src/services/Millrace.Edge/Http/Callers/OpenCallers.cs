@@ -4,7 +4,10 @@ using Millrace.Core.Identity;
 
 namespace Millrace.Edge.Http.Callers;
 
-/// <summary>Serves everybody: the tenant is whom the caller names. For loopback alone.</summary>
+/// <summary>
+/// Accepts every request without authentication and trusts the tenant that the client names. Use this only on a
+/// loopback address.
+/// </summary>
 internal sealed class OpenCallers(IOptions<OpenOptions> options) : ICallerSource
 {
     public ValueTask<CallerReading> ReadAsync(HttpContext context)
@@ -15,12 +18,12 @@ internal sealed class OpenCallers(IOptions<OpenOptions> options) : ICallerSource
     }
 }
 
-/// <summary>How everybody is served. Configuration section <c>Edge:Open</c>.</summary>
+/// <summary>Settings for running without API keys. Configuration section: <c>Edge:Open</c>.</summary>
 public sealed record OpenOptions
 {
     /// <summary>
-    /// Whether the header <c>Millrace-Tenant</c> says whose request it is; otherwise all are one tenant's,
-    /// <c>open</c>. Default true.
+    /// Whether the <c>Millrace-Tenant</c> header selects the tenant. If false, all requests belong to the tenant
+    /// <c>open</c>. Default: true.
     /// </summary>
     public bool HonoursTenantHeader { get; init; } = true;
 }

@@ -4,27 +4,26 @@ using Millrace.Edge.Http.Problems;
 
 namespace Millrace.Edge.Http.Callers;
 
-/// <summary>Whose request it is, as the caller says where nobody has a key.</summary>
+/// <summary>Parses the header that selects the tenant when API keys are disabled.</summary>
 internal static partial class TenantHeader
 {
-    /// <summary>The header's name.</summary>
     public const string Name = "Millrace-Tenant";
 
-    /// <summary>The tenant of those who name none.</summary>
+    /// <summary>The tenant of requests that do not send the header.</summary>
     public const string Default = "open";
 
-    /// <summary>The tenant of the service itself: nobody else may call themselves so.</summary>
+    /// <summary>The service's own tenant name, which clients cannot use.</summary>
     public const string Reserved = "millrace";
 
-    /// <summary>Reads the tenant, or says what is wrong with the header.</summary>
+    /// <summary>Reads the tenant from a request. Returns an error if the header is invalid.</summary>
     public static Problem? Read(HttpRequest request, out string tenant)
     {
         tenant = Default;
         if (!request.Headers.TryGetValue(Name, out var values)) return null;
         tenant = values.ToString();
         if (Form().IsMatch(tenant) && tenant != Reserved) return null;
-        var found = $"The header {Name} must be 1 to 64 of a-z, 0-9 and '-', not begin with '-', and not be "
-            + $"'{Reserved}'.";
+        var found = $"The {Name} header must contain 1 to 64 characters from a-z, 0-9 and '-'. It must not start "
+            + $"with '-' or be '{Reserved}'.";
         return Problem.Of(ProblemKinds.BadRequest, found) with { Closes = true };
     }
 

@@ -5,8 +5,8 @@ using Millrace.Edge.Http.Problems;
 namespace Millrace.Edge.Http.Health;
 
 /// <summary>
-/// Counts how every request under <c>/v1</c> was answered, and every other that was found to be one for a picture, as
-/// <see cref="ServiceDefinition.Edge"/> says.
+/// Classifies the responses to requests under <c>/v1</c> and to image URL requests, as defined by
+/// <see cref="ServiceDefinition.Edge"/>.
 /// </summary>
 internal sealed class AnswerClassifier : IAnswerClassifier
 {
@@ -15,7 +15,7 @@ internal sealed class AnswerClassifier : IAnswerClassifier
     public AnswerKind? Classify(HttpContext context, Endpoint? endpoint, bool hasEnded) =>
         IsCounted(context.Request.Path) || context.Features.Get<Mark>() is not null ? KindOf(context, hasEnded) : null;
 
-    /// <summary>Has a request counted whose address does not say that it is.</summary>
+    /// <summary>Marks a request outside <c>/v1</c> to be counted toward availability.</summary>
     public static void Include(HttpContext context) => context.Features.Set(Mark.It);
 
     private static AnswerKind KindOf(HttpContext context, bool hasEnded)
@@ -30,7 +30,7 @@ internal sealed class AnswerClassifier : IAnswerClassifier
             : AnswerKind.Bad;
     }
 
-    // A server that the caller named has failed.
+    // These statuses indicate a failure of the source server that the client specified.
     private static bool IsOfSource(Problem? problem) =>
         problem?.Kind.Status is StatusCodes.Status502BadGateway or StatusCodes.Status504GatewayTimeout;
 

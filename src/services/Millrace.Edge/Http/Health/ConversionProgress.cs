@@ -1,8 +1,6 @@
 namespace Millrace.Edge.Http.Health;
 
-/// <summary>
-/// What callers' conversions say about the health of those who convert. Safe for any number of threads.
-/// </summary>
+/// <summary>Tracks the progress of client conversions as an indicator of worker health. Thread-safe.</summary>
 internal sealed class ConversionProgress(TimeProvider time)
 {
     private readonly Lock _lock = new();
@@ -10,19 +8,21 @@ internal sealed class ConversionProgress(TimeProvider time)
     private long _movedAt = time.GetTimestamp();
     private long? _succeededAt;
 
-    /// <summary>A conversion was handed over.</summary>
+    /// <summary>Records that a conversion was dispatched.</summary>
     public void Begin()
     {
         lock (_lock)
         {
-            // Work that starts from rest has its whole time before it.
+            // The stall timer restarts when work begins after an idle period.
             if (_underWay++ == 0) _movedAt = time.GetTimestamp();
         }
     }
 
-    /// <summary>A conversion came back, whichever way.</summary>
-    /// <param name="succeeded">Whether with an image.</param>
-    /// <param name="worked">Whether somebody worked on it; one that gave up waiting is no progress.</param>
+    /// <summary>Records that a conversion has ended.</summary>
+    /// <param name="succeeded">Whether the conversion produced an image.</param>
+    /// <param name="worked">
+    /// Whether a worker processed the conversion. A timeout in the queue does not count as progress.
+    /// </param>
     public void End(bool succeeded, bool worked)
     {
         lock (_lock)
@@ -33,13 +33,15 @@ internal sealed class ConversionProgress(TimeProvider time)
         }
     }
 
-    /// <summary>Time in which work was under way and none of it ended; zero while nothing is under way.</summary>
+    /// <summary>
+    /// Returns how long conversions have been in flight without any finishing, or zero if none are in flight.
+    /// </summary>
     public TimeSpan Stalled()
     {
         lock (_lock) return _underWay == 0 ? TimeSpan.Zero : time.GetElapsedTime(_movedAt);
     }
 
-    /// <summary>Whether a conversion succeeded no longer ago than this.</summary>
+    /// <summary>Returns whether a conversion succeeded within the given period.</summary>
     public bool SucceededWithin(TimeSpan span)
     {
         lock (_lock) return _succeededAt is { } at && time.GetElapsedTime(at) <= span;

@@ -6,24 +6,26 @@ using Millrace.Identity.Following;
 
 namespace Millrace.Edge.Http.Health;
 
-/// <summary>Answers whether this process lives and whether it should get traffic.</summary>
+/// <summary>The liveness and readiness endpoints.</summary>
 internal sealed class HealthEndpoints(
     ConversionProgress progress, ReadinessProbe trial, Draining draining, IEnumerable<IReadinessCheck> parts,
     IOptions<HealthOptions> options, KnownTenants? known = null)
 {
-    // From the signal to stop on.
+    // Returned after the process has received the shutdown signal.
     private static readonly Problem Stopping = Problem.Of(ProblemKinds.Stopping) with
     {
         RetryAfter = TimeSpan.FromSeconds(1),
         Closes = true,
     };
 
-    /// <summary>200 as long as the process answers at all: what fails this should be restarted.</summary>
+    /// <summary>
+    /// Returns 200 whenever the process can respond. A process that fails this check should be restarted.
+    /// </summary>
     public static Task LiveAsync(HttpContext context) => WriteOkAsync(context);
 
     /// <summary>
-    /// 200 while callers are known, what this edge needs is there, and conversions work; otherwise 503 with the reason:
-    /// what fails this should get no traffic.
+    /// Returns 200 if identity data is available, all dependencies are ready and conversions succeed. Otherwise,
+    /// returns 503 with the reason. An edge that fails this check should receive no traffic.
     /// </summary>
     public async Task ReadyAsync(HttpContext context)
     {
@@ -34,14 +36,15 @@ internal sealed class HealthEndpoints(
     private async Task<Problem?> FindProblemAsync(CancellationToken cancellationToken)
     {
         if (draining.IsLeaving) return Stopping;
-        // Without keys there is nobody to be known.
+        // When API keys are disabled, there is no identity data to check.
         if (known?.Freshness < IdentityFreshness.Late) return Problem.Of(ProblemKinds.IdentityUnavailable);
         if (parts.Select(part => part.Unready).FirstOrDefault(reason => reason is not null) is { } missing)
             return Problem.Of(ProblemKinds.PartNotReady, missing);
         var stalled = progress.Stalled();
         if (stalled > options.Value.StallTimeout)
         {
-            return Problem.Of(ProblemKinds.NotProgressing, $"No conversion has ended for {stalled.TotalSeconds:0} s.");
+            return Problem.Of(
+                ProblemKinds.NotProgressing, $"No conversion has finished in the last {stalled.TotalSeconds:0} s.");
         }
         if (progress.SucceededWithin(ReadinessProbe.Lifetime)) return null;
         var failure = await trial.RunAsync(cancellationToken);

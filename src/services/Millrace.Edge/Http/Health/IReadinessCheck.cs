@@ -1,8 +1,13 @@
 namespace Millrace.Edge.Http.Health;
 
-/// <summary>Something without which this edge should get no traffic; every one that is registered is asked.</summary>
+/// <summary>
+/// A dependency that must be ready before this edge receives traffic. The readiness endpoint queries every registered
+/// check.
+/// </summary>
 public interface IReadinessCheck
 {
-    /// <summary>Why it cannot be used now, as a sentence for operators; null when it can. Must not wait.</summary>
+    /// <summary>
+    /// A message for operators that explains why the dependency is not ready, or null if it is ready. Must not block.
+    /// </summary>
     string? Unready { get; }
 }

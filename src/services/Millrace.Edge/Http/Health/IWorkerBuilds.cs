@@ -1,8 +1,10 @@
 namespace Millrace.Edge.Http.Health;
 
-/// <summary>Knows which builds the region's workers have, and so what can be read and written.</summary>
+/// <summary>
+/// Provides the kernel builds of the connected workers, which determine the supported input and output formats.
+/// </summary>
 internal interface IWorkerBuilds
 {
-    /// <summary>Builds of the kernels that live, each once.</summary>
+    /// <summary>The distinct kernel builds of the connected workers.</summary>
     IReadOnlyList<string> Builds { get; }
 }

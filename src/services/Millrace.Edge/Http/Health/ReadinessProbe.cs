@@ -8,16 +8,16 @@ using Millrace.Imaging.Transforms;
 namespace Millrace.Edge.Http.Health;
 
 /// <summary>
-/// Readiness by real work: one tiny image through the same converter as callers' images. Whoever asks while a trial
-/// runs waits for that one; its result stands for a second.
+/// Checks readiness by converting a tiny image with the same converter that handles client requests. Concurrent checks
+/// share one test conversion, and its result is cached for one second.
 /// </summary>
 internal sealed partial class ReadinessProbe(
     IConverter converter, IOptions<HealthOptions> options, TimeProvider time, ILogger<ReadinessProbe> log)
 {
-    /// <summary>How long a result stands.</summary>
+    /// <summary>How long a result is cached.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(1);
 
-    /// <summary>The tenant of the service itself.</summary>
+    /// <summary>The tenant used for the service's own conversions.</summary>
     private const string Tenant = "millrace";
 
     private static readonly ConversionRequest Request = new(
@@ -31,8 +31,10 @@ internal sealed partial class ReadinessProbe(
     private Task<string?>? _latest;
     private long _endedAt;
 
-    /// <summary>Null when the latest trial gave an image; otherwise why not.</summary>
-    /// <param name="cancellationToken">Gives up waiting; the trial goes on for others.</param>
+    /// <summary>Returns null if the latest test conversion succeeded, or the reason that it failed.</summary>
+    /// <param name="cancellationToken">
+    /// Cancels this caller's wait. The test conversion continues for other callers.
+    /// </param>
     public Task<string?> RunAsync(CancellationToken cancellationToken)
     {
         lock (_lock)
@@ -60,11 +62,13 @@ internal sealed partial class ReadinessProbe(
         {
             var outcome = await converter.ConvertAsync(Order(), deadline.Token).WaitAsync(deadline.Token);
             outcome.Image?.Dispose();
-            return outcome.Failure is { } failure ? $"It ended as {failure}. {outcome.Reason}".TrimEnd() : null;
+            return outcome.Failure is { } failure
+                ? $"The test conversion failed with {failure}. {outcome.Reason}".TrimEnd()
+                : null;
         }
         catch (OperationCanceledException)
         {
-            return $"It took longer than {options.Value.TrialTimeout.TotalSeconds:0.###} s.";
+            return $"The test conversion timed out after {options.Value.TrialTimeout.TotalSeconds:0.###} s.";
         }
     }
 
@@ -78,6 +82,6 @@ internal sealed partial class ReadinessProbe(
         Remaining = options.Value.TrialTimeout,
     };
 
-    [LoggerMessage(3020, LogLevel.Warning, "Not ready: a tiny conversion failed. {Reason}")]
+    [LoggerMessage(3020, LogLevel.Warning, "The readiness check failed. {Reason}")]
     private partial void LogFailed(string reason);
 }

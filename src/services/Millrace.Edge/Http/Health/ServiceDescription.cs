@@ -4,7 +4,7 @@ using Millrace.Core.Availability;
 
 namespace Millrace.Edge.Http.Health;
 
-/// <summary>Adds what a service tells of itself to the OpenAPI document.</summary>
+/// <summary>Adds the <c>/v1/service</c> endpoint to the OpenAPI document.</summary>
 internal sealed class ServiceDescription : IOpenApiDocumentTransformer
 {
     public Task TransformAsync(
@@ -14,8 +14,9 @@ internal sealed class ServiceDescription : IOpenApiDocumentTransformer
         item.AddOperation(HttpMethod.Get, new OpenApiOperation
         {
             OperationId = "readService",
-            Summary = "Read what this server promises, and how it keeps it",
-            Description = "Of the server that answers, not of the region. It takes no key.",
+            Summary = "Get this server's guarantees and measured availability",
+            Description = "Describes only the server that handles the request, not the whole region. "
+                + "No API key is required.",
             Tags = new HashSet<OpenApiTagReference>(),
             Security = [],
             Responses = new OpenApiResponses { ["200"] = Answer() },
@@ -26,33 +27,36 @@ internal sealed class ServiceDescription : IOpenApiDocumentTransformer
 
     private static OpenApiResponse Answer() => new()
     {
-        Description = "As it stands now.",
+        Description = "The current service information.",
         Content = new Dictionary<string, OpenApiMediaType>
         {
             [ServiceText.MediaType] = new OpenApiMediaType
             {
                 Schema = Of(
-                    "The service.", ("role", "Which it is.", JsonSchemaType.String),
-                    ("version", "Its build.", JsonSchemaType.String),
-                    ("scope", "regional or global.", JsonSchemaType.String),
-                    ("tenancy", "Whose requests it serves.", JsonSchemaType.String),
-                    ("guarantees", "availability, latency, throughput, consistency, durability: a phrase each.",
+                    "Information about the service.", ("role", "The role of this process.", JsonSchemaType.String),
+                    ("version", "The build version.", JsonSchemaType.String),
+                    ("scope", "Either regional or global.", JsonSchemaType.String),
+                    ("tenancy", "The tenants that one instance serves.", JsonSchemaType.String),
+                    ("guarantees",
+                        "Descriptions of the availability, latency, throughput, consistency and durability guarantees.",
                         JsonSchemaType.Object),
                     ("availability",
-                        "What is counted, what of it is bad and what counts apart; objective, the share of good ones "
-                        + "that is promised; windows, of 5 minutes, 1 hour and 30 days: since when it was counted, "
-                        + "whether that is the whole window, good, bad, shed (more was asked for than there is room "
-                        + "for) and unheard (the client had gone) answers, availability, which is good / (good + bad), "
-                        + "and budgetLeft: 1 when nothing failed, 0 when as much failed as may, below 0 beyond. "
-                        + "Without an answer to judge there is neither.",
+                        "Measured availability. counted, bad and apart describe which responses are counted, which "
+                        + "are failures and which are excluded. objective is the target fraction of good responses. "
+                        + "windows covers the last 5 minutes, 1 hour and 30 days. Each window has its start time "
+                        + "(since), whether it is complete (whole), and the number of good, bad, shed (rejected "
+                        + "because of overload) and unheard (client disconnected) responses. availability is "
+                        + "good / (good + bad). budgetLeft is the remaining error budget: 1 if nothing failed, 0 if "
+                        + "the budget is used up, and negative if it is exceeded. Both are omitted if the window has "
+                        + "no good or bad responses.",
                         JsonSchemaType.Object),
-                    ("identity", "Age and state of what is known of tenants and keys, on a server with keys.",
+                    ("identity", "The age and state of the tenant and key data. Present if the server uses API keys.",
                         JsonSchemaType.Object),
-                    ("formats", "read and written: names of the formats that all its workers read, and write; of an "
-                    + "edge "
-                        + "with a worker, and of a worker.", JsonSchemaType.Object),
-                    ("workerStores", "Of an edge with durable jobs: whether its workers have its object store: same, "
-                        + "unverified (one is of an older build) or differs.", JsonSchemaType.String)),
+                    ("formats", "The input formats (read) and output formats (written) that all workers support. "
+                        + "Present on a worker, and on an edge that has at least one worker.", JsonSchemaType.Object),
+                    ("workerStores", "Whether the workers use the same object store as the edge: same, differs, or "
+                        + "unverified if a worker runs an older build. Present on an edge with durable jobs.",
+                        JsonSchemaType.String)),
             },
         },
     };

@@ -8,13 +8,12 @@ using Millrace.Imaging.KernelProtocol;
 namespace Millrace.Edge.Http.Health;
 
 /// <summary>
-/// <c>GET /v1/service</c>: what this process is, and how it stands. It is everybody's, so it tells nothing of tenants,
-/// not even how many there are.
+/// Handles <c>GET /v1/service</c>, which returns this process's service definition and current status. The endpoint is
+/// public, so it reveals nothing about tenants, not even their number.
 /// </summary>
 internal sealed class ServiceEndpoint(
     LiveAnswers answers, KnownTenants? known = null, WorkerStores? stores = null, IWorkerBuilds? workers = null)
 {
-    /// <summary>Answers.</summary>
     public async Task HandleAsync(HttpContext context)
     {
         var text = ServiceText.Of(
@@ -46,6 +45,6 @@ internal sealed class ServiceEndpoint(
         IdentityFreshness.TooOld => "too-old",
         IdentityFreshness.Late => "late",
         IdentityFreshness.Fresh => "fresh",
-        _ => throw new ArgumentOutOfRangeException(nameof(freshness), freshness, "no freshness"),
+        _ => throw new ArgumentOutOfRangeException(nameof(freshness), freshness, "Unknown freshness value."),
     };
 }

@@ -1,9 +1,11 @@
 namespace Millrace.Edge.Http.Health;
 
-/// <summary>The image of readiness trials.</summary>
+/// <summary>The test image for readiness checks.</summary>
 internal static class TinyImage
 {
-    /// <summary>A PNG of 16 by 16 pixels, 8-bit RGB: red grows to the right, green downwards, blue is 128.</summary>
+    /// <summary>
+    /// A 16x16 PNG in 8-bit RGB. Red increases to the right, green increases downward, and blue is always 128.
+    /// </summary>
     public static readonly byte[] Png = System.Convert.FromBase64String(
         "iVBORw0KGgoAAAANSUhEUgAAABAAAAAQCAIAAACQkWg2AAABlklEQVR42hXRURVEIQhFUSMYgQhGMAIRiGCEE8EIRiACEYhABCLM" +
         "G7/ZrMt1jMEcyGAN9kAHNjgDBnfwBj6IQQ5q0IMxJnMikzXZE53Y5EyY3Mmb+CQmOalJzw8IUxBhCVtQwYQjIFzhCS6EkEIJLR9Y" +

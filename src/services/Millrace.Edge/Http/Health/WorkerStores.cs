@@ -4,18 +4,20 @@ using Millrace.Edge.Http.Problems;
 namespace Millrace.Edge.Http.Health;
 
 /// <summary>
-/// Whether the workers of the region have the object store in which this edge puts durable jobs: one that has another,
-/// or none, never ends them.
+/// Checks whether the connected workers use the object store in which this edge stores durable jobs. A worker with a
+/// different store, or none, cannot complete those jobs.
 /// </summary>
-/// <param name="mine">This edge's.</param>
-/// <param name="workers">What each worker with a session has said of its own; null of an older build.</param>
+/// <param name="mine">The identity of this edge's store.</param>
+/// <param name="workers">
+/// Returns the store identity that each connected worker reported, or null for an older build.
+/// </param>
 internal sealed class WorkerStores(StoreIdentity mine, Func<IReadOnlyList<string?>> workers)
 {
     private static readonly TimeSpan Retry = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// Why no durable job is accepted now: all workers that are here have another store, so it would wait for nobody.
-    /// Null while one may end it, or none is here.
+    /// The error for new durable jobs if every connected worker uses a different store, because the jobs would never
+    /// run. Null if no workers are connected or at least one may use this store.
     /// </summary>
     public Problem? Refusal
     {
@@ -23,7 +25,8 @@ internal sealed class WorkerStores(StoreIdentity mine, Func<IReadOnlyList<string
         {
             var told = workers();
             return told.Count > 0 && told.All(IsOther)
-                ? Problem.Of(ProblemKinds.StoreUnavailable, "No worker here has the object store of this server.") with
+                ? Problem.Of(
+                    ProblemKinds.StoreUnavailable, "No connected worker uses this server's object store.") with
                 {
                     RetryAfter = Retry,
                 }
@@ -31,11 +34,13 @@ internal sealed class WorkerStores(StoreIdentity mine, Func<IReadOnlyList<string
         }
     }
 
-    /// <summary>Whether a worker's store is known to be another, or none.</summary>
+    /// <summary>Returns whether a worker is known to have a different store or no store.</summary>
     public bool IsOther(string? told) =>
         told is not (null or StoreIdentity.Unread) && mine.Text != StoreIdentity.Unread && told != mine.Text;
 
-    /// <summary>How it stands, in one word for <c>/v1/service</c> and the doctor.</summary>
+    /// <summary>
+    /// The result of the comparison, as reported by <c>/v1/service</c> and the <c>doctor</c> command.
+    /// </summary>
     public string State
     {
         get

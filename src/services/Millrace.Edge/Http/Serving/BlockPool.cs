@@ -6,16 +6,16 @@ using Microsoft.AspNetCore.Connections;
 namespace Millrace.Edge.Http.Serving;
 
 /// <summary>
-/// Kestrel's memory, in blocks of eight times its own size: a photograph then comes in a few reads instead of some
-/// sixty, each of which is a system call and a hop between threads. A connection holds a block only while there are
-/// bytes of it to hold; blocks that are not in use are kept up to a bound.
+/// A memory pool for Kestrel with blocks eight times the default size. A typical photograph then arrives in a few reads
+/// instead of about 60, each of which costs a system call and a thread switch. A connection holds a block only while it
+/// has buffered data, and a limited number of free blocks are retained.
 /// </summary>
 internal sealed class BlockPool : MemoryPool<byte>, IMemoryPoolFactory<byte>
 {
-    /// <summary>Bytes of every block.</summary>
+    /// <summary>The size of each block, in bytes.</summary>
     private const int BlockBytes = 32 * 1024;
 
-    /// <summary>Most blocks kept for later: 16 MiB.</summary>
+    /// <summary>The maximum number of free blocks to retain (16 MiB).</summary>
     private const int BlocksKeptMax = 512;
 
     private readonly ConcurrentQueue<Block> _kept = new();
@@ -33,7 +33,7 @@ internal sealed class BlockPool : MemoryPool<byte>, IMemoryPoolFactory<byte>
         return block;
     }
 
-    // All who were given it share it, and what it keeps is the garbage collector's once nobody does.
+    // The pool is shared by all of its users, so disposal does nothing. The garbage collector reclaims the blocks.
     protected override void Dispose(bool disposing)
     {
     }
@@ -44,7 +44,7 @@ internal sealed class BlockPool : MemoryPool<byte>, IMemoryPoolFactory<byte>
         else Interlocked.Decrement(ref _keptCount);
     }
 
-    /// <summary>Pinned from the start, so that no read or write has to do it.</summary>
+    /// <summary>A block allocated on the pinned heap, so that I/O operations do not have to pin it.</summary>
     private sealed class Block(BlockPool pool) : IMemoryOwner<byte>
     {
         public Memory<byte> Memory { get; } =

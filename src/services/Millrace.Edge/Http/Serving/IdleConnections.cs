@@ -5,8 +5,8 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Millrace.Edge.Http.Serving;
 
 /// <summary>
-/// Keeps idle connections of proxies for longer than these do (Google's balancers 10 min, Envoy an hour): a request
-/// that is on its way to a connection that closes is lost.
+/// Keeps idle connections open longer than common proxies do (10 minutes for Google load balancers, one hour for
+/// Envoy). If the server closed a connection first, a request that the proxy was sending at that moment would be lost.
 /// </summary>
 public static class IdleConnections
 {
@@ -15,7 +15,9 @@ public static class IdleConnections
     private static readonly string[] Own =
         ["Edge:Serving:KeepAliveTimeout", "Management:Serving:KeepAliveTimeout"];
 
-    /// <summary>Has them kept so where the settings name proxies, and no time of their own.</summary>
+    /// <summary>
+    /// Extends the keep-alive timeout if trusted proxies are configured and no timeout is set explicitly.
+    /// </summary>
     public static void OutliveProxies(IServiceCollection services, IConfiguration settings)
     {
         if (Array.Exists(Own, setting => settings[setting] is not null)) return;

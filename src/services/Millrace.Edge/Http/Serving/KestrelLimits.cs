@@ -5,13 +5,18 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Edge.Http.Serving;
 
-/// <summary>Limits the size of requests; <see cref="WebComposition"/> limits their time and number.</summary>
+/// <summary>
+/// Sets Kestrel's request size limits. <see cref="WebComposition"/> sets the timeouts and connection limits.
+/// </summary>
 internal sealed class KestrelLimits(IOptions<ServingOptions> options, ImageLimits images)
     : IConfigureOptions<KestrelServerOptions>
 {
     private const int RequestLineBytesMax = 8 * 1024;
 
-    /// <summary>Read ahead from a connection before anybody asked: times connections, this is memory.</summary>
+    /// <summary>
+    /// The maximum number of bytes to read ahead per connection. Memory use is this value times the number of
+    /// connections.
+    /// </summary>
     private const int ReadAheadBytesMax = 256 * 1024;
 
     public void Configure(KestrelServerOptions server)

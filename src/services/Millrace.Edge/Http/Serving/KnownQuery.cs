@@ -5,15 +5,15 @@ using Millrace.Edge.Http.Problems;
 namespace Millrace.Edge.Http.Serving;
 
 /// <summary>
-/// Which parameters an address reads from its query. Any other is refused before the address is asked: it would change
-/// nothing, and its sender would not know.
+/// Endpoint metadata that lists the accepted query parameters. Other parameters are rejected before the endpoint runs,
+/// so that they are not silently ignored.
 /// </summary>
 /// <param name="Names">
-/// In any case of their letters; null: the address looks after its query itself, or passes over what it does not know.
+/// The case-insensitive parameter names, or null if the endpoint validates its own query or ignores unknown parameters.
 /// </param>
 internal sealed record KnownQuery(IReadOnlyList<string>? Names)
 {
-    /// <summary>Goes on with a request, or refuses it for its query.</summary>
+    /// <summary>Passes the request to the next middleware, or rejects it if the query string is invalid.</summary>
     public static Task HandleAsync(HttpContext context, RequestDelegate next)
     {
         var known = context.GetEndpoint()?.Metadata.GetMetadata<KnownQuery>();
@@ -22,7 +22,7 @@ internal sealed record KnownQuery(IReadOnlyList<string>? Names)
             : next(context);
     }
 
-    // What is not read is told where it stands; one that came twice would be read as neither.
+    // Rejects unknown parameters, and repeated parameters because neither value would be used.
     private static Problem? Check(HttpRequest request, IReadOnlyList<string> names)
     {
         foreach (var (name, values) in request.Query)
@@ -30,27 +30,29 @@ internal sealed record KnownQuery(IReadOnlyList<string>? Names)
             if (!names.Contains(name, StringComparer.OrdinalIgnoreCase))
                 return UnknownName.InQuery(name, names) with { Closes = !HttpMethods.IsGet(request.Method) };
             if (values.Count > 1)
-                return Problem.Of(ProblemKinds.BadParameter) with { Parameter = name, Allowed = "it once" };
+                return Problem.Of(ProblemKinds.BadParameter) with { Parameter = name, Allowed = "a single value" };
         }
         return null;
     }
 }
 
-/// <summary>Says what addresses read from their query, where they are mapped.</summary>
+/// <summary>Extension methods for declaring the query parameters that an endpoint accepts.</summary>
 internal static class KnownQueries
 {
-    /// <summary>The address reads these parameters; of those said before, for a group, none holds any more.</summary>
+    /// <summary>Declares the accepted query parameters, replacing any list inherited from the route group.</summary>
     public static TBuilder Reads<TBuilder>(this TBuilder route, params string[] names)
         where TBuilder : IEndpointConventionBuilder => route.WithMetadata(new KnownQuery(names));
 
     /// <summary>
-    /// The address passes over what it does not know: only for workers, as one of a later release would be cut off
-    /// while a region is upgraded.
+    /// Declares that the endpoint ignores unknown parameters. Use this only for worker endpoints, so that newer workers
+    /// keep working during a rolling upgrade.
     /// </summary>
     public static TBuilder ReadsWhatItKnows<TBuilder>(this TBuilder route)
         where TBuilder : IEndpointConventionBuilder => route.WithMetadata(new KnownQuery(Names: null));
 
-    /// <summary>The address refuses what it does not know by itself, or is a page with scripts of its own.</summary>
+    /// <summary>
+    /// Declares that the endpoint validates its own query string, or is a page whose scripts read the query.
+    /// </summary>
     public static TBuilder ReadsItself<TBuilder>(this TBuilder route)
         where TBuilder : IEndpointConventionBuilder => route.WithMetadata(new KnownQuery(Names: null));
 }

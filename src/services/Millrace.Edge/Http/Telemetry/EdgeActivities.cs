@@ -3,25 +3,27 @@ using Microsoft.AspNetCore.Http;
 
 namespace Millrace.Edge.Http.Telemetry;
 
-/// <summary>Spans inside a request; nothing is made while nobody listens.</summary>
+/// <summary>Creates the tracing spans within a request. No spans are created unless a listener is registered.</summary>
 internal static class EdgeActivities
 {
     private const int TraceLengthMax = 64;
 
     private static readonly ActivitySource Source = new(EdgeMetrics.MeterName);
 
-    /// <summary>Reading the body.</summary>
+    /// <summary>Starts the span for reading the request body.</summary>
     public static Activity? Read() => Source.StartActivity("read");
 
-    /// <summary>Waiting for a kernel and converting.</summary>
+    /// <summary>Starts the span for waiting for a kernel and converting the image.</summary>
     public static Activity? Convert() => Source.StartActivity("convert");
 
     /// <summary>
-    /// The <c>traceparent</c> for those who go on with a request: ours, or the caller's while nobody listens.
+    /// Returns the <c>traceparent</c> to propagate: the current span's, or the client's if tracing is disabled.
     /// </summary>
     public static string? TraceOf(HttpRequest request) => TraceOf(request.Headers.TraceParent.ToString());
 
-    /// <summary>As the other, of the caller's own <c>traceparent</c>.</summary>
+    /// <summary>
+    /// Returns the <c>traceparent</c> to propagate: the current span's, or the given value if tracing is disabled.
+    /// </summary>
     public static string? TraceOf(string traceParent)
     {
         var trace = Activity.Current is { IdFormat: ActivityIdFormat.W3C } ours ? ours.Id : traceParent;

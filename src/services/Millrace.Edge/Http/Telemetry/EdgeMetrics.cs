@@ -7,12 +7,12 @@ using Millrace.Imaging.Formats;
 namespace Millrace.Edge.Http.Telemetry;
 
 /// <summary>
-/// The edge's instruments, meter <c>Millrace.Edge</c>. Tags come from closed sets: outcomes, status classes, problem
-/// codes, image formats; never a tenant or a URL.
+/// The edge's metrics, in the <c>Millrace.Edge</c> meter. Tag values come from fixed sets (outcomes, status classes,
+/// error codes and image formats) and never include a tenant or URL.
 /// </summary>
 internal sealed class EdgeMetrics
 {
-    /// <summary>Name of the meter and of the activity source.</summary>
+    /// <summary>The name of the meter and the activity source.</summary>
     public const string MeterName = "Millrace.Edge";
 
     private static readonly (string StatusClass, string Outcome)[] Ends =
@@ -28,28 +28,28 @@ internal sealed class EdgeMetrics
     private readonly Histogram<double> _queueWait;
     private readonly Histogram<double> _conversion;
 
-    /// <summary>Makes the instruments.</summary>
     public EdgeMetrics(IMeterFactory meters, AdmissionGate gate)
     {
         var meter = meters.Create(MeterName);
         _requests = meter.CreateCounter<long>(
-            "millrace.edge.requests", "{request}", "Requests to convert, by status class and outcome.")
+            "millrace.edge.requests", "{request}", "Conversion requests, by status class and outcome.")
             .FromZero(("status_class", "outcome"), Ends);
         _refusals = meter.CreateCounter<long>(
-            "millrace.edge.refusals", "{request}", "Requests to convert that got no image, by problem code.")
+            "millrace.edge.refusals", "{request}", "Conversion requests that ended with an error, by error code.")
             .FromZero("reason", ProblemKinds.All.Select(kind => kind.Code));
         _bytesIn = meter.CreateCounter<long>("millrace.edge.body.in", "By", "Image and watermark bytes read.")
             .FromZero();
         _bytesOut = meter.CreateCounter<long>("millrace.edge.body.out", "By", "Result bytes sent.").FromZero();
-        _queueWait = Seconds(meter, "millrace.edge.queue.wait", "Wait for a free kernel.");
-        _conversion = Seconds(meter, "millrace.edge.conversion.duration", "Time in kernels, by formats.");
+        _queueWait = Seconds(meter, "millrace.edge.queue.wait", "Time spent waiting for a free kernel.");
+        _conversion = Seconds(
+            meter, "millrace.edge.conversion.duration", "Time spent in kernels, by source and result format.");
         meter.CreateObservableUpDownCounter("millrace.edge.in_flight", () => gate.State.InFlight, "{request}",
-            "Requests admitted whose answer has not ended.");
+            "Admitted requests whose response is not complete.");
         meter.CreateObservableUpDownCounter("millrace.edge.bytes_held", () => gate.State.BytesHeld, "By",
-            "Body bytes held or promised by those requests.");
+            "Request body bytes buffered or reserved by requests in flight.");
     }
 
-    /// <summary>A request was answered with an image.</summary>
+    /// <summary>Records a request that returned a converted image.</summary>
     public void Converted(ImageFormat source, ImageFormat result, TimeSpan queued, TimeSpan converted, int bytes)
     {
         Count("2xx", "converted");
@@ -58,30 +58,30 @@ internal sealed class EdgeMetrics
         _conversion.Record(converted.TotalSeconds, new("source", source.Name()), new("result", result.Name()));
     }
 
-    /// <summary>A request was answered with 304.</summary>
+    /// <summary>Records a request that returned 304 Not Modified.</summary>
     public void Unchanged() => Count("3xx", "unchanged");
 
-    /// <summary>A request was answered with a picture that was kept.</summary>
+    /// <summary>Records a request that was served from the cache.</summary>
     public void Kept(int bytes)
     {
         Count("2xx", "kept");
         _bytesOut.Add(bytes);
     }
 
-    /// <summary>A request was answered with its source as it is.</summary>
+    /// <summary>Records a request that returned the source image unchanged.</summary>
     public void PassedOn() => Count("2xx", "passed_on");
 
-    /// <summary>A request was answered with a problem.</summary>
+    /// <summary>Records a request that ended with an error.</summary>
     public void Refused(int status, string code)
     {
         Count(status < 500 ? "4xx" : "5xx", status == 500 ? "failed" : "refused");
         _refusals.Add(1, new KeyValuePair<string, object?>("reason", code));
     }
 
-    /// <summary>The client went away before its answer.</summary>
+    /// <summary>Records a request whose client disconnected before the response.</summary>
     public void HungUp() => Count("none", "hung_up");
 
-    /// <summary>A body was read.</summary>
+    /// <summary>Records the size of a request body that was read.</summary>
     public void Read(long bytes) => _bytesIn.Add(bytes);
 
     private void Count(string statusClass, string outcome) =>

@@ -1,6 +1,6 @@
 namespace Millrace.Edge.Http.Telemetry;
 
-/// <summary>So many lines in a second and no more. Safe for any number of threads.</summary>
+/// <summary>Limits the number of log entries per second. Thread-safe.</summary>
 internal sealed class LogRateLimit(int perSecond, TimeProvider time)
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
@@ -10,8 +10,10 @@ internal sealed class LogRateLimit(int perSecond, TimeProvider time)
     private int _taken;
     private long _untold;
 
-    /// <summary>Takes a line, if there is one left.</summary>
-    /// <param name="untold">How many got none since this was last told; told once.</param>
+    /// <summary>Returns whether another entry may be logged in the current second.</summary>
+    /// <param name="untold">
+    /// The number of entries suppressed since the previous successful call, or 0 if this call fails.
+    /// </param>
     public bool Take(out long untold)
     {
         lock (_lock)

@@ -9,7 +9,7 @@ using OpenTelemetry.Metrics;
 
 namespace Millrace.Edge.Http.Telemetry;
 
-/// <summary>Answers <c>/metrics</c> on a listener of its own, where the settings name one, and nothing else.</summary>
+/// <summary>Serves only <c>/metrics</c> on a dedicated listener, if one is configured.</summary>
 internal sealed partial class MetricsServer(
     MeterProvider meters, IOptions<TelemetryOptions> options, ILoggerFactory logs, ILogger<MetricsServer> log)
     : IHostedService, IAsyncDisposable
@@ -54,6 +54,6 @@ internal sealed partial class MetricsServer(
         server.Limits.RequestHeadersTimeout = HeadersTimeout;
     }
 
-    [LoggerMessage(3092, LogLevel.Information, "Metrics are answered at {Urls}, and nowhere else.")]
+    [LoggerMessage(3092, LogLevel.Information, "Serving metrics only on {Urls}.")]
     private partial void LogListening(string urls);
 }

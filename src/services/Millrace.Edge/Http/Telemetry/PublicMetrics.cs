@@ -7,18 +7,19 @@ using Microsoft.Extensions.Primitives;
 namespace Millrace.Edge.Http.Telemetry;
 
 /// <summary>
-/// Metrics where clients are served: brokers have numbers there, by their place in the settings, in place of addresses.
+/// Middleware that redacts metrics served on the public listener. Each broker address is replaced by the broker's index
+/// in the configuration.
 /// </summary>
-/// <param name="nodes">Addresses of all brokers, in order.</param>
+/// <param name="nodes">The addresses of all brokers, in configuration order.</param>
 internal sealed partial class PublicMetrics(IReadOnlyList<string> nodes)
 {
-    /// <summary>Has a page made, and sends it without addresses.</summary>
+    /// <summary>Buffers the metrics response and sends it with the broker addresses redacted.</summary>
     public async Task HandleAsync(HttpContext context, RequestDelegate next)
     {
         var body = context.Response.Body;
         using var page = new MemoryStream();
         context.Response.Body = page;
-        // Who scrapes wants it compressed, and what is compressed cannot be read here.
+        // Scrapers request compression, but the text must be uncompressed to be redacted.
         context.Request.Headers.AcceptEncoding = StringValues.Empty;
         try
         {
@@ -33,7 +34,9 @@ internal sealed partial class PublicMetrics(IReadOnlyList<string> nodes)
         await body.WriteAsync(text, context.RequestAborted);
     }
 
-    /// <summary>The text with a number in place of each node's address; <c>other</c> for one not named.</summary>
+    /// <summary>
+    /// Replaces each node address with its index, or with <c>other</c> if the node is not configured.
+    /// </summary>
     public string Hide(string text) => Node().Replace(text, match => $"node=\"{NumberOf(match.Groups[1].Value)}\"");
 
     private string NumberOf(string node)
@@ -45,7 +48,7 @@ internal sealed partial class PublicMetrics(IReadOnlyList<string> nodes)
         return "other";
     }
 
-    // A metric has host and port; the settings may leave the usual port out.
+    // The metric label always includes the port, but the configured address may omit the default port.
     private static bool Is(string address, string node) =>
         Uri.TryCreate(address, UriKind.Absolute, out var uri)
         && (uri.Port < 0

@@ -3,18 +3,18 @@ using Millrace.Imaging.Conversions;
 
 namespace Millrace.Edge.Http.Telemetry;
 
-/// <summary>What the stages of a request note for its line in the log.</summary>
+/// <summary>Measurements collected during a request for its log entry.</summary>
 internal sealed class RequestFacts
 {
-    /// <summary>Bytes of the body, once it was read.</summary>
+    /// <summary>The size of the request body in bytes, set after the body has been read.</summary>
     public long BytesIn { get; private set; }
 
-    /// <summary>Where a conversion's time went.</summary>
+    /// <summary>The queue and kernel times of the conversion.</summary>
     public ConversionTiming Timing { get; private set; }
 
-    /// <summary>Notes them, at the end of a request for an image.</summary>
+    /// <summary>Records the measurements at the end of an image request.</summary>
     public void Note(long bytesIn, ConversionTiming timing) => (BytesIn, Timing) = (bytesIn, timing);
 
-    /// <summary>Those of a request; of no use where nobody tells of it.</summary>
+    /// <summary>Returns the measurements of a request, or a throwaway instance if the request is not logged.</summary>
     public static RequestFacts Of(HttpContext context) => context.Features.Get<RequestFacts>() ?? new RequestFacts();
 }

@@ -10,8 +10,9 @@ using Millrace.Edge.Http.Callers;
 namespace Millrace.Edge.Http.Telemetry;
 
 /// <summary>
-/// One line in the log for each request, by the id that its answer has in <c>Millrace-Job</c>; its
-/// trace has that id and the tenant too. No query, key or detail is in it, as those are the caller's words.
+/// Middleware that logs one entry per request, identified by the ID in the <c>Millrace-Job</c> response header. The ID
+/// and tenant are also added to the request's trace. Query strings, keys and error details are never logged, because
+/// they contain client-supplied text.
 /// </summary>
 internal sealed partial class RequestLog(
     IOptions<TelemetryOptions> options, TimeProvider time, ILogger<RequestLog> log)
@@ -19,7 +20,7 @@ internal sealed partial class RequestLog(
     private const string None = "-";
     private readonly LogRateLimit _budget = new(options.Value.LinesPerSecondMax, time);
 
-    /// <summary>Goes on with a request, and tells how it ended.</summary>
+    /// <summary>Runs the rest of the pipeline and logs the outcome.</summary>
     public async Task HandleAsync(HttpContext context, RequestDelegate next)
     {
         if (!IsTold(context.Request.Path))
@@ -53,7 +54,7 @@ internal sealed partial class RequestLog(
             Milliseconds(facts.Timing.Queued), Milliseconds(facts.Timing.Converted));
     }
 
-    /// <returns>Null when it went well.</returns>
+    /// <returns>The failure reason, or null if the request succeeded.</returns>
     private static string? ReasonOf(HttpContext context)
     {
         var problem = context.Features.Get<Problem>();
@@ -62,31 +63,31 @@ internal sealed partial class RequestLog(
         return context.Response.StatusCode < StatusCodes.Status400BadRequest ? null : "refused";
     }
 
-    // By the random end of the id, so that all who hold it choose alike.
+    // Sampling uses the random suffix of the ID, so every process makes the same decision for the same ID.
     private bool IsSampled(string id) =>
         options.Value.SuccessShare >= 1
         || uint.Parse(id.AsSpan(id.Length - 8), NumberStyles.HexNumber, CultureInfo.InvariantCulture)
             < options.Value.SuccessShare * uint.MaxValue;
 
-    // The pattern and not the path: what a caller writes into a path may be a secret.
+    // Logs the route pattern instead of the path, because a path may contain secrets.
     private static string RouteOf(HttpContext context) =>
         (context.GetEndpoint() as RouteEndpoint)?.RoutePattern.RawText ?? None;
 
     private static double Milliseconds(TimeSpan time) => Math.Round(time.TotalMilliseconds, 1);
 
-    // Who looks after the process asks these all the time.
+    // Monitoring systems poll these paths constantly, so they are not logged.
     private static bool IsTold(PathString path) =>
         !path.StartsWithSegments("/health") && !path.StartsWithSegments(TelemetryComposition.MetricsPath)
         && !path.StartsWithSegments(ServiceDefinition.Path);
 
     [LoggerMessage(3090, LogLevel.Information,
-        "{Job} of {Tenant}: {Method} {Route} {Status} {Reason}; {BytesIn} bytes in, {BytesOut} out; {TotalMs} ms, "
-        + "{QueuedMs} waiting, {ConvertedMs} converting")]
+        "Request {Job} from tenant {Tenant}: {Method} {Route} {Status} {Reason}; {BytesIn} bytes in, {BytesOut} bytes "
+        + "out; {TotalMs} ms total, {QueuedMs} ms queued, {ConvertedMs} ms converting")]
     private partial void LogRequest(
         string job, string tenant, string method, string route, int status, string reason, long bytesIn, long bytesOut,
         double totalMs, double queuedMs, double convertedMs);
 
     [LoggerMessage(3091, LogLevel.Warning,
-        "{Count} requests have no line here: there were more in a second than Telemetry:LinesPerSecondMax")]
+        "{Count} requests were not logged because the rate exceeded Telemetry:LinesPerSecondMax.")]
     private partial void LogUntold(long count);
 }

@@ -15,11 +15,12 @@ using OpenTelemetry.Trace;
 namespace Millrace.Edge.Http.Telemetry;
 
 /// <summary>
-/// Telemetry of a whole process: metrics to be scraped; logs, traces and metrics to be sent where the operator says.
+/// Configures telemetry for a process: a Prometheus scraping endpoint, and optional OTLP export of logs, traces and
+/// metrics.
 /// </summary>
 public static class TelemetryComposition
 {
-    /// <summary>Where metrics are answered.</summary>
+    /// <summary>The path of the metrics endpoint.</summary>
     internal const string MetricsPath = "/metrics";
 
     private const string EveryMillrace = "Millrace.*";
@@ -34,13 +35,15 @@ public static class TelemetryComposition
     private const string LogsEndpoint = "OTEL_EXPORTER_OTLP_LOGS_ENDPOINT";
 
     /// <summary>
-    /// Collects the meters of ASP.NET Core, the runtime and every <c>Millrace.*</c>. By OTLP it sends metrics, traces
-    /// and the log, each while OTEL_EXPORTER_OTLP_ENDPOINT or an endpoint of its own is set. OTEL_SERVICE_NAME and
-    /// OTEL_RESOURCE_ATTRIBUTES go before what is said here. Options come from the section <c>Telemetry</c>.
+    /// Collects the ASP.NET Core, runtime and <c>Millrace.*</c> meters. Metrics, traces and logs are each exported over
+    /// OTLP if OTEL_EXPORTER_OTLP_ENDPOINT or the signal's own endpoint is set. OTEL_SERVICE_NAME and
+    /// OTEL_RESOURCE_ATTRIBUTES override the resource attributes set here. Options are read from the <c>Telemetry</c>
+    /// section.
     /// </summary>
-    /// <param name="services">The host's.</param>
-    /// <param name="configuration">Its settings, complete.</param>
-    /// <param name="role">What the process is, as <c>edge</c>: part of its <c>service.name</c>.</param>
+    /// <param name="configuration">The host's fully built configuration.</param>
+    /// <param name="role">
+    /// The role of the process, such as <c>edge</c>, which becomes part of <c>service.name</c>.
+    /// </param>
     public static IServiceCollection AddMillraceTelemetry(
         this IServiceCollection services, IConfiguration configuration, string role = "edge")
     {
@@ -59,7 +62,7 @@ public static class TelemetryComposition
         var (traces, logs) = (IsSet(configuration, TracesEndpoint), IsSet(configuration, LogsEndpoint));
         if (!traces && !logs && !IsSet(configuration, MetricsEndpoint)) return services;
         if (traces) telemetry.WithTracing(tracing => tracing.AddSource(EveryMillrace).AddAspNetCoreInstrumentation());
-        // The exporter takes every signal that there is, and would send the log to its default address.
+        // The exporter handles all signals and would otherwise send logs to its default endpoint.
         if (!logs)
         {
             services.AddLogging(
@@ -70,7 +73,7 @@ public static class TelemetryComposition
         return services;
     }
 
-    // The default buckets are made for milliseconds: all that takes less than 5 s would be in the first.
+    // The default buckets assume milliseconds, so every duration below 5 s would fall into the first bucket.
     private static ExplicitBucketHistogramConfiguration? BucketsOf(Instrument instrument) =>
         instrument is Histogram<double> { Unit: "s", Advice: null }
             && instrument.Meter.Name.StartsWith("Millrace.", StringComparison.Ordinal)
@@ -81,11 +84,13 @@ public static class TelemetryComposition
         !string.IsNullOrEmpty(configuration[SharedEndpoint]) || !string.IsNullOrEmpty(configuration[endpoint]);
 
     /// <summary>
-    /// Serves the metrics at <c>/metrics</c> in Prometheus' text format, unless they have a listener of their own.
+    /// Serves metrics at <c>/metrics</c> in the Prometheus text format, unless a dedicated metrics listener is
+    /// configured.
     /// </summary>
-    /// <param name="app">The host.</param>
-    /// <param name="isForClients">Whether clients come there, who are told no address of ours.</param>
-    /// <returns>Null when they have one.</returns>
+    /// <param name="isForClients">
+    /// Whether clients can reach this listener, in which case internal addresses are redacted.
+    /// </param>
+    /// <returns>The endpoint, or null if a dedicated listener is configured.</returns>
     public static IEndpointConventionBuilder? MapMillraceTelemetry(this WebApplication app, bool isForClients = false)
     {
         if (app.Services.GetRequiredService<IOptions<TelemetryOptions>>().Value.Addresses.Count > 0) return null;
@@ -100,7 +105,7 @@ public static class TelemetryComposition
             optionsName: null).DisableHttpMetrics().AllowAnonymous();
     }
 
-    /// <summary>Adds <see cref="TelemetryOptions"/>, once.</summary>
+    /// <summary>Registers <see cref="TelemetryOptions"/>. Safe to call more than once.</summary>
     internal static void AddTelemetryOptions(this IServiceCollection services)
     {
         services.AddOptions<TelemetryOptions>().BindConfiguration("Telemetry").ValidateOnStart();

@@ -3,37 +3,37 @@ using Microsoft.Extensions.Options;
 
 namespace Millrace.Edge.Http.Telemetry;
 
-/// <summary>What a process tells its operators. Configuration section <c>Telemetry</c>.</summary>
+/// <summary>Settings for metrics and request logging. Configuration section: <c>Telemetry</c>.</summary>
 public sealed record TelemetryOptions : IValidatableObject
 {
     /// <summary>
-    /// Where metrics are answered, for example <c>http://10.0.0.5:9001</c>; several divided by semicolons. Then they
-    /// are answered nowhere else. Empty, the default: at <c>/metrics</c> of the process's own address, where no metric
-    /// names a broker if clients are served there. Also <c>--metrics-urls</c>.
+    /// Semicolon-separated URLs of a dedicated metrics listener, for example <c>http://10.0.0.5:9001</c>. If set,
+    /// metrics are served only there. Can also be set with <c>--metrics-urls</c>. Default: empty, which serves
+    /// <c>/metrics</c> on the main listener, with broker addresses redacted if that listener serves clients.
     /// </summary>
     public string MetricsUrls { get; init; } = "";
 
     /// <summary>
-    /// Share of requests that went well of which the log has a line: 0 to 1; default 1. Refused and failed ones all
-    /// have one.
+    /// Fraction of successful requests that are logged. Rejected and failed requests are not subject to sampling.
+    /// Range: 0 to 1. Default: 1.
     /// </summary>
     [Range(0.0, 1.0)] public double SuccessShare { get; init; } = 1;
 
     /// <summary>
-    /// Lines about requests in a second; further requests are counted in one line (event 3091). 1 to 100,000; default
-    /// 1,000: a flood of refused requests must not fill the disk.
+    /// Maximum number of request log entries per second, so that a flood of requests cannot fill the disk. Further
+    /// requests are counted in a single entry (event 3091). Range: 1 to 100,000. Default: 1,000.
     /// </summary>
     [Range(1, 100_000)] public int LinesPerSecondMax { get; init; } = 1_000;
 
     public IEnumerable<ValidationResult> Validate(ValidationContext validationContext) =>
         from url in Addresses
         where !Uri.TryCreate(url, UriKind.Absolute, out var address) || address.Scheme != Uri.UriSchemeHttp
-        select new ValidationResult($"MetricsUrls: '{url}' is no address like http://127.0.0.1:9001.");
+        select new ValidationResult(
+            $"MetricsUrls: '{url}' is not a valid HTTP URL. Use a URL such as http://127.0.0.1:9001.");
 
     internal IReadOnlyList<string> Addresses =>
         MetricsUrls.Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 }
 
-/// <summary>Checks <see cref="TelemetryOptions"/> before the host serves.</summary>
 [OptionsValidator]
 internal sealed partial class TelemetryOptionsValidator : IValidateOptions<TelemetryOptions>;
