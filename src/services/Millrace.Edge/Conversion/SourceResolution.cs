@@ -65,8 +65,8 @@ internal static class SourceResolution
             return upload.WatermarkHash is null ? null : Mismatch(
                 "The request includes a watermark image, but the transform does not use one.");
         }
-        if (upload.WatermarkHash is null) return Mismatch(
-            "The transform requires a watermark image, but none was uploaded.");
+        if (upload.WatermarkHash is null)
+            return Mismatch("The transform requires a watermark image, but none was uploaded.");
         var name = HashPrefix + System.Convert.ToHexStringLower(upload.WatermarkHash);
         if (mark.Source != Watermark.Upload && mark.Source != name)
         {

@@ -33,8 +33,8 @@ internal sealed class WatermarkOptionsValidator : IValidateOptions<WatermarkOpti
     {
         if (new[] { options.Path, options.Source, options.Data }.Count(text => text.Length > 0) > 1)
             return Fail("set only one of Path, Source and Data.");
-        if (options.Path.Length > 0 && !File.Exists(options.Path)) return Fail(
-            $"the file '{options.Path}' does not exist.");
+        if (options.Path.Length > 0 && !File.Exists(options.Path))
+            return Fail($"the file '{options.Path}' does not exist.");
         var bytes = new byte[options.Data.Length];
         return System.Convert.TryFromBase64String(options.Data, bytes, out _)
             ? ValidateOptionsResult.Success

@@ -85,8 +85,8 @@ internal sealed class HashedBuffer : IDisposable
     {
         var size = Math.Min(2L * _array.Length, _bytesExpectedMax + 1);
         // This happens only if a file grows while it is being read. An HTTP body never exceeds its Content-Length.
-        if (size <= _array.Length) return Problem.Of(ProblemKinds.SourceFailed,
-            "The source file grew while it was being read.");
+        if (size <= _array.Length)
+            return Problem.Of(ProblemKinds.SourceFailed, "The source file grew while it was being read.");
         if (grant.Hold(heldBefore + Math.Min(size, _bytesExpectedMax)) is { } full) return full;
         var larger = ArrayPool<byte>.Shared.Rent((int)size);
         Bytes.Span.CopyTo(larger);
