@@ -8,18 +8,16 @@ using Millrace.Identity.Following;
 
 namespace Millrace.Identity;
 
-/// <summary>Composition of whoever must know tenants and keys.</summary>
+/// <summary>Registers the services that replicate tenants and keys.</summary>
 public static class IdentityServices
 {
     /// <summary>
-    /// Adds <see cref="KnownTenants"/>, also as <see cref="ITenantDirectory"/>, and <see cref="KeyLookup"/>, kept up
-    /// by an <see cref="IIdentityFeed"/> that is registered beside it: in one process management's own, otherwise
-    /// <see cref="AddHttpIdentityFeed"/>. Options come from the section <c>Identity</c>. Add it before whatever serves,
-    /// so that the copy on disk is read by then.
+    /// Adds <see cref="KnownTenants"/> (also as <see cref="ITenantDirectory"/>), <see cref="KeyLookup"/> and the
+    /// replication services, configured from the <c>Identity</c> section. Requires an <see cref="IIdentityFeed"/>:
+    /// either the in-process management feed or the one from <see cref="AddHttpIdentityFeed"/>. Call this before adding
+    /// the HTTP server, so that the snapshot file is loaded before requests arrive.
     /// </summary>
-    /// <param name="services">The host's.</param>
-    /// <param name="role">What this process is.</param>
-    /// <param name="seed">For the spreading of waits; another in each process.</param>
+    /// <param name="seed">The seed for retry jitter. Use a different value in each process.</param>
     public static IServiceCollection AddIdentity(this IServiceCollection services, IdentityRole role, int seed)
     {
         services.TryAddSingleton(TimeProvider.System);
@@ -45,7 +43,8 @@ public static class IdentityServices
     }
 
     /// <summary>
-    /// Adds the feed of a management on other machines. Options come from the section <c>Identity:Feed</c>.
+    /// Adds an HTTP client for the feed of a remote management service, configured from the <c>Identity:Feed</c>
+    /// section.
     /// </summary>
     public static IServiceCollection AddHttpIdentityFeed(this IServiceCollection services)
     {

@@ -3,7 +3,7 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Storage;
 
-/// <summary>Counts and times what a store does.</summary>
+/// <summary>Wraps an object store and records metrics for its operations.</summary>
 internal sealed class MeteredObjectStore(IObjectStore store, StorageMetrics metrics, TimeProvider time) : IObjectStore
 {
     public async Task<PutOutcome> PutAsync(

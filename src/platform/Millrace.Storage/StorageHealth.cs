@@ -1,11 +1,11 @@
 namespace Millrace.Storage;
 
-/// <summary>Whether the object store has been found fit for use.</summary>
+/// <summary>Reports whether the object store is ready for use.</summary>
 public sealed class StorageHealth
 {
     private volatile string? _unready;
 
-    /// <summary>Why it cannot be used yet, as a sentence for operators; null when it can.</summary>
+    /// <summary>A message for operators that explains why the store is not ready, or null if it is ready.</summary>
     public string? Unready
     {
         get => _unready;

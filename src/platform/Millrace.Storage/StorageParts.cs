@@ -4,7 +4,7 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Storage;
 
-/// <summary>What both stores need beside them.</summary>
+/// <summary>Registers the services shared by the file and S3 object stores.</summary>
 internal static class StorageParts
 {
     public static void AddStorageParts(this IServiceCollection services)

@@ -8,14 +8,14 @@ using Millrace.Management.Tenants;
 
 namespace Millrace.Management;
 
-/// <summary>All addresses of operators and tenants.</summary>
+/// <summary>Maps the operator and tenant endpoints of the management API.</summary>
 internal sealed class Api(
     TenantRepository tenants, KeyRepository keys, PlanRepository plans, ExtrasRepository extras, AuditReader audit,
     OperatorTokens tokens)
 {
     private readonly TenantEndpoints _tenants = new(tenants, plans);
 
-    /// <summary>Maps those of operators, and of tenants too.</summary>
+    /// <summary>Maps both the operator endpoints and the tenant self-service endpoints.</summary>
     public void Map(RouteTable routes)
     {
         _tenants.Map(routes);
@@ -27,7 +27,7 @@ internal sealed class Api(
         MapOwn(routes);
     }
 
-    /// <summary>Maps those of tenants alone.</summary>
+    /// <summary>Maps only the tenant self-service endpoints under <c>/v1/account</c>.</summary>
     public void MapOwn(RouteTable routes)
     {
         _tenants.MapOwn(routes);

@@ -15,19 +15,18 @@ using Millrace.Management.Store;
 namespace Millrace.Management;
 
 /// <summary>
-/// Puts management into a web host of its own: <see cref="AddManagementHttp"/> before it is built,
-/// <see cref="MapManagement"/> after.
+/// Hosts the management API in an ASP.NET Core application. Call <see cref="AddManagementHttp"/> before building the
+/// application and <see cref="MapManagement"/> afterwards.
 /// </summary>
 public static class ManagementHttp
 {
     private const string Section = "Management:";
 
     /// <summary>
-    /// Adds all that listens; the database and what is done with it stand beside it. Options come from the sections
-    /// <c>Management:Callers</c>, <c>:Oidc</c> and <c>:Serving</c>.
+    /// Adds the HTTP services, configured from the <c>Management:Callers</c>, <c>Management:Oidc</c> and
+    /// <c>Management:Serving</c> sections. The database services must be added separately.
     /// </summary>
-    /// <param name="services">The host's.</param>
-    /// <param name="seed">For counts by address; not to be known outside.</param>
+    /// <param name="seed">A secret hash seed for rate limiting by IP address.</param>
     public static IServiceCollection AddManagementHttp(this IServiceCollection services, int seed)
     {
         services.TryAddSingleton(TimeProvider.System);
@@ -46,7 +45,7 @@ public static class ManagementHttp
         return services;
     }
 
-    /// <summary>Maps every address of management, what guards them and the treatment of errors.</summary>
+    /// <summary>Maps all management endpoints and adds the authentication and error-handling middleware.</summary>
     public static WebApplication MapManagement(this WebApplication app)
     {
         var gate = app.Services.GetRequiredService<CallerGate>();
@@ -66,18 +65,18 @@ public static class ManagementHttp
     }
 
     /// <summary>
-    /// Has the first owner's token made when there is none; <see cref="FirstOperator.Token"/> then has it, to be shown.
-    /// Add it after the database.
+    /// Adds a startup task that creates the initial owner token if no operator token exists. The token is then
+    /// available in <see cref="FirstOperator.Token"/>. Call this after adding the database services.
     /// </summary>
     public static IServiceCollection AddFirstOperator(this IServiceCollection services) =>
         services.AddHostedService(provider => provider.GetRequiredService<FirstOperator>());
 
     /// <summary>
-    /// Maps what tenants do with their own key, <c>/v1/account</c>, into another host: the public one of a server that
-    /// has management in the same process.
+    /// Maps the tenant self-service endpoints (<c>/v1/account</c>) on the public host of a server that runs the
+    /// management service in the same process.
     /// </summary>
     /// <param name="app">The public host.</param>
-    /// <param name="management">Of the host that has management.</param>
+    /// <param name="management">The service provider of the management host.</param>
     public static WebApplication MapAccount(this WebApplication app, IServiceProvider management)
     {
         var gate = management.GetRequiredService<CallerGate>();
@@ -88,8 +87,10 @@ public static class ManagementHttp
         return app;
     }
 
-    /// <summary>Opens the database without serving, for what is done to it alone.</summary>
-    /// <exception cref="ManagementStoreException">It cannot be reached or written.</exception>
+    /// <summary>
+    /// Opens and migrates the database without starting the server, for commands that only need the database.
+    /// </summary>
+    /// <exception cref="ManagementStoreException">The database is unreachable or not writable.</exception>
     public static Task OpenManagementStoreAsync(this IServiceProvider services, CancellationToken cancellationToken) =>
         services.GetRequiredService<StoreOpening>().RunAsync(cancellationToken);
 

@@ -10,12 +10,14 @@ using Millrace.Management.Tenants;
 
 namespace Millrace.Management;
 
-/// <summary>Composes management's model: tenants, keys, plans, audit and the feed, over one database.</summary>
+/// <summary>
+/// Registers the database-backed management services: tenants, keys, plans, the audit log and the feed.
+/// </summary>
 public static class ManagementServices
 {
     /// <summary>
-    /// Adds the books, the feed as <see cref="IIdentityFeed"/>, and the opening of the database before the host serves.
-    /// Options of section <c>Management:Store</c>.
+    /// Adds the repositories, the <see cref="IIdentityFeed"/> implementation, and a startup task that opens the
+    /// database. Configured from the <c>Management:Store</c> section.
     /// </summary>
     public static IServiceCollection AddManagementStore(this IServiceCollection services)
     {

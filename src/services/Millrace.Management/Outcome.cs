@@ -1,50 +1,51 @@
 namespace Millrace.Management;
 
-/// <summary>What a change or a question came to: a value, or a refusal that was to be expected.</summary>
-/// <param name="Value">Of use only without a refusal.</param>
-/// <param name="Refusal">Why not; null when it was done.</param>
+/// <summary>The result of a management operation: either a value or an expected error.</summary>
+/// <param name="Value">The value. Undefined if the operation failed.</param>
+/// <param name="Refusal">The error, or null on success.</param>
 public readonly record struct Outcome<T>(T? Value, Refusal? Refusal)
 {
-    /// <summary>Done.</summary>
+    /// <summary>Creates a successful result.</summary>
     public static implicit operator Outcome<T>(T value) => new(value, null);
 
-    /// <summary>Refused.</summary>
+    /// <summary>Creates a failed result.</summary>
     public static implicit operator Outcome<T>(Refusal refusal) => new(default, refusal);
 }
 
-/// <summary>Why something was not done.</summary>
-/// <param name="Code">What kind of reason.</param>
-/// <param name="Sentence">For the caller: what is wrong and what is allowed. Tells no secret.</param>
+/// <summary>An expected error from a management operation.</summary>
+/// <param name="Sentence">
+/// A message that tells the caller what is wrong and what is allowed. Must not contain secrets.
+/// </param>
 public sealed record Refusal(RefusalCode Code, string Sentence)
 {
-    /// <summary>There is no such thing, or not for this caller.</summary>
-    public static Refusal NotFound(string what) => new(RefusalCode.NotFound, $"There is no {what}.");
+    /// <summary>Creates an error for a resource that does not exist or is not visible to the caller.</summary>
+    public static Refusal NotFound(string what) => new(RefusalCode.NotFound, $"The {what} was not found.");
 
-    /// <summary>A value cannot be taken.</summary>
+    /// <summary>Creates an error for an invalid value.</summary>
     public static Refusal Invalid(string sentence) => new(RefusalCode.Invalid, sentence);
 
-    /// <summary>It was changed meanwhile, or its state does not allow it.</summary>
+    /// <summary>Creates an error for an operation that conflicts with the current state.</summary>
     public static Refusal Conflict(string sentence) => new(RefusalCode.Conflict, sentence);
 
-    /// <summary>There are as many as may be.</summary>
+    /// <summary>Creates an error for a resource limit that has been reached.</summary>
     public static Refusal Limit(string sentence) => new(RefusalCode.Limit, sentence);
 }
 
-/// <summary>Kinds of refusals.</summary>
+/// <summary>The category of a management error.</summary>
 public enum RefusalCode
 {
-    /// <summary>There is no such thing.</summary>
+    /// <summary>The resource does not exist.</summary>
     NotFound,
 
-    /// <summary>A value cannot be taken.</summary>
+    /// <summary>A value is invalid.</summary>
     Invalid,
 
-    /// <summary>It is not as the caller thinks it is, or its state does not allow the change.</summary>
+    /// <summary>The current state of the resource does not allow the change.</summary>
     Conflict,
 
-    /// <summary>There are as many as may be.</summary>
+    /// <summary>A resource limit has been reached.</summary>
     Limit,
 
-    /// <summary>The caller's version is not the newest.</summary>
+    /// <summary>The caller's revision of the resource is out of date.</summary>
     Outdated,
 }

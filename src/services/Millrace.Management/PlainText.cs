@@ -1,9 +1,11 @@
 namespace Millrace.Management;
 
-/// <summary>Text that people give, as both databases take it and every list can show it.</summary>
+/// <summary>Validates user-supplied text so that both databases can store it and listings can display it.</summary>
 internal static class PlainText
 {
-    /// <summary>Whether a text is not too long, and has no control character and no half of a surrogate pair.</summary>
+    /// <summary>
+    /// Checks that the text is within the length limit and contains no control characters or unpaired surrogates.
+    /// </summary>
     public static bool Is(string? text, int lengthMax)
     {
         if (text is null || text.Length > lengthMax) return false;

@@ -1,20 +1,20 @@
 namespace Millrace.Core.Identity;
 
 /// <summary>
-/// The text of an API key: <c>mr_</c>, 30 letters of base 62 (178 bits), and 6 more that are the CRC-32 of the 30, so
-/// that a slip is refused without asking anybody and a scanner for secrets can tell a key from other text.
+/// The API key format: <c>mr_</c>, 30 random base-62 characters (178 bits), and a 6-character CRC-32 of the random
+/// part. The checksum lets a mistyped key be rejected without a lookup, and lets secret scanners distinguish keys from
+/// other text.
 /// </summary>
 public static class ApiKeyText
 {
-    /// <summary>How every key begins.</summary>
     public const string Prefix = "mr_";
 
-    /// <summary>What a key is written in.</summary>
+    /// <summary>The base-62 alphabet used in keys.</summary>
     public const string Letters = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
 
     public const int RandomLetters = 30;
 
-    /// <summary>Characters of a key.</summary>
+    /// <summary>The total length of a key, in characters.</summary>
     public const int Length = 3 + RandomLetters + CheckLetters;
 
     private const int CheckLetters = 6;
@@ -22,8 +22,11 @@ public static class ApiKeyText
 
     private static readonly uint[] Steps = [.. Enumerable.Range(0, 256).Select(Step)];
 
-    /// <summary>The key of these letters.</summary>
-    /// <param name="random"><see cref="RandomLetters"/> of <see cref="Letters"/>, from a cryptographic source.</param>
+    /// <summary>Builds a key by adding the prefix and the checksum to the random part.</summary>
+    /// <param name="random">
+    /// <see cref="RandomLetters"/> characters from <see cref="Letters"/>, chosen by a cryptographic random number
+    /// generator.
+    /// </param>
     public static string Of(ReadOnlySpan<char> random)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(random.Length, RandomLetters);
@@ -32,7 +35,7 @@ public static class ApiKeyText
         return string.Concat(Prefix, random, check);
     }
 
-    /// <summary>Whether it can be a key: form and check letters. Says nothing about whether anybody has it.</summary>
+    /// <summary>Checks the format and checksum of a key. Does not check that the key exists.</summary>
     public static bool IsWellFormed(ReadOnlySpan<char> text)
     {
         if (text.Length != Length || !text.StartsWith(Prefix, StringComparison.Ordinal)) return false;
@@ -46,7 +49,7 @@ public static class ApiKeyText
         return text[^CheckLetters..].SequenceEqual(check);
     }
 
-    // Most significant letter first; 62^6 is more than 2^32.
+    // Writes the most significant digit first. Six digits are enough because 62^6 > 2^32.
     private static void WriteCheck(ReadOnlySpan<char> random, Span<char> check)
     {
         var rest = Crc32(random);
@@ -57,7 +60,8 @@ public static class ApiKeyText
         }
     }
 
-    // Of ASCII letters. Every request pays for it: by the table a tenth of what bit by bit costs.
+    // The input must be ASCII. This runs on every request, and the lookup table is ten times faster than a bitwise
+    // loop.
     private static uint Crc32(ReadOnlySpan<char> text)
     {
         var crc = uint.MaxValue;

@@ -2,11 +2,13 @@ using Millrace.Core.Plans;
 
 namespace Millrace.Core.Identity;
 
-/// <summary>Who sent a request, once that is known.</summary>
-/// <param name="Tenant">Whose request it is.</param>
-/// <param name="Key">The id of the key it came with; null without keys (<c>--open</c>).</param>
-/// <param name="Scopes">What the key opens.</param>
-/// <param name="Limits">What the tenant may; null without keys: only the service's own limits hold.</param>
-/// <param name="Extras">What few tenants have; null when it has none.</param>
+/// <summary>The authenticated sender of a request.</summary>
+/// <param name="Tenant">The tenant ID.</param>
+/// <param name="Key">The API key ID, or null if no key was used (<c>--open</c>).</param>
+/// <param name="Scopes">The scopes granted to the key.</param>
+/// <param name="Limits">
+/// The tenant's limits. Null if authentication is disabled, in which case only the service-wide limits apply.
+/// </param>
+/// <param name="Extras">The tenant's optional settings, or null if there are none.</param>
 public readonly record struct Caller(
     string Tenant, string? Key, KeyScopes Scopes, TenantLimits? Limits, TenantExtras? Extras);

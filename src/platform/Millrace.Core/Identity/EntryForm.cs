@@ -3,7 +3,7 @@ using Millrace.Core.Tickets;
 
 namespace Millrace.Core.Identity;
 
-/// <summary>An <see cref="IdentityEntry"/> as it travels: the fields of its kind.</summary>
+/// <summary>The wire format of an <see cref="IdentityEntry"/>. Only the fields for the entry's kind are set.</summary>
 internal sealed class EntryForm
 {
     private const string PlanKind = "plan";
@@ -42,7 +42,7 @@ internal sealed class EntryForm
             PlanEntry plan => new EntryForm { Kind = PlanKind, Plan = plan.Plan, Limits = LimitsForm.Of(plan.Limits) },
             TenantEntry tenant => OfTenant(tenant),
             KeyEntry key => OfKey(key),
-            _ => throw new ArgumentOutOfRangeException(nameof(entry), entry, "No kind of entry."),
+            _ => throw new ArgumentOutOfRangeException(nameof(entry), entry, "Unknown entry type."),
         };
         (form.Revision, form.Removed) = (entry.Revision, entry.IsRemoved);
         return form;
@@ -50,13 +50,13 @@ internal sealed class EntryForm
 
     public IdentityReading<IdentityEntry> ToEntry()
     {
-        if (Revision < 1) return new(null, "An entry lacks its revision.");
+        if (Revision < 1) return new(null, "An entry has a missing or invalid revision.");
         return Kind switch
         {
             PlanKind => ToPlan(),
             TenantKind => ToTenant(),
             KeyKind => ToKey(),
-            _ => new(null, "An entry is of no kind that this build knows."),
+            _ => new(null, "An entry has a kind that this version does not support."),
         };
     }
 
@@ -83,16 +83,17 @@ internal sealed class EntryForm
     private IdentityReading<IdentityEntry> ToPlan() =>
         IdentityNames.IsName(Plan) && Limits?.ToLimits() is { } limits
             ? new(new PlanEntry { Revision = Revision, IsRemoved = Removed, Plan = Plan!, Limits = limits }, "")
-            : new(null, "A plan cannot be read.");
+            : new(null, "A plan entry has an invalid name or invalid limits.");
 
     private IdentityReading<IdentityEntry> ToTenant()
     {
-        if (!IdentityNames.IsName(Tenant) || !IdentityNames.IsName(Plan)) return new(null, "A tenant lacks a name.");
+        if (!IdentityNames.IsName(Tenant) || !IdentityNames.IsName(Plan))
+            return new(null, "A tenant entry has a missing or invalid tenant ID or plan name.");
         if (State is not { } state || !Enum.IsDefined((TenantState)state))
-            return new(null, "A tenant's state is none that this build knows.");
+            return new(null, "A tenant entry has a state that this version does not support.");
         var (limits, extras) = (Limits?.ToLimits(), Extras?.ToExtras());
         if (limits is null != Limits is null || extras is null != Extras is null)
-            return new(null, "A tenant's limits or extras cannot be read.");
+            return new(null, "A tenant entry has invalid limits or settings.");
         return new(new TenantEntry
         {
             Revision = Revision,
@@ -108,9 +109,9 @@ internal sealed class EntryForm
     private IdentityReading<IdentityEntry> ToKey()
     {
         if (!KeyHash.TryParse(Hash, out var hash) || Id is not { Length: > 0 and <= IdLengthMax })
-            return new(null, "A key lacks its hash or its id.");
+            return new(null, "A key entry has a missing or invalid hash or ID.");
         if (!IdentityNames.IsName(Tenant) || Scopes is not { } scopes)
-            return new(null, "A key lacks its tenant or its scopes.");
+            return new(null, "A key entry has a missing or invalid tenant or scopes field.");
         return new(new KeyEntry
         {
             Revision = Revision,
@@ -124,7 +125,7 @@ internal sealed class EntryForm
     }
 }
 
-/// <summary><see cref="TenantLimits"/> as they travel.</summary>
+/// <summary>The wire format of <see cref="TenantLimits"/>.</summary>
 internal sealed class LimitsForm
 {
     public double RequestsPerSecond { get; set; }

@@ -2,7 +2,7 @@ using Millrace.Imaging.Signing;
 
 namespace Millrace.Core.Identity;
 
-/// <summary><see cref="TenantExtras"/> as they travel.</summary>
+/// <summary>The wire format of <see cref="TenantExtras"/>.</summary>
 internal sealed class ExtrasForm
 {
     public List<PairForm?>? Pairs { get; set; }
@@ -39,7 +39,7 @@ internal sealed class ExtrasForm
         Endpoints = Some(extras.Endpoints, EndpointForm.Of),
     };
 
-    /// <summary>Null when a part of it cannot be read.</summary>
+    /// <summary>Returns null if any field is invalid.</summary>
     public TenantExtras? ToExtras()
     {
         var pairs = All(Pairs, form => form.ToPair());
@@ -81,7 +81,7 @@ internal sealed class ExtrasForm
     private static List<TForm?>? Some<T, TForm>(IReadOnlyList<T> things, Func<T, TForm> form)
         where TForm : class => things.Count == 0 ? null : [.. things.Select(form)];
 
-    /// <summary>All of them read; null when one of them cannot be.</summary>
+    /// <summary>Converts every item. Returns null if any item is null or invalid.</summary>
     internal static List<T>? All<TForm, T>(List<TForm?>? forms, Func<TForm, T?> read)
         where TForm : class
         where T : class
@@ -96,7 +96,7 @@ internal sealed class ExtrasForm
     }
 }
 
-/// <summary>A <see cref="UrlSigningPair"/> as it travels.</summary>
+/// <summary>The wire format of a <see cref="UrlSigningPair"/>.</summary>
 internal sealed class PairForm
 {
     public string? Id { get; set; }
@@ -113,7 +113,7 @@ internal sealed class PairForm
         text is { Length: > 0 } && text.Length % 2 == 0 && text.All(char.IsAsciiHexDigit);
 }
 
-/// <summary>An <see cref="AllowedSource"/> as it travels.</summary>
+/// <summary>The wire format of an <see cref="AllowedSource"/>.</summary>
 internal sealed class SourceForm
 {
     public string? Scheme { get; set; }
@@ -128,7 +128,7 @@ internal sealed class SourceForm
             : null;
 }
 
-/// <summary><see cref="PictureTerms"/> as they travel.</summary>
+/// <summary>The wire format of <see cref="PictureTerms"/>.</summary>
 internal sealed class PicturesForm
 {
     public bool Unsigned { get; set; }
@@ -136,7 +136,7 @@ internal sealed class PicturesForm
     public string? Fallback { get; set; }
 }
 
-/// <summary>A <see cref="TenantEndpoint"/> as it travels.</summary>
+/// <summary>The wire format of a <see cref="TenantEndpoint"/>.</summary>
 internal sealed class EndpointForm
 {
     public string? Name { get; set; }

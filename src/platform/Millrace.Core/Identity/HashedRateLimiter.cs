@@ -1,24 +1,25 @@
 namespace Millrace.Core.Identity;
 
 /// <summary>
-/// Places in a row with a token bucket each, for more names than there are places: names that fall on one place share
-/// its bucket. So the memory is bounded, whoever comes, and nobody has to be forgotten. Safe for any number of threads.
+/// A rate limiter with a fixed number of token buckets. Keys that hash to the same slot share a bucket, so memory use
+/// is bounded and no eviction is needed. Thread-safe.
 /// </summary>
-/// <param name="places">How many buckets. At least 1; 8 bytes each.</param>
-/// <param name="perSecond">Tokens that come back. Above 0.</param>
-/// <param name="burst">Tokens of a full bucket. At least 1.</param>
-/// <param name="seed">Scatters names over the places, so that nobody can choose another's.</param>
+/// <param name="places">The number of buckets, at least 1. Each bucket uses 8 bytes.</param>
+/// <param name="perSecond">The refill rate in tokens per second. Must be greater than 0.</param>
+/// <param name="burst">The bucket capacity in tokens, at least 1.</param>
+/// <param name="seed">The hash seed, which prevents a client from targeting another client's bucket.</param>
 public sealed class HashedRateLimiter(int places, double perSecond, int burst, int seed)
 {
-    // When each bucket will be full again, as ticks of the caller's clock: 0 is full from the beginning.
+    // The time at which each bucket is full again, in ticks of the caller's clock. Buckets start at 0, which means
+    // full.
     private readonly long[] _fullAt = new long[places];
     private readonly Lock _lock = new();
     private readonly long _perToken = (long)(TimeSpan.TicksPerSecond / perSecond);
 
-    /// <summary>Takes a token.</summary>
-    /// <param name="name">Whose.</param>
-    /// <param name="now">Time since any fixed moment; never goes back.</param>
-    /// <returns>Zero when there was one; otherwise the time until there is.</returns>
+    /// <summary>Tries to take a token.</summary>
+    /// <param name="name">The key that selects the bucket.</param>
+    /// <param name="now">The current monotonic time, measured from any fixed origin.</param>
+    /// <returns>Zero if a token was taken; otherwise, the time until a token is available.</returns>
     public TimeSpan Take(ulong name, TimeSpan now)
     {
         var place = Place(name);
@@ -30,7 +31,7 @@ public sealed class HashedRateLimiter(int places, double perSecond, int burst, i
         }
     }
 
-    /// <summary>As <see cref="Take"/>, and takes none.</summary>
+    /// <summary>Returns the time until a token is available, without taking the token.</summary>
     public TimeSpan Left(ulong name, TimeSpan now)
     {
         lock (_lock) return Wait(Place(name), now);

@@ -3,19 +3,19 @@ using System.Collections.Concurrent;
 namespace Millrace.Core.Identity;
 
 /// <summary>
-/// Which tenant a host name was given to. Any number of threads may find while one tells. Of two tenants that name the
-/// same host the one told of at the higher revision has it, in whatever order they come.
+/// Maps host names to tenants. Supports concurrent readers and a single writer. If two tenants list the same host, the
+/// tenant with the higher revision owns the host, regardless of update order.
 /// </summary>
 internal sealed class HostNames
 {
     private readonly ConcurrentDictionary<string, TenantRow> _owners = new(StringComparer.Ordinal);
 
-    /// <summary>The tenant of a host name; null: nobody's.</summary>
+    /// <summary>Returns the tenant that owns a host name, or null if the host is not assigned.</summary>
     public TenantRow? Find(string host) => _owners.GetValueOrDefault(host);
 
-    /// <summary>A tenant has changed; for one thread at a time.</summary>
-    /// <param name="row">As it is now.</param>
-    /// <param name="before">What it was; null: unknown.</param>
+    /// <summary>Updates the index after a tenant changes. Calls must not overlap.</summary>
+    /// <param name="row">The tenant's current row.</param>
+    /// <param name="before">The tenant's previous state, or null if the tenant is new.</param>
     public void Move(TenantRow row, TenantContent? before)
     {
         var hosts = HostsOf(row.Now);

@@ -1,141 +1,134 @@
 namespace Millrace.Core.Identity;
 
 /// <summary>
-/// What management tells everyone who must know tenants without asking: all of it once, then what changed. Safe for any
-/// number of threads. Failures to reach management are <see cref="IdentityFeedException"/>.
+/// Replicates plans, tenants and keys from the management service: a full snapshot first, then incremental changes.
+/// Thread-safe. Methods throw <see cref="IdentityFeedException"/> if the management service is unreachable.
 /// </summary>
 public interface IIdentityFeed
 {
     /// <summary>
-    /// Everything, one page after another, lowest revision first; the last page has
-    /// <see cref="IdentityPage.IsLast"/>. What changes meanwhile comes with the changes after the first page's
+    /// Streams all entries in pages, in ascending revision order. The last page has <see cref="IdentityPage.IsLast"/>
+    /// set. To receive changes made during the snapshot, request the changes after the first page's
     /// <see cref="IdentityPage.Head"/>.
     /// </summary>
-    /// <param name="reader">Who asks.</param>
-    /// <param name="cancellationToken">Ends the reading.</param>
     IAsyncEnumerable<IdentityPage> SnapshotAsync(IdentityReader reader, CancellationToken cancellationToken);
 
     /// <summary>
-    /// What changed after a revision, or an empty page when nothing did until the wait was over. Tells management too
-    /// that the reader lives.
+    /// Returns the changes after a revision, or an empty page if nothing changes before the wait ends. The call also
+    /// serves as the reader's heartbeat.
     /// </summary>
-    /// <param name="reader">Who asks.</param>
-    /// <param name="after">Up to where the reader has all; see <see cref="IdentityTable.Position"/>.</param>
-    /// <param name="wait">How long to wait for a change. 0 to 30 s.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <param name="after">
+    /// The position up to which the reader has applied all changes. See <see cref="IdentityTable.Position"/>.
+    /// </param>
+    /// <param name="wait">How long to wait for a change, from 0 to 30 seconds.</param>
     ValueTask<IdentityPage> ChangesAsync(
         IdentityReader reader, FeedPosition after, TimeSpan wait, CancellationToken cancellationToken);
 
     /// <summary>
-    /// The key of a hash with its tenant and plan, newest first to be known: three entries, or none when there is no
-    /// such key. For a key that is too new to have come with the changes.
+    /// Looks up a key by hash, for keys that are too new to have arrived as a change. Returns three entries (the key,
+    /// its tenant and its plan), or no entries if the key does not exist.
     /// </summary>
-    /// <param name="reader">Who asks.</param>
-    /// <param name="hash">Of the key's text.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
     ValueTask<IReadOnlyList<IdentityEntry>> FindKeyAsync(
         IdentityReader reader, KeyHash hash, CancellationToken cancellationToken);
 
-    /// <summary>Of everything as it is now, to compare with what a reader has.</summary>
-    /// <param name="reader">Who asks.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <summary>Returns a digest of all current entries, which a reader compares with its own data.</summary>
     ValueTask<IdentityDigest> DigestAsync(IdentityReader reader, CancellationToken cancellationToken);
 }
 
-/// <summary>Who reads the feed.</summary>
-/// <param name="Id">Of this process, different from all others'; 1 to 64 of <c>a-z 0-9 -</c>.</param>
-/// <param name="Role">What it is.</param>
+/// <summary>Identifies a process that reads the feed.</summary>
+/// <param name="Id">A unique process ID of 1 to 64 characters from <c>a-z 0-9 -</c>.</param>
 public sealed record IdentityReader(string Id, IdentityRole Role)
 {
-    /// <summary>Whether this is its last question: management counts it no more.</summary>
+    /// <summary>
+    /// Whether this is the reader's final request, after which the reader is no longer counted as live.
+    /// </summary>
     public bool IsLeaving { get; init; }
 }
 
-/// <summary>Up to where a reader has followed the feed.</summary>
-/// <param name="Revision">The last <see cref="IdentityPage.Reaches"/> that was applied whole.</param>
-/// <param name="History">The last <see cref="IdentityPage.History"/>; null: none was told.</param>
+/// <summary>The position of a reader in the feed.</summary>
+/// <param name="Revision">The <see cref="IdentityPage.Reaches"/> value of the last fully applied page.</param>
+/// <param name="History">The last <see cref="IdentityPage.History"/> value received, or null if there was none.</param>
 public readonly record struct FeedPosition(long Revision, string? History)
 {
-    /// <summary>Of a reader that was told of no history.</summary>
+    /// <summary>Creates a position without a history marker.</summary>
     public static implicit operator FeedPosition(long revision) => new(revision, null);
 }
 
-/// <summary>What a reader is. The numbers travel.</summary>
+/// <summary>The role of a feed reader. The numeric values are part of the protocol.</summary>
 public enum IdentityRole
 {
-    /// <summary>An edge: counted, and not told the secrets of webhook endpoints.</summary>
+    /// <summary>An edge. Counted as a live edge, and does not receive webhook secrets.</summary>
     Edge = 0,
 
-    /// <summary>A sender of webhooks: told their secrets.</summary>
+    /// <summary>A webhook sender. Receives webhook secrets.</summary>
     Sender = 1,
 
     /// <summary>
-    /// Edge and sender in one process: counted, and told the secrets. Only within one process: none over HTTP.
+    /// An edge and a webhook sender in one process. Counted as a live edge, and receives webhook secrets. Valid only
+    /// in-process, not over HTTP.
     /// </summary>
     Embedded = 2,
 }
 
-/// <summary>Entries, whole up to a revision: applied together or not at all.</summary>
+/// <summary>A batch of entries that is complete up to a revision and must be applied atomically.</summary>
 public sealed record IdentityPage
 {
-    /// <summary>Lowest revision first.</summary>
+    /// <summary>The entries, in ascending revision order.</summary>
     public required IReadOnlyList<IdentityEntry> Entries { get; init; }
 
-    /// <summary>Who has applied this page has all that happened up to this revision.</summary>
+    /// <summary>The revision up to which a reader has all changes after applying this page.</summary>
     public required long Reaches { get; init; }
 
     /// <summary>
-    /// The newest revision when this page was made: above <see cref="Reaches"/> there is more to fetch.
+    /// The latest revision when the page was created. If this is greater than <see cref="Reaches"/>, more changes are
+    /// available.
     /// </summary>
     public required long Head { get; init; }
 
-    /// <summary>When this page was made, by management's clock.</summary>
+    /// <summary>The time the page was created, according to the management service's clock.</summary>
     public required DateTimeOffset At { get; init; }
 
-    /// <summary>Edges that live, the reader counted when it is one; at least 1.</summary>
+    /// <summary>The number of live edges, including the reader if it is an edge. At least 1.</summary>
     public required int LiveEdges { get; init; }
 
     /// <summary>
-    /// Names the newest change up to <see cref="Head"/>: 1 to 64 of <c>a-z 0-9 -</c>, compared and never read. A
-    /// database that was set back, or another one, does not know it. Null: management is of a release that does not
-    /// tell it.
+    /// An opaque marker of the latest change up to <see cref="Head"/>, 1 to 64 characters from <c>a-z 0-9 -</c>. A
+    /// different database, or one restored from an older backup, does not recognize the marker. Null if the management
+    /// service is an older release that does not send markers.
     /// </summary>
     public string? History { get; init; }
 
     /// <summary>
-    /// What the reader has is not what management had, or the changes since are forgotten: a snapshot must be read.
+    /// Whether the reader must load a snapshot, because its data has diverged or the changes it needs have been pruned.
     /// </summary>
     public bool NeedsSnapshot { get; init; }
 
-    /// <summary>Whether no page of a snapshot follows.</summary>
+    /// <summary>Whether this is the last page of a snapshot.</summary>
     public bool IsLast { get; init; } = true;
 }
 
-/// <summary>
-/// A fingerprint of all entries that are not removed: the sum, modulo 2^64, of each entry's
-/// <see cref="Of(IdentityEntry)"/>, which does not depend on their order.
-/// </summary>
-/// <param name="Revision">Up to which revision it reaches.</param>
-/// <param name="Entries">How many there are.</param>
-/// <param name="Sum">The sum.</param>
+/// <summary>An order-independent fingerprint of all entries that have not been removed.</summary>
+/// <param name="Revision">The revision that the digest describes.</param>
+/// <param name="Entries">The number of entries.</param>
+/// <param name="Sum">The sum, modulo 2^64, of <see cref="Of(IdentityEntry)"/> over all entries.</param>
 public readonly record struct IdentityDigest(long Revision, long Entries, ulong Sum)
 {
-    /// <summary>One entry's part: a hash of its kind, name and revision.</summary>
+    /// <summary>Hashes an entry's kind, name and revision.</summary>
     public static ulong Of(IdentityEntry entry) => entry switch
     {
         PlanEntry plan => Of("plan", plan.Plan, plan.Revision),
         TenantEntry tenant => Of("tenant", tenant.Tenant, tenant.Revision),
         KeyEntry key => Of("key", key.Hash.ToString(), key.Revision),
-        _ => throw new ArgumentOutOfRangeException(nameof(entry), entry, "No kind of entry."),
+        _ => throw new ArgumentOutOfRangeException(nameof(entry), entry, "Unknown entry type."),
     };
 
-    /// <summary>As the other, for whoever has no entry at hand.</summary>
+    /// <summary>Computes an entry's hash from its individual fields.</summary>
     /// <param name="kind"><c>plan</c>, <c>tenant</c> or <c>key</c>.</param>
-    /// <param name="name">Its name; of a key its hash's text.</param>
-    /// <param name="revision">Its revision.</param>
+    /// <param name="name">The plan name, the tenant ID, or the key hash in hexadecimal.</param>
     public static ulong Of(string kind, string name, long revision)
     {
-        // FNV-1a over the text, then a finaliser: fast, the same everywhere, and no adversary chooses revisions.
+        // FNV-1a followed by a finalizer is fast and platform-independent. A cryptographic hash is not needed because
+        // an attacker cannot choose revisions.
         var hash = 14695981039346656037UL;
         foreach (var letter in kind) hash = (hash ^ letter) * 1099511628211UL;
         hash = (hash ^ '/') * 1099511628211UL;
@@ -147,10 +140,9 @@ public readonly record struct IdentityDigest(long Revision, long Entries, ulong 
     }
 }
 
-/// <summary>Management cannot be asked now, or its answer cannot be read.</summary>
+/// <summary>The exception thrown when the management service is unreachable or its response is invalid.</summary>
 public sealed class IdentityFeedException : Exception
 {
-    /// <summary>With a message that says what to do.</summary>
     public IdentityFeedException(string message, Exception? inner = null) : base(message, inner)
     {
     }

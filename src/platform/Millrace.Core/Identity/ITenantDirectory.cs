@@ -1,16 +1,16 @@
 namespace Millrace.Core.Identity;
 
-/// <summary>
-/// What a process that follows management knows of a tenant beside its keys. Safe for any number of threads.
-/// </summary>
+/// <summary>Provides the tenant settings replicated from the management service. Thread-safe.</summary>
 public interface ITenantDirectory
 {
     /// <summary>
-    /// How long ago all that management had was here; null while that is not so: what is not found may only not be told
-    /// of yet.
+    /// The time since the local data was last known to be complete. Null while replication is behind, in which case a
+    /// missing item may simply not have arrived yet.
     /// </summary>
     TimeSpan? WholeAge { get; }
 
-    /// <summary>What a tenant has; null when it has none of it, is deleted, or is not known.</summary>
+    /// <summary>
+    /// Returns a tenant's optional settings, or null if the tenant has none, is deleted or is unknown.
+    /// </summary>
     TenantExtras? ExtrasOf(string tenant);
 }

@@ -3,77 +3,76 @@ using Millrace.Core.Plans;
 namespace Millrace.Core.Identity;
 
 /// <summary>
-/// One thing that edges know of tenants, as it is at a revision. Of two with the same name the one of the higher
-/// revision holds, in whatever order they come.
+/// A plan, tenant or key at a given revision. If two entries have the same name, the higher revision wins, regardless
+/// of arrival order.
 /// </summary>
 public abstract record IdentityEntry
 {
-    /// <summary>When it was changed last, counted by management over all things. At least 1.</summary>
+    /// <summary>The revision of the last change, from a counter shared by all entries. At least 1.</summary>
     public required long Revision { get; init; }
 
-    /// <summary>Whether it is no more; the rest then says what it was.</summary>
+    /// <summary>Whether the entry has been removed. The other properties then contain the last known values.</summary>
     public bool IsRemoved { get; init; }
 }
 
-/// <summary>What the tenants of one plan may, unless they have exceptions.</summary>
+/// <summary>A plan, which defines the default limits of its tenants.</summary>
 public sealed record PlanEntry : IdentityEntry
 {
-    /// <summary>1 to 64 of <c>a-z 0-9 -</c>.</summary>
+    /// <summary>The plan name, 1 to 64 characters from <c>a-z 0-9 -</c>.</summary>
     public required string Plan { get; init; }
 
-    /// <summary>What they may.</summary>
+    /// <summary>The limits that apply unless a tenant has overrides.</summary>
     public required TenantLimits Limits { get; init; }
 }
 
 /// <summary>A tenant.</summary>
 public sealed record TenantEntry : IdentityEntry
 {
-    /// <summary>1 to 64 of <c>a-z 0-9 -</c>; not to be guessed.</summary>
+    /// <summary>The unguessable tenant ID, 1 to 64 characters from <c>a-z 0-9 -</c>.</summary>
     public required string Tenant { get; init; }
 
-    /// <summary>Whether it is served.</summary>
     public required TenantState State { get; init; }
 
-    /// <summary>Its plan's name.</summary>
+    /// <summary>The name of the tenant's plan.</summary>
     public required string Plan { get; init; }
 
-    /// <summary>Its own limits where they differ from its plan's: all of them, already merged. Usually null.</summary>
+    /// <summary>The plan's limits merged with the tenant's overrides, or null if there are no overrides.</summary>
     public TenantLimits? Limits { get; init; }
 
-    /// <summary>What few tenants have. Usually null.</summary>
+    /// <summary>The tenant's optional settings, or null if there are none.</summary>
     public TenantExtras? Extras { get; init; }
 }
 
 /// <summary>An API key.</summary>
 public sealed record KeyEntry : IdentityEntry
 {
-    /// <summary>Of its text.</summary>
+    /// <summary>The hash of the key.</summary>
     public required KeyHash Hash { get; init; }
 
-    /// <summary>Its name among people: <c>key_</c> and letters, or other text of at most 64.</summary>
+    /// <summary>The public key ID, at most 64 characters. Generated IDs start with <c>key_</c>.</summary>
     public required string Id { get; init; }
 
-    /// <summary>Whose it is.</summary>
+    /// <summary>The ID of the tenant that owns the key.</summary>
     public required string Tenant { get; init; }
 
-    /// <summary>What it opens.</summary>
     public required KeyScopes Scopes { get; init; }
 
-    /// <summary>From when on it opens nothing. Null: never ends.</summary>
+    /// <summary>The expiration time, or null if the key never expires.</summary>
     public DateTimeOffset? ExpiresAt { get; init; }
 }
 
-/// <summary>Whether a tenant is served. The numbers travel and are stored.</summary>
+/// <summary>The lifecycle state of a tenant. The numeric values are stored and are part of the protocol.</summary>
 public enum TenantState
 {
-    /// <summary>It is.</summary>
+    /// <summary>The tenant's requests are served.</summary>
     Active = 0,
 
-    /// <summary>Its requests are refused with 403 until an operator resumes it; nothing of it is lost.</summary>
+    /// <summary>Requests are rejected with 403 until an operator resumes the tenant. No data is deleted.</summary>
     Suspended = 1,
 
     /// <summary>
-    /// It is being deleted: its keys are as unknown; an operator can take it back while the grace lasts.
+    /// The tenant is pending deletion, and its keys are treated as unknown. An operator can restore the tenant during
+    /// the grace period.
     /// </summary>
     Deleted = 2,
 }

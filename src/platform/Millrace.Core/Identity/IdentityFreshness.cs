@@ -1,28 +1,30 @@
 namespace Millrace.Core.Identity;
 
-/// <summary>How far what is known of tenants can be relied on.</summary>
+/// <summary>Indicates how current the replicated tenant data is.</summary>
 public enum IdentityFreshness
 {
-    /// <summary>Nothing is known yet: nobody can be let in.</summary>
+    /// <summary>No data has been loaded yet, so all requests are rejected.</summary>
     Unknown,
 
-    /// <summary>It is older than this deployment allows: nobody is let in.</summary>
+    /// <summary>The data is older than the configured maximum age, so all requests are rejected.</summary>
     TooOld,
 
-    /// <summary>It is old enough to tell operators, and is used.</summary>
+    /// <summary>The data is old enough to raise an alert but is still used.</summary>
     Late,
 
-    /// <summary>Management was heard lately.</summary>
+    /// <summary>The management service responded recently.</summary>
     Fresh,
 }
 
-/// <summary>Judges the age of what is known.</summary>
-/// <param name="AlarmAge">Age at which operators are told. Above 0.</param>
-/// <param name="AgeMax">Age at which nobody is let in; null: what is known serves for as long as it lasts.</param>
+/// <summary>The age thresholds for replicated tenant data.</summary>
+/// <param name="AlarmAge">The age at which an alert is raised. Must be greater than 0.</param>
+/// <param name="AgeMax">The age at which all requests are rejected, or null for no limit.</param>
 public readonly record struct FreshnessRules(TimeSpan AlarmAge, TimeSpan? AgeMax)
 {
-    /// <summary>Judges.</summary>
-    /// <param name="age">Time since management was heard last; null: never.</param>
+    /// <summary>Classifies the data by age.</summary>
+    /// <param name="age">
+    /// The time since the last contact with the management service, or null if there has been none.
+    /// </param>
     public IdentityFreshness Judge(TimeSpan? age) => age switch
     {
         null => IdentityFreshness.Unknown,

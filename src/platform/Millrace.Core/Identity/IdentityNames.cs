@@ -1,12 +1,12 @@
 namespace Millrace.Core.Identity;
 
-/// <summary>The names of tenants, plans, endpoints and readers.</summary>
+/// <summary>Validates the names of tenants, plans, webhook endpoints and feed readers.</summary>
 public static class IdentityNames
 {
-    /// <summary>Longest name, characters.</summary>
+    /// <summary>The maximum name length, in characters.</summary>
     public const int LengthMax = 64;
 
-    /// <summary>Whether a text is 1 to 64 of <c>a-z 0-9 -</c>.</summary>
+    /// <summary>Checks that the text consists of 1 to 64 characters from <c>a-z 0-9 -</c>.</summary>
     public static bool IsName(string? text)
     {
         if (text is not { Length: > 0 and <= LengthMax }) return false;

@@ -1,22 +1,23 @@
 namespace Millrace.Core.Identity;
 
-/// <summary>Keeps pages within what <see cref="IdentityText"/> takes as one text.</summary>
+/// <summary>Splits pages so that each fits the size limit of <see cref="IdentityText"/>.</summary>
 public static class IdentityPages
 {
-    /// <summary>Most entries of one page as it travels.</summary>
+    /// <summary>The maximum number of entries in a serialized page.</summary>
     public const int EntriesMax = 1_000;
 
     /// <summary>
-    /// Most characters of names and transforms in one page; escaped, at six bytes each, and with all else they stay
-    /// below <see cref="IdentityText.BytesMax"/>. A single entry may have more, and then stands alone.
+    /// The maximum number of characters of names and transforms in a page. Even if every character is escaped to six
+    /// bytes, the page stays below <see cref="IdentityText.BytesMax"/>. An entry that exceeds this limit gets its own
+    /// page.
     /// </summary>
     public const int CharactersMax = 2 << 20;
 
     private const int CharactersOfAny = 512;
 
     /// <summary>
-    /// A page in pieces, lowest revision first. Each reaches as far as it is whole; those before the last are not last,
-    /// and tell by their <see cref="IdentityPage.Head"/> that more follows.
+    /// Splits a page into smaller pages in ascending revision order. Each page reports the revision up to which it is
+    /// complete. On all but the last page, <see cref="IdentityPage.Head"/> indicates that more entries follow.
     /// </summary>
     public static IEnumerable<IdentityPage> Cut(IdentityPage page)
     {
@@ -26,7 +27,7 @@ public static class IdentityPages
             yield return page with
             {
                 Entries = Part(page.Entries, from, end),
-                // What has the revision of the next piece's first entry may stand on both sides of the cut.
+                // Entries with the same revision can fall on both sides of the split.
                 Reaches = Math.Min(page.Reaches, page.Entries[end].Revision - 1),
                 IsLast = false,
             };

@@ -3,9 +3,9 @@ using System.Collections.Concurrent;
 namespace Millrace.Core.Identity;
 
 /// <summary>
-/// Every tenant, plan and key, as far as it has been told of them. Finding a key takes no lock and allocates nothing;
-/// any number of threads may find while others tell. Of two entries with the same name the one of the higher revision
-/// holds, so that pages may come in any order, twice, or cut.
+/// The in-memory table of replicated plans, tenants and keys. Key lookups are lock-free, do not allocate, and can run
+/// concurrently with updates. If two entries have the same name, the higher revision wins, so pages can be reordered,
+/// duplicated or split.
 /// </summary>
 public sealed class IdentityTable
 {
@@ -21,10 +21,10 @@ public sealed class IdentityTable
     private long _newest;
     private int _gone;
 
-    /// <summary>All that happened up to this revision is in it.</summary>
+    /// <summary>The revision up to which the table contains all changes.</summary>
     public long Reaches => Volatile.Read(ref _reaches);
 
-    /// <summary>From where changes are to be asked for.</summary>
+    /// <summary>The position from which to request further changes.</summary>
     public FeedPosition Position
     {
         get
@@ -33,7 +33,9 @@ public sealed class IdentityTable
         }
     }
 
-    /// <summary>The highest revision that management must have: it has told of it.</summary>
+    /// <summary>
+    /// The highest revision received. The management service's database must have reached this revision.
+    /// </summary>
     public long Newest
     {
         get
@@ -43,17 +45,17 @@ public sealed class IdentityTable
     }
 
     /// <summary>
-    /// Removed entries that are remembered, so that an older entry for one cannot bring it back: some 200 bytes each.
-    /// A table filled from a snapshot begins without any.
+    /// The number of tombstones, about 200 bytes each. A tombstone prevents an older update from restoring a removed
+    /// entry. A table loaded from a snapshot starts with none.
     /// </summary>
     public int Gone => Volatile.Read(ref _gone);
 
-    /// <summary>Entries that are not removed.</summary>
+    /// <summary>The number of entries, excluding tombstones.</summary>
     public long Count => Volatile.Read(ref _entries);
 
     /// <summary>
-    /// Its fingerprint. Null while it has entries that are newer than what it reaches: it is then equal to no moment of
-    /// management's.
+    /// The digest of the table. Null while the table contains entries newer than <see cref="Reaches"/>, because the
+    /// table then matches no single revision of the database.
     /// </summary>
     public IdentityDigest? Digest
     {
@@ -63,9 +65,8 @@ public sealed class IdentityTable
         }
     }
 
-    /// <summary>Whose key this is, and whether it opens anything now.</summary>
-    /// <param name="hash">Of the key's text.</param>
-    /// <param name="now">For the key's end.</param>
+    /// <summary>Looks up a key and returns its status and owner.</summary>
+    /// <param name="now">The current time, used to check expiration.</param>
     public KeyFinding Find(in KeyHash hash, DateTimeOffset now)
     {
         if (!_keys.TryGetValue(hash, out var key)) return default;
@@ -73,17 +74,17 @@ public sealed class IdentityTable
         return Judge(key.Tenant, key.Id, key.Scopes);
     }
 
-    /// <summary>A tenant by its name, for what needs no key: whoever asks so may convert, and nothing else.</summary>
+    /// <summary>Looks up a tenant by ID for a request without an API key. Grants only the convert scope.</summary>
     public KeyFinding FindTenant(string tenant) =>
         _tenants.TryGetValue(tenant, out var row) ? Judge(row, null, KeyScopes.Convert) : default;
 
-    /// <summary>As <see cref="FindTenant"/>, by a host name that was given to it.</summary>
-    /// <param name="host">In lower case, without port.</param>
+    /// <summary>Looks up a tenant by one of its host names. Grants only the convert scope.</summary>
+    /// <param name="host">The lowercase host name, without a port.</param>
     public KeyFinding FindHost(string host) =>
         _hosts.Find(host) is { } row ? Judge(row, null, KeyScopes.Convert) : default;
 
     /// <summary>
-    /// What a tenant has beside keys and limits; null when it has nothing, is deleted, or is not known.
+    /// Returns a tenant's optional settings, or null if the tenant has none, is deleted or is unknown.
     /// </summary>
     public TenantExtras? ExtrasOf(string tenant) =>
         _tenants.TryGetValue(tenant, out var row)
@@ -91,7 +92,7 @@ public sealed class IdentityTable
             ? now.Extras
             : null;
 
-    /// <summary>Takes in a page of changes, and from then on reaches as far as it.</summary>
+    /// <summary>Applies a page of changes and advances the table's position.</summary>
     public void Apply(IdentityPage page)
     {
         lock (_lock)
@@ -101,9 +102,9 @@ public sealed class IdentityTable
         }
     }
 
-    /// <summary>Takes in entries, whole together with what is here up to a revision.</summary>
-    /// <param name="entries">In any order.</param>
-    /// <param name="reaches">The revision; 0 while it is not known to be whole.</param>
+    /// <summary>Applies entries and advances the table's revision.</summary>
+    /// <param name="entries">The entries, in any order.</param>
+    /// <param name="reaches">The revision up to which the table is then complete, or 0 if this is not known.</param>
     public void Apply(IReadOnlyList<IdentityEntry> entries, long reaches)
     {
         lock (_lock)
@@ -114,8 +115,8 @@ public sealed class IdentityTable
     }
 
     /// <summary>
-    /// Takes in single entries, which were asked for by themselves. One that is not here though what is here reaches
-    /// beyond it has been removed since, and is skipped.
+    /// Applies the entries returned by a key lookup. An entry is skipped if it is absent from the table although the
+    /// table has passed its revision, because the entry must have been removed in the meantime.
     /// </summary>
     public void Learn(IReadOnlyList<IdentityEntry> entries)
     {
@@ -129,7 +130,7 @@ public sealed class IdentityTable
     }
 
     /// <summary>
-    /// All entries that are not removed, in no order. What is told meanwhile may be among them or not.
+    /// Enumerates all entries except tombstones, in no particular order. Concurrent updates may or may not be included.
     /// </summary>
     public IEnumerable<IdentityEntry> Entries()
     {
@@ -149,7 +150,7 @@ public sealed class IdentityTable
 
     private static KeyFinding Judge(TenantRow row, string? key, KeyScopes scopes)
     {
-        // A key may be told of before its tenant, and the tenant before its plan.
+        // A key can arrive before its tenant, and a tenant before its plan.
         if (row.Now is not { } tenant || tenant.Limits is not { } limits) return default;
         if (tenant.IsRemoved || tenant.State == TenantState.Deleted) return new(KeyStanding.Void, default);
         var standing = tenant.State == TenantState.Active ? KeyStanding.Live : KeyStanding.Suspended;
@@ -167,7 +168,7 @@ public sealed class IdentityTable
         _gone += (entry.IsRemoved ? 1 : 0) - (before.IsRemoved ? 1 : 0);
     }
 
-    // Nothing: revision 0.
+    // Returns revision 0 if the table does not contain the entry.
     private (long Revision, bool IsRemoved) Held(IdentityEntry entry) => entry switch
     {
         PlanEntry plan => _plans.TryGetValue(plan.Plan, out var row) && row.Now is { } now
@@ -177,7 +178,7 @@ public sealed class IdentityTable
             ? (now.Revision, now.IsRemoved)
             : default,
         KeyEntry key => _keys.TryGetValue(key.Hash, out var row) ? (row.Revision, row.IsRemoved) : default,
-        _ => throw new ArgumentOutOfRangeException(nameof(entry), entry, "No kind of entry."),
+        _ => throw new ArgumentOutOfRangeException(nameof(entry), entry, "Unknown entry type."),
     };
 
     private void Add(IdentityEntry entry, long revision, int sign)

@@ -1,22 +1,23 @@
 namespace Millrace.Core.Identity;
 
-/// <summary>What a key is worth now.</summary>
+/// <summary>The current status of an API key.</summary>
 public enum KeyStanding
 {
-    /// <summary>Nothing is known of it: nobody has it, or it is newer than what is known.</summary>
+    /// <summary>
+    /// The key is not in the table. Either the key does not exist, or it has not been replicated yet.
+    /// </summary>
     Absent,
 
-    /// <summary>It opens nothing any more: revoked, past its end, or its tenant is deleted.</summary>
+    /// <summary>The key is revoked or expired, or its tenant is deleted.</summary>
     Void,
 
-    /// <summary>Its tenant is suspended.</summary>
+    /// <summary>The key's tenant is suspended.</summary>
     Suspended,
 
-    /// <summary>It opens what its scopes say.</summary>
+    /// <summary>The key is valid for its scopes.</summary>
     Live,
 }
 
-/// <summary>What was found of a key.</summary>
-/// <param name="Standing">What it is worth.</param>
-/// <param name="Caller">Whose it is; nothing of use unless it is live or suspended.</param>
+/// <summary>The result of a key lookup.</summary>
+/// <param name="Caller">The key's owner. Set only if the status is live or suspended.</param>
 public readonly record struct KeyFinding(KeyStanding Standing, Caller Caller);

@@ -4,11 +4,11 @@ using System.Text;
 
 namespace Millrace.Core.Identity;
 
-/// <summary>SHA-256 of an API key's text: all that anybody but its owner has of it.</summary>
+/// <summary>The SHA-256 hash of an API key. The service stores only the hash, never the key.</summary>
 [StructLayout(LayoutKind.Sequential)]
 public readonly struct KeyHash : IEquatable<KeyHash>
 {
-    /// <summary>Bytes of a hash.</summary>
+    /// <summary>The size of a hash, in bytes.</summary>
     public const int Length = 32;
 
     private readonly ulong _a;
@@ -16,16 +16,15 @@ public readonly struct KeyHash : IEquatable<KeyHash>
     private readonly ulong _c;
     private readonly ulong _d;
 
-    /// <summary>Of stored bytes.</summary>
-    /// <param name="bytes"><see cref="Length"/> bytes.</param>
+    /// <summary>Creates a hash from exactly <see cref="Length"/> stored bytes.</summary>
     public KeyHash(ReadOnlySpan<byte> bytes)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(bytes.Length, Length);
         this = MemoryMarshal.Read<KeyHash>(bytes);
     }
 
-    /// <summary>Of a key's text; without allocation.</summary>
-    /// <param name="key">Well formed: <see cref="ApiKeyText.IsWellFormed"/>.</param>
+    /// <summary>Hashes a key without allocating.</summary>
+    /// <param name="key">A key that passes <see cref="ApiKeyText.IsWellFormed"/>.</param>
     public static KeyHash Of(ReadOnlySpan<char> key)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(key.Length, ApiKeyText.Length);
@@ -37,7 +36,7 @@ public readonly struct KeyHash : IEquatable<KeyHash>
         return new KeyHash(hash);
     }
 
-    /// <summary>Reads <see cref="ToString"/>'s form; false for anything else.</summary>
+    /// <summary>Parses the format produced by <see cref="ToString"/>.</summary>
     public static bool TryParse(string? text, out KeyHash hash)
     {
         hash = default;
@@ -46,20 +45,19 @@ public readonly struct KeyHash : IEquatable<KeyHash>
         return true;
     }
 
-    /// <summary>Writes the bytes.</summary>
-    /// <param name="bytes">At least <see cref="Length"/>.</param>
+    /// <summary>Copies the hash to a buffer of at least <see cref="Length"/> bytes.</summary>
     public void CopyTo(Span<byte> bytes) => MemoryMarshal.Write(bytes, in this);
 
-    /// <summary>In constant time.</summary>
+    /// <summary>Compares two hashes in constant time.</summary>
     public bool Equals(KeyHash other) =>
         ((_a ^ other._a) | (_b ^ other._b) | (_c ^ other._c) | (_d ^ other._d)) == 0;
 
     public override bool Equals(object? obj) => obj is KeyHash other && Equals(other);
 
-    /// <summary>A part of the hash: hashes are spread already.</summary>
+    /// <summary>Returns the first 32 bits of the hash, which are already uniformly distributed.</summary>
     public override int GetHashCode() => (int)_a;
 
-    /// <summary>64 lower-case hexadecimal digits.</summary>
+    /// <summary>Formats the hash as 64 lowercase hexadecimal digits.</summary>
     public override string ToString()
     {
         Span<byte> bytes = stackalloc byte[Length];
@@ -67,9 +65,9 @@ public readonly struct KeyHash : IEquatable<KeyHash>
         return Convert.ToHexStringLower(bytes);
     }
 
-    /// <summary>In constant time.</summary>
+    /// <summary>Compares two hashes in constant time.</summary>
     public static bool operator ==(KeyHash left, KeyHash right) => left.Equals(right);
 
-    /// <summary>In constant time.</summary>
+    /// <summary>Compares two hashes in constant time.</summary>
     public static bool operator !=(KeyHash left, KeyHash right) => !left.Equals(right);
 }

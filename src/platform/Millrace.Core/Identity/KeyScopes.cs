@@ -1,24 +1,25 @@
 namespace Millrace.Core.Identity;
 
-/// <summary>What a key opens. The numbers travel and are stored.</summary>
+/// <summary>The permissions of an API key. The numeric values are stored and are part of the protocol.</summary>
 [Flags]
 public enum KeyScopes
 {
-    /// <summary>Nothing.</summary>
     None = 0,
 
-    /// <summary><c>convert</c>: images while the caller waits.</summary>
+    /// <summary>The <c>convert</c> scope allows synchronous image conversion.</summary>
     Convert = 1,
 
-    /// <summary><c>jobs</c>: durable jobs, uploads and their deliveries.</summary>
+    /// <summary>The <c>jobs</c> scope allows access to durable jobs, uploads and webhook deliveries.</summary>
     Jobs = 2,
 
-    /// <summary><c>usage</c>: reading what the tenant has used.</summary>
+    /// <summary>The <c>usage</c> scope allows reading the tenant's usage.</summary>
     Usage = 4,
 
-    /// <summary><c>account</c>: the tenant's own keys, endpoints and settings under <c>/v1/account</c>.</summary>
+    /// <summary>
+    /// The <c>account</c> scope allows managing the tenant's keys, webhook endpoints and settings under
+    /// <c>/v1/account</c>.
+    /// </summary>
     Account = 8,
 
-    /// <summary>All of them.</summary>
     All = Convert | Jobs | Usage | Account,
 }

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace Millrace.Core.Identity;
 
-/// <summary>What every form has.</summary>
+/// <summary>The base class of feed documents, which contains the format version.</summary>
 internal abstract class VersionedForm
 {
     public int V { get; set; }
@@ -17,11 +17,11 @@ internal abstract class VersionedForm
 
     protected static IdentityReading<IReadOnlyList<IdentityEntry>> Read(List<EntryForm?>? forms)
     {
-        if (forms is null) return new(null, "It lacks its entries.");
+        if (forms is null) return new(null, "The entries field is missing.");
         var entries = new List<IdentityEntry>(forms.Count);
         foreach (var form in forms)
         {
-            if (form is null) return new(null, "One of its entries is null.");
+            if (form is null) return new(null, "The entries field contains null.");
             var reading = form.ToEntry();
             if (reading.Value is null) return new(null, reading.Reason);
             entries.Add(reading.Value);
@@ -30,7 +30,7 @@ internal abstract class VersionedForm
     }
 }
 
-/// <summary>An <see cref="IdentityPage"/> as it travels.</summary>
+/// <summary>The wire format of an <see cref="IdentityPage"/>.</summary>
 internal sealed class PageForm : VersionedForm
 {
     public long? Reaches { get; set; }
@@ -45,7 +45,7 @@ internal sealed class PageForm : VersionedForm
 
     public bool NeedsSnapshot { get; set; }
 
-    // Absent means no: what was cut off must not look whole.
+    // Defaults to false so that a truncated snapshot does not appear complete.
     public bool IsLast { get; set; }
 
     public List<EntryForm?>? Entries { get; set; }
@@ -66,9 +66,11 @@ internal sealed class PageForm : VersionedForm
     public IdentityReading<IdentityPage> ToPage()
     {
         if (Reaches is not { } reaches || Head is not { } head || At is not { } at || LiveEdges is not { } edges)
-            return new(null, "It lacks its revisions, its time or the number of edges.");
-        if (!ArePossible(reaches, head) || edges < 1) return new(null, "Its revisions or its edges are impossible.");
-        if (History is not null && !IdentityNames.IsName(History)) return new(null, "Its history has no known form.");
+            return new(null, "The page is missing a required field (reaches, head, at or liveEdges).");
+        if (!ArePossible(reaches, head) || edges < 1)
+            return new(null, "The page has invalid revisions or an invalid edge count.");
+        if (History is not null && !IdentityNames.IsName(History))
+            return new(null, "The page has an invalid history marker.");
         var entries = Read(Entries);
         return entries.Value is null ? new(null, entries.Reason) : new(
             new IdentityPage
@@ -84,12 +86,12 @@ internal sealed class PageForm : VersionedForm
             }, "");
     }
 
-    // Who needs a snapshot may have been told of more than there is now: management was set back.
+    // When a snapshot is required, the reader may be ahead of a database that was restored from a backup.
     private bool ArePossible(long reaches, long head) =>
         reaches >= 0 && head >= 0 && (reaches <= head || NeedsSnapshot);
 }
 
-/// <summary>Entries without a page, as they travel.</summary>
+/// <summary>The wire format of a key lookup result.</summary>
 internal sealed class EntriesForm : VersionedForm
 {
     public List<EntryForm?>? Entries { get; set; }
@@ -100,14 +102,14 @@ internal sealed class EntriesForm : VersionedForm
     public IdentityReading<IReadOnlyList<IdentityEntry>> ToEntries() => Read(Entries);
 }
 
-/// <summary>An <see cref="IdentityDigest"/> as it travels.</summary>
+/// <summary>The wire format of an <see cref="IdentityDigest"/>.</summary>
 internal sealed class DigestForm : VersionedForm
 {
     public long? Revision { get; set; }
 
     public long? Entries { get; set; }
 
-    // As text: JSON's numbers are doubles in many a reader.
+    // Serialized as a string because many JSON parsers read numbers as doubles, which loses precision.
     public string? Sum { get; set; }
 
     public static DigestForm Of(IdentityDigest digest) => new()
@@ -122,10 +124,9 @@ internal sealed class DigestForm : VersionedForm
         Revision is { } revision && Entries is { } entries && Sum is { Length: 16 }
             && ulong.TryParse(Sum, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var sum)
                 ? new(new IdentityDigest(revision, entries, sum), "")
-                : new(default, "It lacks a revision, a count or a sum.");
+                : new(default, "The digest has a missing or invalid field (revision, entries or sum).");
 }
 
-/// <summary>Source-generated reading and writing.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault)]

@@ -2,7 +2,7 @@ using Millrace.Core.Plans;
 
 namespace Millrace.Core.Identity;
 
-/// <summary>A plan's place in a table, which tenants point to; empty until the plan is told of.</summary>
+/// <summary>The table slot for a plan, referenced by its tenants. Empty until the plan arrives.</summary>
 internal sealed class PlanRow(string name)
 {
     private volatile PlanEntry? _now;
@@ -16,7 +16,7 @@ internal sealed class PlanRow(string name)
     }
 }
 
-/// <summary>A tenant's place in a table, which keys point to; empty until the tenant is told of.</summary>
+/// <summary>The table slot for a tenant, referenced by its keys. Empty until the tenant arrives.</summary>
 internal sealed class TenantRow(string name)
 {
     private volatile TenantContent? _now;
@@ -30,7 +30,7 @@ internal sealed class TenantRow(string name)
     }
 }
 
-/// <summary>A tenant at one revision, without its name: that stands once, in its row.</summary>
+/// <summary>The state of a tenant at one revision. The tenant ID is stored only in the row.</summary>
 internal sealed class TenantContent(TenantEntry entry, PlanRow plan)
 {
     private readonly TenantLimits? _limits = entry.Limits;
@@ -43,7 +43,10 @@ internal sealed class TenantContent(TenantEntry entry, PlanRow plan)
 
     public bool IsRemoved { get; } = entry.IsRemoved;
 
-    /// <summary>Its own or its plan's; null while the plan is not known. A removed plan's hold on.</summary>
+    /// <summary>
+    /// The tenant's own limits, or else the plan's. Null until the plan arrives. The limits of a removed plan continue
+    /// to apply.
+    /// </summary>
     public TenantLimits? Limits => _limits ?? plan.Now?.Limits;
 
     public TenantEntry ToEntry(string name) => new()
@@ -58,7 +61,7 @@ internal sealed class TenantContent(TenantEntry entry, PlanRow plan)
     };
 }
 
-/// <summary>A key at one revision; its hash is where it stands.</summary>
+/// <summary>The state of a key at one revision. The hash is stored only as the dictionary key.</summary>
 internal sealed class KeyRow(KeyEntry entry, TenantRow tenant)
 {
     private const long Never = long.MaxValue;
@@ -69,7 +72,7 @@ internal sealed class KeyRow(KeyEntry entry, TenantRow tenant)
 
     public long Revision { get; } = entry.Revision;
 
-    /// <summary>Ticks of the moment after which it opens nothing.</summary>
+    /// <summary>The expiration time, in UTC ticks.</summary>
     public long EndsAt { get; } = entry.ExpiresAt?.UtcTicks ?? Never;
 
     public KeyScopes Scopes { get; } = entry.Scopes;

@@ -2,50 +2,62 @@ using Millrace.Imaging.Signing;
 
 namespace Millrace.Core.Identity;
 
-/// <summary>What few tenants have, and edges need.</summary>
+/// <summary>Optional tenant settings that are replicated to edges. Most tenants have none.</summary>
 public sealed record TenantExtras
 {
-    /// <summary>Pairs that sign image URLs; each that is here is accepted. At most 4.</summary>
+    /// <summary>The key and salt pairs for signing image URLs. Any listed pair is accepted. At most 4.</summary>
     public IReadOnlyList<UrlSigningPair> SigningPairs { get; init; } = [];
 
-    /// <summary>Where the tenant's images may be fetched from. At most 100.</summary>
+    /// <summary>The origins from which source images may be fetched. At most 100.</summary>
     public IReadOnlyList<AllowedSource> Sources { get; init; } = [];
 
     /// <summary>
-    /// Folders of the operator's own stores whose pictures its URLs may name, as <see cref="OriginalFolders"/> has
-    /// them. At most 20; null: none.
+    /// The directories in the operator's storage from which the tenant may load source images, in the format of
+    /// <see cref="OriginalFolders"/>. At most 20. Null if there are none.
     /// </summary>
     public IReadOnlyList<string>? Originals { get; init; }
 
-    /// <summary>Transforms by name, in canonical text. At most 100.</summary>
+    /// <summary>Named transforms, in canonical form. At most 100.</summary>
     public IReadOnlyDictionary<string, string> Presets { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>Names under which the tenant's images are asked for. At most 20; each is one tenant's.</summary>
+    /// <summary>
+    /// The host names that serve the tenant's images. At most 20. A host name belongs to only one tenant.
+    /// </summary>
     public IReadOnlyList<string> Hosts { get; init; } = [];
 
-    /// <summary>How its pictures are served by URL; null: signed URLs only, and no fallback.</summary>
+    /// <summary>The settings for image URLs. If null, URLs must be signed and there is no fallback image.</summary>
     public PictureTerms? Pictures { get; init; }
 
-    /// <summary>Where its jobs' ends are told. At most 20.</summary>
+    /// <summary>The webhook endpoints that are notified when a job finishes. At most 20.</summary>
     public IReadOnlyList<TenantEndpoint> Endpoints { get; init; } = [];
 }
 
-/// <summary>How a tenant's pictures are served by URL, beside who signs them.</summary>
+/// <summary>A key and salt for signing URLs. <see cref="ToString"/> omits both secrets.</summary>
+/// <param name="Key">16 to 64 bytes, in hexadecimal.</param>
+/// <param name="Salt">16 to 64 bytes, in hexadecimal.</param>
+public sealed record UrlSigningPair(string Id, string Key, string Salt)
+{
+    public override string ToString() => Id;
+}
+
+/// <summary>A tenant's settings for serving images by URL.</summary>
 /// <param name="AllowsUnsigned">
-/// Whether URLs pass that nobody signed: whoever finds the tenant's address may then ask for every size of every
-/// picture of its sources, at its cost.
+/// Whether unsigned URLs are accepted. If so, anyone who knows the tenant's URL can request any size of any image from
+/// the tenant's sources, at the tenant's expense.
 /// </param>
-/// <param name="Fallback">Source of the picture that is shown where another cannot be; null: none.</param>
+/// <param name="Fallback">
+/// The source URL of the image to serve when the requested image is unavailable, or null for none.
+/// </param>
 public sealed record PictureTerms(bool AllowsUnsigned, string? Fallback);
 
-/// <summary>Sources that are allowed.</summary>
+/// <summary>An origin from which source images may be fetched.</summary>
 /// <param name="Scheme"><c>https</c> or <c>http</c>.</param>
-/// <param name="HostSuffix">A host, or with a leading dot all hosts below it; lower case, in ASCII form.</param>
-/// <param name="Port">1 to 65535; null: the scheme's.</param>
+/// <param name="HostSuffix">A lowercase ASCII host name. A leading dot matches all subdomains.</param>
+/// <param name="Port">A port from 1 to 65535, or null for the scheme's default port.</param>
 public sealed record AllowedSource(string Scheme, string HostSuffix, int? Port)
 {
-    /// <summary>Whether a URL is one of these sources.</summary>
-    /// <param name="url">Absolute, as <see cref="Outbound.OutboundUrl"/> lets it pass.</param>
+    /// <summary>Checks whether a URL matches this origin.</summary>
+    /// <param name="url">An absolute URL that has been validated by <see cref="Outbound.OutboundUrl"/>.</param>
     public bool Covers(Uri url)
     {
         if (url.Scheme != Scheme || url.Port != (Port ?? (Scheme == Uri.UriSchemeHttps ? 443 : 80))) return false;
@@ -56,11 +68,12 @@ public sealed record AllowedSource(string Scheme, string HostSuffix, int? Port)
     }
 }
 
-/// <summary>A tenant's webhook endpoint. Its text does not tell the secrets.</summary>
-/// <param name="Name">1 to 64 of <c>a-z 0-9 -</c>.</param>
-/// <param name="Url">Where it is.</param>
-/// <param name="Types">What it is told, for example <c>job.failed</c>; empty: all.</param>
-/// <param name="Secrets"><c>whsec_</c>…, one or two; empty for whoever does not sign (edges).</param>
+/// <summary>A tenant's webhook endpoint. <see cref="ToString"/> omits the secrets.</summary>
+/// <param name="Name">1 to 64 characters from <c>a-z 0-9 -</c>.</param>
+/// <param name="Types">The event types to deliver, for example <c>job.failed</c>. Empty means all types.</param>
+/// <param name="Secrets">
+/// One or two signing secrets that start with <c>whsec_</c>. Empty on edges, which do not sign webhooks.
+/// </param>
 public sealed record TenantEndpoint(
     string Name, string Url, IReadOnlyList<string> Types, IReadOnlyList<string> Secrets)
 {

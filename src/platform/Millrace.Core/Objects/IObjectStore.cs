@@ -1,78 +1,83 @@
 namespace Millrace.Core.Objects;
 
 /// <summary>
-/// Keeps the sources and outcomes of durable jobs, and raw usage. An object appears whole or not at all and, once a put
-/// has returned, survives power loss. Safe for any number of threads and processes.
+/// Stores the source images and outcomes of durable jobs, and raw usage data. Writes are atomic, and a completed write
+/// survives power loss. Safe for concurrent use by multiple threads and processes.
 /// </summary>
 /// <remarks>
-/// Every member throws <see cref="ObjectStoreException"/> when the store cannot do it, after the store's own retries:
-/// callers do not try again by themselves.
+/// Every member throws <see cref="ObjectStoreException"/> on failure. The store retries internally, so callers should
+/// not retry.
 /// </remarks>
 public interface IObjectStore
 {
-    /// <summary>Stores an object; returns once it is durable.</summary>
-    /// <param name="key">Its name.</param>
-    /// <param name="content">Read once, to its end; not disposed. Its length must be <paramref name="length"/>.</param>
-    /// <param name="length">Bytes.</param>
-    /// <param name="mode">Whether an object of that name is replaced.</param>
-    /// <param name="cancellationToken">Abandons it; the object may still be stored.</param>
-    /// <exception cref="ArgumentException">The content is longer; nothing was stored.</exception>
-    /// <exception cref="EndOfStreamException">The content ended early; nothing was stored.</exception>
+    /// <summary>Stores an object and returns when the object is durable.</summary>
+    /// <param name="content">The data, which is read once to the end and is not disposed.</param>
+    /// <param name="length">The exact length of <paramref name="content"/>, in bytes.</param>
+    /// <param name="cancellationToken">Cancels the operation. The object may still be stored.</param>
+    /// <exception cref="ArgumentException">The content is longer than specified. Nothing was stored.</exception>
+    /// <exception cref="EndOfStreamException">The content is shorter than specified. Nothing was stored.</exception>
     Task<PutOutcome> PutAsync(
         ObjectKey key, Stream content, long length, PutMode mode, CancellationToken cancellationToken);
 
-    /// <summary>Opens an object for reading; null when there is none. The receiver disposes it.</summary>
-    /// <param name="key">Its name.</param>
-    /// <param name="range">Which bytes; null for all. What lies past the end is left out.</param>
-    /// <param name="cancellationToken">Abandons it.</param>
+    /// <summary>
+    /// Opens an object for reading, or returns null if it does not exist. The caller must dispose the result.
+    /// </summary>
+    /// <param name="range">
+    /// The bytes to read, or null for the whole object. The range is clamped to the object's length.
+    /// </param>
     Task<StoredObject?> GetAsync(ObjectKey key, ByteRange? range, CancellationToken cancellationToken);
 
-    /// <summary>What an object is, without its bytes; null when there is none.</summary>
+    /// <summary>Returns an object's metadata, or null if the object does not exist.</summary>
     Task<ObjectHead?> HeadAsync(ObjectKey key, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Lists objects in the order of their keys' bytes, fetched page by page as they are taken. One that is stored or
-    /// deleted meanwhile may or may not appear; a store whose nodes were away may lag for longer, so what must not be
-    /// missed is asked for by its key.
+    /// Lists objects in byte order of their keys, fetching pages on demand. Objects that are stored or deleted during
+    /// the listing may or may not appear. Listings can lag further after a storage node outage, so read an object by
+    /// key if it must not be missed.
     /// </summary>
-    /// <param name="prefix">How their keys begin: whole segments ending in a slash, or empty for all.</param>
-    /// <param name="after">Only keys after this one; null from the first.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <param name="prefix">
+    /// A key prefix of whole segments that ends in a slash, or an empty string for all objects.
+    /// </param>
+    /// <param name="after">The key after which to start, or null to start at the beginning.</param>
     IAsyncEnumerable<ObjectHead> ListAsync(string prefix, ObjectKey? after, CancellationToken cancellationToken);
 
-    /// <summary>Deletes an object; returns alike when there is none.</summary>
+    /// <summary>Deletes an object. Succeeds even if the object does not exist.</summary>
     Task DeleteAsync(ObjectKey key, CancellationToken cancellationToken);
 }
 
-/// <summary>Whether a put may replace.</summary>
+/// <summary>Specifies whether a write may replace an existing object.</summary>
 public enum PutMode
 {
-    /// <summary>Stored only when there is no object of that name: of any number of writers, one succeeds.</summary>
+    /// <summary>
+    /// Stores the object only if the key does not exist. Only one of several concurrent writers succeeds.
+    /// </summary>
     Create,
 
-    /// <summary>Stored whether or not there is one; readers see the old or the new one, whole.</summary>
+    /// <summary>
+    /// Stores the object unconditionally. Readers see either the complete old object or the complete new one.
+    /// </summary>
     Replace,
 }
 
-/// <summary>How a put ended.</summary>
+/// <summary>The result of a write.</summary>
 public enum PutOutcome
 {
     Stored,
 
     /// <summary>
-    /// There is an object of that name, and it is unchanged. After a put that was retried it may be one's own: compare.
+    /// The key already exists, and the object was not changed. If the write was retried, the object may come from an
+    /// earlier attempt of the same write, so compare the contents.
     /// </summary>
     Exists,
 }
 
-/// <summary>What an object is.</summary>
-/// <param name="Key">Its name.</param>
-/// <param name="Length">Bytes.</param>
-/// <param name="ModifiedAt">When it was stored, by the store's clock.</param>
+/// <summary>The metadata of an object.</summary>
+/// <param name="Length">The size in bytes.</param>
+/// <param name="ModifiedAt">The time the object was stored, according to the store's clock.</param>
 public readonly record struct ObjectHead(ObjectKey Key, long Length, DateTimeOffset ModifiedAt)
 {
-    /// <summary>Which bytes of the object a range means: where they begin, and how many they are.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">The range is none.</exception>
+    /// <summary>Clamps a range to the object's length and returns the resulting offset and length.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The range is invalid.</exception>
     public (long Offset, long Length) Clamp(ByteRange? range)
     {
         if (range is not { } wanted) return (0, Length);
@@ -83,22 +88,20 @@ public readonly record struct ObjectHead(ObjectKey Key, long Length, DateTimeOff
     }
 }
 
-/// <summary>Some bytes of an object.</summary>
-/// <param name="Offset">Of the first, from 0.</param>
-/// <param name="Length">At least 1; null to the end.</param>
+/// <summary>A range of bytes within an object.</summary>
+/// <param name="Offset">The zero-based offset of the first byte.</param>
+/// <param name="Length">The number of bytes (at least 1), or null to read to the end.</param>
 public readonly record struct ByteRange(long Offset, long? Length);
 
-/// <summary>An object that is being read.</summary>
-/// <param name="head">Of the whole object, whatever the range.</param>
-/// <param name="content">Its bytes.</param>
+/// <summary>An object that is open for reading.</summary>
 public sealed class StoredObject(ObjectHead head, Stream content) : IAsyncDisposable
 {
-    /// <summary>Of the whole object, whatever the range.</summary>
+    /// <summary>The metadata of the whole object, regardless of the requested range.</summary>
     public ObjectHead Head => head;
 
     /// <summary>
-    /// Its bytes, as they come from the store; reading them throws <see cref="ObjectStoreException"/> when they break
-    /// off.
+    /// The data, streamed from the store. Reads throw <see cref="ObjectStoreException"/> if the transfer is
+    /// interrupted.
     /// </summary>
     public Stream Content => content;
 

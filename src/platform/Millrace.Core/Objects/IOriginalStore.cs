@@ -1,53 +1,50 @@
 namespace Millrace.Core.Objects;
 
 /// <summary>
-/// Pictures of the operator's own that URLs name and nobody here writes: a folder, or buckets. Safe for any number of
-/// threads.
+/// Provides read-only access to source images in the operator's own directory or buckets. Thread-safe.
 /// </summary>
 public interface IOriginalStore
 {
-    /// <summary>How the sources begin that stand in it, for example <c>local://</c>.</summary>
+    /// <summary>The URL prefix that this store handles, for example <c>local://</c>.</summary>
     string Scheme { get; }
 
     /// <summary>
-    /// Opens one; null when there is none, or it may not be read: callers are not told which. The receiver disposes it.
+    /// Opens an image. Returns null if the image does not exist or access is denied, without distinguishing the two
+    /// cases. The caller must dispose the result.
     /// </summary>
-    /// <param name="path">What stands behind the scheme, decoded; whatever a URL holds.</param>
+    /// <param name="path">The decoded part of the URL after the scheme. This is untrusted input.</param>
     /// <param name="within">
-    /// The folder in which it must really stand, whatever links lead there: how <paramref name="path"/> begins, with a
-    /// slash at the end; empty: anywhere in the store.
+    /// The directory that must contain the image after symbolic links are resolved, given as a prefix of
+    /// <paramref name="path"/> that ends in a slash. An empty string allows the whole store.
     /// </param>
-    /// <param name="cancellationToken">Abandons it.</param>
-    /// <exception cref="IOException">It cannot be read now.</exception>
+    /// <exception cref="IOException">The image is temporarily unreadable.</exception>
     Task<Original?> OpenAsync(string path, string within, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Whether it is known without opening it that one is as it was, which costs a tenth of it. Never true of one that
-    /// has changed or is gone; a store that cannot tell says false.
+    /// Checks whether an image is unchanged without opening it, at about a tenth of the cost. Returns false if the
+    /// image was changed or deleted, or if the store does not support this check.
     /// </summary>
-    /// <param name="path">As it was opened.</param>
-    /// <param name="version">What it was then.</param>
+    /// <param name="path">The path that was passed to <see cref="OpenAsync"/>.</param>
+    /// <param name="version">The version of the image when it was opened.</param>
     bool IsUnchanged(string path, string version) => false;
 }
 
-/// <summary>An original that is being read.</summary>
-/// <param name="content">Its bytes; reading them throws an <see cref="IOException"/> when they break off.</param>
-/// <param name="length">Bytes that it had when it was opened.</param>
-/// <param name="version">Another text for other bytes; null when the store cannot tell.</param>
-/// <param name="modifiedAt">When it was changed last, by the store's clock; null when that is not known.</param>
+/// <summary>A source image from the operator's storage that is open for reading.</summary>
 public sealed class Original(Stream content, long length, string? version, DateTimeOffset? modifiedAt)
     : IAsyncDisposable
 {
-    /// <summary>Its bytes; reading them throws an <see cref="IOException"/> when they break off.</summary>
+    /// <summary>The image data. Reads throw <see cref="IOException"/> if the transfer is interrupted.</summary>
     public Stream Content { get; } = content;
 
-    /// <summary>Bytes that it had when it was opened.</summary>
+    /// <summary>The size in bytes when the image was opened.</summary>
     public long Length { get; } = length;
 
-    /// <summary>Another text for other bytes; null when the store cannot tell.</summary>
+    /// <summary>
+    /// An opaque value that changes whenever the content changes, or null if the store does not provide one.
+    /// </summary>
     public string? Version { get; } = version;
 
-    /// <summary>When it was changed last, by the store's clock; null when that is not known.</summary>
+    /// <summary>The last modification time according to the store's clock, or null if unknown.</summary>
     public DateTimeOffset? ModifiedAt { get; } = modifiedAt;
 
     public ValueTask DisposeAsync() => Content.DisposeAsync();

@@ -3,13 +3,13 @@ using System.Diagnostics.CodeAnalysis;
 namespace Millrace.Core.Objects;
 
 /// <summary>
-/// The name of an object: 1 to 16 segments of <c>A-Z a-z 0-9 . _ - ~ =</c> with slashes between, at most
-/// <see cref="LengthMax"/> characters in all and 128 a segment; no segment begins with a dot. So it is the same name in
-/// every store, and no path can be tricked with it. Case counts.
+/// The case-sensitive name of an object: 1 to 16 slash-separated segments of <c>A-Z a-z 0-9 . _ - ~ =</c>. A key has at
+/// most <see cref="LengthMax"/> characters. A segment has at most 128 characters and cannot start with a dot. These
+/// rules make keys portable across stores and prevent path traversal.
 /// </summary>
 public readonly record struct ObjectKey
 {
-    /// <summary>Longest key in characters, which are bytes.</summary>
+    /// <summary>The maximum key length in characters. Keys are ASCII, so this is also the length in bytes.</summary>
     public const int LengthMax = 512;
 
     private const int SegmentsMax = 16;
@@ -19,12 +19,13 @@ public readonly record struct ObjectKey
 
     private ObjectKey(string text) => _text = text;
 
-    /// <summary>A key from its text.</summary>
-    /// <exception cref="ArgumentException">It is none.</exception>
+    /// <summary>Parses a key.</summary>
+    /// <exception cref="ArgumentException">The text is not a valid key.</exception>
     public static ObjectKey Of(string text) =>
-        TryParse(text, out var key) ? key : throw new ArgumentException($"'{text}' is no object key.", nameof(text));
+        TryParse(text, out var key)
+            ? key
+            : throw new ArgumentException($"'{text}' is not a valid object key.", nameof(text));
 
-    /// <summary>Reads a key; false when the text is none.</summary>
     public static bool TryParse([NotNullWhen(true)] string? text, out ObjectKey key)
     {
         key = default;
@@ -38,11 +39,13 @@ public readonly record struct ObjectKey
         return true;
     }
 
-    /// <summary>Whether keys can begin so: empty, or whole segments with a slash after each.</summary>
+    /// <summary>
+    /// Checks whether the text is a valid key prefix: empty, or whole segments that each end in a slash.
+    /// </summary>
     public static bool IsPrefix(string text) =>
         text.Length == 0 || (text[^1] == '/' && TryParse(text[..^1], out _));
 
-    /// <summary>The order of stores: by bytes.</summary>
+    /// <summary>Compares keys in byte order, which is the order in which stores list them.</summary>
     public int CompareTo(ObjectKey other) => string.CompareOrdinal(_text, other._text);
 
     public override string ToString() => _text ?? "";

@@ -1,30 +1,28 @@
 namespace Millrace.Core.Objects;
 
-/// <summary>The object store could not do what it was asked to. The message is for operators.</summary>
-/// <param name="fault">Why.</param>
-/// <param name="message">What failed and what to do, without secrets.</param>
-/// <param name="inner">What was caught.</param>
+/// <summary>The exception thrown when an object store operation fails.</summary>
+/// <param name="message">Tells the operator what failed and how to fix it. Must not contain secrets.</param>
 public sealed class ObjectStoreException(ObjectStoreFault fault, string message, Exception? inner = null)
     : IOException(message, inner)
 {
-    /// <summary>Why.</summary>
+    /// <summary>The category of the failure.</summary>
     public ObjectStoreFault Fault { get; } = fault;
 }
 
-/// <summary>Why an object store failed.</summary>
+/// <summary>The category of an object store failure.</summary>
 public enum ObjectStoreFault
 {
-    /// <summary>
-    /// It did not answer in time, or answered that it cannot now; a put may or may not have happened.
-    /// </summary>
+    /// <summary>The store timed out or is temporarily unavailable. A write may or may not have succeeded.</summary>
     Unavailable,
 
-    /// <summary>There is no room; nothing was stored.</summary>
+    /// <summary>The store is out of space. Nothing was stored.</summary>
     Full,
 
-    /// <summary>It refuses these credentials or this bucket; nothing was stored. A human must see to it.</summary>
+    /// <summary>
+    /// The store rejected the credentials or the bucket. Nothing was stored, and an operator must fix the problem.
+    /// </summary>
     Refused,
 
-    /// <summary>What came back is not what was stored, or broke off.</summary>
+    /// <summary>The returned data is corrupt or truncated.</summary>
     Broken,
 }

@@ -3,15 +3,15 @@ using System.Text;
 namespace Millrace.Core.Objects;
 
 /// <summary>
-/// What an object store is known by, whatever address it is reached at: the text of one object in it, made by whoever
-/// comes first. Two members that read the same have the same store. Safe for any number of threads.
+/// Identifies an object store independently of its URL. The ID is stored in an object that the first process creates,
+/// so two processes that read the same ID use the same store. Thread-safe.
 /// </summary>
 public sealed class StoreIdentity
 {
-    /// <summary>The name of a member without an object store.</summary>
+    /// <summary>The ID reported by a process that has no object store.</summary>
     public const string None = "none";
 
-    /// <summary>The name while the store has not been read yet.</summary>
+    /// <summary>The ID reported until the store has been read.</summary>
     public const string Unread = "unread";
 
     public static readonly ObjectKey Key = ObjectKey.Of("store-identity");
@@ -21,24 +21,24 @@ public sealed class StoreIdentity
 
     private StoreIdentity(string text) => _text = text;
 
-    /// <summary>The name as it is known now.</summary>
+    /// <summary>The current ID.</summary>
     public string Text => _text;
 
-    /// <summary>Of a member that has a store; <see cref="ReadAsync"/> finds its name.</summary>
+    /// <summary>
+    /// Creates the identity for a process that has a store. Call <see cref="ReadAsync"/> to load the ID.
+    /// </summary>
     public static StoreIdentity OfStore() => new(Unread);
 
-    /// <summary>Of a member that has none.</summary>
+    /// <summary>Creates the identity for a process that has no store.</summary>
     public static StoreIdentity OfNone() => new(None);
 
     /// <summary>
-    /// Reads the store's name, and gives it one where it has none: the one that it had, if that is known. Once known it
-    /// stays, so call it again from time to time: a rule that deletes a bucket's old objects may take this one too, and
-    /// members that start then would take the others' store for another.
+    /// Reads the store's ID, and writes the ID object if it is missing. Once loaded, the ID does not change. Call this
+    /// periodically: a bucket lifecycle rule may delete the ID object, and processes that start afterwards would
+    /// otherwise conclude that they use a different store.
     /// </summary>
-    /// <param name="store">The member's.</param>
-    /// <param name="fresh">What it is called then.</param>
-    /// <param name="cancellationToken">Ends it.</param>
-    /// <exception cref="ObjectStoreException">The store cannot be read or written now.</exception>
+    /// <param name="fresh">The ID to assign if the store has none and no ID has been loaded before.</param>
+    /// <exception cref="ObjectStoreException">The store cannot be read or written.</exception>
     public async Task ReadAsync(IObjectStore store, Guid fresh, CancellationToken cancellationToken)
     {
         if (await FindAsync(store, cancellationToken) is not { } found)
@@ -46,7 +46,7 @@ public sealed class StoreIdentity
             var text = Encoding.ASCII.GetBytes(_text == Unread ? fresh.ToString("N") : _text);
             await store.PutAsync(Key, new MemoryStream(text), text.Length, PutMode.Create, cancellationToken);
 
-            // Another member may have been first.
+            // Another process may have created the object first.
             found = await FindAsync(store, cancellationToken) ?? Unread;
         }
         if (_text == Unread) _text = found;

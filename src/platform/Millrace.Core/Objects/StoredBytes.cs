@@ -2,16 +2,13 @@ using System.Runtime.InteropServices;
 
 namespace Millrace.Core.Objects;
 
-/// <summary>Stores what is in memory.</summary>
+/// <summary>Extension methods for storing in-memory data in an object store.</summary>
 public static class StoredBytes
 {
-    /// <summary>Stores an object; as the store's own member, but from memory.</summary>
-    /// <param name="store">Where.</param>
-    /// <param name="key">Its name.</param>
-    /// <param name="bytes">Stay valid and unchanged until this returns.</param>
-    /// <param name="mode">Whether an object of that name is replaced.</param>
-    /// <param name="cancellationToken">Abandons it; the object may still be stored.</param>
-    /// <exception cref="ObjectStoreException">The store cannot.</exception>
+    /// <summary>Stores an object from a memory buffer and returns when the object is durable.</summary>
+    /// <param name="bytes">The data, which must remain valid and unchanged until the task completes.</param>
+    /// <param name="cancellationToken">Cancels the operation. The object may still be stored.</param>
+    /// <exception cref="ObjectStoreException">The write failed.</exception>
     public static async Task<PutOutcome> PutAsync(
         this IObjectStore store, ObjectKey key, ReadOnlyMemory<byte> bytes, PutMode mode,
         CancellationToken cancellationToken)

@@ -2,37 +2,37 @@ using Millrace.Core.Tickets;
 
 namespace Millrace.Core.Plans;
 
-/// <summary>Where one tenant's limits differ from its plan's; what is null is the plan's.</summary>
+/// <summary>A tenant's overrides of its plan's limits. A null property inherits the plan's value.</summary>
 public sealed record LimitOverrides
 {
-    /// <summary>As <see cref="TenantLimits.RequestsPerSecond"/>.</summary>
+    /// <summary>Overrides <see cref="TenantLimits.RequestsPerSecond"/>.</summary>
     public double? RequestsPerSecond { get; init; }
 
-    /// <summary>As <see cref="TenantLimits.Burst"/>.</summary>
+    /// <summary>Overrides <see cref="TenantLimits.Burst"/>.</summary>
     public int? Burst { get; init; }
 
-    /// <summary>As <see cref="TenantLimits.InFlight"/>.</summary>
+    /// <summary>Overrides <see cref="TenantLimits.InFlight"/>.</summary>
     public int? InFlight { get; init; }
 
-    /// <summary>As <see cref="TenantLimits.JobsOpen"/>.</summary>
+    /// <summary>Overrides <see cref="TenantLimits.JobsOpen"/>.</summary>
     public int? JobsOpen { get; init; }
 
-    /// <summary>As <see cref="TenantLimits.BytesMax"/>.</summary>
+    /// <summary>Overrides <see cref="TenantLimits.BytesMax"/>.</summary>
     public long? BytesMax { get; init; }
 
-    /// <summary>As <see cref="TenantLimits.PixelsMax"/>.</summary>
+    /// <summary>Overrides <see cref="TenantLimits.PixelsMax"/>.</summary>
     public long? PixelsMax { get; init; }
 
-    /// <summary>As <see cref="TenantLimits.Lanes"/>.</summary>
+    /// <summary>Overrides <see cref="TenantLimits.Lanes"/>.</summary>
     public IReadOnlyList<Lane>? Lanes { get; init; }
 
-    /// <summary>As <see cref="TenantLimits.Retention"/>.</summary>
+    /// <summary>Overrides <see cref="TenantLimits.Retention"/>.</summary>
     public TimeSpan? Retention { get; init; }
 
-    /// <summary>Without any difference.</summary>
+    /// <summary>An instance that overrides nothing.</summary>
     public static LimitOverrides None { get; } = new();
 
-    /// <summary>The limits of a plan with these differences.</summary>
+    /// <summary>Returns the plan's limits with these overrides applied.</summary>
     public TenantLimits Over(TenantLimits plan) => new()
     {
         RequestsPerSecond = RequestsPerSecond ?? plan.RequestsPerSecond,

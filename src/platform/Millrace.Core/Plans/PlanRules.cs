@@ -2,55 +2,58 @@ using Millrace.Core.Tickets;
 
 namespace Millrace.Core.Plans;
 
-/// <summary>What plans and limits may say. Pure.</summary>
+/// <summary>Validates plans and tenant limits.</summary>
 public static class PlanRules
 {
-    /// <summary>Most tiers of a charge.</summary>
+    /// <summary>The maximum number of price tiers in a charge.</summary>
     public const int TiersMax = 16;
 
-    /// <summary>Most requests a second, and the highest burst.</summary>
+    /// <summary>The upper bound for both the request rate per second and the burst size.</summary>
     public const int RequestsMax = 1_000_000;
 
-    /// <summary>Most conversions under way.</summary>
+    /// <summary>The upper bound for the number of concurrent conversions.</summary>
     public const int InFlightMax = 100_000;
 
-    /// <summary>Most open jobs.</summary>
+    /// <summary>The upper bound for the number of unfinished jobs.</summary>
     public const int JobsOpenMax = 10_000_000;
 
-    /// <summary>Highest price, monthly or of a tier: a million of the currency.</summary>
+    /// <summary>The maximum monthly or tier price: one million currency units, expressed in millionths.</summary>
     public const long PriceMicrosMax = 1_000_000_000_000;
 
-    /// <summary>Longest retention.</summary>
+    /// <summary>The maximum retention period.</summary>
     public static readonly TimeSpan RetentionMax = TimeSpan.FromDays(3650);
 
-    /// <summary>All that is wrong with a plan, a sentence each; empty when it is sound.</summary>
+    /// <summary>
+    /// Returns one message for each validation error in a plan, or an empty list if the plan is valid.
+    /// </summary>
     public static IReadOnlyList<string> Failures(PlanTerms terms)
     {
         var failures = new List<string>(Failures(terms.Limits));
         if (terms.Currency is not { Length: 3 } || !terms.Currency.All(char.IsAsciiLetterUpper))
-            failures.Add("currency must be three capital letters, for example EUR.");
+            failures.Add("currency must be three uppercase letters, for example EUR.");
         if (terms.MonthlyMicros is < 0 or > PriceMicrosMax)
-            failures.Add($"monthlyMicros must be 0 to {PriceMicrosMax}.");
+            failures.Add($"monthlyMicros must be between 0 and {PriceMicrosMax}.");
         if (terms.Charges.Select(charge => charge.Unit).Distinct().Count() != terms.Charges.Count)
-            failures.Add("charges has a unit twice.");
+            failures.Add("charges must not contain the same unit more than once.");
         failures.AddRange(terms.Charges.SelectMany(Failures));
         return failures;
     }
 
-    /// <summary>All that is wrong with limits, a sentence each; empty when they are sound.</summary>
+    /// <summary>Returns one message for each invalid limit, or an empty list if all limits are valid.</summary>
     public static IReadOnlyList<string> Failures(TenantLimits limits)
     {
         var failures = new List<string>();
         if (!(limits.RequestsPerSecond is > 0 and <= RequestsMax))
-            failures.Add($"requestsPerSecond must be above 0 and at most {RequestsMax}.");
-        if (limits.Burst is < 1 or > RequestsMax) failures.Add($"burst must be 1 to {RequestsMax}.");
-        if (limits.InFlight is < 1 or > InFlightMax) failures.Add($"inFlight must be 1 to {InFlightMax}.");
-        if (limits.JobsOpen is < 1 or > JobsOpenMax) failures.Add($"jobsOpen must be 1 to {JobsOpenMax}.");
+            failures.Add($"requestsPerSecond must be greater than 0 and at most {RequestsMax}.");
+        if (limits.Burst is < 1 or > RequestsMax) failures.Add($"burst must be between 1 and {RequestsMax}.");
+        if (limits.InFlight is < 1 or > InFlightMax) failures.Add($"inFlight must be between 1 and {InFlightMax}.");
+        if (limits.JobsOpen is < 1 or > JobsOpenMax) failures.Add($"jobsOpen must be between 1 and {JobsOpenMax}.");
         if (limits.BytesMax < 1) failures.Add("bytesMax must be at least 1.");
         if (limits.PixelsMax < 1) failures.Add("pixelsMax must be at least 1.");
         if (limits.Retention <= TimeSpan.Zero || limits.Retention > RetentionMax)
-            failures.Add($"retention must be above 0 and at most {RetentionMax.TotalDays} days.");
-        if (!AreLanes(limits.Lanes)) failures.Add("lanes must be some of interactive, heavy and bulk, each once.");
+            failures.Add($"retention must be greater than 0 and at most {RetentionMax.TotalDays} days.");
+        if (!AreLanes(limits.Lanes))
+            failures.Add("lanes must contain one or more of interactive, heavy and bulk, without duplicates.");
         return failures;
     }
 
@@ -59,13 +62,13 @@ public static class PlanRules
 
     private static IEnumerable<string> Failures(PlanCharge charge)
     {
-        if (!Enum.IsDefined(charge.Unit)) yield return "charges: there is no such unit.";
+        if (!Enum.IsDefined(charge.Unit)) yield return "charges contains an unknown unit.";
         if (charge.IncludedUnits < 0) yield return $"charges: includedUnits of {charge.Unit} must be at least 0.";
         if (charge.PerUnits < 1) yield return $"charges: perUnits of {charge.Unit} must be at least 1.";
         if (!AreTiers(charge.Tiers))
         {
-            yield return $"charges: the tiers of {charge.Unit} must be 1 to {TiersMax}, end in rising order, the last "
-                + $"without an end, and cost 0 to {PriceMicrosMax}.";
+            yield return $"charges: {charge.Unit} must have 1 to {TiersMax} tiers with ascending upper bounds. "
+                + $"The last tier must have no upper bound, and prices must be between 0 and {PriceMicrosMax}.";
         }
     }
 

@@ -1,59 +1,60 @@
 namespace Millrace.Core.Plans;
 
-/// <summary>
-/// What a plan gives and what it costs, as one version of it says. Never changed once it is in force.
-/// </summary>
+/// <summary>The limits and prices of one version of a plan. Immutable once the version is in effect.</summary>
 public sealed record PlanTerms
 {
-    /// <summary>What its tenants may.</summary>
+    /// <summary>The default limits for tenants on the plan.</summary>
     public required TenantLimits Limits { get; init; }
 
-    /// <summary>Three capital letters of ISO 4217, for example <c>EUR</c>.</summary>
+    /// <summary>The three-letter uppercase ISO 4217 currency code, for example <c>EUR</c>.</summary>
     public required string Currency { get; init; }
 
-    /// <summary>For each month, in millionths of the currency. At least 0; default 0.</summary>
+    /// <summary>The monthly fee, in millionths of the currency unit. Minimum: 0. Default: 0.</summary>
     public long MonthlyMicros { get; init; }
 
-    /// <summary>What is counted for money; each unit once. What is not here costs nothing.</summary>
+    /// <summary>The usage-based charges, at most one per unit. Units that are not listed are free.</summary>
     public IReadOnlyList<PlanCharge> Charges { get; init; } = [];
 }
 
-/// <summary>What one unit of use costs.</summary>
-/// <param name="Unit">What is counted.</param>
-/// <param name="IncludedUnits">Units a month that the monthly price covers. At least 0.</param>
-/// <param name="PerUnits">For how many units the tiers' prices are, for example 1,000. At least 1.</param>
+/// <summary>The pricing of one usage unit.</summary>
+/// <param name="IncludedUnits">The number of units per month included in the monthly fee. At least 0.</param>
+/// <param name="PerUnits">The number of units that a tier's price pays for, for example 1,000. At least 1.</param>
 /// <param name="Tiers">
-/// Prices of the units beyond those, in rising order of where they end; the last has no end. 1 to
-/// <see cref="PlanRules.TiersMax"/>.
+/// The prices for usage beyond the included units: 1 to <see cref="PlanRules.TiersMax"/> tiers in ascending order of
+/// upper bound. The last tier is unbounded.
 /// </param>
 public sealed record PlanCharge(UsageUnit Unit, long IncludedUnits, long PerUnits, IReadOnlyList<PriceTier> Tiers);
 
-/// <summary>The price of a range of units.</summary>
-/// <param name="UpToUnits">Units a month, those included counted too, up to which it holds. Null: all above.</param>
-/// <param name="PriceMicros">For <see cref="PlanCharge.PerUnits"/> units, in millionths. At least 0.</param>
+/// <summary>The price for a range of monthly usage.</summary>
+/// <param name="UpToUnits">
+/// The upper bound in units per month, counting the included units. Null means unbounded.
+/// </param>
+/// <param name="PriceMicros">
+/// The price of <see cref="PlanCharge.PerUnits"/> units, in millionths of the currency unit. At least 0.
+/// </param>
 public sealed record PriceTier(long? UpToUnits, long PriceMicros);
 
-/// <summary>What use is counted in. The numbers are stored.</summary>
+/// <summary>A unit of billable usage. The numeric values are stored.</summary>
 public enum UsageUnit
 {
-    /// <summary>Results of the class <see cref="Usage.UsageClass.Standard"/>.</summary>
+    /// <summary>Output images in the <see cref="Usage.UsageClass.Standard"/> usage class.</summary>
     StandardResults = 0,
 
-    /// <summary>Results of the class <see cref="Usage.UsageClass.Avif"/>.</summary>
+    /// <summary>Output images in the <see cref="Usage.UsageClass.Avif"/> usage class.</summary>
     AvifResults = 1,
 
-    /// <summary>Results of the class <see cref="Usage.UsageClass.Animation"/>.</summary>
+    /// <summary>Output images in the <see cref="Usage.UsageClass.Animation"/> usage class.</summary>
     AnimationResults = 2,
 
-    /// <summary>Pixels of sources.</summary>
+    /// <summary>Pixels in source images.</summary>
     Pixels = 3,
 
-    /// <summary>Bytes of sources.</summary>
+    /// <summary>Bytes of source images.</summary>
     BytesIn = 4,
 
-    /// <summary>Bytes of results.</summary>
+    /// <summary>Bytes of output images.</summary>
     BytesOut = 5,
 
-    /// <summary>Answers of the class <see cref="Usage.UsageClass.Hit"/>.</summary>
+    /// <summary>Responses in the <see cref="Usage.UsageClass.Hit"/> usage class.</summary>
     CacheHits = 6,
 }

@@ -3,31 +3,37 @@ using Millrace.Core.Tickets;
 namespace Millrace.Core.Plans;
 
 /// <summary>
-/// What one tenant may, in the whole region: what its plan allows, with its own exceptions already applied.
+/// The effective region-wide limits of a tenant: the plan's limits with the tenant's overrides applied.
 /// </summary>
 public sealed record TenantLimits
 {
-    /// <summary>Requests a second, over time. Above 0.</summary>
+    /// <summary>The sustained request rate per second. Must be greater than 0.</summary>
     public required double RequestsPerSecond { get; init; }
 
-    /// <summary>Requests that may come at once after quiet. At least 1.</summary>
+    /// <summary>The maximum number of requests in a burst after an idle period. At least 1.</summary>
     public required int Burst { get; init; }
 
-    /// <summary>Interactive and heavy conversions under way at once, each lane counted apart. At least 1.</summary>
+    /// <summary>
+    /// The maximum number of concurrent conversions, counted separately for the interactive and heavy lanes. At least
+    /// 1.
+    /// </summary>
     public required int InFlight { get; init; }
 
-    /// <summary>Durable jobs accepted and not ended yet. At least 1.</summary>
+    /// <summary>The maximum number of accepted but unfinished durable jobs. At least 1.</summary>
     public required int JobsOpen { get; init; }
 
-    /// <summary>Bytes of one image. At least 1; what the service itself allows still holds.</summary>
+    /// <summary>The maximum size of an image in bytes. At least 1. The service-wide limit also applies.</summary>
     public required long BytesMax { get; init; }
 
-    /// <summary>Pixels of one image, all frames together. At least 1; what the service allows still holds.</summary>
+    /// <summary>
+    /// The maximum number of pixels in an image, summed over all frames. At least 1. The service-wide limit also
+    /// applies.
+    /// </summary>
     public required long PixelsMax { get; init; }
 
-    /// <summary>Lanes its work may take, of interactive, heavy and bulk.</summary>
+    /// <summary>The lanes that the tenant may use: interactive, heavy or bulk.</summary>
     public required IReadOnlyList<Lane> Lanes { get; init; }
 
-    /// <summary>How long sources and results of its durable jobs are kept. Above 0.</summary>
+    /// <summary>How long the source images and results of durable jobs are retained. Must be greater than 0.</summary>
     public required TimeSpan Retention { get; init; }
 }

@@ -3,40 +3,39 @@ using Microsoft.Extensions.Options;
 
 namespace Millrace.Identity.Feed;
 
-/// <summary>Where management is. Configuration section <c>Identity:Feed</c>.</summary>
+/// <summary>Settings for connecting to the management service. Configuration section: <c>Identity:Feed</c>.</summary>
 public sealed record HttpFeedOptions
 {
     /// <summary>
-    /// Addresses of management, for example <c>https://manage-1:9300</c>; when one fails the next is asked. At least
-    /// one, at most 16. Also <c>--management</c>.
+    /// URLs of the management service, for example <c>https://manage-1:9300</c>. If one fails, the next is tried.
+    /// Between 1 and 16 URLs are required. Can also be set with <c>--management</c>.
     /// </summary>
     [MaxLength(16)]
     public IReadOnlyList<string> Addresses { get; init; } = [];
 
     /// <summary>
-    /// File with the cluster's secret, 16 printable characters or more in its first line. No default. Also
-    /// <c>--secret-file</c>.
+    /// Path of the file whose first line is the cluster secret (at least 16 printable characters). Required. Can also
+    /// be set with <c>--secret-file</c>.
     /// </summary>
     [Required]
     public string SecretFile { get; init; } = "";
 
-    /// <summary>How long a connection may take. 10 ms to 1 min; default 1 s.</summary>
+    /// <summary>Timeout for establishing a connection. Range: 10 ms to 1 min. Default: 1 s.</summary>
     [Range(typeof(TimeSpan), "00:00:00.010", "00:01:00")]
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// How long management may be silent when it has something to say; a wait for changes is allowed besides. 50 ms to
-    /// 1 min; default 3 s.
+    /// Timeout for receiving data from the management service, in addition to any long-poll wait. Range: 50 ms to 1
+    /// min. Default: 3 s.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.050", "00:01:00")]
     public TimeSpan SilenceTimeout { get; init; } = TimeSpan.FromSeconds(3);
 }
 
-/// <summary>Checks the ranges of <see cref="HttpFeedOptions"/> before the host serves.</summary>
 [OptionsValidator]
 internal sealed partial class HttpFeedOptionsValidator : IValidateOptions<HttpFeedOptions>;
 
-/// <summary>Checks before the host serves that addresses and secret can be used.</summary>
+/// <summary>Validates the management URLs and the secret file at startup.</summary>
 internal sealed class HttpFeedAddresses : IValidateOptions<HttpFeedOptions>
 {
     private const int SecretLengthMin = 16;
@@ -46,12 +45,16 @@ internal sealed class HttpFeedAddresses : IValidateOptions<HttpFeedOptions>
         if (options.Addresses.Count == 0)
         {
             return ValidateOptionsResult.Fail(
-                "Identity:Feed: no management is named: add --management, or --open to serve everybody on loopback.");
+                "Identity:Feed: no management URL is configured. Specify --management, "
+                + "or use --open to serve requests on the loopback interface without authentication.");
         }
         foreach (var text in options.Addresses)
         {
             if (Address(text) is null)
-                return ValidateOptionsResult.Fail($"Identity:Feed: '{text}' is no address like https://manage-1:9300.");
+            {
+                return ValidateOptionsResult.Fail(
+                    $"Identity:Feed: '{text}' is not a valid URL. Use a URL such as https://manage-1:9300.");
+            }
         }
         try
         {
@@ -65,20 +68,23 @@ internal sealed class HttpFeedAddresses : IValidateOptions<HttpFeedOptions>
         }
     }
 
-    /// <summary>An address; null when the text is none.</summary>
+    /// <summary>Parses an absolute HTTP or HTTPS URL. Returns null if the text is invalid.</summary>
     public static Uri? Address(string text) =>
         Uri.TryCreate(text, UriKind.Absolute, out var address)
         && (address.Scheme == Uri.UriSchemeHttps || address.Scheme == Uri.UriSchemeHttp)
             ? address
             : null;
 
-    /// <summary>The secret.</summary>
-    /// <exception cref="InvalidDataException">It is too short, or not of printable ASCII without spaces.</exception>
+    /// <summary>Reads the cluster secret from the secret file.</summary>
+    /// <exception cref="InvalidDataException">
+    /// The secret is too short, or contains spaces or characters other than printable ASCII.
+    /// </exception>
     public static string Secret(HttpFeedOptions options)
     {
         var secret = File.ReadLines(options.SecretFile).FirstOrDefault("").Trim();
         return secret.Length >= SecretLengthMin && secret.All(letter => letter is > ' ' and < '\x7f')
             ? secret
-            : throw new InvalidDataException($"it needs {SecretLengthMin} printable characters or more in a line");
+            : throw new InvalidDataException(
+                $"The first line must contain at least {SecretLengthMin} printable ASCII characters and no spaces.");
     }
 }

@@ -7,8 +7,8 @@ using Millrace.Core.Retries;
 namespace Millrace.Identity.Feed;
 
 /// <summary>
-/// The feed of a management on other machines, as <see cref="IdentityWire"/> has it. It asks the address that answered
-/// last; when that fails, the others, each once. Safe for any number of threads.
+/// Reads the identity feed from a remote management service using <see cref="IdentityWire"/>. Each request goes to the
+/// URL that responded last and fails over to each of the other URLs once. Thread-safe.
 /// </summary>
 public sealed class HttpIdentityFeed : IIdentityFeed, IDisposable
 {
@@ -16,7 +16,7 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IDisposable
     private const int HeaderKilobytesMax = 16;
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromMinutes(1);
 
-    // Names are looked up again after that.
+    // Limits the connection lifetime so that DNS changes are picked up.
     private static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(5);
 
     private readonly HttpFeedOptions _options;
@@ -26,7 +26,7 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IDisposable
     private readonly HttpMessageInvoker _http;
     private int _turn;
 
-    /// <summary>Reads the secret; dials nobody yet.</summary>
+    /// <summary>Reads the cluster secret. Does not open a connection.</summary>
     public HttpIdentityFeed(IOptions<HttpFeedOptions> options, TimeProvider time)
     {
         (_options, _time) = (options.Value, time);
@@ -91,7 +91,7 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IDisposable
         return Readable(read(await ReadAsync(lines, answer)), answer.Address);
     }
 
-    // The one that answered last, then each of the others.
+    // Tries the URL that responded last, then each of the others.
     private async Task<FeedAnswer> OpenAsync(string path, TimeSpan wait, CancellationToken cancellationToken)
     {
         var first = Volatile.Read(ref _turn);
@@ -106,7 +106,7 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IDisposable
             }
             catch (IdentityFeedException) when (tries < _addresses.Length)
             {
-                // The next may answer; when none does, the last one's reason is told.
+                // Try the next URL. If all URLs fail, the last exception propagates.
             }
         }
     }
@@ -139,20 +139,20 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IDisposable
         if (response.StatusCode == HttpStatusCode.OK) return response;
         var status = (int)response.StatusCode;
         response.Dispose();
-        var advice = status == 401 ? "; the secret is another there" : "";
-        throw new IdentityFeedException($"Management at {address} answered {status}{advice}.");
+        var advice = status == 401 ? ". Check that both services use the same cluster secret" : "";
+        throw new IdentityFeedException($"The management service at {address} returned status {status}{advice}.");
     }
 
     private async Task<byte[]> ReadAsync(LineReader lines, FeedAnswer answer)
     {
         var silence = answer.Silence;
         return await GuardAsync(answer.Address, silence, () => lines.ReadAsync(silence.Token).AsTask())
-            ?? throw Failed($"Management at {answer.Address} broke its answer off.");
+            ?? throw Failed($"The response from the management service at {answer.Address} was truncated.");
     }
 
     private T Readable<T>(IdentityReading<T> reading, Uri address) => reading.IsRead
         ? reading.Value!
-        : throw Failed($"The answer of management at {address} cannot be read. {reading.Reason}");
+        : throw Failed($"The management service at {address} returned an invalid response. {reading.Reason}");
 
     private async Task<T> GuardAsync<T>(Uri address, SilenceLimit silence, Func<Task<T>> call)
     {
@@ -162,15 +162,15 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IDisposable
         }
         catch (Exception exception) when (exception is HttpRequestException or IOException or InvalidDataException)
         {
-            throw Failed($"Management at {address} cannot be asked: {exception.Message}", exception);
+            throw Failed($"The request to the management service at {address} failed: {exception.Message}", exception);
         }
         catch (OperationCanceledException exception) when (silence.IsOver)
         {
-            throw Failed($"Management at {address} is silent.", exception);
+            throw Failed($"The request to the management service at {address} timed out.", exception);
         }
     }
 
-    // Whoever broke off in the middle is not asked first again.
+    // Advances to the next URL, so that the next request does not start with the one that failed.
     private IdentityFeedException Failed(string message, Exception? inner = null)
     {
         Volatile.Write(ref _turn, (Volatile.Read(ref _turn) + 1) % _addresses.Length);
@@ -178,7 +178,7 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IDisposable
     }
 }
 
-/// <summary>An answer that is being read, and the limit of its silence.</summary>
+/// <summary>An open HTTP response and its idle timeout.</summary>
 internal sealed class FeedAnswer(HttpResponseMessage response, Uri address, SilenceLimit silence) : IDisposable
 {
     public HttpResponseMessage Response => response;

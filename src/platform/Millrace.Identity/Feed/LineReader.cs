@@ -4,14 +4,16 @@ using Millrace.Core.Identity;
 
 namespace Millrace.Identity.Feed;
 
-/// <summary>Takes texts out of a stream, one a line, each of at most <see cref="IdentityText.BytesMax"/>.</summary>
+/// <summary>Reads lines of at most <see cref="IdentityText.BytesMax"/> bytes from a stream.</summary>
 internal sealed class LineReader(Stream stream)
 {
     private readonly PipeReader _pipe = PipeReader.Create(stream, new(leaveOpen: true));
 
-    /// <summary>The next text; null when the stream ends. The last needs no line's end.</summary>
-    /// <exception cref="InvalidDataException">A line is longer.</exception>
-    /// <exception cref="IOException">The stream broke off.</exception>
+    /// <summary>
+    /// Reads the next line, or returns null at the end of the stream. The last line does not need a terminator.
+    /// </summary>
+    /// <exception cref="InvalidDataException">The line is too long.</exception>
+    /// <exception cref="IOException">The stream was interrupted.</exception>
     public async ValueTask<byte[]?> ReadAsync(CancellationToken cancellationToken)
     {
         while (true)
@@ -34,5 +36,5 @@ internal sealed class LineReader(Stream stream)
         return text;
     }
 
-    private static InvalidDataException TooLong() => new($"a line has more than {IdentityText.BytesMax} bytes");
+    private static InvalidDataException TooLong() => new($"A line is longer than {IdentityText.BytesMax} bytes.");
 }

@@ -7,8 +7,8 @@ using Millrace.Identity.Snapshots;
 namespace Millrace.Identity.Following;
 
 /// <summary>
-/// Reads the copy on disk before anything is served, and keeps it up with what is known: once in a while, and at an
-/// orderly end. Without a folder it does nothing.
+/// Loads the snapshot file before the process starts serving, and saves the file periodically and on graceful shutdown.
+/// Does nothing if no directory is configured.
 /// </summary>
 internal sealed partial class CopyPersistence(
     KnownTenants known, IdentityMetrics metrics, IOptions<IdentityOptions> options, TimeProvider time,
@@ -42,7 +42,7 @@ internal sealed partial class CopyPersistence(
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
         {
-            // The last save comes with the stop.
+            // StopAsync performs the final save.
         }
     }
 
@@ -57,7 +57,7 @@ internal sealed partial class CopyPersistence(
             LogRefused(options.Value.Folder, reading.Reason);
             return;
         }
-        // A clock that was set back in between makes nothing younger than new.
+        // The age would be negative if the clock was set back after the file was saved.
         var age = time.GetUtcNow() - reading.HeardAt;
         known.Hold(table, age > TimeSpan.Zero ? age : TimeSpan.Zero);
         _saved = StateOf(table);
@@ -87,14 +87,14 @@ internal sealed partial class CopyPersistence(
         (table, table.Digest, table.Reaches);
 
     [LoggerMessage(10010, LogLevel.Information,
-        "{Entries} plans, tenants and keys up to revision {Revision} were read from disk in {Milliseconds} ms.")]
+        "Loaded {Entries} plans, tenants and keys up to revision {Revision} from disk in {Milliseconds} ms.")]
     private partial void LogRead(long entries, long revision, long milliseconds);
 
     [LoggerMessage(10011, LogLevel.Error,
-        "The copy of tenants and keys in {Folder} is not believed, and everything is fetched anew: {Reason}")]
+        "Ignoring the unusable identity snapshot file in {Folder} and fetching a new snapshot: {Reason}")]
     private partial void LogRefused(string folder, string reason);
 
     [LoggerMessage(10012, LogLevel.Warning,
-        "The copy of tenants and keys in {Folder} cannot be written, and stays as it was: {Reason}")]
+        "Could not update the identity snapshot file in {Folder}; the existing file is unchanged: {Reason}")]
     private partial void LogNotWritten(string folder, string reason);
 }

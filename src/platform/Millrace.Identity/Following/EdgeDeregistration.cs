@@ -6,8 +6,9 @@ using Millrace.Core.Identity;
 namespace Millrace.Identity.Following;
 
 /// <summary>
-/// Tells management at the end that this process serves nobody any more: its part of tenants' limits is then the other
-/// edges' at once, and not when management has not heard of it for a minute. It stops after whoever serves and follows.
+/// Notifies the management service when this process shuts down, so that its fraction of the tenant limits passes to
+/// the other edges immediately instead of after a one-minute timeout. Stops after the HTTP server and the feed
+/// follower.
 /// </summary>
 internal sealed partial class EdgeDeregistration(
     IIdentityFeed feed, KnownTenants known, IdentityReader reader, IOptions<IdentityOptions> options,
@@ -31,6 +32,7 @@ internal sealed partial class EdgeDeregistration(
     }
 
     [LoggerMessage(10020, LogLevel.Warning,
-        "Management was not told that this process ends, and counts it for a minute more: {Reason}")]
+        "Could not deregister from the management service, which will count this process as live for another minute: "
+        + "{Reason}")]
     private partial void LogUntold(string reason);
 }

@@ -4,8 +4,8 @@ using Millrace.Core.Retries;
 namespace Millrace.Identity.Following;
 
 /// <summary>
-/// How long to wait after a failure and between snapshots. Waits double and are spread by chance, so that edges do not
-/// come together to a management that comes back. For one thread.
+/// Computes the delays after a failed call and between snapshots. Delays double each time. Retries are jittered so that
+/// edges do not all reconnect at the same moment when the management service recovers. Not thread-safe.
 /// </summary>
 internal sealed class FeedBackoff(Jitter jitter, IOptions<IdentityOptions> options, TimeProvider time)
 {
@@ -18,20 +18,19 @@ internal sealed class FeedBackoff(Jitter jitter, IOptions<IdentityOptions> optio
     private TimeSpan _pause;
     private long _snapshotAt;
 
-    /// <summary>A call failed.</summary>
-    /// <returns>How long to wait.</returns>
+    /// <summary>Records a failed call and returns the delay before the next attempt.</summary>
     public TimeSpan Failed()
     {
         return jitter.Around(Backoff.After(FirstWait, ++_failures, options.Value.BackoffMax));
     }
 
-    /// <summary>A call was answered.</summary>
+    /// <summary>Resets the retry delay after a successful call.</summary>
     public void Answered() => _failures = 0;
 
-    /// <summary>Whether the last snapshot is long enough ago.</summary>
+    /// <summary>Checks whether enough time has passed since the last snapshot.</summary>
     public bool MaySnapshot() => UntilSnapshot() <= TimeSpan.Zero;
 
-    /// <summary>Time until there may be a snapshot.</summary>
+    /// <summary>Returns the time until the next snapshot is allowed.</summary>
     public TimeSpan UntilSnapshot()
     {
         if (_pause == TimeSpan.Zero) return TimeSpan.Zero;
@@ -40,8 +39,8 @@ internal sealed class FeedBackoff(Jitter jitter, IOptions<IdentityOptions> optio
     }
 
     /// <summary>
-    /// A snapshot was read, or could not be beside a table that is there: unless the digests match after it, the next
-    /// must wait twice as long. One that fails where nothing is known yet is a failed call, and waits as such.
+    /// Records a snapshot attempt and doubles the delay before the next one, until the digests match. If a snapshot
+    /// fails before any table is loaded, use <see cref="Failed"/> instead.
     /// </summary>
     public void SnapshotTried()
     {
@@ -49,6 +48,6 @@ internal sealed class FeedBackoff(Jitter jitter, IOptions<IdentityOptions> optio
         _pause = Backoff.After(FirstSnapshotPause, ++_snapshots, SnapshotPauseMax);
     }
 
-    /// <summary>What is known is what management has.</summary>
+    /// <summary>Resets the snapshot delay after the local digest matched the management service's digest.</summary>
     public void Matched() => (_snapshots, _pause) = (0, TimeSpan.Zero);
 }

@@ -6,15 +6,16 @@ using Millrace.Core.Identity;
 namespace Millrace.Identity.Following;
 
 /// <summary>
-/// Follows management's feed for as long as the process lives: a snapshot first unless the disk had a copy, then
-/// changes, and now and then a comparison of digests. Management away leaves what is known as it is.
+/// Replicates the identity feed for the lifetime of the process. Loads a snapshot unless one was restored from disk,
+/// then applies changes and periodically compares digests. The local data is retained while the management service is
+/// down.
 /// </summary>
 internal sealed partial class IdentityFollower(
     IIdentityFeed feed, KnownTenants known, SnapshotReading snapshots, IdentityReader reader, FeedBackoff backoff,
     IdentityMetrics metrics, IOptions<IdentityOptions> options, TimeProvider time, ILogger<IdentityFollower> log)
     : BackgroundService
 {
-    // A table that has gone ahead of the digest is compared again soon.
+    // The delay before the next comparison when the table and the digest are at different revisions.
     private static readonly TimeSpan CompareSoon = TimeSpan.FromSeconds(1);
 
     private readonly IdentityOptions _options = options.Value;
@@ -24,7 +25,7 @@ internal sealed partial class IdentityFollower(
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => RunAsync(stoppingToken);
 
-    /// <summary>Follows until it is stopped.</summary>
+    /// <summary>Runs the replication loop until it is canceled.</summary>
     internal async Task RunAsync(CancellationToken stoppingToken)
     {
         if (known.Table is not null) _wanted = null;
@@ -42,8 +43,8 @@ internal sealed partial class IdentityFollower(
         }
     }
 
-    /// <summary>One call for changes, after a snapshot where one is wanted.</summary>
-    /// <returns>How long to wait until the next.</returns>
+    /// <summary>Loads a snapshot if one is needed, then polls once for changes.</summary>
+    /// <returns>The delay before the next iteration.</returns>
     private async Task<TimeSpan> RoundAsync(CancellationToken cancellationToken)
     {
         try
@@ -51,7 +52,7 @@ internal sealed partial class IdentityFollower(
             if (_wanted is { } cause && backoff.MaySnapshot()) await SnapshotAsync(cause, cancellationToken);
             if (known.Table is not { } table) return backoff.Failed();
             var hasMore = await FollowAsync(table, cancellationToken);
-            // Who was set back is not heard before a snapshot of it is believed.
+            // A database that may have been restored does not count as a contact until its snapshot is accepted.
             if (_wanted != SnapshotCause.Asked && IsDue()) await CompareAsync(table, cancellationToken);
             metrics.Called(isAnswered: true);
             _alarmedAt = default;
@@ -66,14 +67,14 @@ internal sealed partial class IdentityFollower(
         }
         catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
         {
-            // The outermost loop: what one answer of management sets off here, it would in every edge at once.
+            // Catch everything. Otherwise, one bad response from the management service could crash all edges.
             metrics.Called(isAnswered: false);
             LogBug(exception);
             return backoff.Failed();
         }
     }
 
-    // It may be repaired sooner, and is asked as often as one that is away.
+    // The database may be fixed before the next snapshot is allowed, so keep polling as during an outage.
     private TimeSpan UntilAsked()
     {
         var wait = backoff.UntilSnapshot();
@@ -88,7 +89,7 @@ internal sealed partial class IdentityFollower(
         }
         catch (IdentityFeedException) when (known.Table is not null)
         {
-            // Until the next is due, changes are followed by what is here.
+            // Keep applying changes to the existing table until the next snapshot is allowed.
             backoff.SnapshotTried();
             throw;
         }
@@ -104,7 +105,7 @@ internal sealed partial class IdentityFollower(
         LogSnapshot(table.Count, table.Reaches, cause);
     }
 
-    // Whether there is more to fetch.
+    // Returns true if more changes are available.
     private async Task<bool> FollowAsync(IdentityTable table, CancellationToken cancellationToken)
     {
         var (position, newest) = (table.Position, table.Newest);
@@ -112,21 +113,22 @@ internal sealed partial class IdentityFollower(
             token => feed.ChangesAsync(reader, position, _options.Wait, token), _options.Wait, cancellationToken);
         if (page.NeedsSnapshot || page.Head < newest)
         {
-            // Management has forgotten the changes, or was set back: what is here is not what it has. Whether it is to
-            // be believed at all, the snapshot shows: until then it was not heard.
+            // The changes were pruned or the database was restored, so the local data has diverged. This response does
+            // not count as a contact, because only a snapshot can show whether the database can be trusted.
             _wanted = SnapshotCause.Asked;
             return false;
         }
         known.Hear(page);
         if (_wanted == SnapshotCause.Asked)
         {
-            // It has what is here after all; whether it is the same, the digests tell.
+            // The database recognizes the local position again. Compare digests to confirm that the data matches.
             _wanted = null;
             PutOffComparison(TimeSpan.Zero);
         }
-        // A key that was asked for came before its change: whether that change is still there, the digests tell.
+        // A key lookup returned an entry ahead of the feed. Compare digests to confirm that the change still exists.
         if (newest > position.Revision) PutOffComparison(TimeSpan.Zero);
-        // A copy of an older release does not know whose history it has: that of this management is not made its own.
+        // A snapshot file from an older release has no history marker. Do not adopt this database's marker, because the
+        // file may come from a different database.
         var isNameless = position.History is null && page.History is not null;
         if (isNameless) _wanted ??= SnapshotCause.OldCopy;
         table.Apply(isNameless ? page with { History = null } : page);
@@ -155,7 +157,7 @@ internal sealed partial class IdentityFollower(
         _wanted ??= SnapshotCause.Mismatch;
     }
 
-    // The feed has limits of its own; this one holds for every feed.
+    // Enforces a timeout for every feed implementation, in addition to the feed's own timeouts.
     private async Task<T> CallAsync<T>(
         Func<CancellationToken, ValueTask<T>> call, TimeSpan wait, CancellationToken cancellationToken)
     {
@@ -167,7 +169,7 @@ internal sealed partial class IdentityFollower(
         }
         catch (OperationCanceledException exception) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new IdentityFeedException("Management did not answer in time.", exception);
+            throw new IdentityFeedException("The request to the management service timed out.", exception);
         }
     }
 
@@ -190,21 +192,24 @@ internal sealed partial class IdentityFollower(
     }
 
     [LoggerMessage(10000, LogLevel.Information,
-        "A snapshot of {Entries} plans, tenants and keys was read, up to revision {Revision} ({Cause}).")]
+        "Loaded a snapshot of {Entries} plans, tenants and keys up to revision {Revision} (cause: {Cause}).")]
     private partial void LogSnapshot(long entries, long revision, SnapshotCause cause);
 
     [LoggerMessage(10001, LogLevel.Warning,
-        "At revision {Revision} there are {Ours} entries here, at management {Theirs} or others: all is read anew.")]
+        "Identity digest mismatch at revision {Revision} ({Ours} local entries, {Theirs} in the management service). "
+        + "A new snapshot will be loaded.")]
     private partial void LogMismatch(long revision, long ours, long theirs);
 
-    [LoggerMessage(10002, LogLevel.Warning, "No tenant is known yet, so no key is served: {Reason}")]
+    [LoggerMessage(10002, LogLevel.Warning,
+        "No tenant data has been loaded yet, so requests cannot be authenticated: {Reason}")]
     private partial void LogNothingKnown(string reason);
 
     [LoggerMessage(10004, LogLevel.Error,
-        "Following management failed as it never should: what is known is served on, and it is tried again.")]
+        "Identity replication failed unexpectedly. Continuing with cached tenant data and retrying.")]
     private partial void LogBug(Exception exception);
 
     [LoggerMessage(10003, LogLevel.Error,
-        "Management was heard {AgeSeconds} s ago. What is known is served; changes are not seen. {Reason}")]
+        "No contact with the management service for {AgeSeconds} s. Using cached tenant data, which may be stale. "
+        + "{Reason}")]
     private partial void LogOld(long ageSeconds, string reason);
 }

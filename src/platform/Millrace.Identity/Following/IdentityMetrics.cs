@@ -3,7 +3,7 @@ using Millrace.Core.Telemetry;
 
 namespace Millrace.Identity.Following;
 
-/// <summary>The instruments of following the feed; tags come from closed sets.</summary>
+/// <summary>Metrics for identity replication. All tags have a fixed set of values.</summary>
 internal sealed class IdentityMetrics
 {
     public const string MeterName = "Millrace.Identity";
@@ -15,53 +15,53 @@ internal sealed class IdentityMetrics
     private readonly Counter<long> _asks;
     private readonly Counter<long> _copies;
 
-    /// <summary>Makes the instruments.</summary>
     public IdentityMetrics(IMeterFactory meters, KnownTenants known)
     {
         var meter = meters.Create(MeterName);
-        _changes = meter.CreateCounter<long>("millrace.identity.changes", "{entry}", "Entries that came as changes.")
-            .FromZero();
-        _calls = meter.CreateCounter<long>("millrace.identity.calls", "{call}", "Calls of the feed, by outcome.")
+        _changes = meter.CreateCounter<long>(
+            "millrace.identity.changes", "{entry}", "Entries received as incremental changes.").FromZero();
+        _calls = meter.CreateCounter<long>("millrace.identity.calls", "{call}", "Identity feed requests, by outcome.")
             .FromZero("outcome", "answered", "failed");
-        _snapshots = meter.CreateCounter<long>("millrace.identity.snapshots", "{snapshot}", "Snapshots, by cause.")
+        _snapshots = meter.CreateCounter<long>(
+                "millrace.identity.snapshots", "{snapshot}", "Identity snapshots loaded, by cause.")
             .FromZero("cause", Enum.GetValues<SnapshotCause>().Select(Name));
         _mismatches = meter.CreateCounter<long>(
-            "millrace.identity.mismatches", "{comparison}", "Digests that were not management's.").FromZero();
+            "millrace.identity.mismatches", "{comparison}", "Digest mismatches with the management service.")
+            .FromZero();
         _asks = meter.CreateCounter<long>(
-            "millrace.identity.asks", "{key}", "Unknown keys, by what came of asking for them.")
+            "millrace.identity.asks", "{key}", "Lookups of unknown API keys, by outcome.")
             .FromZero("outcome", "found", "unknown", "failed", "remembered", "shed");
-        _copies = meter.CreateCounter<long>("millrace.identity.copies", "{copy}", "Copies on disk, by outcome.")
+        _copies = meter.CreateCounter<long>(
+                "millrace.identity.copies", "{copy}", "Reads and writes of the snapshot file, by outcome.")
             .FromZero("outcome", "read", "refused", "written", "failed");
         meter.CreateObservableGauge(
-            "millrace.identity.age", () => Age(known), "s", "Time since the last contact with management.");
+            "millrace.identity.age", () => Age(known), "s", "Time since the last contact with the management service.");
         meter.CreateObservableGauge(
-            "millrace.identity.behind", () => Behind(known), "{revision}", "Revisions known of and not here yet.");
+            "millrace.identity.behind", () => Behind(known), "{revision}", "Replication lag, in revisions.");
         meter.CreateObservableUpDownCounter(
-            "millrace.identity.entries", () => known.Table?.Count ?? 0, "{entry}", "Plans, tenants and keys known.");
+            "millrace.identity.entries", () => known.Table?.Count ?? 0, "{entry}",
+            "Plans, tenants and keys in the local table.");
         meter.CreateObservableUpDownCounter(
-            "millrace.identity.live_edges", () => known.LiveEdges, "{edge}", "Edges that live, by management.");
+            "millrace.identity.live_edges", () => known.LiveEdges, "{edge}",
+            "Live edges, as reported by the management service.");
     }
 
-    /// <summary>Changes were taken in.</summary>
     public void Changed(int entries) => _changes.Add(entries);
 
-    /// <summary>A call ended.</summary>
     public void Called(bool isAnswered) =>
         _calls.Add(1, new KeyValuePair<string, object?>("outcome", isAnswered ? "answered" : "failed"));
 
-    /// <summary>A snapshot was taken in.</summary>
     public void Snapshot(SnapshotCause cause) =>
         _snapshots.Add(1, new KeyValuePair<string, object?>("cause", Name(cause)));
 
-    /// <summary>Digests differed.</summary>
     public void Mismatched() => _mismatches.Add(1);
 
-    /// <summary>An unknown key was asked for, or not.</summary>
-    /// <param name="outcome">found, unknown, failed, remembered or shed.</param>
+    /// <summary>Records a lookup of an unknown key, including lookups that were skipped.</summary>
+    /// <param name="outcome">One of found, unknown, failed, remembered or shed.</param>
     public void Asked(string outcome) => _asks.Add(1, new KeyValuePair<string, object?>("outcome", outcome));
 
-    /// <summary>A copy on disk was read or written, or could not be.</summary>
-    /// <param name="outcome">read, refused, written or failed.</param>
+    /// <summary>Records an attempt to read or write the snapshot file.</summary>
+    /// <param name="outcome">One of read, refused, written or failed.</param>
     public void Copied(string outcome) => _copies.Add(1, new KeyValuePair<string, object?>("outcome", outcome));
 
     private static string Name(SnapshotCause cause) => cause switch
@@ -71,7 +71,7 @@ internal sealed class IdentityMetrics
         SnapshotCause.Removed => "removed",
         SnapshotCause.Mismatch => "mismatch",
         SnapshotCause.OldCopy => "old-copy",
-        _ => throw new ArgumentOutOfRangeException(nameof(cause), cause, "not a cause"),
+        _ => throw new ArgumentOutOfRangeException(nameof(cause), cause, "Unknown snapshot cause."),
     };
 
     private static IEnumerable<Measurement<double>> Age(KnownTenants known) =>
@@ -80,21 +80,23 @@ internal sealed class IdentityMetrics
     private static long Behind(KnownTenants known) => Math.Max(0, known.Head - (known.Table?.Reaches ?? 0));
 }
 
-/// <summary>Why all tenants and keys are read again.</summary>
+/// <summary>The reason for loading a full snapshot.</summary>
 internal enum SnapshotCause
 {
-    /// <summary>The process knew none.</summary>
+    /// <summary>The process started without tenant data.</summary>
     Start,
 
-    /// <summary>Management says so: it has forgotten the changes, or was set back.</summary>
+    /// <summary>
+    /// The management service requested a snapshot because changes were pruned or its database was restored.
+    /// </summary>
     Asked,
 
-    /// <summary>Too many that were removed are remembered.</summary>
+    /// <summary>The table contains too many tombstones.</summary>
     Removed,
 
-    /// <summary>The digests differ.</summary>
+    /// <summary>The local digest differs from the management service's digest.</summary>
     Mismatch,
 
-    /// <summary>The copy on disk is of a release that did not write down whose history it has.</summary>
+    /// <summary>The snapshot file was written by an older release and has no history marker.</summary>
     OldCopy,
 }

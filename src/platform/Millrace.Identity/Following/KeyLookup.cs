@@ -4,9 +4,9 @@ using Millrace.Core.Identity;
 namespace Millrace.Identity.Following;
 
 /// <summary>
-/// Asks management for a key that is not known here: it may be too new to have come with the changes. A key does not
-/// tell its age, so any unknown one may be; what is limited is how many are asked for, and each is asked for once by
-/// all who come with it.
+/// Queries the management service for a key that is not in the local table and may be too new to have been replicated.
+/// Any unknown key could be new, so lookups are rate-limited, and concurrent requests with the same key share one
+/// lookup.
 /// </summary>
 public sealed class KeyLookup
 {
@@ -34,11 +34,11 @@ public sealed class KeyLookup
     }
 
     /// <summary>
-    /// Returns when management has been asked, or will not be; what it told is then in the table. Takes
-    /// <see cref="IdentityOptions.AskTimeout"/> at most, and fails for nobody.
+    /// Looks up a key and adds the result to the table, unless the lookup is skipped. Completes within
+    /// <see cref="IdentityOptions.AskTimeout"/> and does not throw if the lookup fails.
     /// </summary>
-    /// <param name="hash">Of a key that is not in the table.</param>
-    /// <param name="cancellationToken">Gives up waiting; the asking goes on for others.</param>
+    /// <param name="hash">The hash of a key that is not in the table.</param>
+    /// <param name="cancellationToken">Cancels this caller's wait. The lookup continues for other callers.</param>
     public Task AskAsync(KeyHash hash, CancellationToken cancellationToken)
     {
         lock (_lock)
@@ -68,14 +68,14 @@ public sealed class KeyLookup
         var outcome = "failed";
         try
         {
-            // A feed that does not heed its token holds nobody up.
+            // WaitAsync enforces the timeout even if the feed ignores the cancellation token.
             var entries = await _feed.FindKeyAsync(_reader, hash, timeout.Token).AsTask().WaitAsync(timeout.Token);
             if (entries.Count > 0) _known.Table?.Learn(entries);
             outcome = entries.Count > 0 ? "found" : "unknown";
         }
         catch (Exception exception) when (exception is IdentityFeedException or OperationCanceledException)
         {
-            // Who is not told is treated as who is told of nothing; the key comes with the changes if there is one.
+            // Treat a failed lookup as an unknown key. If the key exists, it arrives later as a change.
         }
         finally
         {
@@ -91,7 +91,7 @@ public sealed class KeyLookup
     private TimeSpan Now() => _time.GetElapsedTime(_start);
 }
 
-/// <summary>Keys that were asked for lately, at most so many: the oldest go first. Not safe for threads.</summary>
+/// <summary>A bounded cache of unsuccessful key lookups that evicts the oldest entry first. Not thread-safe.</summary>
 internal sealed class RecentKeys(int keysMax, TimeSpan keep)
 {
     private readonly Dictionary<KeyHash, TimeSpan> _at = [];
@@ -106,7 +106,7 @@ internal sealed class RecentKeys(int keysMax, TimeSpan keep)
         while (_order.Count > keysMax || (_order.TryPeek(out var oldest) && now - oldest.At >= keep))
         {
             var (gone, at) = _order.Dequeue();
-            // Asked for again since, it stands further back too.
+            // Keep the key if it was added again later and therefore has a newer entry in the queue.
             if (_at.TryGetValue(gone, out var last) && last == at) _at.Remove(gone);
         }
     }

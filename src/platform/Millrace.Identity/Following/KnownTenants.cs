@@ -3,9 +3,7 @@ using Millrace.Core.Identity;
 
 namespace Millrace.Identity.Following;
 
-/// <summary>
-/// What this process knows of tenants and keys, and how long ago management was heard. Safe for any number of threads.
-/// </summary>
+/// <summary>Holds this process's replicated tenant and key data and tracks the age of that data. Thread-safe.</summary>
 public sealed class KnownTenants(IOptions<IdentityOptions> options, TimeProvider time) : ITenantDirectory
 {
     private readonly FreshnessRules _rules = new(options.Value.AlarmAge, options.Value.MaxStaleness);
@@ -16,21 +14,21 @@ public sealed class KnownTenants(IOptions<IdentityOptions> options, TimeProvider
     private long _head;
     private int _liveEdges = 1;
 
-    /// <summary>The table; null until the first is there. It may be another one each time it is asked for.</summary>
+    /// <summary>The current table, or null until one is loaded. Each snapshot replaces the instance.</summary>
     public IdentityTable? Table => _table;
 
-    /// <summary>The newest revision that management has told of.</summary>
+    /// <summary>The latest revision reported by the management service.</summary>
     public long Head => Volatile.Read(ref _head);
 
-    /// <summary>Edges of the region that live, this one counted, as management last said; at least 1.</summary>
+    /// <summary>The last reported number of live edges in the region, including this one. At least 1.</summary>
     public int LiveEdges => Volatile.Read(ref _liveEdges);
 
-    /// <summary>What fails closed does so from this age on; null: never.</summary>
+    /// <summary>The age at which the data is no longer used and requests are rejected, or null for no limit.</summary>
     public TimeSpan? MaxStaleness => _rules.AgeMax;
 
     /// <summary>
-    /// Time since the last contact with management; null until there is a table. It goes by the monotonic clock, but
-    /// for the time before this process started.
+    /// The time since the last contact with the management service, or null until a table is loaded. Measured with the
+    /// monotonic clock, except for the time before the process started.
     /// </summary>
     public TimeSpan? Age
     {
@@ -43,31 +41,27 @@ public sealed class KnownTenants(IOptions<IdentityOptions> options, TimeProvider
 
     public TimeSpan? WholeAge => _table is { } table && table.Reaches >= Head ? Age : null;
 
-    /// <summary>Whether it can be relied on.</summary>
     public IdentityFreshness Freshness => _rules.Judge(Age);
 
-    /// <summary>
-    /// The table where it may be relied on; null while there is none, and when it is older than
-    /// <see cref="MaxStaleness"/>.
-    /// </summary>
+    /// <summary>The table, or null if none is loaded or the data is older than <see cref="MaxStaleness"/>.</summary>
     public IdentityTable? Usable => _rules.AgeMax is null || Freshness >= IdentityFreshness.Late ? _table : null;
 
     public TenantExtras? ExtrasOf(string tenant) => _table?.ExtrasOf(tenant);
 
-    /// <summary>From now on this table is what is known.</summary>
+    /// <summary>Replaces the current table.</summary>
     internal void Hold(IdentityTable table, TimeSpan age)
     {
         lock (_lock) (_heardAt, _ageThen) = (time.GetTimestamp(), age);
         _table = table;
     }
 
-    /// <summary>Management has said something.</summary>
+    /// <summary>Records a successful contact with the management service.</summary>
     internal void Hear()
     {
         lock (_lock) (_heardAt, _ageThen) = (time.GetTimestamp(), TimeSpan.Zero);
     }
 
-    /// <summary>Management has answered with a page.</summary>
+    /// <summary>Records a successful contact and the latest revision and edge count from the page.</summary>
     internal void Hear(IdentityPage page)
     {
         Volatile.Write(ref _head, page.Head);

@@ -5,17 +5,19 @@ using Millrace.Core.Identity;
 namespace Millrace.Identity.Following;
 
 /// <summary>
-/// Reads everything into a table of its own, so that one that breaks off, or is not to be believed, changes nothing.
+/// Loads a snapshot into a new table, so that a truncated or rejected snapshot does not affect the current table.
 /// </summary>
 internal sealed partial class SnapshotReading(
     IIdentityFeed feed, KnownTenants known, IOptions<IdentityOptions> options, TimeProvider time,
     ILogger<SnapshotReading> log)
 {
-    // Of fewer, one tenant that is deleted may be more than the share.
+    // In a smaller table, deleting a single tenant could trigger the minimum size check.
     private const int DoubtedFrom = 20;
 
-    /// <summary>Reads a snapshot.</summary>
-    /// <exception cref="IdentityFeedException">It broke off, took too long, or lacks most of what is known.</exception>
+    /// <summary>Loads a snapshot.</summary>
+    /// <exception cref="IdentityFeedException">
+    /// The snapshot was truncated, timed out, or is much smaller than the current table.
+    /// </exception>
     public async Task<IdentityTable> ReadAsync(IdentityReader reader, CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(options.Value.SnapshotTimeout, time);
@@ -26,7 +28,7 @@ internal sealed partial class SnapshotReading(
         }
         catch (OperationCanceledException exception) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new IdentityFeedException("Management did not tell everything in time.", exception);
+            throw new IdentityFeedException("Timed out loading a snapshot from the management service.", exception);
         }
     }
 
@@ -37,12 +39,12 @@ internal sealed partial class SnapshotReading(
         var isWhole = false;
         await foreach (var page in feed.SnapshotAsync(reader, cancellationToken))
         {
-            // What changes while it is read comes with the changes after the first page's head.
+            // Changes made during the snapshot are fetched afterwards, starting from the first page's head revision.
             first ??= page;
             isWhole = page.IsLast;
             table.Apply(page.Entries, reaches: 0);
         }
-        if (!isWhole) throw new IdentityFeedException("Management broke its snapshot off.");
+        if (!isWhole) throw new IdentityFeedException("The snapshot from the management service was truncated.");
         Doubt(table.Count);
         table.Apply(first! with { Entries = [], Reaches = first.Head });
         known.Hear(first);
@@ -54,12 +56,13 @@ internal sealed partial class SnapshotReading(
         if (known.Table is not { Count: >= DoubtedFrom } table) return;
         if (told >= table.Count * options.Value.SnapshotShareMin) return;
         LogDoubted(told, table.Count);
-        throw new IdentityFeedException("Management's snapshot lacks most of what is known here, and is not believed.");
+        throw new IdentityFeedException(
+            "The snapshot from the management service was rejected because it has far fewer entries than expected.");
     }
 
     [LoggerMessage(10005, LogLevel.Error,
-        "Management tells of {Told} plans, tenants and keys where {Known} are known: it is not believed, and what is "
-        + "known is served. See that it has the right database; if it has, set Identity:SnapshotShareMin to 0 and "
-        + "restart.")]
+        "Rejected a snapshot with {Told} plans, tenants and keys because the local table has {Known}. Continuing with "
+        + "cached data. Check that the management service uses the correct database. If it does, set "
+        + "Identity:SnapshotShareMin to 0 and restart.")]
     private partial void LogDoubted(long told, long known);
 }

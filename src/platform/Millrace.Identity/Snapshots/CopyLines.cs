@@ -2,7 +2,7 @@ using Millrace.Core.Identity;
 
 namespace Millrace.Identity.Snapshots;
 
-/// <summary>The lines of a copy, without making each again: one buffer, as long as the longest line.</summary>
+/// <summary>Reads the lines of a snapshot file into one reusable buffer, which grows to fit the longest line.</summary>
 internal sealed class CopyLines(Stream stream)
 {
     private const int FirstBytes = 1 << 20;
@@ -11,7 +11,10 @@ internal sealed class CopyLines(Stream stream)
     private int _start;
     private int _end;
 
-    /// <summary>The next line without its end, valid until the next call; false when no whole line is left.</summary>
+    /// <summary>
+    /// Reads the next line without its terminator. The span is valid until the next call. Returns false if no complete
+    /// line remains.
+    /// </summary>
     public bool Next(out ReadOnlySpan<byte> line)
     {
         while (true)

@@ -6,9 +6,10 @@ using Millrace.Core.Identity;
 namespace Millrace.Identity.Snapshots;
 
 /// <summary>
-/// A table on this machine's disk, so that it can start while management is away: pages of <see cref="IdentityText"/>,
-/// one a line, and a last line with the SHA-256 of all before it. It is replaced as a whole, and believed as a whole or
-/// not at all. Beside it stands when management was heard last. For one writer.
+/// Persists the identity table to local disk, so that the process can start while the management service is down. The
+/// file contains one <see cref="IdentityText"/> page per line, followed by a line with the SHA-256 of the preceding
+/// lines. The file is replaced atomically and is ignored entirely if any part is invalid. A second file records the
+/// time of the last contact with the management service. Supports a single writer.
 /// </summary>
 internal sealed class IdentityCopy(string folder)
 {
@@ -18,18 +19,20 @@ internal sealed class IdentityCopy(string folder)
     private const string NewSuffix = ".new";
     private const int BufferBytes = 1 << 16;
 
-    // There are secrets in it: signing pairs, and of senders those of endpoints.
+    // The file contains secrets: URL signing pairs and, on webhook senders, webhook secrets.
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     private string CopyPath => Path.Combine(folder, CopyName);
 
     private string HeardPath => Path.Combine(folder, HeardName);
 
-    /// <summary>Writes all entries of a table.</summary>
-    /// <param name="table">May change meanwhile: the copy then reaches as far as it did at the beginning.</param>
-    /// <param name="heardAt">When management was heard last.</param>
-    /// <param name="cancellationToken">Leaves the copy as it was.</param>
-    /// <exception cref="IOException">It cannot be written; the copy is as it was.</exception>
+    /// <summary>Writes all entries of a table to the snapshot file.</summary>
+    /// <param name="table">
+    /// The table, which may change during the write. The file records the position at the start of the write.
+    /// </param>
+    /// <param name="heardAt">The time of the last contact with the management service.</param>
+    /// <param name="cancellationToken">Cancels the write and leaves the existing file unchanged.</param>
+    /// <exception cref="IOException">The write failed. The existing file is unchanged.</exception>
     public async Task WriteAsync(IdentityTable table, DateTimeOffset heardAt, CancellationToken cancellationToken)
     {
         Directory.CreateDirectory(folder);
@@ -58,8 +61,10 @@ internal sealed class IdentityCopy(string folder)
         await WriteHeardAsync(heardAt, cancellationToken);
     }
 
-    /// <summary>Notes that management was heard, and had nothing new.</summary>
-    /// <exception cref="IOException">It cannot be written.</exception>
+    /// <summary>
+    /// Records the time of the last contact with the management service without rewriting the snapshot.
+    /// </summary>
+    /// <exception cref="IOException">The write failed.</exception>
     public Task WriteHeardAsync(DateTimeOffset heardAt, CancellationToken cancellationToken)
     {
         var text = heardAt.ToUnixTimeMilliseconds().ToString(CultureInfo.InvariantCulture) + "\n";
@@ -68,7 +73,7 @@ internal sealed class IdentityCopy(string folder)
             cancellationToken);
     }
 
-    /// <summary>Reads the copy; never throws for what stands in it.</summary>
+    /// <summary>Reads the snapshot file. Invalid content is reported in the result, not as an exception.</summary>
     public CopyReading Read()
     {
         try
@@ -92,13 +97,13 @@ internal sealed class IdentityCopy(string folder)
         {
             if (isWhole) return Ended(table, heardAt, line, sum, lines);
             var page = IdentityText.ReadPage(line);
-            if (page.Value is null) return new(null, default, "A line of it cannot be read. " + page.Reason);
+            if (page.Value is null) return new(null, default, "The file contains an invalid line. " + page.Reason);
             sum.AppendData(line);
             sum.AppendData("\n"u8);
             (heardAt, isWhole) = (page.Value.At, page.Value.IsLast);
             table.Apply(isWhole ? page.Value : page.Value with { Reaches = 0 });
         }
-        return new(null, default, "It is cut off.");
+        return new(null, default, "The file is truncated.");
     }
 
     private CopyReading Ended(
@@ -107,7 +112,7 @@ internal sealed class IdentityCopy(string folder)
         var expected = Encoding.ASCII.GetBytes(SumPrefix + System.Convert.ToHexStringLower(sum.GetHashAndReset()));
         return end.SequenceEqual(expected) && !lines.Next(out _)
             ? new(table, Later(heardAt, ReadHeard()), "")
-            : new(null, default, "Its sum is wrong.");
+            : new(null, default, "The checksum does not match.");
     }
 
     private DateTimeOffset ReadHeard()
@@ -129,7 +134,7 @@ internal sealed class IdentityCopy(string folder)
         await stream.WriteAsync("\n"u8.ToArray());
     }
 
-    // A file under another name, on disk before it takes the name: half a copy is never there.
+    // Writes and flushes a temporary file before renaming it, so that a partial file is never visible.
     private static async Task ReplaceAsync(
         string path, Func<FileStream, Task> write, CancellationToken cancellationToken)
     {
@@ -153,8 +158,10 @@ internal sealed class IdentityCopy(string folder)
     private static DateTimeOffset Later(DateTimeOffset one, DateTimeOffset other) => one > other ? one : other;
 }
 
-/// <summary>What stood on disk.</summary>
-/// <param name="Table">Null: nothing, or nothing that can be believed.</param>
-/// <param name="HeardAt">When management was heard last, by this machine's clock then.</param>
-/// <param name="Reason">Why it cannot be believed; empty when it can, or is not there.</param>
+/// <summary>The result of reading the snapshot file.</summary>
+/// <param name="Table">The table, or null if the file is missing or invalid.</param>
+/// <param name="HeardAt">
+/// The time of the last contact with the management service, according to the local clock.
+/// </param>
+/// <param name="Reason">Why the file was rejected. Empty if the file is valid or missing.</param>
 internal readonly record struct CopyReading(IdentityTable? Table, DateTimeOffset HeardAt, string Reason);

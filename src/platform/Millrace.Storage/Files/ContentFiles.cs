@@ -5,12 +5,14 @@ using Microsoft.Win32.SafeHandles;
 namespace Millrace.Storage.Files;
 
 /// <summary>
-/// Contents that are too long for a row, each a file under an id of its own: nobody looks for one before it is whole
-/// and durable, as its row comes after. Its methods block for the disk.
+/// Stores the content of large objects as files with unique IDs. An object's row is written only after its file is
+/// complete and durable, so readers never see a partial file. All methods block on disk I/O.
 /// </summary>
 internal sealed class ContentFiles : IDisposable
 {
-    /// <summary>Folders that they are spread over, by the first two digits of their ids.</summary>
+    /// <summary>
+    /// The number of subdirectories. The first two hexadecimal digits of an ID select the subdirectory.
+    /// </summary>
     public const int Folders = 256;
 
     private const string RootName = "contents";
@@ -21,46 +23,51 @@ internal sealed class ContentFiles : IDisposable
     private readonly SafeFileHandle _root;
     private readonly SafeFileHandle?[] _folders = new SafeFileHandle?[Folders];
 
-    /// <summary>Opens the folder of the store, and makes it if it is missing; it alone may be a symlink.</summary>
-    /// <exception cref="IOException">It cannot be opened or made.</exception>
+    /// <summary>
+    /// Opens the store's directory, creating it if necessary. The directory itself may be a symbolic link, but its
+    /// contents may not.
+    /// </summary>
+    /// <exception cref="IOException">The directory cannot be opened or created.</exception>
     public ContentFiles(string path)
     {
         _path = Path.Combine(Path.GetFullPath(path), RootName);
 
-        // Linux only: the question keeps the compiler content.
+        // The store supports only Linux. This check satisfies the platform compatibility analyzer.
         if (!OperatingSystem.IsWindows())
             Directory.CreateDirectory(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         for (var parent = Directory.GetParent(Path.GetFullPath(path)); parent is not null; parent = parent.Parent)
         {
             using var above = OpenPath(parent.FullName);
 
-            // Those that may not be opened were not made here.
+            // Skip parent directories that cannot be opened, because this process did not create them.
             if (!above.IsInvalid) _ = Posix.Sync(above);
         }
         using var store = OpenPath(path);
         _root = store.IsInvalid ? throw DiskFailure.OfLastCall($"open '{path}'") : OpenOrMake(store, RootName);
     }
 
-    /// <summary>Makes an empty file for writing; as long as it is open, no process takes it for an orphan.</summary>
-    /// <param name="id">32 hexadecimal digits that nobody else makes.</param>
+    /// <summary>
+    /// Creates an empty file for writing. While the file is open, no process deletes it as an orphan.
+    /// </summary>
+    /// <param name="id">A unique ID of 32 hexadecimal digits.</param>
     public SafeFileHandle Make(string id)
     {
         var file = Posix.Open(FolderOf(id), id, Posix.NewFile, FileMode);
-        if (file.IsInvalid) throw DiskFailure.OfLastCall($"make '{PathOf(id)}'");
+        if (file.IsInvalid) throw DiskFailure.OfLastCall($"create '{PathOf(id)}'");
 
-        // Where the file system has no locks, its age alone protects it.
+        // If the file system does not support locks, only the minimum orphan age protects the file.
         _ = Posix.Lock(file, Posix.LockShared);
         return file;
     }
 
-    /// <summary>Waits until a file, and its name, are on the disk.</summary>
+    /// <summary>Flushes a file and its directory entry to disk.</summary>
     public void Settle(string id, SafeFileHandle file)
     {
         if (Posix.Sync(file) != 0 || Posix.Sync(FolderOf(id)) != 0)
             throw DiskFailure.OfLastCall($"sync '{PathOf(id)}'");
     }
 
-    /// <summary>Opens a file for reading; null when there is none.</summary>
+    /// <summary>Opens a file for reading, or returns null if it does not exist.</summary>
     public SafeFileHandle? Open(string id)
     {
         var file = Posix.Open(FolderOf(id), id, Posix.ReadFile, 0);
@@ -68,17 +75,18 @@ internal sealed class ContentFiles : IDisposable
         return IsNoEntry ? null : throw DiskFailure.OfLastCall($"open '{PathOf(id)}'");
     }
 
-    /// <summary>Removes a file, if there is one.</summary>
+    /// <summary>Deletes a file if it exists.</summary>
     public void Remove(string id)
     {
         if (Posix.Remove(FolderOf(id), id, 0) != 0 && !IsNoEntry)
             throw DiskFailure.OfLastCall($"remove '{PathOf(id)}'");
     }
 
-    /// <summary>Removes a file that no row names, unless a put that is under way still has it open.</summary>
-    /// <param name="id">Of the file.</param>
-    /// <param name="hasRow">Asked again once nobody can have it open: its row may have come meanwhile.</param>
-    /// <returns>Whether it was removed.</returns>
+    /// <summary>Deletes a file that no row references, unless a write in progress still has it open.</summary>
+    /// <param name="hasRow">
+    /// Checked again after the file is locked, because the row may have been committed in the meantime.
+    /// </param>
+    /// <returns>True if the file was deleted.</returns>
     public bool RemoveOrphan(string id, Func<string, bool> hasRow)
     {
         using var file = Open(id);
@@ -87,9 +95,8 @@ internal sealed class ContentFiles : IDisposable
         return true;
     }
 
-    /// <summary>The files of one of the folders that were written before some time.</summary>
-    /// <param name="folder">0 to 255.</param>
-    /// <param name="before">When they were last written to, at the latest.</param>
+    /// <summary>Lists the files in a subdirectory that were last modified before the given time.</summary>
+    /// <param name="folder">The subdirectory index, from 0 to 255.</param>
     public List<string> OlderThan(int folder, DateTimeOffset before)
     {
         var path = Path.Combine(_path, NameOf(folder));
@@ -122,17 +129,17 @@ internal sealed class ContentFiles : IDisposable
         return first;
     }
 
-    // Whoever has made it may have been killed before its name was on the disk.
+    // Always sync the parent, because the process that created the directory may have been killed before syncing.
     private static SafeFileHandle OpenOrMake(SafeFileHandle parent, string name)
     {
         if (Posix.MakeFolder(parent, name, FolderMode) != 0 && Marshal.GetLastPInvokeError() != Posix.Exists)
-            throw DiskFailure.OfLastCall($"make '{name}'");
-        if (Posix.Sync(parent) != 0) throw DiskFailure.OfLastCall($"sync the folder of '{name}'");
+            throw DiskFailure.OfLastCall($"create the directory '{name}'");
+        if (Posix.Sync(parent) != 0) throw DiskFailure.OfLastCall($"sync the parent directory of '{name}'");
         var folder = Posix.Open(parent, name, Posix.ReadFolder, 0);
         return folder.IsInvalid ? throw DiskFailure.OfLastCall($"open '{name}'") : folder;
     }
 
-    // With the dot at its end the path itself may be a symlink.
+    // Appending "." allows the path itself to be a symbolic link despite O_NOFOLLOW.
     private static SafeFileHandle OpenPath(string path)
     {
         using var unused = new SafeFileHandle(-1, ownsHandle: false);

@@ -5,7 +5,7 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Storage.Files;
 
-/// <summary>Sweeps orphaned files at the start and from time to time.</summary>
+/// <summary>Deletes orphaned content files at startup and then periodically.</summary>
 internal sealed partial class ContentSweep(
     FileObjectStore store, IOptions<FileObjectStoreOptions> options, TimeProvider time,
     ILogger<ContentSweep> logger) : BackgroundService
@@ -20,7 +20,7 @@ internal sealed partial class ContentSweep(
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
         {
-            // The host stops.
+            // The host is shutting down.
         }
     }
 
@@ -37,9 +37,9 @@ internal sealed partial class ContentSweep(
         }
     }
 
-    [LoggerMessage(5000, LogLevel.Information, "{Count} files that no object has are swept.")]
+    [LoggerMessage(5000, LogLevel.Information, "Deleted {Count} orphaned files from the object store.")]
     private partial void LogSwept(int count);
 
-    [LoggerMessage(5001, LogLevel.Warning, "Orphaned files could not be swept; the next sweep tries again. {Reason}")]
+    [LoggerMessage(5001, LogLevel.Warning, "Could not delete orphaned files; the next sweep will retry. {Reason}")]
     private partial void LogFailed(string reason);
 }

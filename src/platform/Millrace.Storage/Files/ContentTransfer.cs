@@ -3,14 +3,14 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Millrace.Storage.Files;
 
-/// <summary>Brings contents from streams into files.</summary>
+/// <summary>Copies object content from streams to files.</summary>
 internal sealed class ContentTransfer(ContentFiles files, DiskThreads disk, DiskRoom room, Func<Guid> newId)
 {
     private const int BufferBytes = 512 * 1024;
 
-    /// <summary>Fills an array with a content that must be as long.</summary>
-    /// <exception cref="ArgumentException">It is longer.</exception>
-    /// <exception cref="EndOfStreamException">It ended early.</exception>
+    /// <summary>Reads a stream whose length must equal the buffer's length.</summary>
+    /// <exception cref="ArgumentException">The stream is longer than the buffer.</exception>
+    /// <exception cref="EndOfStreamException">The stream is shorter than the buffer.</exception>
     public static async Task ReadAsync(Stream content, Memory<byte> bytes, CancellationToken cancellationToken)
     {
         var read = await content.ReadAtLeastAsync(bytes, bytes.Length, throwOnEndOfStream: false, cancellationToken);
@@ -18,16 +18,16 @@ internal sealed class ContentTransfer(ContentFiles files, DiskThreads disk, Disk
         if (await content.ReadAsync(new byte[1], cancellationToken) > 0) throw Longer(bytes.Length, nameof(content));
     }
 
-    /// <summary>Writes a content into a file of its own.</summary>
+    /// <summary>Writes a stream to a new file.</summary>
     /// <returns>
-    /// The file; it is durable, and nothing leads to it yet. Until it is disposed no sweep takes it for an orphan.
+    /// The durable file, which no row references yet. The file is protected from orphan cleanup until it is disposed.
     /// </returns>
     public Task<WrittenFile> WriteAsync(Stream content, long length, CancellationToken cancellationToken) =>
         length <= BufferBytes
             ? WriteAtOnceAsync(content, (int)length, cancellationToken)
             : WriteInPartsAsync(content, length, cancellationToken);
 
-    // One hand-over to the disk's threads instead of three.
+    // Creates, writes and flushes the file in one dispatch to the disk threads instead of three.
     private async Task<WrittenFile> WriteAtOnceAsync(Stream content, int length, CancellationToken cancellationToken)
     {
         var buffer = ArrayPool<byte>.Shared.Rent(length);
@@ -50,7 +50,7 @@ internal sealed class ContentTransfer(ContentFiles files, DiskThreads disk, Disk
             },
             cancellationToken);
 
-        // Only now: of a call that was given up, a thread may still write what is in it.
+        // Return the buffer only on success. After a timeout or cancellation, a disk thread may still be using it.
         ArrayPool<byte>.Shared.Return(buffer);
         return written;
     }
@@ -103,7 +103,7 @@ internal sealed class ContentTransfer(ContentFiles files, DiskThreads disk, Disk
         return new WrittenFile(id, file);
     }
 
-    // Nothing half-written stays: a full disk needs the room.
+    // Deletes the partial file immediately, because the failure may have been caused by a full disk.
     private void Discard(string id, SafeFileHandle file)
     {
         file.Dispose();
@@ -116,15 +116,13 @@ internal sealed class ContentTransfer(ContentFiles files, DiskThreads disk, Disk
         new($"The content ended after {read} of {length} bytes.");
 
     private static ArgumentException Longer(long length, string name) =>
-        new($"The content has more than {length} bytes.", name);
+        new($"The content is longer than the declared {length} bytes.", name);
 }
 
-/// <summary>A content that is on the disk, and that its put holds on to until its row is there.</summary>
-/// <param name="id">Of the file.</param>
-/// <param name="handle">Open.</param>
+/// <summary>A durable content file that is held open until its row is committed.</summary>
 internal sealed class WrittenFile(string id, SafeFileHandle handle) : IDisposable
 {
-    /// <summary>By which its row names it.</summary>
+    /// <summary>The file ID that the object's row references.</summary>
     public string Id => id;
 
     public void Dispose() => handle.Dispose();

@@ -3,20 +3,20 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Storage.Files;
 
-/// <summary>What an error number of the disk means to callers of the store.</summary>
+/// <summary>Converts file system errors to <see cref="ObjectStoreException"/>.</summary>
 internal static class DiskFailure
 {
-    /// <summary>The failure of the system call that was just made on this thread.</summary>
-    /// <param name="what">What was tried, with the name of the file or folder.</param>
+    /// <summary>Creates an exception for the last failed system call on this thread.</summary>
+    /// <param name="what">The attempted operation, including the file or directory name.</param>
     public static ObjectStoreException OfLastCall(string what)
     {
         var error = Marshal.GetLastPInvokeError();
-        return new(Fault(error), $"The object store cannot {what}: {Marshal.GetPInvokeErrorMessage(error)}.");
+        return new(Fault(error), $"Object store error: could not {what}: {Marshal.GetPInvokeErrorMessage(error)}.");
     }
 
-    /// <summary>The failure that .NET has thrown; its <see cref="Exception.HResult"/> is the error number.</summary>
+    /// <summary>Wraps an I/O exception, whose <see cref="Exception.HResult"/> is the errno value.</summary>
     public static ObjectStoreException Of(IOException exception, string what) =>
-        new(Fault(exception.HResult), $"The object store cannot {what}: {exception.Message}", exception);
+        new(Fault(exception.HResult), $"Object store error: could not {what}: {exception.Message}", exception);
 
     private static ObjectStoreFault Fault(int error) => error switch
     {

@@ -2,19 +2,21 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Storage.Files;
 
-/// <summary>How much the store may still take of its disk.</summary>
+/// <summary>Enforces the minimum free space on the store's disk.</summary>
 internal sealed class DiskRoom(FileObjectStoreOptions options)
 {
     private readonly DriveInfo _drive = new(Path.GetFullPath(options.Folder));
 
-    /// <summary>Why there is no room for so many bytes more; null when there is.</summary>
+    /// <summary>
+    /// Returns an exception if writing the given number of bytes would leave too little free space; otherwise, null.
+    /// </summary>
     public ObjectStoreException? Refusal(long bytes)
     {
         var free = _drive.AvailableFreeSpace;
         return free - bytes >= options.FreeBytesMin
             ? null
             : new ObjectStoreException(
-                ObjectStoreFault.Full, $"The object store's disk has {free} bytes free, and Storage:Files:FreeBytesMin "
-                + $"keeps {options.FreeBytesMin} of them; {bytes} more are wanted.");
+                ObjectStoreFault.Full, $"Not enough disk space to store {bytes} bytes: {free} bytes are free, and "
+                + $"Storage:Files:FreeBytesMin reserves {options.FreeBytesMin}. Free up disk space.");
     }
 }

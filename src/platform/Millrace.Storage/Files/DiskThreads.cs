@@ -3,14 +3,16 @@ using Millrace.Core.Objects;
 namespace Millrace.Storage.Files;
 
 /// <summary>
-/// Threads that wait for the disk, so that no thread of the pool does: a disk that hangs holds up the store alone.
+/// Runs blocking disk I/O on dedicated threads instead of the thread pool, so that a hung disk stalls only the object
+/// store.
 /// </summary>
 internal sealed class DiskThreads : IDisposable
 {
     private const int StackBytes = 512 * 1024;
 
-    // Bounded by the check in RunAsync; what is posted tidies up after a call that was let in. Its monitor wakes the
-    // threads: a BlockingCollection has them spin first, which was a tenth of the server's time under durable jobs.
+    // RunAsync bounds the queue. Post bypasses the bound, but only to clean up after an admitted call. A monitor is
+    // used because BlockingCollection spins before blocking, which costs 10% of the server's CPU time under a durable
+    // job workload.
     private readonly Queue<Action> _waiting = new();
     private bool _isEnded;
     private readonly int _waitingMax;
@@ -26,10 +28,10 @@ internal sealed class DiskThreads : IDisposable
         }
     }
 
-    /// <summary>Runs it on one of the threads.</summary>
-    /// <param name="work">Blocks for the disk alone.</param>
-    /// <param name="cancellationToken">Abandons the wait; what has begun goes on.</param>
-    /// <exception cref="ObjectStoreException">The disk does not answer in time.</exception>
+    /// <summary>Runs a function on a disk thread.</summary>
+    /// <param name="work">The function, which must block only on disk I/O.</param>
+    /// <param name="cancellationToken">Cancels the wait, but not the work.</param>
+    /// <exception cref="ObjectStoreException">The operation timed out, or the queue is full.</exception>
     public async Task<T> RunAsync<T>(Func<T> work, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
@@ -41,14 +43,14 @@ internal sealed class DiskThreads : IDisposable
         }
         catch (TimeoutException exception)
         {
-            throw Late($"The disk has not answered for {_timeout.TotalSeconds:0.#} s.", exception);
+            throw Late($"The disk operation timed out after {_timeout.TotalSeconds:0.#} s.", exception);
         }
     }
 
-    /// <summary>Runs it there some time, whoever waits; it throws nothing but what the disk does.</summary>
+    /// <summary>Queues an action without waiting for it. Exceptions from the action are ignored.</summary>
     public void Post(Action work) => Add(() => Run(() => { work(); return true; }, new()), int.MaxValue);
 
-    /// <summary>Ends the threads, once what waits is done.</summary>
+    /// <summary>Stops the threads after the queued work has finished.</summary>
     public void Dispose()
     {
         lock (_waiting)
@@ -63,7 +65,8 @@ internal sealed class DiskThreads : IDisposable
         lock (_waiting)
         {
             ObjectDisposedException.ThrowIf(_isEnded, this);
-            if (_waiting.Count >= waitingMax) throw Late("Too much waits for the disk.", null);
+            if (_waiting.Count >= waitingMax)
+                throw Late("Too many disk operations are queued (Storage:Files:WaitingMax).", null);
             _waiting.Enqueue(work);
             Monitor.Pulse(_waiting);
         }
@@ -72,7 +75,7 @@ internal sealed class DiskThreads : IDisposable
     private static ObjectStoreException Late(string message, Exception? inner) =>
         new(ObjectStoreFault.Unavailable, message, inner);
 
-#pragma warning disable CA1031 // whatever it is belongs to the one who waits for the result
+#pragma warning disable CA1031 // Every exception is passed to the caller through the task.
     private static void Run<T>(Func<T> work, TaskCompletionSource<T> done)
     {
         try
@@ -81,14 +84,14 @@ internal sealed class DiskThreads : IDisposable
         }
         catch (IOException exception) when (exception is not ObjectStoreException and not EndOfStreamException)
         {
-            done.SetException(DiskFailure.Of(exception, "use the disk"));
+            done.SetException(DiskFailure.Of(exception, "access the disk"));
         }
         catch (Exception exception)
         {
             done.SetException(exception);
         }
 
-        // Whoever has given up waiting does not look at it.
+        // Mark the exception as observed, in case the caller has stopped waiting.
         _ = done.Task.Exception;
     }
 #pragma warning restore CA1031

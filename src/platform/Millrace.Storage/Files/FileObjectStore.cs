@@ -5,18 +5,17 @@ using Millrace.Core.Objects;
 namespace Millrace.Storage.Files;
 
 /// <summary>
-/// The object store of one machine: the names of all objects stand in a database, with the contents of the small ones;
-/// longer contents are files. An object is there from the moment at which its row is on the disk. Any number of
-/// processes may share the folder.
+/// A single-machine object store. A SQLite database contains all keys and the content of small objects, and larger
+/// objects are stored as files. An object exists once its row is committed. Multiple processes can share the directory.
 /// </summary>
 public sealed class FileObjectStore : IObjectStore, IDisposable
 {
-    /// <summary>Of the database in the store's folder.</summary>
+    /// <summary>The name of the database file in the store's directory.</summary>
     internal const string DatabaseName = "objects.db";
 
     private const int PageObjects = 256;
 
-    // A reader who finds a row, and its file gone, looks again: the object was replaced or deleted between the two.
+    // A read is retried if the row's file is missing, because the object may have just been replaced or deleted.
     private const int TriesMax = 8;
 
     private readonly FileObjectStoreOptions _options;
@@ -27,8 +26,8 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
     private readonly ObjectDatabase _database;
     private readonly ObjectWriter _writer;
 
-    /// <summary>Opens the folder, and makes it if it is missing.</summary>
-    /// <exception cref="IOException">It cannot be opened or made.</exception>
+    /// <summary>Opens the store, creating its directory if necessary.</summary>
+    /// <exception cref="IOException">The directory cannot be opened or created.</exception>
     public FileObjectStore(IOptions<FileObjectStoreOptions> options, TimeProvider time, Func<Guid> newId)
     {
         (_options, _time) = (options.Value, time);
@@ -64,9 +63,10 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
     public async IAsyncEnumerable<ObjectHead> ListAsync(
         string prefix, ObjectKey? after, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        if (!ObjectKey.IsPrefix(prefix)) throw new ArgumentException($"'{prefix}' is no prefix.", nameof(prefix));
+        if (!ObjectKey.IsPrefix(prefix))
+            throw new ArgumentException($"'{prefix}' is not a valid key prefix.", nameof(prefix));
 
-        // The texts that follow all keys of the prefix: no character of a key is above '~'.
+        // An upper bound for all keys with this prefix, because '~' is the highest character allowed in a key.
         var end = prefix + '\x7f';
         var last = after?.ToString() ?? "";
         if (string.CompareOrdinal(last, prefix) < 0) last = prefix;
@@ -101,8 +101,8 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
         _files.Dispose();
     }
 
-    /// <summary>Removes files that no row names: of killed puts, and of what could not be removed in time.</summary>
-    /// <returns>How many.</returns>
+    /// <summary>Deletes orphaned files left by interrupted writes and failed deletions.</summary>
+    /// <returns>The number of files deleted.</returns>
     internal async Task<int> SweepAsync(CancellationToken cancellationToken)
     {
         var count = 0;
@@ -114,17 +114,17 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
         return count;
     }
 
-    // Builds before 2026-12-18 had no database, and this folder: none of their objects would be found.
+    // A ".tmp" directory indicates the legacy layout without a database, whose objects this version cannot read.
     private static void RefuseEarlierLayout(string folder)
     {
         if (!Directory.Exists(Path.Combine(folder, ".tmp"))) return;
         throw new ObjectStoreException(
             ObjectStoreFault.Refused,
-            $"'{folder}' was written by an earlier build, whose objects this one does not find. Move it elsewhere; the "
-            + "earlier build can still read it there.");
+            $"The object store in '{folder}' uses an old layout that this version cannot read. Move the directory to "
+            + "another location, where the older version can still read it.");
     }
 
-    // A put that is under way has its file open, and a young one: either alone keeps it.
+    // A file that is being written is protected by both its lock and its age. Either one prevents deletion.
     private int Sweep(int folder)
     {
         var old = _files.OlderThan(folder, _time.GetUtcNow() - _options.OrphanAge);
@@ -145,7 +145,7 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
         }
         throw new ObjectStoreException(
             ObjectStoreFault.Broken,
-            $"The content of '{key}' is missing in '{_options.Folder}'. Play its backup back.");
+            $"The content file of '{key}' is missing from '{_options.Folder}'. Restore it from a backup.");
     }
 
     private async Task<PutOutcome> PutAsync(ObjectRow row, PutMode mode, CancellationToken cancellationToken)
@@ -164,7 +164,7 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
         return outcome;
     }
 
-    // Nothing leads to it any more: what cannot be removed now, a sweep removes.
+    // Deletes a file that is no longer referenced.
     private async Task DropAsync(string? file)
     {
         if (file is null) return;
@@ -180,7 +180,7 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
         }
         catch (ObjectStoreException)
         {
-            // As above.
+            // The next orphan sweep deletes the file.
         }
     }
 

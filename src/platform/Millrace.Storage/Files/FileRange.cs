@@ -4,7 +4,7 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Storage.Files;
 
-/// <summary>Some bytes of a file, as they are read.</summary>
+/// <summary>A read-only stream over a byte range of a file.</summary>
 internal sealed class FileRange : Stream
 {
     private const int BufferBytes = 512 * 1024;
@@ -21,12 +21,9 @@ internal sealed class FileRange : Stream
     private FileRange(SafeFileHandle file, string name, long offset, long length, DiskThreads disk) =>
         (_file, _name, _offset, _length, _disk) = (file, name, offset, length, disk);
 
-    /// <summary>Begins to read; on a thread that may wait for the disk, as what is not long is read at once.</summary>
-    /// <param name="file">Taken over.</param>
-    /// <param name="name">Of the object, for messages.</param>
-    /// <param name="offset">Of the first byte.</param>
-    /// <param name="length">Bytes.</param>
-    /// <param name="disk">Reads the rest.</param>
+    /// <summary>Opens the stream. Call this on a disk thread, because small ranges are read immediately.</summary>
+    /// <param name="file">The file handle. The stream takes ownership of it.</param>
+    /// <param name="name">The object key, for error messages.</param>
     public static FileRange Open(SafeFileHandle file, string name, long offset, long length, DiskThreads disk)
     {
         var range = new FileRange(file, name, offset, length, disk);
@@ -57,7 +54,8 @@ internal sealed class FileRange : Stream
         if (wanted.IsEmpty) return 0;
         if (TakeFromWhole(wanted.Span)) return Count(wanted.Length);
 
-        // Never into the caller's memory: a read that is abandoned may still write when that is in other hands.
+        // Read into a private buffer, because a canceled read could otherwise write to memory that the caller has
+        // reused.
         var own = _buffer ?? ArrayPool<byte>.Shared.Rent((int)Math.Min(_length, BufferBytes));
         _buffer = null;
         var part = wanted.Length > own.Length ? wanted[..own.Length] : wanted;
@@ -102,7 +100,7 @@ internal sealed class FileRange : Stream
     {
         if (disposing) _file.Dispose();
 
-        // One that an abandoned read may still write to was let go.
+        // After a canceled read, _buffer is null, so a buffer that is still in use is never returned to the pool.
         if (disposing && _buffer is { } own) ArrayPool<byte>.Shared.Return(own);
         if (disposing && _whole is { } read) ArrayPool<byte>.Shared.Return(read);
         (_buffer, _whole) = (null, null);
@@ -121,7 +119,7 @@ internal sealed class FileRange : Stream
         if (read == 0)
         {
             throw new ObjectStoreException(
-                ObjectStoreFault.Broken, $"The file of '{_name}' is shorter than it was when it was opened.");
+                ObjectStoreFault.Broken, $"The content file of '{_name}' was truncated while it was being read.");
         }
         _position += read;
         return read;

@@ -5,15 +5,15 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Storage.Files;
 
-/// <summary>Composition of the object store of one machine.</summary>
+/// <summary>Registers the file-based object store.</summary>
 public static class FileStoreServices
 {
     private const int IdBytes = 16;
 
     /// <summary>
-    /// Adds an <see cref="IObjectStore"/> of one folder, and the sweep of its orphaned files; also
-    /// <see cref="TimeProvider"/> unless it is there. Options come from the section <c>Storage:Files</c>. Call it
-    /// before adding what uses it: hosted services start in that order, and stop in the other.
+    /// Adds a file-based <see cref="IObjectStore"/> and its orphan sweep, configured from the <c>Storage:Files</c>
+    /// section. Also adds <see cref="TimeProvider"/> if it is not registered. Call this before adding services that use
+    /// the store, because hosted services start in registration order and stop in reverse order.
     /// </summary>
     public static IServiceCollection AddFileObjectStore(this IServiceCollection services)
     {

@@ -7,8 +7,8 @@ using Millrace.Sqlite;
 namespace Millrace.Storage.Files;
 
 /// <summary>
-/// The database file of a store, which any number of processes may have open: write-ahead log, synced at every commit,
-/// so that nobody sees what a power cut could take away.
+/// The object store's SQLite database, which multiple processes can open. The write-ahead log is synced on every
+/// commit, so readers never see data that a power failure could undo.
 /// </summary>
 internal sealed class ObjectDatabase : IDisposable
 {
@@ -19,17 +19,16 @@ internal sealed class ObjectDatabase : IDisposable
     private readonly ConcurrentBag<ObjectTable> _idle = [];
     private volatile bool _isEnded;
 
-    /// <summary>Opens a file, and makes it if it is missing.</summary>
-    /// <param name="path">The file.</param>
-    /// <param name="timeout">How long to wait for another process that writes.</param>
-    /// <exception cref="ObjectStoreException">It cannot be used; the message says what to do.</exception>
+    /// <summary>Opens the database, creating it if necessary.</summary>
+    /// <param name="timeout">How long to wait for another process's write lock.</param>
+    /// <exception cref="ObjectStoreException">The database cannot be used.</exception>
     public ObjectDatabase(string path, TimeSpan timeout)
     {
         (_path, _timeout) = (path, timeout);
         _idle.Add(Open());
         Read(table =>
         {
-            // Another process may be making it: who has the lock looks.
+            // Take the write lock before checking the version, because another process may be creating the schema.
             table.Connection.Execute("BEGIN IMMEDIATE");
             var version = table.Connection.Number("PRAGMA user_version");
             var change = version switch
@@ -44,7 +43,7 @@ internal sealed class ObjectDatabase : IDisposable
         });
     }
 
-    /// <summary>Reads; as often at once as there are callers.</summary>
+    /// <summary>Runs a query on a pooled connection. Supports any number of concurrent callers.</summary>
     public T Read<T>(Func<ObjectTable, T> read) => Try(() =>
     {
         if (!_idle.TryTake(out var table)) table = OpenTable();
@@ -57,31 +56,31 @@ internal sealed class ObjectDatabase : IDisposable
         }
         catch
         {
-            // Whatever it was in the middle of ends with it.
+            // Closing the connection rolls back any open transaction.
             table.Dispose();
             throw;
         }
     });
 
-    /// <summary>Opens it for one who keeps it; disposed by him.</summary>
+    /// <summary>Opens a dedicated connection, which the caller must dispose.</summary>
     public ObjectTable Open() => Try(OpenTable);
 
-    /// <summary>What a failure of SQLite means to callers of the store.</summary>
+    /// <summary>Converts a SQLite error to an <see cref="ObjectStoreException"/>.</summary>
     public ObjectStoreException Told(SqliteException exception) => exception.SqliteErrorCode switch
     {
         SQLitePCL.raw.SQLITE_FULL =>
-            new(ObjectStoreFault.Full, $"The disk of {_path} is full. Make room on it.", exception),
+            new(ObjectStoreFault.Full, $"The disk that contains {_path} is full. Free up disk space.", exception),
         SQLitePCL.raw.SQLITE_CORRUPT or SQLitePCL.raw.SQLITE_NOTADB => new(
             ObjectStoreFault.Broken,
-            $"{_path} is damaged ({exception.Message}). Play its backup back; what can still be read of it, "
-            + "'sqlite3 FILE .recover' prints.", exception),
+            $"{_path} is corrupt ({exception.Message}). Restore it from a backup, or run "
+            + "'sqlite3 FILE .recover' to extract the readable data.", exception),
         SQLitePCL.raw.SQLITE_READONLY or SQLitePCL.raw.SQLITE_CANTOPEN or SQLitePCL.raw.SQLITE_PERM => new(
             ObjectStoreFault.Refused,
-            $"{_path} cannot be used: {exception.Message}. Give this account the right to write there.", exception),
-        _ => new(ObjectStoreFault.Unavailable, $"{_path} cannot be used now: {exception.Message}", exception),
+            $"Cannot access {_path}: {exception.Message}. Grant this user write permission.", exception),
+        _ => new(ObjectStoreFault.Unavailable, $"{_path} is unavailable: {exception.Message}", exception),
     };
 
-    /// <summary>Closes what is open; what is being read is closed after.</summary>
+    /// <summary>Closes idle connections. Connections in use are closed when their query completes.</summary>
     public void Dispose()
     {
         _isEnded = true;
@@ -104,8 +103,8 @@ internal sealed class ObjectDatabase : IDisposable
     }
 
     private ObjectStoreException Newer(long version) => new(
-        ObjectStoreFault.Refused, Text($"{_path} was written by a newer build: its layout is {version}, this build ")
-        + Text($"knows {Version}. Start the newer build."));
+        ObjectStoreFault.Refused, Text($"{_path} has schema version {version}, but this version of Millrace supports ")
+        + Text($"only versions up to {Version}. Run a newer version."));
 
     private T Try<T>(Func<T> work)
     {

@@ -4,12 +4,12 @@ using Millrace.Sqlite;
 
 namespace Millrace.Storage.Files;
 
-/// <summary>The objects' names in a database, and the contents of small ones; used by one thread at a time.</summary>
+/// <summary>Accesses the table of object keys and inline content over one connection. Not thread-safe.</summary>
 internal sealed class ObjectTable : IDisposable
 {
     /// <summary>
-    /// Makes it in an empty file. The key has an index of its own: with contents in the tree that is searched, a look
-    /// for a key read some ten pages. The content stands last: who wants a name alone does not read it.
+    /// Creates the schema in an empty database. The key has a separate index, because a lookup in a tree that also
+    /// contains the content reads about ten pages. The content is the last column, so metadata queries do not read it.
     /// </summary>
     public const string Schema =
         """
@@ -19,7 +19,7 @@ internal sealed class ObjectTable : IDisposable
         CREATE UNIQUE INDEX files ON objects (file) WHERE file IS NOT NULL;
         """;
 
-    /// <summary>Brings a file of layout 1 to this one, whose rows stood in the order of their keys.</summary>
+    /// <summary>Migrates from schema version 1, in which rows were clustered by key.</summary>
     public const string FromFirstLayout =
         $"""
         DROP INDEX files;
@@ -37,7 +37,7 @@ internal sealed class ObjectTable : IDisposable
     private readonly Statement _list;
     private readonly Statement _hasFile;
 
-    /// <param name="connection">Is disposed with it.</param>
+    /// <summary>Prepares the statements and takes ownership of the connection.</summary>
     public ObjectTable(SqliteConnection connection)
     {
         const string values = "(key, length, modified, file, bytes) VALUES ($key, $length, $modified, $file, $bytes)";
@@ -58,28 +58,27 @@ internal sealed class ObjectTable : IDisposable
 
     public SqliteConnection Connection { get; }
 
-    /// <summary>Adds a row; false when there is one of its name.</summary>
+    /// <summary>Inserts a row. Returns false if the key already exists.</summary>
     public bool Create(ObjectRow row) => Write(_create, row) == 1;
 
-    /// <summary>Adds a row, in place of the one of its name.</summary>
+    /// <summary>Inserts or replaces a row.</summary>
     public void Replace(ObjectRow row) => Write(_replace, row);
 
-    /// <summary>Removes a row, if there is one.</summary>
+    /// <summary>Deletes a row if it exists.</summary>
     public void Remove(ObjectKey key) => _remove.Run(key.ToString());
 
-    /// <summary>A row without its content; null when there is none.</summary>
+    /// <summary>Returns a row without its content, or null if the key does not exist.</summary>
     public ObjectRow? Find(ObjectKey key) => _find.Rows(Row, key.ToString()).SingleOrDefault();
 
-    /// <summary>A row with its content; null when there is none.</summary>
+    /// <summary>Returns a row with its inline content, or null if the key does not exist.</summary>
     public ObjectRow? Read(ObjectKey key) => _read.Rows(Row, key.ToString()).SingleOrDefault();
 
-    /// <summary>Rows in the order of their keys, without their contents.</summary>
-    /// <param name="after">Only behind this text.</param>
-    /// <param name="end">Only before this one.</param>
-    /// <param name="count">So many at most.</param>
+    /// <summary>Lists up to <paramref name="count"/> rows in key order, without their content.</summary>
+    /// <param name="after">The exclusive lower bound.</param>
+    /// <param name="end">The exclusive upper bound.</param>
     public List<ObjectRow> List(string after, string end, int count) => _list.Rows(Row, after, end, count);
 
-    /// <summary>Whether a row's content is in that file.</summary>
+    /// <summary>Checks whether any row references a content file.</summary>
     public bool HasFile(string file) => _hasFile.Number(file) == 1;
 
     public void Dispose()
@@ -102,8 +101,7 @@ internal sealed class ObjectTable : IDisposable
     }
 }
 
-/// <summary>An object: its content stands beside its name, or in a file.</summary>
-/// <param name="Head">What it is.</param>
-/// <param name="File">The id of its content's file; null when it stands here.</param>
-/// <param name="Bytes">Its content; null when it is in a file, or was not asked for.</param>
+/// <summary>A stored object, whose content is either inline or in a file.</summary>
+/// <param name="File">The ID of the content file, or null if the content is inline.</param>
+/// <param name="Bytes">The inline content, or null if the content is in a file or was not requested.</param>
 internal sealed record ObjectRow(ObjectHead Head, string? File, byte[]? Bytes);

@@ -4,7 +4,7 @@ using Millrace.Sqlite;
 
 namespace Millrace.Storage.Files;
 
-/// <summary>The one writer of a process.</summary>
+/// <summary>The process's single database writer, which commits changes in batches.</summary>
 internal sealed class ObjectWriter : GroupWriter, IDisposable
 {
     private const int TogetherMax = 128;
@@ -16,11 +16,7 @@ internal sealed class ObjectWriter : GroupWriter, IDisposable
     private readonly TimeProvider _time;
 
     /// <summary>Starts the writer.</summary>
-    /// <param name="database">The file.</param>
-    /// <param name="table">Of it; disposed with the writer.</param>
-    /// <param name="room">Of its disk.</param>
-    /// <param name="options">Its limits.</param>
-    /// <param name="time">Measures waits.</param>
+    /// <param name="table">A dedicated connection, which is disposed with the writer.</param>
     public ObjectWriter(
         ObjectDatabase database, ObjectTable table, DiskRoom room, FileObjectStoreOptions options, TimeProvider time)
         : base(table.Connection, "object rows", TogetherMax, options.WaitingMax)
@@ -29,27 +25,30 @@ internal sealed class ObjectWriter : GroupWriter, IDisposable
         (_timeout, _time) = (options.Timeout, time);
     }
 
-    /// <summary>Makes a change; returns once it is on the disk.</summary>
-    /// <param name="run">Makes it; called again when there was no room for those beside it.</param>
-    /// <param name="bytes">What it takes of the disk's room, about; 0 where it makes room.</param>
-    /// <param name="cancellationToken">Abandons the wait; the change may still be made.</param>
-    /// <exception cref="ObjectStoreException">The disk did not take it, or does not answer.</exception>
+    /// <summary>Applies a change and returns when it is durable.</summary>
+    /// <param name="run">Applies the change. Called again if its batch failed because the disk was full.</param>
+    /// <param name="bytes">The approximate disk space that the change needs, or 0 if the change frees space.</param>
+    /// <param name="cancellationToken">Cancels the wait. The change may still be applied.</param>
+    /// <exception cref="ObjectStoreException">The write failed or timed out.</exception>
     public async Task<T> DoAsync<T>(Func<ObjectTable, T> run, long bytes, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         var change = new Change<T>(() => run(_table)) { Bytes = bytes };
-        if (!TryAdd(change)) throw Late("Too much waits for the disk.", null);
+        if (!TryAdd(change)) throw Late("Too many disk operations are queued (Storage:Files:WaitingMax).", null);
         try
         {
             return await change.Done.WaitAsync(_timeout, _time, cancellationToken);
         }
         catch (TimeoutException exception)
         {
-            throw Late($"The disk has not answered for {_timeout.TotalSeconds:0.#} s; it may be stored.", exception);
+            throw Late(
+                $"The disk write timed out after {_timeout.TotalSeconds:0.#} s but may still complete.", exception);
         }
     }
 
-    /// <summary>Takes no more, commits what waits, and closes its connection; waits for that as for a change.</summary>
+    /// <summary>
+    /// Stops accepting changes, commits the queued ones and closes the connection. Waits for at most the write timeout.
+    /// </summary>
     public void Dispose() => Close(_timeout);
 
     protected override void Prepare(List<Change> together) => together.RemoveAll(IsRefused);

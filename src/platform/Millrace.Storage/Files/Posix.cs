@@ -4,8 +4,8 @@ using Microsoft.Win32.SafeHandles;
 namespace Millrace.Storage.Files;
 
 /// <summary>
-/// The system calls that .NET has no name for: those that work relative to an open folder, so that no symlink leads
-/// them elsewhere. Linux only.
+/// Linux system calls that .NET does not expose. Paths are relative to an open directory, so a symbolic link cannot
+/// redirect them.
 /// </summary>
 internal static partial class Posix
 {
@@ -20,10 +20,10 @@ internal static partial class Posix
     public const int Loop = 40;
     public const int NoQuota = 122;
 
-    /// <summary>Any number of open files may hold it together.</summary>
+    /// <summary>A non-blocking shared lock.</summary>
     public const int LockShared = 1 | LockNoWait;
 
-    /// <summary>One alone may hold it.</summary>
+    /// <summary>A non-blocking exclusive lock.</summary>
     public const int LockAlone = 2 | LockNoWait;
 
     private const int LockNoWait = 4;
@@ -33,18 +33,20 @@ internal static partial class Posix
     private const int Create = 0x40;
     private const int Exclusive = 0x80;
 
-    // These two differ between processors.
+    // O_DIRECTORY and O_NOFOLLOW have different values on Arm64 and x64.
     private static readonly bool IsArm = RuntimeInformation.ProcessArchitecture is Architecture.Arm64;
     private static readonly int IsFolder = IsArm ? 0x4000 : 0x10000;
     private static readonly int NoFollow = IsArm ? 0x8000 : 0x20000;
 
-    /// <summary>Flags that open a folder that is no symlink.</summary>
+    /// <summary>Flags for opening a directory without following a symbolic link.</summary>
     public static int ReadFolder => IsFolder | NoFollow | CloseOnExec;
 
-    /// <summary>Flags that open a file that is no symlink; a pipe that was put there does not hang it.</summary>
+    /// <summary>
+    /// Flags for opening a file without following a symbolic link, and without blocking if the file is a named pipe.
+    /// </summary>
     public static int ReadFile => NoFollow | CloseOnExec | NoWait;
 
-    /// <summary>Flags that make a file that was not there.</summary>
+    /// <summary>Flags for creating a file that must not already exist.</summary>
     public static int NewFile => WriteOnly | Create | Exclusive | NoFollow | CloseOnExec;
 
     [LibraryImport("libc", EntryPoint = "openat", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
@@ -56,7 +58,10 @@ internal static partial class Posix
     [LibraryImport("libc", EntryPoint = "unlinkat", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     public static partial int Remove(SafeFileHandle folder, string name, int flags);
 
-    /// <summary>Held until the file is closed, or its process has ended; fails where another has it.</summary>
+    /// <summary>
+    /// Takes an advisory lock, which is held until the file is closed or the process exits. Fails if a conflicting lock
+    /// is held.
+    /// </summary>
     [LibraryImport("libc", EntryPoint = "flock", SetLastError = true)]
     public static partial int Lock(SafeFileHandle file, int kind);
 

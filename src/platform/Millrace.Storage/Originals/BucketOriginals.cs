@@ -8,8 +8,8 @@ using Millrace.Storage.S3;
 namespace Millrace.Storage.Originals;
 
 /// <summary>
-/// Pictures of S3 buckets, as <c>s3://bucket/key</c> names them, or <c>s3://bucket/key?VERSION</c> one version. Asked
-/// once: who asks again is the caller.
+/// Reads source images from S3, addressed as <c>s3://bucket/key</c> or <c>s3://bucket/key?VERSION</c>. Requests are not
+/// retried; retrying is up to the caller.
 /// </summary>
 public sealed class BucketOriginals : IOriginalStore, IDisposable
 {
@@ -18,9 +18,10 @@ public sealed class BucketOriginals : IOriginalStore, IDisposable
     private readonly IReadOnlyList<string> _buckets;
     private readonly AmazonS3Client _client;
 
-    /// <summary>Makes a client; nothing is asked yet.</summary>
-    /// <param name="options">Where the buckets are.</param>
-    /// <param name="credentials">Null for those that the SDK finds: environment, files, the machine's role.</param>
+    /// <summary>Creates the client without sending a request.</summary>
+    /// <param name="credentials">
+    /// The credentials, or null to use the SDK's default chain (environment, files, instance role).
+    /// </param>
     public BucketOriginals(BucketOriginalsOptions options, AWSCredentials? credentials = null)
     {
         _buckets = options.Buckets;
@@ -38,7 +39,7 @@ public sealed class BucketOriginals : IOriginalStore, IDisposable
 
     public async Task<Original?> OpenAsync(string path, string within, CancellationToken cancellationToken)
     {
-        // There are no links: a key is where it says.
+        // S3 has no symbolic links, so a prefix check is sufficient.
         if (!path.StartsWith(within, StringComparison.Ordinal) || Read(path) is not { } request) return null;
         try
         {
@@ -48,13 +49,13 @@ public sealed class BucketOriginals : IOriginalStore, IDisposable
         catch (AmazonS3Exception exception) when (
             exception.StatusCode is HttpStatusCode.NotFound or HttpStatusCode.Forbidden or HttpStatusCode.BadRequest)
         {
-            // What these credentials may not read is not there; a version that is none is a bad request.
+            // Treat access denied as not found. S3 returns 400 for an invalid version ID.
             return null;
         }
         catch (Exception exception) when (exception is AmazonClientException or HttpRequestException)
         {
             throw new ObjectStoreException(
-                ObjectStoreFault.Unavailable, $"The bucket '{request.BucketName}' cannot be read now.", exception);
+                ObjectStoreFault.Unavailable, $"Could not read from the bucket '{request.BucketName}'.", exception);
         }
     }
 

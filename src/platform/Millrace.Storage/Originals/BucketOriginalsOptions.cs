@@ -4,30 +4,31 @@ using Microsoft.Extensions.Options;
 namespace Millrace.Storage.Originals;
 
 /// <summary>
-/// The S3 buckets whose pictures the server's own URLs may name. Configuration section <c>Pictures:Sources:S3</c>.
-/// Credentials are found by the SDK's own chain, as those of the object store.
+/// Settings for loading source images from S3. Configuration section: <c>Pictures:Sources:S3</c>. Credentials come from
+/// the AWS SDK's default chain.
 /// </summary>
 public sealed record BucketOriginalsOptions
 {
     /// <summary>
-    /// The buckets behind <c>s3://BUCKET/KEY</c>, or <c>*</c> for all that the credentials open. At least one.
-    /// Credentials are found as for the object store.
+    /// Buckets that <c>s3://BUCKET/KEY</c> source URLs may use, or <c>*</c> for all buckets that the credentials can
+    /// access. At least one is required. Credentials come from the AWS SDK's default chain.
     /// </summary>
     [MinLength(1)] public IReadOnlyList<string> Buckets { get; init; } = [];
 
-    /// <summary><c>https://host:port</c> of the store; null for Amazon's own in <see cref="Region"/>.</summary>
+    /// <summary>
+    /// URL of the S3 service, as <c>https://host:port</c>. Default: the Amazon S3 endpoint for <see cref="Region"/>.
+    /// </summary>
     public Uri? Endpoint { get; init; }
 
-    /// <summary>The region that requests are signed for. Default <c>us-east-1</c>.</summary>
+    /// <summary>Region used to sign requests. Default: <c>us-east-1</c>.</summary>
     [Required, StringLength(64)] public string Region { get; init; } = "us-east-1";
 
     /// <summary>
-    /// Whether the bucket stands in the path (<c>https://host/bucket</c>) and not in the host's name
-    /// (<c>https://bucket.host</c>). Default true.
+    /// Whether to use path-style URLs (<c>https://host/bucket</c>) instead of virtual-hosted-style URLs
+    /// (<c>https://bucket.host</c>). Default: true.
     /// </summary>
     public bool PathStyle { get; init; } = true;
 }
 
-/// <summary>Checks <see cref="BucketOriginalsOptions"/> before the host serves.</summary>
 [OptionsValidator]
 internal sealed partial class BucketOriginalsOptionsValidator : IValidateOptions<BucketOriginalsOptions>;

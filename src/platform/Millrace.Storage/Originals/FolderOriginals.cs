@@ -5,23 +5,23 @@ using Millrace.Core.Objects;
 namespace Millrace.Storage.Originals;
 
 /// <summary>
-/// Pictures below one folder, as <c>local:///photo.jpg</c> names them. Links may lead about within the folder; what
-/// stands outside it is not there.
+/// Reads source images from a local directory, addressed as <c>local:///photo.jpg</c>. Symbolic links are followed only
+/// within the directory. Files outside it are treated as not found.
 /// </summary>
 public sealed class FolderOriginals : IOriginalStore
 {
     private readonly string _folder;
 
-    /// <summary>Reads below a folder.</summary>
-    /// <param name="folder">Must exist; may itself be a link.</param>
-    /// <exception cref="DirectoryNotFoundException">It does not exist; the message says what to do.</exception>
+    /// <summary>Creates a store for a directory.</summary>
+    /// <param name="folder">An existing directory, or a symbolic link to one.</param>
+    /// <exception cref="DirectoryNotFoundException">The directory does not exist.</exception>
     public FolderOriginals(string folder)
     {
         var real = Directory.Exists(folder) ? OpenFile.RealPath(Path.GetFullPath(folder)) : null;
         if (real is null)
         {
             throw new DirectoryNotFoundException(
-                $"There is no folder '{folder}' to take pictures from: make it, or name another.");
+                $"The source image directory '{folder}' does not exist. Create it or specify a different directory.");
         }
         _folder = real.EndsWith('/') ? real : real + "/";
     }
@@ -38,7 +38,9 @@ public sealed class FolderOriginals : IOriginalStore
     }
 
     /// <inheritdoc/>
-    /// <remarks>Of a link this sees the link itself, which no version is of.</remarks>
+    /// <remarks>
+    /// For a symbolic link, this compares the metadata of the link itself, so the version never matches.
+    /// </remarks>
     public bool IsUnchanged(string path, string version)
     {
         var file = new FileInfo(_folder + path.TrimStart('/'));
@@ -46,7 +48,7 @@ public sealed class FolderOriginals : IOriginalStore
             && OpenFile.MayRead(file.FullName);
     }
 
-    // Itself it may be a link, to a folder within this one.
+    // The subdirectory may be a symbolic link, as long as its target is inside the root directory.
     private string? FolderOf(string within)
     {
         if (within.Length == 0) return _folder;

@@ -4,12 +4,12 @@ using Microsoft.Win32.SafeHandles;
 namespace Millrace.Storage.Originals;
 
 /// <summary>
-/// Opens a file by its name and judges what was opened, not the name: between a look and an opening a name may come to
-/// mean another file. Linux only.
+/// Opens a file and validates the open descriptor instead of the path, because a path can refer to a different file
+/// between the check and the open. Linux only.
 /// </summary>
 internal static partial class OpenFile
 {
-    // From the system's headers; the same for every processor.
+    // Constants from the system headers. They are the same on all supported architectures.
     private const int PathOnly = 0x200000;
     private const int CloseOnExec = 0x80000;
     private const int EmptyPath = 0x1000;
@@ -21,20 +21,21 @@ internal static partial class OpenFile
     private const int RegularFile = 0x8000;
 
     /// <summary>
-    /// Opens a regular file for reading; null when there is none, when it is something else, or when it stands outside
-    /// the folder, by whatever way it was reached.
+    /// Opens a regular file for reading. Returns null if the file does not exist, is not a regular file, or resolves to
+    /// a location outside the directory.
     /// </summary>
-    /// <param name="folder">Where the folder really is, without links; ends with a slash.</param>
-    /// <param name="path">Absolute.</param>
+    /// <param name="folder">The canonical path of the directory, ending in a slash.</param>
+    /// <param name="path">The absolute path of the file.</param>
     public static SafeFileHandle? Read(string folder, string path)
     {
-        // This opens nothing yet: a pipe does not wait for its writer, and no device is touched.
+        // O_PATH does not open the file for I/O, so it neither blocks on a named pipe nor touches a device.
         using var found = Open(path, PathOnly | CloseOnExec);
         if (found.IsInvalid || !IsRegular(found)) return null;
         if (RealPath(found)?.StartsWith(folder, StringComparison.Ordinal) != true) return null;
         try
         {
-            // By way of what was judged, so it is that very file whatever its name means by now. Others may write it.
+            // Reopen through the validated descriptor to get the same file even if the path has changed. Other
+            // processes may still write to the file.
             return File.OpenHandle(NameOf(found), share: FileShare.ReadWrite | FileShare.Delete);
         }
         catch (Exception exception) when (exception is UnauthorizedAccessException or FileNotFoundException)
@@ -43,10 +44,14 @@ internal static partial class OpenFile
         }
     }
 
-    /// <summary>Whether this process may read a file, which is no part of its time and length.</summary>
+    /// <summary>
+    /// Checks read permission, which can change without affecting the file's modification time or length.
+    /// </summary>
     public static bool MayRead(string path) => Access(path, ReadAccess) == 0;
 
-    /// <summary>Where a file or folder really is, without links; null when it is not there.</summary>
+    /// <summary>
+    /// Returns the canonical path with all symbolic links resolved, or null if the path does not exist.
+    /// </summary>
     public static string? RealPath(string path)
     {
         using var found = Open(path, PathOnly | CloseOnExec);

@@ -4,19 +4,18 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Storage.Originals;
 
-/// <summary>Composition of the pictures that URLs name and that are the operator's own.</summary>
+/// <summary>Registers the stores for source images in the operator's own storage.</summary>
 public static class OriginalServices
 {
     /// <summary>
-    /// Adds the pictures below a folder, as <c>local:///photo.jpg</c> names them. A folder that is not there is told
-    /// when it is first asked for: an <see cref="IOException"/> whose message says what to do.
+    /// Adds a store for <c>local:///photo.jpg</c> source URLs. If the directory does not exist, resolving the service
+    /// throws an <see cref="IOException"/>.
     /// </summary>
     public static IServiceCollection AddFolderOriginals(this IServiceCollection services, string folder) =>
         services.AddSingleton<IOriginalStore>(_ => new FolderOriginals(folder));
 
     /// <summary>
-    /// Adds the pictures of S3 buckets, as <c>s3://bucket/key</c> names them. Options come from the section
-    /// <c>Pictures:Sources:S3</c>.
+    /// Adds a store for <c>s3://bucket/key</c> source URLs, configured from the <c>Pictures:Sources:S3</c> section.
     /// </summary>
     public static IServiceCollection AddBucketOriginals(this IServiceCollection services)
     {

@@ -4,11 +4,10 @@ using Millrace.Core.Retries;
 
 namespace Millrace.Storage.S3;
 
-/// <summary>Content on its way from the store: complete, or reading it throws.</summary>
-/// <param name="answer">Disposed with it.</param>
-/// <param name="key">For messages.</param>
-/// <param name="silenceTimeout">How long a read may take.</param>
-/// <param name="time">Measures that.</param>
+/// <summary>The body of an S3 download. Reads throw if the body is truncated.</summary>
+/// <param name="answer">The response, which is disposed with the stream.</param>
+/// <param name="key">The object key, for error messages.</param>
+/// <param name="silenceTimeout">The timeout for each read.</param>
 internal sealed class IncomingContent(
     GetObjectResponse answer, ObjectKey key, TimeSpan silenceTimeout, TimeProvider time) : Stream
 {
@@ -86,5 +85,5 @@ internal sealed class IncomingContent(
     }
 
     private ObjectStoreException Broken(Exception? inner) => new(
-        ObjectStoreFault.Broken, $"'{key}' broke off after {_position} of {_length} bytes.", inner);
+        ObjectStoreFault.Broken, $"The download of '{key}' failed after {_position} of {_length} bytes.", inner);
 }

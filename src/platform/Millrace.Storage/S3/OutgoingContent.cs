@@ -4,12 +4,12 @@ using Millrace.Core.Retries;
 namespace Millrace.Storage.S3;
 
 /// <summary>
-/// Content on its way to the store: exactly as long as was said, or the request breaks off before its last byte, so
-/// that nothing is stored. Remembers why, as the HTTP client hides it.
+/// The body of an S3 upload. If the source does not have exactly the declared length, the request fails before its last
+/// byte, so nothing is stored. The stream records the source's exception, because the HTTP client hides it.
 /// </summary>
-/// <param name="source">Not disposed.</param>
-/// <param name="length">Bytes that are expected.</param>
-/// <param name="silence">Restarted with each byte that the store takes.</param>
+/// <param name="source">The data, which is not disposed.</param>
+/// <param name="length">The expected length in bytes.</param>
+/// <param name="silence">The idle timeout, which is restarted on every read.</param>
 internal sealed class OutgoingContent(Stream source, long length, SilenceLimit silence) : Stream
 {
     private ExceptionDispatchInfo? _failure;
@@ -29,24 +29,24 @@ internal sealed class OutgoingContent(Stream source, long length, SilenceLimit s
         set => throw new NotSupportedException();
     }
 
-    /// <summary>Whether it can be read more than once.</summary>
+    /// <summary>Whether the stream can be read again from the start.</summary>
     public bool CanGoBack => source.CanSeek;
 
-    /// <summary>Begins again.</summary>
+    /// <summary>Rewinds the stream to the start.</summary>
     public void GoBack()
     {
         source.Position -= _position;
         _position = 0;
     }
 
-    /// <summary>Throws what reading the source has thrown, if it has.</summary>
-    /// <exception cref="ContentFailure">It has.</exception>
+    /// <summary>Throws if reading the source failed.</summary>
+    /// <exception cref="ContentFailure">Reading the source failed.</exception>
     public void ThrowIfFailed()
     {
         if (_failure is not null) throw new ContentFailure(_failure);
     }
 
-    /// <summary>Throws when there is content although none is expected.</summary>
+    /// <summary>Throws if the declared length is 0 but the source is not empty.</summary>
     public ValueTask CheckEmptyAsync(CancellationToken cancellationToken) =>
         length == 0 ? CheckEndAsync(cancellationToken) : ValueTask.CompletedTask;
 
@@ -70,7 +70,7 @@ internal sealed class OutgoingContent(Stream source, long length, SilenceLimit s
         ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
 
     public override int Read(byte[] buffer, int offset, int count) =>
-        throw new NotSupportedException("Content goes out asynchronously.");
+        throw new NotSupportedException("Synchronous reads are not supported.");
 
     public override void Flush()
     {
@@ -94,13 +94,13 @@ internal sealed class OutgoingContent(Stream source, long length, SilenceLimit s
     private async ValueTask CheckEndAsync(CancellationToken cancellationToken)
     {
         if (await source.ReadAsync(new byte[1], cancellationToken) != 0)
-            throw new ArgumentException($"The content has more than {length} bytes.");
+            throw new ArgumentException($"The content is longer than the declared {length} bytes.");
     }
 }
 
-/// <summary>The content could not be read: the caller's failure, and not the store's.</summary>
+/// <summary>Indicates that reading the caller's stream failed, as opposed to a failure of the store.</summary>
 internal sealed class ContentFailure(ExceptionDispatchInfo reason) : Exception
 {
-    /// <summary>What reading it has thrown.</summary>
+    /// <summary>The original exception.</summary>
     public ExceptionDispatchInfo Reason => reason;
 }

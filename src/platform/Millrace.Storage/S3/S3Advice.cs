@@ -3,19 +3,20 @@ using Amazon.S3.Model;
 
 namespace Millrace.Storage.S3;
 
-/// <summary>Asks for settings of the bucket that do no harm at once, and cost more from month to month.</summary>
+/// <summary>Checks for bucket settings that cause storage costs to grow over time.</summary>
 internal static class S3Advice
 {
-    /// <summary>What should be another, with the command that repairs it.</summary>
+    /// <summary>Returns a warning for each problem, including the command that fixes it.</summary>
     public static async Task<IReadOnlyList<string>> OfAsync(
         IAmazonS3 client, S3ObjectStoreOptions options, CancellationToken cancellationToken)
     {
-        // In an archive versions are what is wanted.
+        // Versioning is intended in a write-once archive.
         if (options.WriteOnce || !await KeepsVersionsAsync(client, options, cancellationToken)) return [];
         if (await RulesAsync(client, options, cancellationToken) is not { } rules || rules.Exists(EndsVersions))
             return [];
-        return [$"The bucket '{options.Bucket}' keeps a version of everything that is deleted, and no rule ends them. "
-            + "Add this one to its rules: aws s3api put-bucket-lifecycle-configuration --bucket "
+        return [$"The bucket '{options.Bucket}' has versioning enabled but no lifecycle rule that expires old "
+            + "versions, so deleted objects are retained indefinitely. Add this rule, together with any existing "
+            + "rules: aws s3api put-bucket-lifecycle-configuration --bucket "
             + $"{options.Bucket} --lifecycle-configuration '{Rule(options.Prefix)}'"];
     }
 
@@ -39,12 +40,12 @@ internal static class S3Advice
         }
         catch (Exception exception) when (S3Failure.IsOne(exception))
         {
-            // It does not know the question, or these credentials may not ask it.
+            // The store does not support this request, or the credentials do not permit it.
             return false;
         }
     }
 
-    // Null where it does not tell.
+    // Returns null if the rules cannot be read.
     private static async Task<List<LifecycleRule>?> RulesAsync(
         IAmazonS3 client, S3ObjectStoreOptions options, CancellationToken cancellationToken)
     {

@@ -4,18 +4,19 @@ using Amazon.S3;
 namespace Millrace.Storage.S3;
 
 /// <summary>
-/// Whether each put has a checksum. A bucket with Object Lock takes none without; that it is one is learnt from its
-/// first refusal, as elsewhere to hash all content would cost for nothing.
+/// Tracks whether uploads need a checksum. A bucket with Object Lock requires one. The requirement is detected from the
+/// first rejected upload, to avoid the cost of hashing for other buckets.
 /// </summary>
 internal sealed class S3Checksums
 {
     private volatile bool _areWanted;
 
-    /// <summary>Whether the bucket wants them.</summary>
+    /// <summary>Whether the bucket requires checksums.</summary>
     public bool AreWanted => _areWanted;
 
     /// <summary>
-    /// Whether a put was refused for want of one: then it is to be made again, and each further one has it.
+    /// Checks whether an upload was rejected for a missing checksum. If so, enables checksums for all later uploads,
+    /// and the caller should retry.
     /// </summary>
     public bool WereMissing(AmazonS3Exception refusal)
     {

@@ -4,12 +4,11 @@ using Amazon.S3;
 
 namespace Millrace.Storage.S3;
 
-/// <summary>The SDK's client with what this store needs of it.</summary>
+/// <summary>Creates AWS SDK clients configured for the object store.</summary>
 internal static class S3Client
 {
-    /// <summary>Makes one.</summary>
-    /// <param name="options">Where the store is.</param>
-    /// <param name="credentials">Null for those that the SDK finds.</param>
+    /// <summary>Creates a client.</summary>
+    /// <param name="credentials">The credentials, or null to use the SDK's default chain.</param>
     public static AmazonS3Client Make(S3ObjectStoreOptions options, AWSCredentials? credentials)
     {
         var config = new AmazonS3Config
@@ -19,12 +18,12 @@ internal static class S3Client
             ConnectTimeout = options.ConnectTimeout,
             MaxConnectionsPerServer = options.ConnectionsMax,
 
-            // StoreRetries alone tries again, and ends each try by its silence.
+            // Disable the SDK's retries and timeout, because StoreRetries handles both.
             MaxErrorRetry = 0,
             MaxStaleConnectionRetries = 0,
             Timeout = System.Threading.Timeout.InfiniteTimeSpan,
 
-            // Trailing checksums are not known everywhere; the signature, or TLS, covers the content.
+            // Not all S3 implementations support trailing checksums. TLS or the request signature protects the content.
             RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
             ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
         };

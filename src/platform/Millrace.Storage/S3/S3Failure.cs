@@ -6,35 +6,33 @@ using Millrace.Core.Retries;
 
 namespace Millrace.Storage.S3;
 
-/// <summary>What a failed request means to callers of the store, and whether another try may go better.</summary>
+/// <summary>Converts S3 errors to <see cref="ObjectStoreException"/> and decides whether to retry.</summary>
 internal static class S3Failure
 {
     private const HttpStatusCode InsufficientStorage = (HttpStatusCode)507;
 
-    // Of the shortest wait, when puts of one name come too fast: a second, as Cloudflare R2 takes one in that time.
+    // Multiplies the retry delay after a 429. With the default delay this gives one second, because Cloudflare R2
+    // accepts one write per key per second.
     private const int CrowdedFactor = 5;
 
     private static readonly HashSet<string> FullCodes =
         ["QuotaExceeded", "XMinioStorageFull", "InsufficientStorage", "InsufficientCapacity"];
 
-    /// <summary>Whether it is the request's failure at all, and not a bug's.</summary>
+    /// <summary>Checks whether an exception indicates a failed request rather than a bug.</summary>
     public static bool IsOne(Exception exception) =>
         exception is AmazonServiceException or AmazonClientException or HttpRequestException or IOException;
 
-    /// <summary>Whether the store said that there is no such object.</summary>
+    /// <summary>Checks whether the store reported that the object does not exist.</summary>
     public static bool IsAbsent(AmazonS3Exception exception) =>
         exception.StatusCode == HttpStatusCode.NotFound && exception.ErrorCode != "NoSuchBucket";
 
-    /// <summary>The failure as callers see it.</summary>
-    /// <param name="exception">As the SDK has thrown it.</param>
-    /// <param name="what">What was tried, with the object's key or the bucket's name.</param>
+    /// <summary>Wraps an SDK exception.</summary>
+    /// <param name="what">The attempted operation, including the object key or bucket name.</param>
     public static ObjectStoreException Of(Exception exception, string what) => exception as ObjectStoreException
-        ?? new(Fault(exception), $"The object store cannot {what}: {Text(exception)}", exception);
+        ?? new(Fault(exception), $"Object store error: could not {what}: {Text(exception)}", exception);
 
-    /// <summary>What the failure of a try means; null when it is not the request's.</summary>
-    /// <param name="options">Where the store is.</param>
-    /// <param name="what">What was tried, with the object's key or the bucket's name.</param>
-    /// <param name="exception">As it was thrown.</param>
+    /// <summary>Classifies a failed attempt. Returns null if the exception is not a request failure.</summary>
+    /// <param name="what">The attempted operation, including the object key or bucket name.</param>
     public static FailedTry? Judge(S3ObjectStoreOptions options, string what, Exception exception)
     {
         if (exception is OperationCanceledException)
@@ -49,7 +47,7 @@ internal static class S3Failure
 
     private static ObjectStoreException Silence(TimeSpan timeout, string what, Exception inner) => new(
         ObjectStoreFault.Unavailable,
-        $"The object store was silent for {timeout.TotalSeconds:0.#} s when it was asked to {what}.", inner);
+        $"Object store error: could not {what}: timed out after {timeout.TotalSeconds:0.#} s of inactivity.", inner);
 
     private static ObjectStoreFault Fault(Exception exception) => exception switch
     {
@@ -59,7 +57,7 @@ internal static class S3Failure
         _ => ObjectStoreFault.Refused,
     };
 
-    // 409 is a create that ran into another one that is not decided yet.
+    // 409 means that a conditional write conflicted with another one that is still in progress.
     private static ObjectStoreFault Fault(HttpStatusCode status, string? code) => status switch
     {
         _ when code is not null && FullCodes.Contains(code) => ObjectStoreFault.Full,

@@ -11,8 +11,8 @@ using Millrace.Core.Retries;
 namespace Millrace.Storage.S3;
 
 /// <summary>
-/// The object store past one machine: any S3 that honours <c>If-None-Match: *</c> on puts. Before the first create it
-/// makes sure that the bucket does.
+/// An object store for any S3-compatible service that supports <c>If-None-Match: *</c> on writes. Support is verified
+/// before the first create-only write.
 /// </summary>
 public sealed class S3ObjectStore : IObjectStore, IDisposable
 {
@@ -24,13 +24,12 @@ public sealed class S3ObjectStore : IObjectStore, IDisposable
     private readonly TimeProvider _time;
     private volatile bool _isFit;
 
-    /// <summary>Makes a client; nothing is asked yet.</summary>
-    /// <param name="options">Where the store is.</param>
-    /// <param name="metrics">Counts tries.</param>
-    /// <param name="time">Measures silence and waits.</param>
-    /// <param name="newId">Makes ids that nobody else makes.</param>
-    /// <param name="seed">Of the random waits between tries.</param>
-    /// <param name="credentials">Null for those that the SDK finds: environment, files, the machine's role.</param>
+    /// <summary>Creates the client without sending a request.</summary>
+    /// <param name="newId">Generates unique IDs.</param>
+    /// <param name="seed">The seed for retry jitter.</param>
+    /// <param name="credentials">
+    /// The credentials, or null to use the SDK's default chain (environment, files, instance role).
+    /// </param>
     public S3ObjectStore(
         IOptions<S3ObjectStoreOptions> options, StorageMetrics metrics, TimeProvider time, Func<Guid> newId, int seed,
         AWSCredentials? credentials = null)
@@ -46,8 +45,10 @@ public sealed class S3ObjectStore : IObjectStore, IDisposable
         _probe = new S3Probe(_client, _tries, checksums, _options, newId);
     }
 
-    /// <summary>Makes sure that the bucket is there and honours create-only puts; asks only until it has.</summary>
-    /// <exception cref="ObjectStoreException">It is down, or not fit; the message says what to do.</exception>
+    /// <summary>
+    /// Verifies that the bucket exists and supports create-only writes. A successful result is cached.
+    /// </summary>
+    /// <exception cref="ObjectStoreException">The store is down or unsuitable.</exception>
     public async Task CheckAsync(CancellationToken cancellationToken)
     {
         if (_isFit) return;
@@ -56,8 +57,8 @@ public sealed class S3ObjectStore : IObjectStore, IDisposable
     }
 
     /// <summary>
-    /// What of the bucket's settings should be another, a sentence each with the command that repairs it; empty when
-    /// all is well, and where the store does not tell.
+    /// Returns warnings about the bucket's settings, each with the command that fixes the problem. The list is empty if
+    /// there are no problems or the settings cannot be read.
     /// </summary>
     public Task<IReadOnlyList<string>> AdviseAsync(CancellationToken cancellationToken) =>
         S3Advice.OfAsync(_client, _options, cancellationToken);
@@ -71,7 +72,7 @@ public sealed class S3ObjectStore : IObjectStore, IDisposable
 
     public async Task<StoredObject?> GetAsync(ObjectKey key, ByteRange? range, CancellationToken cancellationToken)
     {
-        // Checks the range, before the store is asked.
+        // Validate the range before sending a request.
         _ = default(ObjectHead).Clamp(range);
         try
         {
@@ -80,14 +81,14 @@ public sealed class S3ObjectStore : IObjectStore, IDisposable
         catch (ObjectStoreException exception) when (
             exception.InnerException is AmazonS3Exception { StatusCode: HttpStatusCode.RequestedRangeNotSatisfiable })
         {
-            // It begins at the end or past it.
+            // The range starts at or beyond the end of the object.
             var head = await HeadAsync(key, cancellationToken);
             return head is null ? null : new StoredObject(head.Value, Stream.Null);
         }
     }
 
     public Task<ObjectHead?> HeadAsync(ObjectKey key, CancellationToken cancellationToken) => _tries.RunAsync(
-        $"look at '{key}'",
+        $"get the metadata of '{key}'",
         async silence =>
         {
             try
@@ -105,7 +106,8 @@ public sealed class S3ObjectStore : IObjectStore, IDisposable
     public async IAsyncEnumerable<ObjectHead> ListAsync(
         string prefix, ObjectKey? after, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        if (!ObjectKey.IsPrefix(prefix)) throw new ArgumentException($"'{prefix}' is no prefix.", nameof(prefix));
+        if (!ObjectKey.IsPrefix(prefix))
+            throw new ArgumentException($"'{prefix}' is not a valid key prefix.", nameof(prefix));
         var request = new ListObjectsV2Request
         {
             BucketName = _options.Bucket,
@@ -155,12 +157,12 @@ public sealed class S3ObjectStore : IObjectStore, IDisposable
         }
     }
 
-    // Of a range: "bytes 3-6/10".
+    // For a range request, the total length is in the Content-Range header, for example "bytes 3-6/10".
     private static long WholeLength(GetObjectResponse answer) =>
         answer.ContentRange is { Length: > 0 } range
         && long.TryParse(range.AsSpan(range.LastIndexOf('/') + 1), out var whole) ? whole : answer.ContentLength;
 
-    // Null for what others have put into the bucket, under names that are none of ours.
+    // Returns null for objects from other applications whose names are not valid keys.
     private ObjectHead? Head(S3Object one) => ObjectKey.TryParse(one.Key[_options.Prefix.Length..], out var key)
         ? new ObjectHead(key, one.Size ?? 0, At(one.LastModified))
         : null;

@@ -9,8 +9,8 @@ using Millrace.Core.Retries;
 namespace Millrace.Storage.S3;
 
 /// <summary>
-/// Finds out whether the bucket is there and keeps the one promise that all rests on: of many create-only puts of a
-/// name one succeeds, when they come one after another and when they come at once.
+/// Verifies that the bucket exists and that only one of several create-only writes to a key succeeds, both sequentially
+/// and concurrently. The service's correctness depends on this guarantee.
 /// </summary>
 internal sealed class S3Probe(
     IAmazonS3 client, StoreRetries tries, S3Checksums checksums, S3ObjectStoreOptions options, Func<Guid> newId)
@@ -18,36 +18,36 @@ internal sealed class S3Probe(
     private const int RacersMax = 16;
     private const int Races = 3;
 
-    /// <summary>Asks the store; returns when all is well.</summary>
-    /// <exception cref="ObjectStoreException">It is down, or not fit; the message says what to do.</exception>
+    /// <summary>Runs the checks.</summary>
+    /// <exception cref="ObjectStoreException">The store is down or unsuitable.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        await tries.RunAsync("look at its bucket", FindBucketAsync, cancellationToken);
+        await tries.RunAsync("access the bucket", FindBucketAsync, cancellationToken);
 
         var name = ProbeName();
-        await tries.RunAsync("put its probe", silence => CreateAsync(name, "first", silence), cancellationToken);
-        if (await tries.RunAsync("put its probe", silence => CreateAsync(name, "second", silence), cancellationToken))
+        await tries.RunAsync("put a test object", silence => CreateAsync(name, "first", silence), cancellationToken);
+        if (await tries.RunAsync(
+            "put a test object", silence => CreateAsync(name, "second", silence), cancellationToken))
         {
             throw Refused(
-                "ignores 'If-None-Match: *', so two writers could both believe that they have created an object. Use a "
-                + "store with conditional writes (Amazon S3, MinIO, Ceph), and see that no proxy before it removes "
-                + "that header.");
+                "ignores 'If-None-Match: *', so two writers could both create the same object. Use a store that "
+                + "supports conditional writes (Amazon S3, MinIO, Ceph), and check that no proxy removes the header.");
         }
         await DeleteAsync(name, cancellationToken);
         for (var race = 0; race < Races && !options.AllowRacingCreates; race++) await RaceAsync(cancellationToken);
     }
 
-    // Whoever wins a race that was tried again may not know it; two who know are too many.
+    // A winner that had to retry may not know that it won, so zero winners is acceptable. Two or more is a failure.
     private async Task RaceAsync(CancellationToken cancellationToken)
     {
         var name = ProbeName();
         var winners = await Task.WhenAll(Enumerable.Range(0, RacersMax).Select(racer => tries.RunAsync(
-            "put its probe", silence => RaceAsync(name, $"racer {racer}", silence), cancellationToken)));
+            "put a test object", silence => RaceAsync(name, $"racer {racer}", silence), cancellationToken)));
         await DeleteAsync(name, cancellationToken);
         if (winners.Count(won => won) <= 1) return;
         throw Refused(
-            "lets several create-only puts succeed when they come at once. Use a store where they are atomic (Amazon "
-            + "S3, MinIO, Ceph), or set Storage:S3:AllowRacingCreates to live with it.");
+            "allows several concurrent create-only writes to succeed. Use a store with atomic conditional writes "
+            + "(Amazon S3, MinIO, Ceph), or set Storage:S3:AllowRacingCreates to accept the risk.");
     }
 
     private async Task<bool> FindBucketAsync(SilenceLimit silence)
@@ -60,17 +60,17 @@ internal sealed class S3Probe(
         }
         catch (AmazonS3Exception exception) when (exception.StatusCode == HttpStatusCode.NotFound)
         {
-            throw Refused("does not exist; create it, or correct Storage:S3:Bucket.", exception);
+            throw Refused("does not exist. Create the bucket or correct Storage:S3:Bucket.", exception);
         }
         catch (AmazonS3Exception exception) when (
             exception.StatusCode is HttpStatusCode.Forbidden or HttpStatusCode.Unauthorized)
         {
             throw Refused(
-                $"refuses these credentials ({exception.ErrorCode}); correct them, or what they may do.", exception);
+                $"denied access ({exception.ErrorCode}). Check the credentials and their permissions.", exception);
         }
     }
 
-    // Cloudflare R2 takes one put of a name a second and answers the others so: they have not created it.
+    // Cloudflare R2 accepts one write per key per second and returns 429 for the rest, which counts as losing the race.
     private async Task<bool> RaceAsync(string name, string text, SilenceLimit silence)
     {
         try
@@ -121,8 +121,8 @@ internal sealed class S3Probe(
             && exception.StatusCode is (HttpStatusCode.NotImplemented or HttpStatusCode.BadRequest))
         {
             throw Refused(
-                $"does not know create-only puts ({(int)exception.StatusCode} {exception.ErrorCode}); use a store with "
-                + "conditional writes (Amazon S3, MinIO, Ceph).", exception);
+                $"does not support create-only writes ({(int)exception.StatusCode} {exception.ErrorCode}). Use a store "
+                + "that supports conditional writes (Amazon S3, MinIO, Ceph).", exception);
         }
     }
 
@@ -130,11 +130,11 @@ internal sealed class S3Probe(
     {
         if (options.WriteOnce) return;
         await tries.RunAsync(
-            "delete its probe", silence => client.DeleteObjectAsync(options.Bucket, name, silence.Token),
+            "delete a test object", silence => client.DeleteObjectAsync(options.Bucket, name, silence.Token),
             cancellationToken);
     }
 
-    // No key of an object has a segment that begins with a dot.
+    // Cannot collide with an object key, because key segments cannot start with a dot.
     private string ProbeName() => $"{options.Prefix}.probe/{newId():N}";
 
     private ObjectStoreException Refused(string sentence, Exception? inner = null)

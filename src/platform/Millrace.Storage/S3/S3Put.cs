@@ -7,26 +7,24 @@ using Millrace.Core.Retries;
 
 namespace Millrace.Storage.S3;
 
-/// <summary>Puts an object, as often as it takes, and finds out whose it is when it is there.</summary>
-/// <param name="client">Without retries of its own.</param>
-/// <param name="tries">The retries.</param>
-/// <param name="checksums">Whether the bucket wants them.</param>
-/// <param name="options">Where the store is.</param>
-/// <param name="newId">Makes ids that nobody else makes.</param>
+/// <summary>
+/// Uploads an object with retries. If the key already exists, determines whether an earlier attempt of the same upload
+/// created it.
+/// </summary>
+/// <param name="client">A client with SDK retries disabled.</param>
+/// <param name="newId">Generates unique IDs.</param>
 internal sealed class S3Put(
     IAmazonS3 client, StoreRetries tries, S3Checksums checksums, S3ObjectStoreOptions options, Func<Guid> newId)
 {
-    // Marks whose put it was: a try whose answer was lost may have stored the object.
+    // Identifies the upload that created an object, because an attempt whose response was lost may have succeeded.
     private const string PutHeader = "x-amz-meta-millrace-put";
 
     private const int SpoolBufferBytes = 128 * 1024;
 
-    /// <summary>Puts it.</summary>
-    /// <param name="name">In the bucket.</param>
-    /// <param name="content">Read to its end.</param>
-    /// <param name="length">Its bytes.</param>
-    /// <param name="mode">Whether it may be there.</param>
-    /// <param name="cancellationToken">Abandons it; the object may still be stored.</param>
+    /// <summary>Uploads an object.</summary>
+    /// <param name="name">The full S3 key, including the prefix.</param>
+    /// <param name="content">The data, which is read to the end.</param>
+    /// <param name="cancellationToken">Cancels the upload. The object may still be stored.</param>
     public async Task<PutOutcome> RunAsync(
         string name, Stream content, long length, PutMode mode, CancellationToken cancellationToken)
     {
@@ -59,7 +57,8 @@ internal sealed class S3Put(
         }
     }
 
-    // Short content is kept, so that it can be sent again; its length is checked before any of it is sent.
+    // Buffers small content so that the upload can be retried. One extra byte is read to detect content that is too
+    // long.
     private async Task<Stream> KeepAsync(Stream content, long length, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(length);
@@ -71,7 +70,7 @@ internal sealed class S3Put(
         return new MemoryStream(bytes, 0, read, writable: false);
     }
 
-    // Its checksum goes before it, and not all stores know one that comes after.
+    // Spools to a temporary file to compute the checksum first, because not all stores support trailing checksums.
     private static async Task<Stream> SpoolAsync(Stream content, CancellationToken cancellationToken)
     {
         var file = new FileStream(
@@ -128,7 +127,7 @@ internal sealed class S3Put(
             AutoCloseStream = false,
             AutoResetStreamPosition = false,
 
-            // TLS covers the content; without it the signature does, chunk by chunk.
+            // With HTTPS, TLS protects the content. With HTTP, each chunk is signed.
             DisablePayloadSigning = options.Endpoint is not { Scheme: "http" },
             UseChunkEncoding = options.Endpoint is { Scheme: "http" },
         };
@@ -139,7 +138,7 @@ internal sealed class S3Put(
         return request;
     }
 
-    // Gone meanwhile: then it was there, whosever it was.
+    // Returns false if the object has been deleted since the conflict, because its creator is then unknown.
     private async Task<bool> IsOfAsync(string name, string put, CancellationToken cancellationToken)
     {
         try

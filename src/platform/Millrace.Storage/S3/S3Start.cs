@@ -6,8 +6,8 @@ using Millrace.Core.Objects;
 namespace Millrace.Storage.S3;
 
 /// <summary>
-/// Checks the bucket when the process starts. One that is not fit keeps it from starting; a store that is down is asked
-/// again until it is there, and <see cref="StorageHealth"/> says so meanwhile.
+/// Checks the bucket at startup. An unsuitable bucket causes startup to fail. If the store is down, the check is
+/// retried in the background, and <see cref="StorageHealth"/> reports the store as not ready until the check succeeds.
 /// </summary>
 internal sealed partial class S3Start(
     S3ObjectStore store, StorageHealth health, IOptions<S3ObjectStoreOptions> options, TimeProvider time,
@@ -28,7 +28,7 @@ internal sealed partial class S3Start(
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
         {
-            // The host stops.
+            // The host is shutting down.
         }
     }
 
@@ -49,7 +49,7 @@ internal sealed partial class S3Start(
         }
     }
 
-    [LoggerMessage(5100, LogLevel.Error, "The object store is not ready; it is asked again until it is. {Reason}")]
+    [LoggerMessage(5100, LogLevel.Error, "The object store is not ready; retrying. {Reason}")]
     private partial void LogUnready(string reason);
 
     [LoggerMessage(5101, LogLevel.Information, "The object store is ready: bucket {Bucket}.")]

@@ -5,16 +5,16 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Storage.S3;
 
-/// <summary>Composition of the object store past one machine.</summary>
+/// <summary>Registers the S3 object store.</summary>
 public static class S3StoreServices
 {
     private const int IdBytes = 16;
 
     /// <summary>
-    /// Adds an <see cref="IObjectStore"/> on S3 and the check of its bucket at the start; also
-    /// <see cref="TimeProvider"/> unless it is there, and <see cref="StorageHealth"/>. Options come from the section
-    /// <c>Storage:S3</c>. Call it before adding what uses it: hosted services start in that order, and stop in the
-    /// other.
+    /// Adds an S3-based <see cref="IObjectStore"/>, its startup check and <see cref="StorageHealth"/>, configured from
+    /// the <c>Storage:S3</c> section. Also adds <see cref="TimeProvider"/> if it is not registered. Call this before
+    /// adding services that use the store, because hosted services start in registration order and stop in reverse
+    /// order.
     /// </summary>
     public static IServiceCollection AddS3ObjectStore(this IServiceCollection services)
     {

@@ -8,20 +8,20 @@ using Millrace.Management.Routes;
 
 namespace Millrace.Management.Audit;
 
-/// <summary><c>/admin/v1/audit</c>: who changed what.</summary>
+/// <summary>The audit log endpoint, <c>/admin/v1/audit</c>.</summary>
 internal sealed class AuditEndpoints(AuditReader audit)
 {
     private const int SubjectLengthMax = 200;
 
     public void Map(RouteTable routes) =>
         new OperationMap(routes, "/admin/v1/audit", AuditJson.Default).Get(
-            "", AccessPolicy.Operator(OperatorRole.Viewer), new("listAudit", "List what was changed, the newest first")
+            "", AccessPolicy.Operator(OperatorRole.Viewer), new("listAudit", "List audit log entries, newest first")
             {
                 Answer = AuditJson.Default.PageAuditForm,
                 IsList = true,
                 Query = new Dictionary<string, string>
                 {
-                    ["subject"] = "Only of this, for example tenant/ID, key/ID or plan/NAME.",
+                    ["subject"] = "Filters by resource, for example tenant/ID, key/ID or plan/NAME.",
                 },
             }, ListAsync);
 
@@ -29,10 +29,10 @@ internal sealed class AuditEndpoints(AuditReader audit)
     {
         if (call.ReadPage(out var page) is { } problem) return problem;
         if (page.After is not null && ReadMark(page.After) is null)
-            return FieldProblem.Of("after", "it is none", "next of a page");
+            return FieldProblem.Of("after", "the cursor is malformed", "the 'next' value of the previous page");
         var subject = call.Query("subject");
         if (subject?.Length > SubjectLengthMax)
-            return FieldProblem.Of("subject", "it is too long", "tenant/ID and such");
+            return FieldProblem.Of("subject", "the value is too long", "tenant/ID, key/ID, plan/NAME or similar");
         var before = page.After is null ? null : ReadMark(page.After);
         var entries = await audit.ListAsync(before, subject, page.Limit, call.Gone);
         var next = entries.Count == page.Limit ? Write(entries[^1].Mark) : null;
@@ -54,25 +54,25 @@ internal sealed class AuditEndpoints(AuditReader audit)
     }
 }
 
-/// <summary>One thing that was changed.</summary>
+/// <summary>An audit log entry in an API response.</summary>
 internal sealed record AuditForm
 {
-    [Description("When.")]
+    [Description("Time of the change.")]
     public required DateTimeOffset At { get; init; }
 
-    [Description("Who: token:NAME, oidc:SUBJECT or key:ID.")]
+    [Description("Who made the change: token:NAME, oidc:SUBJECT or key:ID.")]
     public required string Actor { get; init; }
 
-    [Description("What was done, for example key.revoke.")]
+    [Description("Action performed, for example key.revoke.")]
     public required string Action { get; init; }
 
-    [Description("To what, for example key/ID.")]
+    [Description("Affected resource, for example key/ID.")]
     public required string Subject { get; init; }
 
-    [Description("How it was; absent: it was not there.")]
+    [Description("Value before the change. Omitted if there was none.")]
     public string? Before { get; init; }
 
-    [Description("How it is; absent: it is gone.")]
+    [Description("Value after the change. Omitted if there is none.")]
     public string? After { get; init; }
 
     public static AuditForm Of(AuditEntry entry) => new()
@@ -86,7 +86,6 @@ internal sealed record AuditForm
     };
 }
 
-/// <summary>Source-generated writing.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]

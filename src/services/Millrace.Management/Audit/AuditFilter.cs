@@ -2,25 +2,25 @@ using Millrace.Management.Store;
 
 namespace Millrace.Management.Audit;
 
-/// <summary>Which entries; what is null is not asked.</summary>
+/// <summary>Criteria for selecting audit log entries. Null properties are ignored.</summary>
 public sealed record AuditFilter
 {
-    /// <summary>What was changed, for example <c>key/key_…</c>.</summary>
+    /// <summary>The affected resource, for example <c>key/key_…</c>.</summary>
     public string? Subject { get; init; }
 
-    /// <summary>Whose it is: the tenant itself, its keys and its settings.</summary>
+    /// <summary>A tenant ID. Matches changes to the tenant, its keys and its settings.</summary>
     public string? Tenant { get; init; }
 
-    /// <summary>Who changed it.</summary>
+    /// <summary>The operator or API key that made the change.</summary>
     public string? Actor { get; init; }
 
-    /// <summary>What was done, for example <c>key.revoke</c>.</summary>
+    /// <summary>The action, for example <c>key.revoke</c>.</summary>
     public string? Action { get; init; }
 
-    /// <summary>Not before this.</summary>
+    /// <summary>The start of the time range (inclusive).</summary>
     public DateTimeOffset? From { get; init; }
 
-    /// <summary>Before this.</summary>
+    /// <summary>The end of the time range (exclusive).</summary>
     public DateTimeOffset? Until { get; init; }
 
     internal IQueryable<AuditRow> Of(IQueryable<AuditRow> rows)

@@ -3,28 +3,27 @@ using Millrace.Management.Store;
 
 namespace Millrace.Management.Audit;
 
-/// <summary>Who changed what, when; only ever added to.</summary>
+/// <summary>Reads the append-only audit log.</summary>
 public sealed class AuditReader
 {
-    /// <summary>Most entries of one page.</summary>
+    /// <summary>The maximum page size.</summary>
     public const int PageMax = 1_000;
 
     private readonly DatabaseConnector _database;
 
     internal AuditReader(DatabaseConnector database) => _database = database;
 
-    /// <summary>Entries, the newest first.</summary>
-    /// <param name="before">Only those older than this entry; null: from the newest.</param>
-    /// <param name="subject">Only of this, for example <c>tenant/t-…</c>; null: of all.</param>
-    /// <param name="limit">1 to <see cref="PageMax"/>.</param>
-    /// <param name="cancellationToken">Abandons it.</param>
-    /// <exception cref="ManagementStoreException">The database cannot do it now.</exception>
+    /// <summary>Lists entries, newest first.</summary>
+    /// <param name="before">The entry after which to continue, or null to start with the newest.</param>
+    /// <param name="subject">The resource to filter by, for example <c>tenant/t-…</c>, or null for all.</param>
+    /// <param name="limit">The page size, from 1 to <see cref="PageMax"/>.</param>
+    /// <exception cref="ManagementStoreException">The database operation failed.</exception>
     public Task<IReadOnlyList<AuditEntry>> ListAsync(
         AuditMark? before, string? subject, int limit, CancellationToken cancellationToken) =>
         FindAsync(new AuditFilter { Subject = subject }, before, limit, cancellationToken);
 
-    /// <summary>As the other, of a choice.</summary>
-    /// <exception cref="ManagementStoreException">The database cannot do it now.</exception>
+    /// <summary>Lists the entries that match a filter, newest first.</summary>
+    /// <exception cref="ManagementStoreException">The database operation failed.</exception>
     public async Task<IReadOnlyList<AuditEntry>> FindAsync(
         AuditFilter filter, AuditMark? before, int limit, CancellationToken cancellationToken)
     {
@@ -44,18 +43,16 @@ public sealed class AuditReader
     }
 }
 
-/// <summary>Which entry.</summary>
-/// <param name="Revision">Of the change.</param>
-/// <param name="Part">From 0, within the change.</param>
+/// <summary>The position of an entry in the audit log.</summary>
+/// <param name="Revision">The revision of the change.</param>
+/// <param name="Part">The zero-based index of the entry within the change.</param>
 public readonly record struct AuditMark(long Revision, int Part);
 
-/// <summary>One thing that was changed.</summary>
-/// <param name="Mark">Which.</param>
-/// <param name="At">When.</param>
-/// <param name="Actor">Who did it.</param>
-/// <param name="Action">What was done, for example <c>key.revoke</c>.</param>
-/// <param name="Subject">To what.</param>
-/// <param name="Before">How it was; null: it was not there.</param>
-/// <param name="After">How it is; null: it is gone.</param>
+/// <summary>An audit log entry.</summary>
+/// <param name="Actor">The operator or API key that made the change.</param>
+/// <param name="Action">The action, for example <c>key.revoke</c>.</param>
+/// <param name="Subject">The affected resource.</param>
+/// <param name="Before">The value before the change, or null if there was none.</param>
+/// <param name="After">The value after the change, or null if there is none.</param>
 public sealed record AuditEntry(
     AuditMark Mark, DateTimeOffset At, string Actor, string Action, string Subject, string? Before, string? After);

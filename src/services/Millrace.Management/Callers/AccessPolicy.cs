@@ -2,25 +2,24 @@ using Millrace.Management.Operators;
 
 namespace Millrace.Management.Callers;
 
-/// <summary>Who may call an address. Every address has one; what has none is refused.</summary>
-/// <param name="Of">Which kind of caller.</param>
-/// <param name="Role">Of an operator: the least role.</param>
+/// <summary>Specifies who may call an endpoint. Requests to an endpoint without a policy are rejected.</summary>
+/// <param name="Of">The required kind of caller.</param>
+/// <param name="Role">The minimum role, if the caller must be an operator.</param>
 internal sealed record AccessPolicy(CallerKind Of, OperatorRole Role = default) : IAccessPolicy
 {
-    /// <summary>Everybody: health, description.</summary>
+    /// <summary>Allows anonymous access. Used for health checks and API documentation.</summary>
     public static AccessPolicy Everybody { get; } = new(CallerKind.Everybody);
 
-    /// <summary>A tenant's key with the scope <c>account</c>.</summary>
+    /// <summary>Requires a tenant API key with the <c>account</c> scope.</summary>
     public static AccessPolicy Tenant { get; } = new(CallerKind.Tenant);
 
-    /// <summary>Who has the cluster's secret: edges and senders.</summary>
+    /// <summary>Requires the cluster secret, which edges and webhook senders use.</summary>
     public static AccessPolicy Cluster { get; } = new(CallerKind.Cluster);
 
-    /// <summary>An operator with this role or more.</summary>
+    /// <summary>Requires an operator with at least the given role.</summary>
     public static AccessPolicy Operator(OperatorRole role) => new(CallerKind.Operator, role);
 }
 
-/// <summary>Kinds of callers.</summary>
 internal enum CallerKind
 {
     Everybody = 0,

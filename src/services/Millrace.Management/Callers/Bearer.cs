@@ -4,19 +4,19 @@ using Microsoft.AspNetCore.Http;
 
 namespace Millrace.Management.Callers;
 
-/// <summary>What stands in the header <c>Authorization</c>.</summary>
+/// <summary>Helpers for bearer tokens in the <c>Authorization</c> header.</summary>
 internal static class Bearer
 {
-    /// <summary>What is told to whom comes without.</summary>
+    /// <summary>The WWW-Authenticate challenge for a request without a token.</summary>
     public const string Realm = "Bearer realm=\"millrace\"";
 
-    /// <summary>What is told to whom comes with a wrong one.</summary>
+    /// <summary>The WWW-Authenticate challenge for a request with an invalid token.</summary>
     public const string Invalid = Realm + ", error=\"invalid_token\"";
 
     private const string Scheme = "Bearer ";
     private const int LengthMax = 8 * 1024;
 
-    /// <summary>The token; null when there is none, or more than one.</summary>
+    /// <summary>Returns the bearer token, or null if the header is missing, repeated or malformed.</summary>
     public static string? Of(HttpRequest request)
     {
         var header = request.Headers.Authorization;
@@ -25,6 +25,8 @@ internal static class Bearer
         return token.Length is > 0 and <= LengthMax ? token : null;
     }
 
-    /// <summary>SHA-256 of a token's text: hashes have one length, so that comparing them takes one time.</summary>
+    /// <summary>
+    /// Computes the SHA-256 hash of a token. Hashes have a fixed length, so they can be compared in constant time.
+    /// </summary>
     public static byte[] HashOf(string token) => SHA256.HashData(Encoding.UTF8.GetBytes(token));
 }

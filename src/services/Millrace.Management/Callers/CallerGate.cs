@@ -3,13 +3,15 @@ using Microsoft.AspNetCore.Http;
 namespace Millrace.Management.Callers;
 
 /// <summary>
-/// Stands before every address that has a <see cref="AccessPolicy"/>: nothing of a request is read before its caller
-/// is known and may do this.
+/// Middleware that enforces each endpoint's <see cref="AccessPolicy"/>. The caller is authenticated and authorized
+/// before the request is read.
 /// </summary>
 internal sealed class CallerGate(
     OperatorCallers operators, TenantCallers tenants, ClusterCallers cluster, DatabaseUnavailable trouble)
 {
-    /// <summary>Goes on with a request, or refuses it; an address of somebody else's is passed by.</summary>
+    /// <summary>
+    /// Forwards or rejects a request. Requests to endpoints without a management policy pass through.
+    /// </summary>
     public Task HandleAsync(HttpContext context, RequestDelegate next)
     {
         var access = context.GetEndpoint()?.Metadata.GetMetadata<AccessPolicy>();

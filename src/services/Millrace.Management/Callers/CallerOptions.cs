@@ -3,37 +3,40 @@ using Microsoft.Extensions.Options;
 
 namespace Millrace.Management.Callers;
 
-/// <summary>How callers are known. Configuration section <c>Management:Callers</c>.</summary>
+/// <summary>Authentication settings for the management API. Configuration section: <c>Management:Callers</c>.</summary>
 public sealed record CallerOptions
 {
     /// <summary>
-    /// File with the cluster's secret, 16 characters or more in its first line: who has it reads the feed. A second one
-    /// in the next line is taken too, while it is replaced. Empty, the default: nobody reads it.
+    /// Path of the file whose first line is the cluster secret (at least 16 characters), which grants access to the
+    /// identity feed. During secret rotation, a second secret on the next line is also accepted. Default: empty (all
+    /// feed requests are rejected).
     /// </summary>
     public string SecretFile { get; init; } = "";
 
     /// <summary>
-    /// File with a token in its first line, 16 characters or more, that makes whoever has it an owner: for a server of
-    /// one machine, whose folder only its operator reads. Empty, the default: there is none.
+    /// Path of a file whose first line is a token (at least 16 characters) that grants the owner role. Intended for
+    /// single-machine deployments where only the operator can read the data directory. Default: empty (disabled).
     /// </summary>
     public string OwnerFile { get; init; } = "";
 
     /// <summary>
-    /// Wrong keys and tokens a minute from one address that get 401; further ones get 429. 1 to 100,000; default 30.
+    /// Maximum rate of failed authentication attempts per minute from one IP address. Attempts above the limit receive
+    /// 429 instead of 401. Range: 1 to 100,000. Default: 30.
     /// </summary>
     [Range(1.0, 100_000)]
     public double WrongPerMinute { get; init; } = 30;
 
-    /// <summary>Burst size of that limit. 1 to 100,000; default 20.</summary>
+    /// <summary>
+    /// Burst size for failed authentication attempts from one IP address. Range: 1 to 100,000. Default: 20.
+    /// </summary>
     [Range(1, 100_000)]
     public int WrongAtOnce { get; init; } = 20;
 }
 
-/// <summary>Checks the ranges of <see cref="CallerOptions"/> before the host serves.</summary>
 [OptionsValidator]
 internal sealed partial class CallerOptionsValidator : IValidateOptions<CallerOptions>;
 
-/// <summary>Checks before the host serves that the secrets are there.</summary>
+/// <summary>Validates the configured secret files at startup.</summary>
 internal sealed class CallerFiles : IValidateOptions<CallerOptions>
 {
     private const int LengthMin = 16;
@@ -54,14 +57,15 @@ internal sealed class CallerFiles : IValidateOptions<CallerOptions>
         return ValidateOptionsResult.Success;
     }
 
-    /// <summary>The secret of a file.</summary>
-    /// <exception cref="IOException">It cannot be read, or its first line is too short.</exception>
+    /// <summary>Reads the secret from the first line of a file.</summary>
+    /// <exception cref="IOException">The file cannot be read, or the secret is too short.</exception>
     public static string Read(string file)
     {
         var secret = File.ReadLines(file).FirstOrDefault("").Trim();
         return secret.Length >= LengthMin
             ? secret
-            : throw new InvalidDataIOException($"'{file}' has no secret of {LengthMin} characters or more");
+            : throw new InvalidDataIOException(
+                $"The first line of '{file}' must contain a secret of at least {LengthMin} characters.");
     }
 
     private sealed class InvalidDataIOException(string message) : IOException(message);

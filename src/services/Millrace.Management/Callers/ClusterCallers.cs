@@ -4,19 +4,19 @@ using Millrace.Management.Responses;
 
 namespace Millrace.Management.Callers;
 
-/// <summary>Knows edges and senders by the cluster's secret.</summary>
+/// <summary>Authenticates edges and webhook senders by the cluster secret.</summary>
 internal sealed class ClusterCallers
 {
     private readonly AcceptedSecrets? _secrets;
 
-    /// <summary>Reads its file, where there is one.</summary>
+    /// <summary>Reads the secret file, if one is configured.</summary>
     public ClusterCallers(IOptions<CallerOptions> options)
     {
         var file = options.Value.SecretFile;
         if (file.Length > 0) _secrets = AcceptedSecrets.Read(file);
     }
 
-    /// <summary>Nobody, without a problem, when the secret is right.</summary>
+    /// <summary>Checks the secret. On success, the result contains neither a caller nor a problem.</summary>
     public CallerReading Read(HttpContext context)
     {
         var holds = _secrets is not null && Bearer.Of(context.Request) is { } token && _secrets.Have(token);

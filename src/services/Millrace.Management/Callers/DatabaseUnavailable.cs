@@ -7,12 +7,12 @@ using Millrace.Management.Store;
 
 namespace Millrace.Management.Callers;
 
-/// <summary>Tells who comes while the database is away to come again.</summary>
+/// <summary>Converts database failures into 503 responses with a Retry-After header.</summary>
 internal sealed partial class DatabaseUnavailable(ILogger<DatabaseUnavailable> log)
 {
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
-    /// <summary>Serves a request, as long as the database does.</summary>
+    /// <summary>Runs a request handler and returns 503 if the database fails before the response has started.</summary>
     public async Task GuardAsync(HttpContext context, Func<Task> serve)
     {
         try
@@ -30,6 +30,6 @@ internal sealed partial class DatabaseUnavailable(ILogger<DatabaseUnavailable> l
     private static bool IsTrouble(Exception exception) => exception is ManagementStoreException or DbException
         or DbUpdateException or TimeoutException or InvalidOperationException { InnerException: DbException };
 
-    [LoggerMessage(7501, LogLevel.Warning, "A request could not be served: {Reason}")]
+    [LoggerMessage(7501, LogLevel.Warning, "Request failed because the database is unavailable: {Reason}")]
     private partial void LogAway(string reason);
 }

@@ -4,27 +4,27 @@ using Millrace.Management.Operators;
 
 namespace Millrace.Management.Callers;
 
-/// <summary>Who sent a request, as <see cref="CallerGate"/> leaves it with the request.</summary>
+/// <summary>The authenticated caller, which <see cref="CallerGate"/> stores as a request feature.</summary>
 internal sealed record KnownCaller
 {
-    /// <summary>The operator; null when it is none.</summary>
+    /// <summary>The operator, or null if the caller is a tenant.</summary>
     public Operator? Operator { get; init; }
 
-    /// <summary>The tenant's key; null when it is no tenant.</summary>
+    /// <summary>The tenant's API key, or null if the caller is an operator.</summary>
     public KeyEntry? Key { get; init; }
 
-    /// <summary>As the audit log has it.</summary>
+    /// <summary>The caller's name in the audit log.</summary>
     public string Actor => Operator?.Name ?? "key:" + Key!.Id;
 
-    /// <summary>Of a request that has passed the gate.</summary>
-    /// <exception cref="InvalidOperationException">Everybody may call its address.</exception>
+    /// <summary>Returns the caller of an authenticated request.</summary>
+    /// <exception cref="InvalidOperationException">The endpoint allows anonymous access.</exception>
     public static KnownCaller Of(HttpContext context) => context.Features.Get<KnownCaller>()
-        ?? throw new InvalidOperationException($"{context.Request.Path} is everybody's.");
+        ?? throw new InvalidOperationException($"The request to {context.Request.Path} has no authenticated caller.");
 }
 
-/// <summary>Who sent a request, or the answer to whom is not known.</summary>
-/// <param name="Caller">Null when there is a problem, or when only the cluster's secret was asked for.</param>
-/// <param name="Problem">Null when the caller may go on.</param>
+/// <summary>The result of authenticating a request.</summary>
+/// <param name="Caller">The caller. Null on failure and for requests that use the cluster secret.</param>
+/// <param name="Problem">The error to return, or null on success.</param>
 internal readonly record struct CallerReading(KnownCaller? Caller, Problem? Problem)
 {
     public static CallerReading Of(Problem problem) => new(null, problem);

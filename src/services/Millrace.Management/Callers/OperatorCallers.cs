@@ -6,7 +6,9 @@ using Millrace.Management.Responses;
 
 namespace Millrace.Management.Callers;
 
-/// <summary>Knows operators: by a token of the database, by the owner's file, or by an issuer's token.</summary>
+/// <summary>
+/// Authenticates operators by a token stored in the database, the owner token file, or an OIDC token.
+/// </summary>
 internal sealed class OperatorCallers
 {
     private readonly OperatorTokens _tokens;
@@ -14,7 +16,7 @@ internal sealed class OperatorCallers
     private readonly WrongKeys _wrong;
     private readonly byte[]? _owner;
 
-    /// <summary>Reads the owner's file, where there is one.</summary>
+    /// <summary>Reads the owner token file, if one is configured.</summary>
     public OperatorCallers(
         OperatorTokens tokens, OidcOperators oidc, WrongKeys wrong, IOptions<CallerOptions> options)
     {
@@ -23,7 +25,7 @@ internal sealed class OperatorCallers
         if (file.Length > 0) _owner = Bearer.HashOf(CallerFiles.Read(file));
     }
 
-    /// <summary>Who sent a request, or why they may not.</summary>
+    /// <summary>Authenticates the operator and checks that the operator has at least the given role.</summary>
     public async ValueTask<CallerReading> ReadAsync(HttpContext context, OperatorRole least)
     {
         if (Bearer.Of(context.Request) is not { } token) return CallerReading.Of(Missing());
@@ -33,7 +35,8 @@ internal sealed class OperatorCallers
         if (found is null) return Wrong(context);
         return found.Role >= least
             ? new(new KnownCaller { Operator = found }, null)
-            : CallerReading.Of(Problem.Of(ProblemKinds.RoleMissing, $"It needs the role {least.Name()}.") with
+            : CallerReading.Of(Problem.Of(
+                ProblemKinds.RoleMissing, $"This operation requires the '{least.Name()}' role.") with
             {
                 Challenge = Bearer.Realm + ", error=\"insufficient_scope\"",
                 Closes = true,

@@ -5,18 +5,18 @@ using Millrace.Management.Responses;
 namespace Millrace.Management.Callers;
 
 /// <summary>
-/// Knows tenants by their keys, as the database has them now: what is changed here counts at once, also for the key
-/// that was revoked a moment ago.
+/// Authenticates tenants by API key. Keys are read directly from the database, so changes such as revocations take
+/// effect immediately.
 /// </summary>
 internal sealed class TenantCallers(IIdentityFeed feed, WrongKeys wrong, TimeProvider time)
 {
-    // Asks as a sender does, which is not counted among the edges that live.
+    // Uses the sender role so that this reader is not counted as a live edge.
     private static readonly IdentityReader Self = new("management", IdentityRole.Sender);
 
     private static Problem Missing =>
         Problem.Of(ProblemKinds.KeyMissing) with { Challenge = Bearer.Realm, Closes = true };
 
-    /// <summary>Who sent a request, or why it is not known.</summary>
+    /// <summary>Authenticates the API key and checks that the key has the <c>account</c> scope.</summary>
     public async ValueTask<CallerReading> ReadAsync(HttpContext context)
     {
         if (Bearer.Of(context.Request) is not { } token)
@@ -60,7 +60,7 @@ internal sealed class TenantCallers(IIdentityFeed feed, WrongKeys wrong, TimePro
     }
 
     private static Problem WithoutScope() =>
-        Problem.Of(ProblemKinds.ScopeMissing, "It needs a key with the scope account.") with
+        Problem.Of(ProblemKinds.ScopeMissing, "This operation requires the 'account' scope.") with
         {
             Challenge = Bearer.Realm + ", error=\"insufficient_scope\", scope=\"account\"",
             Closes = true,

@@ -7,12 +7,12 @@ using Millrace.Management.Routes;
 
 namespace Millrace.Management.Edges;
 
-/// <summary>Tells edges and senders over HTTP what the feed tells in one process; <see cref="IdentityWire"/>.</summary>
+/// <summary>Serves the identity feed to edges and webhook senders over HTTP. See <see cref="IdentityWire"/>.</summary>
 internal sealed class FeedEndpoints(IIdentityFeed feed)
 {
     private static readonly byte[] LineEnd = [(byte)'\n'];
 
-    /// <summary>Maps the four addresses, for whom the cluster's secret is known to.</summary>
+    /// <summary>Maps the four feed endpoints, which require the cluster secret.</summary>
     public void Map(RouteTable routes)
     {
         Map(routes, IdentityWire.SnapshotPath, SnapshotAsync);
@@ -45,7 +45,7 @@ internal sealed class FeedEndpoints(IIdentityFeed feed)
         var wait = IdentityWire.ReadWait(query[IdentityWire.WaitMs]);
         if (after is null || wait is null)
         {
-            await RefuseAsync(context, "after or waitMs is missing or out of range.");
+            await RefuseAsync(context, "The 'after' or 'waitMs' parameter is missing or out of range.");
             return;
         }
         var page = await feed.ChangesAsync(reader, after.Value, wait.Value, context.RequestAborted);
@@ -56,7 +56,7 @@ internal sealed class FeedEndpoints(IIdentityFeed feed)
     {
         if (!KeyHash.TryParse(context.Request.RouteValues["hash"] as string, out var hash))
         {
-            await RefuseAsync(context, "This is no hash.");
+            await RefuseAsync(context, "The key hash must be 64 lowercase hexadecimal digits.");
             return;
         }
         var entries = await feed.FindKeyAsync(reader, hash, context.RequestAborted);
@@ -66,13 +66,13 @@ internal sealed class FeedEndpoints(IIdentityFeed feed)
     private async Task DigestAsync(HttpContext context, IdentityReader reader) =>
         await WriteAsync(context, IdentityText.Write(await feed.DigestAsync(reader, context.RequestAborted)));
 
-    // What has begun cannot be refused any more: then the connection is cut, and the reader sees that it is not whole.
+    // If the feed fails after the response has started, abort the connection so that the reader detects the truncation.
     private static RequestDelegate Guarded(Func<HttpContext, IdentityReader, Task> tell) => async context =>
     {
         var query = context.Request.Query;
         if (IdentityWire.ReadReader(query[IdentityWire.Reader], query[IdentityWire.Role]) is not { } reader)
         {
-            await RefuseAsync(context, "reader or role is missing.");
+            await RefuseAsync(context, "The 'reader' or 'role' parameter is missing or invalid.");
             return;
         }
         try

@@ -1,22 +1,23 @@
 namespace Millrace.Management.Feed;
 
 /// <summary>
-/// Whether the calendar may be believed: it has gone with the machine's steady clock for a while. What is ended by a
-/// date cannot be taken back, and a clock that is a month ahead would end what was deleted yesterday. Not for two
-/// threads at once.
+/// Detects system clock jumps by comparing the system clock with the monotonic clock. Purging is irreversible, and a
+/// clock that is a month ahead would purge a tenant that was deleted yesterday. Not thread-safe.
 /// </summary>
-/// <param name="time">Calendar and steady clock.</param>
-/// <param name="rest">How long they must have gone together.</param>
+/// <param name="rest">How long the two clocks must agree before the system clock is trusted.</param>
 internal sealed class ClockGuard(TimeProvider time, TimeSpan rest)
 {
-    // Beyond what a clock is set right by in small steps between two looks.
+    // Larger than any gradual clock correction between two checks.
     private static readonly TimeSpan JumpMin = TimeSpan.FromMinutes(1);
 
     private DateTimeOffset _seen = time.GetUtcNow();
     private long _seenAt = time.GetTimestamp();
     private long _steadySince = time.GetTimestamp();
 
-    /// <summary>Looks at both clocks. To be asked regularly: what lies between two looks is taken together.</summary>
+    /// <summary>
+    /// Checks whether the system clock has been stable long enough. Call this regularly, because all drift since the
+    /// previous call counts as one jump.
+    /// </summary>
     public bool IsSteady()
     {
         var now = time.GetUtcNow();

@@ -11,14 +11,15 @@ using Millrace.Management.Tenants;
 namespace Millrace.Management.Feed;
 
 /// <summary>
-/// The feed, straight from the database. Rows have the revision of their last change, so what changed after a revision
-/// is a range of an index, and a reader that was away costs what changed, not what happened.
+/// Reads the identity feed directly from the database. Each row stores the revision of its last change, so fetching
+/// changes is an index range scan. The cost of catching up depends on the number of changed rows, not the number of
+/// changes.
 /// </summary>
 internal sealed class DirectoryFeed(
     DatabaseConnector database, ChangeSignal signal, ExtrasRepository extras, ReaderList readers,
     IOptions<StoreOptions> options, TimeProvider time) : IIdentityFeed
 {
-    /// <summary>Entries of one page. Each has a revision of its own, so that a page may end behind any.</summary>
+    /// <summary>The page size. Every entry has a unique revision, so a page can end after any entry.</summary>
     internal const int PageEntries = IdentityPages.EntriesMax;
 
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(30);
@@ -43,7 +44,7 @@ internal sealed class DirectoryFeed(
         IdentityReader reader, FeedPosition after, TimeSpan wait, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(after.Revision);
-        // Of another history there is nothing to wait for.
+        // A reader with an unknown history marker needs a snapshot, so do not wait for changes.
         var isOurs = await AskAsync(db => HistoryMark.IsKnownAsync(db, after.History, cancellationToken));
         var until = time.GetTimestamp();
         var timeLimit = wait < WaitMax ? wait : WaitMax;
@@ -86,7 +87,7 @@ internal sealed class DirectoryFeed(
     private static Task<long> HeadAsync(ManagementDb db, CancellationToken cancellationToken) =>
         db.Counter.AsNoTracking().Select(row => row.Revision).SingleAsync(cancellationToken);
 
-    // Another replica's change is seen by looking; this process's own at once.
+    // Changes made by this process are signaled immediately. Changes made by other replicas are found by polling.
     private async Task WaitAsync(Task next, TimeSpan left, CancellationToken cancellationToken)
     {
         var limit = database.IsShared && _poll < left ? _poll : left;
@@ -97,7 +98,7 @@ internal sealed class DirectoryFeed(
         }
         catch (TimeoutException)
         {
-            // Nothing changed here; somewhere else it may have.
+            // No local change was signaled, but another replica may have made one.
         }
     }
 
@@ -142,7 +143,7 @@ internal sealed class DirectoryFeed(
         return page with { Entries = entries, Reaches = entries[^1].Revision, IsLast = false };
     }
 
-    // What changes again while this reads is above the head, and comes with the next page.
+    // A row that changes during this read gets a revision above the head and appears in a later page.
     private async Task<List<IdentityEntry>> RowsAsync(
         ManagementDb db, IdentityReader reader, long after, long head, bool isSnapshot,
         CancellationToken cancellationToken)
@@ -160,7 +161,7 @@ internal sealed class DirectoryFeed(
         ];
     }
 
-    // One more than a page has says that there is another page.
+    // Fetches one extra row to detect whether there is another page.
     private static Task<List<T>> ReadAsync<T>(
         DbSet<T> set, long after, long head, bool isSnapshot, CancellationToken cancellationToken)
         where T : class, IRevised

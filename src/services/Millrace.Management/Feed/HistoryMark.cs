@@ -7,18 +7,18 @@ using Millrace.Management.Store;
 namespace Millrace.Management.Feed;
 
 /// <summary>
-/// Names a change so that only databases that have it know the name: by its revision, and by a hash of who did what and
-/// when. A backup that was played back lacks it, or has another change of that revision. Who knows a change has all
-/// before it too, as changes follow one another.
+/// Creates and checks history markers. A marker identifies a change by its revision and a hash of its audit entry. A
+/// database restored from an older backup either lacks that revision or has a different change there. Changes are
+/// sequential, so a database that recognizes a marker also contains all earlier changes.
 /// </summary>
 internal static class HistoryMark
 {
     private const int HashBytes = 12;
 
-    // Of a database that nobody has changed yet: it is the beginning of every history.
+    // The marker of a database with no changes. Every database recognizes this marker.
     private const string Beginning = "0";
 
-    /// <summary>The name of the newest change up to a revision.</summary>
+    /// <summary>Returns the marker of the latest change up to a revision.</summary>
     public static async Task<string> OfAsync(ManagementDb db, long head, CancellationToken cancellationToken)
     {
         var newest = await db.Audit.AsNoTracking().Where(row => row.Part == 0 && row.Revision <= head)
@@ -26,10 +26,8 @@ internal static class HistoryMark
         return newest is null ? Beginning : Of(newest);
     }
 
-    /// <summary>Whether a name is that of a change of this database.</summary>
-    /// <param name="db">The database.</param>
-    /// <param name="mark">As <see cref="OfAsync"/> gave it; null: the reader has none, and is believed.</param>
-    /// <param name="cancellationToken">Ends the looking.</param>
+    /// <summary>Checks whether a marker identifies a change in this database.</summary>
+    /// <param name="mark">A marker from <see cref="OfAsync"/>. Null is always accepted.</param>
     public static async Task<bool> IsKnownAsync(ManagementDb db, string? mark, CancellationToken cancellationToken)
     {
         if (mark is null or Beginning) return true;

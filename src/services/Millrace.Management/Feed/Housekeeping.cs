@@ -8,7 +8,7 @@ using Millrace.Management.Tenants;
 namespace Millrace.Management.Feed;
 
 /// <summary>
-/// Ends what was deleted once its grace is over, and forgets removals that every reader has long seen.
+/// Purges deleted tenants after the grace period, and deletes revoked keys after the retention period.
 /// </summary>
 internal sealed partial class Housekeeping(
     DatabaseConnector database, ChangeLog changes, TenantRepository tenants, IOptions<StoreOptions> options,
@@ -21,8 +21,8 @@ internal sealed partial class Housekeeping(
 
     private readonly ClockGuard _calendar = new(time, options.Value.ClockRest);
 
-    /// <summary>One round; none while the calendar is not to be believed.</summary>
-    /// <exception cref="ManagementStoreException">The database cannot do it now.</exception>
+    /// <summary>Runs one cleanup pass. Skipped shortly after startup or a system clock jump.</summary>
+    /// <exception cref="ManagementStoreException">The database operation failed.</exception>
     public async Task RunOnceAsync(CancellationToken cancellationToken)
     {
         if (!_calendar.IsSteady()) return;
@@ -53,11 +53,11 @@ internal sealed partial class Housekeeping(
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
         {
-            // The host stops.
+            // The host is shutting down.
         }
     }
 
-    // A round with nothing to do takes no revision.
+    // Checks with a read first, so that an idle pass does not start a change.
     private async Task<bool> IsNeededAsync(CancellationToken cancellationToken)
     {
         var before = time.GetUtcNow() - options.Value.DeletionGrace;
@@ -65,7 +65,7 @@ internal sealed partial class Housekeeping(
             row => row.DeletedAt != null && row.DeletedAt <= before && !row.IsRemoved, cancellationToken));
     }
 
-    // Revoked keys; tenants' ids stay, so that nobody gets one again.
+    // Deletes the rows of revoked keys. Tenant rows are retained so that tenant IDs are never reused.
     private async Task ForgetAsync(CancellationToken cancellationToken) => await changes.RunAsync<int>(
         Actor,
         async change =>
@@ -82,9 +82,9 @@ internal sealed partial class Housekeeping(
         },
         cancellationToken);
 
-    [LoggerMessage(7010, LogLevel.Warning, "Housekeeping must wait: {Reason}")]
+    [LoggerMessage(7010, LogLevel.Warning, "Database cleanup failed and will be retried: {Reason}")]
     private partial void LogFailed(string reason);
 
-    [LoggerMessage(7011, LogLevel.Information, "{Count} tenants, deleted longer ago than the grace, are purged.")]
+    [LoggerMessage(7011, LogLevel.Information, "Purged {Count} deleted tenants whose grace period has ended.")]
     private partial void LogPurged(int count);
 }

@@ -7,8 +7,9 @@ using Millrace.Management.Store;
 namespace Millrace.Management.Feed;
 
 /// <summary>
-/// Who reads the feed: how many edges live, whichever replica they ask. A reader is written down at most four times in
-/// its lifetime, so the database's work does not grow with questions.
+/// Tracks feed readers in the database, to count live edges across all management replicas. A reader's heartbeat is
+/// written at most four times per <see cref="StoreOptions.ReaderLifetime"/>, so the database load does not grow with
+/// the request rate.
 /// </summary>
 internal sealed class ReaderList(IOptions<StoreOptions> options, TimeProvider time)
 {
@@ -19,14 +20,16 @@ internal sealed class ReaderList(IOptions<StoreOptions> options, TimeProvider ti
     private readonly Lock _lock = new();
     private (DateTimeOffset At, int Edges) _counted = (DateTimeOffset.MinValue, 1);
 
-    /// <summary>Notes that the reader lives, or that it is leaving.</summary>
-    /// <returns>Edges that live, the reader too when it is one and stays; at least 1.</returns>
+    /// <summary>Records a reader's heartbeat, or removes the reader if it is shutting down.</summary>
+    /// <returns>
+    /// The number of live edges, including the reader if it is an edge that is not shutting down. At least 1.
+    /// </returns>
     public async Task<int> CountAsync(ManagementDb db, IdentityReader reader, CancellationToken cancellationToken)
     {
         var now = time.GetUtcNow();
         if (reader.IsLeaving)
         {
-            // It stays told, so that a question of it that is still being answered does not bring it back.
+            // Mark the heartbeat as recent, so that a request still in flight does not register the reader again.
             _told[reader.Id] = now;
             await db.Readers.Where(row => row.Id == reader.Id).ExecuteDeleteAsync(cancellationToken);
             lock (_lock) _counted.At = DateTimeOffset.MinValue;
@@ -61,7 +64,7 @@ internal sealed class ReaderList(IOptions<StoreOptions> options, TimeProvider ti
     {
         var gone = now - (_lifetime * 10);
         await db.Readers.Where(row => row.SeenAt < gone).ExecuteDeleteAsync(cancellationToken);
-        // Both databases know this form; two replicas may be told at once.
+        // This upsert works in both SQLite and PostgreSQL, and is safe if two replicas run it concurrently.
         await db.Database.ExecuteSqlAsync(
             $"""
              INSERT INTO readers ("Id", "Role", "SeenAt")

@@ -6,38 +6,38 @@ using Millrace.Management.Routes;
 
 namespace Millrace.Management.Keys;
 
-/// <summary>A key that is wanted.</summary>
+/// <summary>The request body for creating an API key.</summary>
 internal sealed record KeyBody
 {
-    [Description("For people; at most 200 characters.")]
+    [Description("Display name, at most 200 characters.")]
     public required string Name { get; init; }
 
-    [Description("Some of convert, jobs, usage and account.")]
+    [Description("One or more of convert, jobs, usage and account.")]
     public required IReadOnlyList<string> Scopes { get; init; }
 
-    [Description("From when on it opens nothing; null: never.")]
+    [Description("Expiration time. Omit or set to null for a key that never expires.")]
     public DateTimeOffset? ExpiresAt { get; init; }
 }
 
-/// <summary>A key as it is kept.</summary>
+/// <summary>The metadata of an API key in a response.</summary>
 internal record KeyForm
 {
-    [Description("Its name in addresses; not the key.")]
+    [Description("Key ID, used in URLs. This is not the secret key.")]
     public required string Id { get; init; }
 
-    [Description("As its maker called it.")]
+    [Description("Display name.")]
     public required string Name { get; init; }
 
-    [Description("Some of convert, jobs, usage and account.")]
+    [Description("One or more of convert, jobs, usage and account.")]
     public required IReadOnlyList<string> Scopes { get; init; }
 
-    [Description("When it was made.")]
+    [Description("Creation time.")]
     public required DateTimeOffset CreatedAt { get; init; }
 
-    [Description("From when on it opens nothing; absent: never.")]
+    [Description("Expiration time. Omitted if the key never expires.")]
     public DateTimeOffset? ExpiresAt { get; init; }
 
-    [Description("When it was revoked; absent: it was not.")]
+    [Description("Revocation time. Omitted if the key has not been revoked.")]
     public DateTimeOffset? RevokedAt { get; init; }
 
     public static KeyForm Of(KeyView key) => new()
@@ -51,10 +51,10 @@ internal record KeyForm
     };
 }
 
-/// <summary>A key that was made: the only time that it is told.</summary>
+/// <summary>The response for a new API key. This is the only response that contains the secret key.</summary>
 internal sealed record NewKeyForm : KeyForm
 {
-    [Description("The key itself. It is told this once; keep it, or make another.")]
+    [Description("The secret key. Store it securely, because it cannot be retrieved again.")]
     public required string Key { get; init; }
 
     public static NewKeyForm Of(NewKey made) => new()
@@ -68,7 +68,7 @@ internal sealed record NewKeyForm : KeyForm
     };
 }
 
-/// <summary>Scopes as texts.</summary>
+/// <summary>Converts between scopes and their API names.</summary>
 internal static class ScopeNames
 {
     private static readonly (string Name, KeyScopes Scope)[] All =
@@ -87,16 +87,18 @@ internal static class ScopeNames
         {
             var found = Array.Find(All, each => each.Name == name).Scope;
             if (found == KeyScopes.None)
-                return FieldProblem.Of("scopes", "one of them is none", "some of convert, jobs, usage and account");
+            {
+                return FieldProblem.Of(
+                    "scopes", "the list contains an unknown scope", "one or more of convert, jobs, usage and account");
+            }
             scopes |= found;
         }
         return scopes == KeyScopes.None
-            ? FieldProblem.Of("scopes", "it is empty", "some of convert, jobs, usage and account")
+            ? FieldProblem.Of("scopes", "the list is empty", "one or more of convert, jobs, usage and account")
             : null;
     }
 }
 
-/// <summary>Source-generated reading and writing.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,

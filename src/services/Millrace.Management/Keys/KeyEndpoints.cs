@@ -6,43 +6,44 @@ using Millrace.Management.Routes;
 
 namespace Millrace.Management.Keys;
 
-/// <summary>A tenant's API keys, for operators and for the tenant itself.</summary>
+/// <summary>The endpoints through which operators and tenants manage API keys.</summary>
 internal sealed class KeyEndpoints(KeyRepository keys)
 {
     private const int OverlapSecondsMax = 90 * 24 * 60 * 60;
     private const int OverlapSecondsDefault = 24 * 60 * 60;
 
-    /// <summary>Maps them.</summary>
     public void Map(RouteTable routes, TenantAddress at)
     {
         var map = new OperationMap(routes, at.Prefix + "/keys", KeyJson.Default);
-        map.Get("", at.Read, new(at.Name("list", "Keys"), "List the keys, revoked ones too")
+        map.Get("", at.Read, new(at.Name("list", "Keys"), "List API keys, including revoked keys")
         {
             Answer = KeyJson.Default.PageKeyForm,
             IsList = true,
         }, ListAsync);
-        map.Post<KeyBody>("", at.Write, new(at.Name("create", "Key"), "Make a key")
+        map.Post<KeyBody>("", at.Write, new(at.Name("create", "Key"), "Create an API key")
         {
             Answer = KeyJson.Default.NewKeyForm,
             Status = StatusCodes.Status201Created,
             Problems = [ProblemKinds.ThingNotFound, ProblemKinds.ScopeBeyond, ProblemKinds.NotNow,
                 ProblemKinds.TooMany],
         }, (call, body) => CreateAsync(call, body, at));
-        map.Post("/{key}:rotate", at.Write, new(at.Name("rotate", "Key"), "Make a key in place of another")
+        map.Post("/{key}:rotate", at.Write, new(at.Name("rotate", "Key"), "Rotate an API key")
         {
-            Description = "The other goes on for the overlap, so that nothing stops while the new one is brought out.",
+            Description = "Creates a replacement key. The old key remains valid for the overlap period, so that the "
+                + "new key can be deployed without downtime.",
             Answer = KeyJson.Default.NewKeyForm,
             Status = StatusCodes.Status201Created,
             Query = new Dictionary<string, string>
             {
-                ["overlapSeconds"] = $"How long the other goes on, 0 to {OverlapSecondsMax}; default a day.",
+                ["overlapSeconds"] =
+                    $"Seconds for which the old key remains valid. Range: 0 to {OverlapSecondsMax}. Default: 1 day.",
             },
             Problems = [ProblemKinds.BadField, ProblemKinds.ThingNotFound, ProblemKinds.ScopeBeyond,
                 ProblemKinds.NotNow, ProblemKinds.TooMany],
         }, call => RotateAsync(call, at));
-        map.Delete("/{key}", at.Write, new(at.Name("revoke", "Key"), "Revoke a key")
+        map.Delete("/{key}", at.Write, new(at.Name("revoke", "Key"), "Revoke an API key")
         {
-            Description = "It opens nothing from now on, everywhere within seconds, for ever. Again is harmless.",
+            Description = "Permanently disables the key on all edges within seconds. This operation is idempotent.",
             Status = StatusCodes.Status204NoContent,
             Problems = [ProblemKinds.ThingNotFound],
         }, RevokeAsync);
@@ -68,7 +69,7 @@ internal sealed class KeyEndpoints(KeyRepository keys)
     {
         if (ReadOverlap(call, out var overlap) is { } bad) return bad;
         var key = call.Part("key");
-        // Only what is there can be beyond: of another's key nothing is told.
+        // Check scopes only for this tenant's keys, so that the response reveals nothing about other tenants' keys.
         var old = (await keys.ListAsync(call.Tenant, call.Gone)).FirstOrDefault(each => each.Id == key);
         if (old is not null && IsBeyond(call, old.Scopes)) return Problem.Of(ProblemKinds.ScopeBeyond);
         return Tell(call, at, await keys.RotateAsync(call.Caller.Actor, call.Tenant, key, overlap, call.Gone));
@@ -90,7 +91,10 @@ internal sealed class KeyEndpoints(KeyRepository keys)
         var isTime = int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
             && seconds <= OverlapSecondsMax;
         overlap = TimeSpan.FromSeconds(seconds);
-        return isTime ? null : FieldProblem.Of("overlapSeconds", "it is out of range", $"0 to {OverlapSecondsMax}");
+        return isTime
+            ? null
+            : FieldProblem.Of(
+                "overlapSeconds", "expected an integer in the allowed range", $"0 to {OverlapSecondsMax}");
     }
 
     private static Answer Tell(Call call, TenantAddress at, Outcome<NewKey> outcome) =>

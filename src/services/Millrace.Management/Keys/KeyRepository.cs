@@ -6,7 +6,7 @@ using Millrace.Management.Store;
 
 namespace Millrace.Management.Keys;
 
-/// <summary>API keys: shown once, when they are made; only their hash is kept.</summary>
+/// <summary>Manages API keys. A key is returned only when it is created, and only its hash is stored.</summary>
 public sealed class KeyRepository
 {
     private const int NameMax = 200;
@@ -20,36 +20,33 @@ public sealed class KeyRepository
     internal KeyRepository(ChangeLog changes, DatabaseConnector database, IOptions<StoreOptions> options) =>
         (_changes, _database, _options) = (changes, database, options.Value);
 
-    /// <summary>Makes a key.</summary>
-    /// <param name="actor">Who; stands in the audit.</param>
-    /// <param name="tenant">Whose.</param>
-    /// <param name="wanted">What it opens, and until when.</param>
-    /// <param name="cancellationToken">Abandons it.</param>
-    /// <exception cref="ManagementStoreException">The database cannot do it now.</exception>
+    /// <summary>Creates an API key.</summary>
+    /// <param name="actor">The caller's name for the audit log.</param>
+    /// <exception cref="ManagementStoreException">The database operation failed.</exception>
     public Task<Outcome<NewKey>> CreateAsync(
         string actor, string tenant, KeyRequest wanted, CancellationToken cancellationToken) =>
         _changes.RunAsync<NewKey>(actor, change => CreateAsync(change, tenant, wanted), cancellationToken);
 
-    /// <summary>Makes a key that opens what another does; the other goes on for a while.</summary>
-    /// <param name="actor">Who; stands in the audit.</param>
-    /// <param name="tenant">Whose.</param>
-    /// <param name="key">Id of the other.</param>
-    /// <param name="overlap">How long the other goes on. 0 to 90 days.</param>
-    /// <param name="cancellationToken">Abandons it.</param>
-    /// <exception cref="ManagementStoreException">The database cannot do it now.</exception>
+    /// <summary>
+    /// Creates a replacement key with the same name, scopes and expiration time, and schedules the old key to expire.
+    /// </summary>
+    /// <param name="actor">The caller's name for the audit log.</param>
+    /// <param name="key">The ID of the old key.</param>
+    /// <param name="overlap">How long the old key remains valid, from 0 to 90 days.</param>
+    /// <exception cref="ManagementStoreException">The database operation failed.</exception>
     public Task<Outcome<NewKey>> RotateAsync(
         string actor, string tenant, string key, TimeSpan overlap, CancellationToken cancellationToken) =>
         _changes.RunAsync<NewKey>(actor, change => RotateAsync(change, tenant, key, overlap), cancellationToken);
 
-    /// <summary>It opens nothing from now on, for ever. Again is harmless.</summary>
-    /// <exception cref="ManagementStoreException">The database cannot do it now.</exception>
+    /// <summary>Permanently revokes a key. Idempotent.</summary>
+    /// <exception cref="ManagementStoreException">The database operation failed.</exception>
     public Task<Outcome<KeyView>> RevokeAsync(
         string actor, string tenant, string key, CancellationToken cancellationToken) =>
         _changes.RunAsync<KeyView>(
             actor,
             async change =>
             {
-                if (await FindAsync(change, tenant, key) is not { } row) return Refusal.NotFound("such key");
+                if (await FindAsync(change, tenant, key) is not { } row) return Refusal.NotFound("API key");
                 if (row.IsRemoved) return View(row);
                 (row.RevokedAt, row.IsRemoved) = (change.Now, true);
                 change.Audit("key.revoke", $"key/{row.Id}", row.Scopes.ToString(), null, tenant);
@@ -57,7 +54,9 @@ public sealed class KeyRepository
             },
             cancellationToken);
 
-    /// <summary>A tenant's keys, revoked ones too, the oldest first. Empty when there is no such tenant.</summary>
+    /// <summary>
+    /// Lists a tenant's keys, including revoked keys, oldest first. Returns an empty list for an unknown tenant.
+    /// </summary>
     public async Task<IReadOnlyList<KeyView>> ListAsync(string tenant, CancellationToken cancellationToken)
     {
         var rows = await _database.ReadAsync(db => db.Keys.AsNoTracking().Where(row => row.Tenant == tenant)
@@ -82,32 +81,34 @@ public sealed class KeyRepository
         if (Check(change, wanted) is { } wrong) return wrong;
         var row = await change.Db.Tenants.AsNoTracking().SingleOrDefaultAsync(
             each => each.Id == tenant && !each.IsRemoved, change.CancellationToken);
-        if (row is null) return Refusal.NotFound("such tenant");
-        if (row.State == TenantState.Deleted) return Refusal.Conflict("It is being deleted: resume it first.");
+        if (row is null) return Refusal.NotFound("tenant");
+        if (row.State == TenantState.Deleted)
+            return Refusal.Conflict("The tenant is pending deletion and must be resumed first.");
         var now = change.Now;
         var live = await change.Db.Keys.CountAsync(
             each => each.Tenant == tenant && !each.IsRemoved && (each.ExpiresAt == null || each.ExpiresAt > now),
             change.CancellationToken);
         return live >= _options.KeysMax
-            ? Refusal.Limit($"A tenant may have {_options.KeysMax} live keys: revoke one first.")
+            ? Refusal.Limit($"A tenant can have at most {_options.KeysMax} active API keys.")
             : null;
     }
 
     private static Refusal? Check(Change change, KeyRequest wanted)
     {
         if (!PlainText.Is(wanted.Name, NameMax))
-            return Refusal.Invalid($"A key's name has at most {NameMax} characters, none of them a control character.");
+            return Refusal.Invalid($"The key name must have at most {NameMax} characters and no control characters.");
         if (wanted.Scopes == KeyScopes.None || (wanted.Scopes & ~KeyScopes.All) != 0)
-            return Refusal.Invalid("scopes must be some of convert, jobs, usage and account.");
-        return wanted.ExpiresAt <= change.Now ? Refusal.Invalid("expiresAt must lie in the future.") : null;
+            return Refusal.Invalid("scopes must contain one or more of convert, jobs, usage and account.");
+        return wanted.ExpiresAt <= change.Now ? Refusal.Invalid("expiresAt must be in the future.") : null;
     }
 
     private async Task<Outcome<NewKey>> RotateAsync(Change change, string tenant, string key, TimeSpan overlap)
     {
         if (overlap < TimeSpan.Zero || overlap > OverlapMax)
-            return Refusal.Invalid($"The overlap must be 0 to {OverlapMax.TotalDays:0} days.");
-        if (await FindAsync(change, tenant, key) is not { } old) return Refusal.NotFound("such key");
-        if (old.IsRemoved || old.ExpiresAt <= change.Now) return Refusal.Conflict("That key opens nothing any more.");
+            return Refusal.Invalid($"The overlap must be between 0 and {OverlapMax.TotalDays:0} days.");
+        if (await FindAsync(change, tenant, key) is not { } old) return Refusal.NotFound("API key");
+        if (old.IsRemoved || old.ExpiresAt <= change.Now)
+            return Refusal.Conflict("A revoked or expired API key cannot be rotated.");
         var wanted = new KeyRequest(old.Name, old.Scopes, old.ExpiresAt);
         if (await CheckAsync(change, tenant, wanted) is { } refusal) return refusal;
         var end = change.Now + overlap;
@@ -137,28 +138,25 @@ public sealed class KeyRepository
     }
 }
 
-/// <summary>A key that is wanted.</summary>
-/// <param name="Name">For people; at most 200 characters.</param>
-/// <param name="Scopes">What it opens.</param>
-/// <param name="ExpiresAt">From when on it opens nothing; null: never.</param>
+/// <summary>The properties of an API key to create.</summary>
+/// <param name="Name">The display name, at most 200 characters.</param>
+/// <param name="ExpiresAt">The expiration time, or null if the key never expires.</param>
 public sealed record KeyRequest(string Name, KeyScopes Scopes, DateTimeOffset? ExpiresAt);
 
-/// <summary>A key that was made. The only time that its text is told.</summary>
-/// <param name="Text">The key itself.</param>
-/// <param name="Key">What is kept of it.</param>
+/// <summary>A newly created API key. The secret cannot be retrieved later.</summary>
+/// <param name="Text">The secret key.</param>
+/// <param name="Key">The stored metadata.</param>
 public sealed record NewKey(string Text, KeyView Key)
 {
-    /// <summary>Does not tell the key.</summary>
+    /// <summary>Returns the metadata without the secret key.</summary>
     public override string ToString() => Key.ToString();
 }
 
-/// <summary>A key as it is kept.</summary>
-/// <param name="Id">Its name among people.</param>
-/// <param name="Name">As its maker called it.</param>
-/// <param name="Scopes">What it opens.</param>
-/// <param name="CreatedAt">When it was made.</param>
-/// <param name="ExpiresAt">From when on it opens nothing; null: never.</param>
-/// <param name="RevokedAt">When it was revoked; null: it was not.</param>
+/// <summary>The stored metadata of an API key.</summary>
+/// <param name="Id">The public key ID.</param>
+/// <param name="Name">The display name.</param>
+/// <param name="ExpiresAt">The expiration time, or null if the key never expires.</param>
+/// <param name="RevokedAt">The revocation time, or null if the key has not been revoked.</param>
 public sealed record KeyView(
     string Id, string Name, KeyScopes Scopes, DateTimeOffset CreatedAt, DateTimeOffset? ExpiresAt,
     DateTimeOffset? RevokedAt);

@@ -7,34 +7,36 @@ using Scalar.AspNetCore;
 
 namespace Millrace.Management.OpenApi;
 
-/// <summary>Where people and programs read what this API is.</summary>
+/// <summary>Serves the OpenAPI document and the interactive API reference.</summary>
 internal static class DescriptionRoutes
 {
-    /// <summary>Where the page to try things is.</summary>
+    /// <summary>The path of the interactive API reference.</summary>
     public const string PagePath = "/docs";
 
-    /// <summary>Where the document of <c>/v1/account</c> is, on a public port that has its own document.</summary>
+    /// <summary>
+    /// The path of the OpenAPI document for <c>/v1/account</c> on the public port, which already has its own document.
+    /// </summary>
     public const string AccountPath = "/openapi/account.json";
 
     private const string DocumentPath = "/openapi/v1.json";
 
-    /// <summary>The browser itself refuses what the page would still ask of others.</summary>
+    /// <summary>A content security policy that blocks any remaining requests to other origins.</summary>
     private const string OwnOriginOnly = """
         <meta http-equiv="Content-Security-Policy" content="default-src 'self' 'unsafe-inline' data: blob:">
         """;
 
-    /// <summary>Maps the document and the page to try it.</summary>
+    /// <summary>Maps the OpenAPI document and the interactive API reference.</summary>
     public static void Map(RouteTable routes)
     {
         MapDocument(routes, DocumentPath);
         routes.MapForeign(AccessPolicy.Everybody, host => host.MapScalarApiReference(PagePath, Configure));
     }
 
-    /// <summary>Maps the document alone.</summary>
+    /// <summary>Maps only the OpenAPI document.</summary>
     public static void MapDocument(RouteTable routes, string path) =>
         routes.Map([HttpMethods.Get], path, AccessPolicy.Everybody, QueryNames.None, WriteAsync);
 
-    // Of all that is mapped.
+    // The document describes all operations that are mapped on this host.
     private static Task WriteAsync(HttpContext context)
     {
         var endpoints = context.RequestServices.GetRequiredService<EndpointDataSource>().Endpoints;
@@ -43,7 +45,9 @@ internal static class DescriptionRoutes
         return context.Response.WriteAsync(text.ToJsonString(), context.RequestAborted);
     }
 
-    /// <summary>All that the page would fetch from elsewhere is off: it works on a machine without internet.</summary>
+    /// <summary>
+    /// Disables all features that load external resources, so that the page works without internet access.
+    /// </summary>
     private static void Configure(ScalarOptions page)
     {
         page.Title = "Millrace management";

@@ -13,8 +13,9 @@ using Millrace.Management.Routes;
 namespace Millrace.Management.OpenApi;
 
 /// <summary>
-/// Writes the OpenAPI 3.1 document from what is mapped: addresses from the routes, bodies from the very types that are
-/// read and written, answers from <see cref="ProblemKinds"/>.
+/// Generates the OpenAPI 3.1 document. Paths come from the mapped routes, schemas from the request and response types,
+/// and errors from <see cref="ProblemKinds"/>. Schema names are the .NET type names, so renaming a request or response
+/// type changes the published API.
 /// </summary>
 internal sealed partial class OpenApiText
 {
@@ -26,7 +27,7 @@ internal sealed partial class OpenApiText
         TransformSchemaNode = Describe,
     };
 
-    /// <summary>Refusals that every address may give, by whom it is for.</summary>
+    /// <summary>The authentication and authorization errors for each kind of caller.</summary>
     private static readonly Dictionary<CallerKind, ProblemKind[]> OfCallers = new()
     {
         [CallerKind.Operator] = [ProblemKinds.TokenMissing, ProblemKinds.TokenUnknown, ProblemKinds.RoleMissing],
@@ -41,9 +42,8 @@ internal sealed partial class OpenApiText
 
     private OpenApiText() => _schemas["Problem"] = ProblemSchema();
 
-    /// <summary>The document of these addresses.</summary>
-    /// <param name="endpoints">Which.</param>
-    /// <param name="root">What a proxy takes off the path.</param>
+    /// <summary>Builds the document for the given endpoints.</summary>
+    /// <param name="root">The path base that a reverse proxy strips from requests.</param>
     public static JsonObject Of(IEnumerable<RouteEndpoint> endpoints, PathString root)
     {
         var text = new OpenApiText();
@@ -63,8 +63,9 @@ internal sealed partial class OpenApiText
             {
                 ["title"] = "Millrace management",
                 ["version"] = "v1",
-                ["description"] = "Tenants, keys, plans. Lists go on with ?after=NEXT of the page before; a change "
-                    + "needs If-Match with the ETag of what was looked at; every error is application/problem+json.",
+                ["description"] = "Manages tenants, API keys and plans. To fetch the next page of a list, pass the "
+                    + "previous page's `next` value as the `after` parameter. Updates require the resource's ETag in "
+                    + "the If-Match header. All errors use application/problem+json.",
             },
             ["servers"] = new JsonArray(new JsonObject { ["url"] = root.HasValue ? root.Value : "/" }),
             ["paths"] = paths,
@@ -73,7 +74,7 @@ internal sealed partial class OpenApiText
                 ["schemas"] = text._schemas,
                 ["securitySchemes"] = new JsonObject
                 {
-                    ["operator"] = Bearer("An operator's token, or a JWT of the issuer."),
+                    ["operator"] = Bearer("An operator token, or a JWT from the configured OIDC issuer."),
                     ["key"] = Bearer("A tenant's API key."),
                 },
             },
@@ -101,8 +102,8 @@ internal sealed partial class OpenApiText
     }
 
     private static string WhoMay(AccessPolicy access) => access.Of == CallerKind.Tenant
-        ? "For keys with the scope account."
-        : $"For operators with the role {access.Role.Name()}.";
+        ? "Requires an API key with the `account` scope."
+        : $"Requires at least the `{access.Role.Name()}` role.";
 
     private static JsonArray Parameters(string path, Operation operation)
     {
@@ -111,12 +112,13 @@ internal sealed partial class OpenApiText
             all.Add(Parameter(part.Groups[1].Value, "path", "", isRequired: true));
         if (operation.IsList)
         {
-            all.Add(Parameter("after", "query", "next of the page before; without it the first page."));
-            all.Add(Parameter("limit", "query", $"Entries, 1 to {Call.LimitMax}; default {operation.LimitDefault}."));
+            all.Add(Parameter("after", "query", "The `next` value of the previous page. Omit for the first page."));
+            all.Add(Parameter(
+                "limit", "query", $"Page size. Range: 1 to {Call.LimitMax}. Default: {operation.LimitDefault}."));
         }
         foreach (var (name, does) in operation.Query) all.Add(Parameter(name, "query", does));
         if (operation.NeedsMatch)
-            all.Add(Parameter("If-Match", "header", "ETag of what was looked at.", isRequired: true));
+            all.Add(Parameter("If-Match", "header", "The current ETag of the resource.", isRequired: true));
         return all;
     }
 
@@ -138,7 +140,7 @@ internal sealed partial class OpenApiText
     private JsonObject Responses(MappedOperation mapped, AccessPolicy access)
     {
         var operation = mapped.Operation;
-        var done = new JsonObject { ["description"] = "It is done." };
+        var done = new JsonObject { ["description"] = "Success." };
         if (operation.Answer is { } answer)
             done["content"] = Json(answer);
         var all = new JsonObject { [$"{operation.Status}"] = done };
@@ -191,7 +193,7 @@ internal sealed partial class OpenApiText
     private static JsonObject Bearer(string does) =>
         new() { ["type"] = "http", ["scheme"] = "bearer", ["description"] = does };
 
-    // Each schema stands by itself: what the exporter would point to within it, components cannot hold.
+    // Copies a property's Description attribute into its schema.
     private static JsonNode Describe(JsonSchemaExporterContext context, JsonNode schema)
     {
         var words = context.PropertyInfo?.AttributeProvider?
@@ -204,7 +206,7 @@ internal sealed partial class OpenApiText
     private static JsonObject ProblemSchema() => new()
     {
         ["type"] = "object",
-        ["description"] = "A problem as RFC 9457 has it.",
+        ["description"] = "An error in the RFC 9457 problem details format.",
         ["required"] = new JsonArray("type", "title", "status", "detail", "job"),
         ["properties"] = new JsonObject
         {
@@ -213,12 +215,12 @@ internal sealed partial class OpenApiText
                 ["type"] = "string",
                 ["enum"] = new JsonArray([.. ProblemKinds.All.Select(kind => (JsonNode)kind.Type)]),
             },
-            ["title"] = Text("The kind of problem, for a person."),
-            ["status"] = new JsonObject { ["type"] = "integer", ["description"] = "The HTTP status." },
-            ["detail"] = Text("What is wrong here and what to do."),
-            ["parameter"] = Text("The field or parameter at fault, if one is."),
-            ["allowed"] = Text("What it may hold."),
-            ["job"] = Text("The request's id, as in Millrace-Job."),
+            ["title"] = Text("Human-readable summary of the error type."),
+            ["status"] = new JsonObject { ["type"] = "integer", ["description"] = "HTTP status code." },
+            ["detail"] = Text("Explanation of the error and how to resolve it."),
+            ["parameter"] = Text("Name of the invalid field or parameter, if any."),
+            ["allowed"] = Text("Values that the field or parameter accepts."),
+            ["job"] = Text("Request ID, also returned in the Millrace-Job header."),
         },
     };
 

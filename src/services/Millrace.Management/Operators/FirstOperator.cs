@@ -3,11 +3,12 @@ using Microsoft.Extensions.Hosting;
 namespace Millrace.Management.Operators;
 
 /// <summary>
-/// Makes the first owner's token at the first start of an empty database; of two replicas that start at once, one does.
+/// Creates the initial owner token at startup if the database has no operator tokens. If several replicas start
+/// concurrently, only one creates the token.
 /// </summary>
 public sealed class FirstOperator(OperatorTokens tokens) : IHostedService
 {
-    /// <summary>The token, when this start has made it: to be shown, once.</summary>
+    /// <summary>The token if this process created it; otherwise, null. The token is displayed only once.</summary>
     public string? Token { get; private set; }
 
     public async Task StartAsync(CancellationToken cancellationToken) =>

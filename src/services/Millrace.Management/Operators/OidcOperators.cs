@@ -9,15 +9,15 @@ using Microsoft.IdentityModel.Tokens;
 namespace Millrace.Management.Operators;
 
 /// <summary>
-/// Accepts an issuer's tokens for operators. Its keys are fetched when they are first needed and again when a token is
-/// signed with another; an issuer that is away leaves those known who were signed with keys that are.
+/// Validates operator tokens from an OpenID Connect issuer. Signing keys are fetched on first use and again when a
+/// token uses an unknown key. While the issuer is down, tokens signed with cached keys are still accepted.
 /// </summary>
 internal sealed partial class OidcOperators : IDisposable
 {
     private const int AnswerBytesMax = 1 << 20;
     private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(5);
 
-    // None of them can be made with what an issuer tells everybody.
+    // Only asymmetric algorithms are allowed, so that a token cannot be forged from the issuer's public keys.
     private static readonly string[] Algorithms =
     [
         SecurityAlgorithms.RsaSha256, SecurityAlgorithms.RsaSha384, SecurityAlgorithms.RsaSha512,
@@ -31,7 +31,7 @@ internal sealed partial class OidcOperators : IDisposable
     private readonly TokenValidationParameters? _parameters;
     private readonly HttpClient? _http;
 
-    /// <summary>Asks nobody yet.</summary>
+    /// <summary>Configures validation without contacting the issuer.</summary>
     public OidcOperators(IOptions<OidcOptions> options, ILogger<OidcOperators> log)
     {
         (_options, _log) = (options.Value, log);
@@ -44,14 +44,16 @@ internal sealed partial class OidcOperators : IDisposable
         _parameters = Parameters(_options, _http);
     }
 
-    /// <summary>Who a token makes; null when it makes nobody.</summary>
+    /// <summary>
+    /// Returns the operator that a token identifies, or null if the token is invalid or grants no role.
+    /// </summary>
     public async ValueTask<Operator?> FindAsync(string token)
     {
         if (_parameters is null || !_handler.CanReadToken(token)) return null;
         var result = await _handler.ValidateTokenAsync(token, _parameters);
         if (!result.IsValid)
         {
-            // The type says what it was; the message may hold parts of the token.
+            // Log only the exception type, because the message may contain parts of the token.
             LogRefused(result.Exception.GetType().Name);
             return null;
         }
@@ -75,7 +77,7 @@ internal sealed partial class OidcOperators : IDisposable
             ConfigurationManager = new ConfigurationManager<OpenIdConnectConfiguration>(
                 issuer + "/.well-known/openid-configuration", new OpenIdConnectConfigurationRetriever(), documents)
             {
-                // A stranger's tokens must not have the issuer asked as often as they come.
+                // Prevents untrusted tokens from triggering a request to the issuer on every call.
                 RefreshInterval = TimeSpan.FromSeconds(5),
             },
             ValidIssuer = options.Issuer,
@@ -88,12 +90,12 @@ internal sealed partial class OidcOperators : IDisposable
         };
     }
 
-    // Access tokens of Amazon Cognito have no audience: they name the client that they were made for.
+    // Amazon Cognito access tokens have a client_id claim instead of an audience.
     private static bool IsFor(string audience, string[] audiences, SecurityToken token) => audiences.Length > 0
         ? audiences.Contains(audience)
         : ((JsonWebToken)token).TryGetPayloadValue<string>("client_id", out var client) && client == audience;
 
-    // The highest of those that the token lists.
+    // Returns the highest role listed in the token.
     private OperatorRole? RoleOf(JsonWebToken token)
     {
         var names = Names(token);
@@ -114,7 +116,7 @@ internal sealed partial class OidcOperators : IDisposable
         };
     }
 
-    // A name may have dots of its own, as Auth0's do, which are URLs: longer names go before paths.
+    // A claim name can contain dots (Auth0 uses URLs), so try the longest literal name before treating dots as a path.
     private static JsonElement? Find(JsonElement claims, string path)
     {
         if (claims.ValueKind != JsonValueKind.Object) return null;
@@ -127,6 +129,6 @@ internal sealed partial class OidcOperators : IDisposable
         return null;
     }
 
-    [LoggerMessage(7500, LogLevel.Information, "An operator's token of the issuer was refused: {Reason}.")]
+    [LoggerMessage(7500, LogLevel.Information, "Rejected an OIDC operator token: {Reason}.")]
     private partial void LogRefused(string reason);
 }

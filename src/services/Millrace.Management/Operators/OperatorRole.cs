@@ -1,19 +1,23 @@
 namespace Millrace.Management.Operators;
 
-/// <summary>What an operator may. Each may what those before it may. The numbers are stored.</summary>
+/// <summary>
+/// The role of an operator. Each role includes the permissions of the lower roles. The numeric values are stored.
+/// </summary>
 public enum OperatorRole
 {
-    /// <summary><c>viewer</c>: looks at everything but secrets.</summary>
+    /// <summary>The <c>viewer</c> role can read everything except secrets.</summary>
     Viewer = 1,
 
-    /// <summary><c>operator</c>: makes, changes, suspends and resumes tenants, and all that is theirs.</summary>
+    /// <summary>
+    /// The <c>operator</c> role can create, update, suspend and resume tenants, and manage their resources.
+    /// </summary>
     Operator = 2,
 
-    /// <summary><c>owner</c>: changes plans and prices, deletes tenants, and lets operators in.</summary>
+    /// <summary>The <c>owner</c> role can change plans and prices, delete tenants, and manage operators.</summary>
     Owner = 3,
 }
 
-/// <summary>The names of roles.</summary>
+/// <summary>Converts between roles and their API names.</summary>
 internal static class OperatorRoles
 {
     public const string Allowed = "viewer, operator or owner";
@@ -23,7 +27,7 @@ internal static class OperatorRoles
         OperatorRole.Viewer => "viewer",
         OperatorRole.Operator => "operator",
         OperatorRole.Owner => "owner",
-        _ => throw new ArgumentOutOfRangeException(nameof(role), role, "not a role"),
+        _ => throw new ArgumentOutOfRangeException(nameof(role), role, "Unknown operator role."),
     };
 
     public static OperatorRole? Parse(string? name) => name switch
@@ -35,7 +39,6 @@ internal static class OperatorRoles
     };
 }
 
-/// <summary>An operator who is known.</summary>
-/// <param name="Name">As the audit log has it: <c>token:NAME</c> or <c>oidc:SUBJECT</c>.</param>
-/// <param name="Role">What they may.</param>
+/// <summary>An authenticated operator.</summary>
+/// <param name="Name">The name in the audit log: <c>token:NAME</c> or <c>oidc:SUBJECT</c>.</param>
 internal sealed record Operator(string Name, OperatorRole Role);

@@ -8,15 +8,15 @@ using Millrace.Management.Store;
 namespace Millrace.Management.Operators;
 
 /// <summary>
-/// The tokens of operators: <c>mo_</c> and 43 letters of base64url (256 bits), shown once, of which only SHA-256 is
-/// kept. Those that were taken away are gone; the audit knows of them.
+/// Manages operator tokens. A token is <c>mo_</c> followed by 43 base64url characters (256 bits). The token is returned
+/// only once, and only its SHA-256 hash is stored. Deleted tokens appear only in the audit log.
 /// </summary>
 public sealed class OperatorTokens
 {
-    /// <summary>The name of the token that the first start makes.</summary>
+    /// <summary>The name of the owner token that is created at first startup.</summary>
     public const string Bootstrap = "bootstrap";
 
-    /// <summary>Most tokens.</summary>
+    /// <summary>The maximum number of operator tokens.</summary>
     public const int TokensMax = 1_000;
 
     private const string Prefix = "mo_";
@@ -29,22 +29,22 @@ public sealed class OperatorTokens
     internal OperatorTokens(ChangeLog changes, DatabaseConnector database) =>
         (_changes, _database) = (changes, database);
 
-    /// <summary>Makes the first owner's token, when there is none of any operator yet.</summary>
-    /// <returns>The token; null when there were some.</returns>
-    /// <exception cref="ManagementStoreException">The database cannot do it now.</exception>
+    /// <summary>Creates the initial owner token if no operator token exists.</summary>
+    /// <returns>The new token, or null if tokens already exist.</returns>
+    /// <exception cref="ManagementStoreException">The database operation failed.</exception>
     public async Task<string?> MakeFirstAsync(CancellationToken cancellationToken)
     {
         var outcome = await _changes.RunAsync<string>(
             Machine,
             async change => await change.Db.OperatorTokens.AnyAsync(change.CancellationToken)
-                ? Refusal.Conflict("There are operators already.")
+                ? Refusal.Conflict("Operator tokens already exist.")
                 : Add(change, Bootstrap, OperatorRole.Owner),
             cancellationToken);
         return outcome.Value;
     }
 
-    /// <summary>Makes the first owner's token again: that before, if there is one, is worth nothing any more.</summary>
-    /// <exception cref="ManagementStoreException">The database cannot do it now.</exception>
+    /// <summary>Creates a new bootstrap owner token and invalidates the previous one, if any.</summary>
+    /// <exception cref="ManagementStoreException">The database operation failed.</exception>
     public async Task<string> ResetAsync(CancellationToken cancellationToken)
     {
         var outcome = await _changes.RunAsync<string>(
@@ -58,26 +58,22 @@ public sealed class OperatorTokens
         return outcome.Value!;
     }
 
-    /// <summary>Makes a token.</summary>
-    /// <param name="actor">Who; stands in the audit.</param>
-    /// <param name="name">1 to 64 of <c>a-z 0-9 -</c>; nobody else's.</param>
-    /// <param name="role">What it allows.</param>
-    /// <param name="cancellationToken">Abandons it.</param>
-    /// <exception cref="ManagementStoreException">The database cannot do it now.</exception>
+    /// <summary>Creates an operator token.</summary>
+    /// <param name="actor">The caller's name for the audit log.</param>
+    /// <param name="name">A unique name of 1 to 64 characters from <c>a-z 0-9 -</c>.</param>
+    /// <exception cref="ManagementStoreException">The database operation failed.</exception>
     public Task<Outcome<string>> CreateAsync(
         string actor, string name, OperatorRole role, CancellationToken cancellationToken) =>
         _changes.RunAsync<string>(actor, change => CreateAsync(change, name, role), cancellationToken);
 
-    /// <summary>Takes a token away. Again is harmless.</summary>
-    /// <param name="actor">Who; stands in the audit.</param>
-    /// <param name="name">Whose.</param>
-    /// <param name="cancellationToken">Abandons it.</param>
-    /// <exception cref="ManagementStoreException">The database cannot do it now.</exception>
+    /// <summary>Deletes an operator token. Idempotent.</summary>
+    /// <param name="actor">The caller's name for the audit log.</param>
+    /// <exception cref="ManagementStoreException">The database operation failed.</exception>
     public async Task DeleteAsync(string actor, string name, CancellationToken cancellationToken) =>
         await _changes.RunAsync<bool>(
             actor, async change => await RemoveAsync(change, name), cancellationToken);
 
-    /// <summary>All of them, by name, without the tokens.</summary>
+    /// <summary>Lists the metadata of all tokens, ordered by name.</summary>
     public async Task<IReadOnlyList<OperatorView>> ListAsync(CancellationToken cancellationToken)
     {
         await using var db = _database.Open();
@@ -86,10 +82,10 @@ public sealed class OperatorTokens
             .Select(row => new OperatorView(row.Name, (OperatorRole)row.Role, row.CreatedAt))];
     }
 
-    /// <summary>Whether a text is meant to be one.</summary>
+    /// <summary>Checks whether the text has the operator token prefix.</summary>
     internal static bool IsToken(string text) => text.StartsWith(Prefix, StringComparison.Ordinal);
 
-    /// <summary>Whose a token is; null when it is nobody's.</summary>
+    /// <summary>Returns the operator that owns a token, or null if the token is unknown.</summary>
     internal async ValueTask<Operator?> FindAsync(string token, CancellationToken cancellationToken)
     {
         var hash = HashOf(token);
@@ -101,11 +97,12 @@ public sealed class OperatorTokens
 
     private static async Task<Outcome<string>> CreateAsync(Change change, string name, OperatorRole role)
     {
-        if (!IdentityNames.IsName(name)) return Refusal.Invalid("name must be 1 to 64 of a-z, 0-9 and '-'.");
+        if (!IdentityNames.IsName(name))
+            return Refusal.Invalid("name must be 1 to 64 characters from a-z, 0-9 and '-'.");
         if (await change.Db.OperatorTokens.AnyAsync(row => row.Name == name, change.CancellationToken))
-            return Refusal.Conflict($"There is an operator '{name}' already.");
+            return Refusal.Conflict($"An operator named '{name}' already exists.");
         return await change.Db.OperatorTokens.CountAsync(change.CancellationToken) >= TokensMax
-            ? Refusal.Limit($"There may be {TokensMax} operators' tokens.")
+            ? Refusal.Limit($"At most {TokensMax} operator tokens are allowed.")
             : Add(change, name, role);
     }
 
@@ -135,8 +132,5 @@ public sealed class OperatorTokens
     private static byte[] HashOf(string token) => SHA256.HashData(Encoding.UTF8.GetBytes(token));
 }
 
-/// <summary>An operator's token as it is kept.</summary>
-/// <param name="Name">Whose.</param>
-/// <param name="Role">What it allows.</param>
-/// <param name="CreatedAt">When it was made.</param>
+/// <summary>The stored metadata of an operator token.</summary>
 public sealed record OperatorView(string Name, OperatorRole Role, DateTimeOffset CreatedAt);

@@ -5,31 +5,31 @@ using Millrace.Management.Responses;
 
 namespace Millrace.Management.Plans;
 
-/// <summary><see cref="TenantLimits"/> as operators write and read them.</summary>
+/// <summary>The API representation of <see cref="TenantLimits"/>.</summary>
 internal sealed record LimitsForm
 {
-    [Description("Requests a second, over time. Above 0.")]
+    [Description("Sustained request rate per second. Must be greater than 0.")]
     public required double RequestsPerSecond { get; init; }
 
-    [Description("Requests that may come at once after quiet. At least 1.")]
+    [Description("Maximum number of requests in a burst after an idle period. Minimum: 1.")]
     public required int Burst { get; init; }
 
-    [Description("Conversions under way at once, the lanes interactive and heavy each. At least 1.")]
+    [Description("Maximum number of concurrent conversions in each of the interactive and heavy lanes. Minimum: 1.")]
     public required int InFlight { get; init; }
 
-    [Description("Durable jobs accepted and not ended yet. At least 1.")]
+    [Description("Maximum number of accepted but unfinished durable jobs. Minimum: 1.")]
     public required int JobsOpen { get; init; }
 
-    [Description("Bytes of one image. At least 1.")]
+    [Description("Maximum size of an image in bytes. Minimum: 1.")]
     public required long BytesMax { get; init; }
 
-    [Description("Pixels of one image, all frames together. At least 1.")]
+    [Description("Maximum number of pixels in an image, summed over all frames. Minimum: 1.")]
     public required long PixelsMax { get; init; }
 
-    [Description("Some of interactive, heavy and bulk.")]
+    [Description("Allowed lanes: one or more of interactive, heavy and bulk.")]
     public required IReadOnlyList<string> Lanes { get; init; }
 
-    [Description("Seconds for which sources and results of durable jobs are kept. At least 1.")]
+    [Description("Retention period for the source images and results of durable jobs, in seconds. Minimum: 1.")]
     public required long RetentionSeconds { get; init; }
 
     public static LimitsForm Of(TenantLimits limits) => new()
@@ -44,7 +44,10 @@ internal sealed record LimitsForm
         RetentionSeconds = (long)limits.Retention.TotalSeconds,
     };
 
-    /// <summary>The limits, or the lane or time that is none; the other ranges are the plans' own to check.</summary>
+    /// <summary>
+    /// Converts the limits. Returns an error for an invalid lane or retention period. <see cref="PlanRules"/> validates
+    /// the other values.
+    /// </summary>
     public Problem? Read(out TenantLimits limits)
     {
         var problem = LaneNames.Read("limits.lanes", Lanes, out var lanes);
@@ -63,31 +66,31 @@ internal sealed record LimitsForm
     }
 }
 
-/// <summary><see cref="LimitOverrides"/> as operators write and read them.</summary>
+/// <summary>The API representation of <see cref="LimitOverrides"/>.</summary>
 internal sealed record OverridesForm
 {
-    [Description("Instead of the plan's; null: the plan's holds.")]
+    [Description("Overrides the plan's request rate per second. Null uses the plan's value.")]
     public double? RequestsPerSecond { get; init; }
 
-    [Description("Instead of the plan's; null: the plan's holds.")]
+    [Description("Overrides the plan's burst size. Null uses the plan's value.")]
     public int? Burst { get; init; }
 
-    [Description("Instead of the plan's; null: the plan's holds.")]
+    [Description("Overrides the plan's maximum number of concurrent conversions. Null uses the plan's value.")]
     public int? InFlight { get; init; }
 
-    [Description("Instead of the plan's; null: the plan's holds.")]
+    [Description("Overrides the plan's maximum number of unfinished jobs. Null uses the plan's value.")]
     public int? JobsOpen { get; init; }
 
-    [Description("Instead of the plan's; null: the plan's holds.")]
+    [Description("Overrides the plan's maximum image size in bytes. Null uses the plan's value.")]
     public long? BytesMax { get; init; }
 
-    [Description("Instead of the plan's; null: the plan's holds.")]
+    [Description("Overrides the plan's maximum number of pixels per image. Null uses the plan's value.")]
     public long? PixelsMax { get; init; }
 
-    [Description("Instead of the plan's; null: the plan's holds.")]
+    [Description("Overrides the plan's allowed lanes. Null uses the plan's value.")]
     public IReadOnlyList<string>? Lanes { get; init; }
 
-    [Description("Instead of the plan's; null: the plan's holds.")]
+    [Description("Overrides the plan's retention period in seconds. Null uses the plan's value.")]
     public long? RetentionSeconds { get; init; }
 
     public static OverridesForm? Of(LimitOverrides? overrides) => overrides is null ? null : new()
@@ -102,7 +105,10 @@ internal sealed record OverridesForm
         RetentionSeconds = (long?)overrides.Retention?.TotalSeconds,
     };
 
-    /// <summary>The exceptions, or the time that is none; the other ranges are the plans' own to check.</summary>
+    /// <summary>
+    /// Converts the overrides. Returns an error for an invalid lane or retention period. <see cref="PlanRules"/>
+    /// validates the other values.
+    /// </summary>
     public Problem? Read(out LimitOverrides overrides)
     {
         var problem = LaneNames.Read("overrides.lanes", Lanes ?? [], out var lanes);
@@ -122,7 +128,7 @@ internal sealed record OverridesForm
     }
 }
 
-/// <summary>Lanes as texts.</summary>
+/// <summary>Parses lane names.</summary>
 internal static class LaneNames
 {
     public static Problem? Read(string field, IReadOnlyList<string> names, out IReadOnlyList<Lane> lanes)
@@ -131,18 +137,18 @@ internal static class LaneNames
         lanes = [.. found.SelectMany(lane => lane)];
         return lanes.Count == names.Count
             ? null
-            : FieldProblem.Of(field, "one of them is none", "some of interactive, heavy and bulk");
+            : FieldProblem.Of(field, "the list contains an unknown lane", "one or more of interactive, heavy and bulk");
     }
 }
 
-/// <summary>Times as whole seconds.</summary>
+/// <summary>Validates and converts durations given in whole seconds.</summary>
 internal static class Seconds
 {
     private const long Max = 10L * 365 * 24 * 60 * 60;
 
     public static Problem? Check(string field, long seconds) => seconds is >= 1 and <= Max
         ? null
-        : FieldProblem.Of(field, "it is out of range", $"1 to {Max}");
+        : FieldProblem.Of(field, "the value is out of range", $"1 to {Max}");
 
     public static TimeSpan ToTime(long seconds) => TimeSpan.FromSeconds(Math.Clamp(seconds, 0, Max));
 }

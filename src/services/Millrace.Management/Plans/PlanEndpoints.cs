@@ -5,30 +5,29 @@ using Millrace.Management.Routes;
 
 namespace Millrace.Management.Plans;
 
-/// <summary><c>/admin/v1/plans</c>.</summary>
+/// <summary>The plan endpoints under <c>/admin/v1/plans</c>.</summary>
 internal sealed class PlanEndpoints(PlanRepository plans)
 {
     private static readonly AccessPolicy Viewer = AccessPolicy.Operator(OperatorRole.Viewer);
     private static readonly AccessPolicy Owner = AccessPolicy.Operator(OperatorRole.Owner);
 
-    /// <summary>Maps them.</summary>
     public void Map(RouteTable routes)
     {
         var map = new OperationMap(routes, "/admin/v1/plans", PlanJson.Default);
-        map.Get("", Viewer, new("listPlans", "List the plans")
+        map.Get("", Viewer, new("listPlans", "List plans")
         {
             Answer = PlanJson.Default.PagePlanForm,
             IsList = true,
         }, ListAsync);
-        map.Get("/{plan}", Viewer, new("getPlan", "Look at a plan")
+        map.Get("/{plan}", Viewer, new("getPlan", "Get a plan")
         {
             Answer = PlanJson.Default.PlanForm,
             Problems = [ProblemKinds.ThingNotFound],
         }, GetAsync);
-        map.Put<TermsForm>("/{plan}", Owner, new("putPlan", "Make a plan, or a new version of it")
+        map.Put<TermsForm>("/{plan}", Owner, new("putPlan", "Create or update a plan")
         {
-            Description = "A new version holds from now on; the earlier ones stay for bills. If-Match is needed when "
-                + "there is such a plan already.",
+            Description = "An update creates a new version that takes effect immediately. Earlier versions are "
+                + "retained for billing. The If-Match header is required if the plan already exists.",
             Answer = PlanJson.Default.PlanForm,
             Problems = [ProblemKinds.Changed, ProblemKinds.MatchRequired, ProblemKinds.TooMany],
         }, PutAsync);
@@ -67,7 +66,7 @@ internal sealed class PlanEndpoints(PlanRepository plans)
         return List(page, all.Select(version => PlanForm.Of(plan, version)), form => $"{form.Version:d9}");
     }
 
-    // There are at most a thousand plans, and few versions of each.
+    // Paginates in memory, because there are at most 1,000 plans and each has few versions.
     private static Answer List(PageRequest request, IEnumerable<PlanForm> all, Func<PlanForm, string> name)
     {
         var rest = all.Where(

@@ -6,7 +6,7 @@ using Millrace.Management.Store;
 
 namespace Millrace.Management.Plans;
 
-/// <summary>Plans and their history: a change makes a new version, and old ones stay for bills.</summary>
+/// <summary>Manages plans. Each change creates a new version, and earlier versions are retained for billing.</summary>
 public sealed class PlanRepository
 {
     private const int PlansMax = 1_000;
@@ -17,18 +17,15 @@ public sealed class PlanRepository
     internal PlanRepository(ChangeLog changes, DatabaseConnector database) =>
         (_changes, _database) = (changes, database);
 
-    /// <summary>Makes a plan, or a new version of it that holds from now on.</summary>
-    /// <param name="actor">Who; stands in the audit.</param>
-    /// <param name="plan">Its name.</param>
-    /// <param name="terms">What it gives and costs.</param>
-    /// <param name="expected">The revision that the caller saw; null: whichever, or a new plan.</param>
-    /// <param name="cancellationToken">Abandons it.</param>
-    /// <exception cref="ManagementStoreException">The database cannot do it now.</exception>
+    /// <summary>Creates a plan, or adds a version that takes effect immediately.</summary>
+    /// <param name="actor">The caller's name for the audit log.</param>
+    /// <param name="expected">The expected current revision, or null to skip the concurrency check.</param>
+    /// <exception cref="ManagementStoreException">The database operation failed.</exception>
     public Task<Outcome<PlanView>> PutAsync(
         string actor, string plan, PlanTerms terms, long? expected, CancellationToken cancellationToken) =>
         _changes.RunAsync<PlanView>(actor, change => PutAsync(change, plan, terms, expected), cancellationToken);
 
-    /// <summary>All plans, by name.</summary>
+    /// <summary>Lists all plans, ordered by name.</summary>
     public async Task<IReadOnlyList<PlanView>> ListAsync(CancellationToken cancellationToken)
     {
         var rows = await _database.ReadAsync(
@@ -36,15 +33,15 @@ public sealed class PlanRepository
         return [.. rows.Select(View)];
     }
 
-    /// <summary>A plan as it is now.</summary>
+    /// <summary>Returns the current version of a plan.</summary>
     public async Task<Outcome<PlanView>> FindAsync(string plan, CancellationToken cancellationToken)
     {
         var found = await _database.ReadAsync(
             db => db.Plans.AsNoTracking().SingleOrDefaultAsync(row => row.Id == plan, cancellationToken));
-        return found is null ? Refusal.NotFound("such plan") : View(found);
+        return found is null ? Refusal.NotFound("plan") : View(found);
     }
 
-    /// <summary>All versions of a plan, the first first.</summary>
+    /// <summary>Lists all versions of a plan, oldest first.</summary>
     public async Task<IReadOnlyList<PlanVersion>> HistoryAsync(string plan, CancellationToken cancellationToken)
     {
         var rows = await _database.ReadAsync(db => db.PlanVersions.AsNoTracking()
@@ -63,7 +60,7 @@ public sealed class PlanRepository
         var row = await change.Db.Plans.SingleOrDefaultAsync(each => each.Id == plan, token);
         if (expected is { } seen && row?.Revision != seen) return Outdated;
         if (row is null && await change.Db.Plans.CountAsync(token) >= PlansMax)
-            return Refusal.Limit($"There may be {PlansMax} plans.");
+            return Refusal.Limit($"At most {PlansMax} plans are allowed.");
         var text = JsonSerializer.Serialize(terms, StoreJson.Default.PlanTerms);
         return row?.Terms == text ? View(row) : await WriteAsync(change, plan, row, text);
     }
@@ -80,7 +77,7 @@ public sealed class PlanRepository
         return View(row);
     }
 
-    // Edges are told of exceptions as whole limits, which the plan has a part in.
+    // The feed sends overrides already merged with the plan's limits, so these tenants need a new revision too.
     private static async Task TouchExceptionsAsync(Change change, string plan)
     {
         var rows = await change.Db.Tenants
@@ -90,25 +87,24 @@ public sealed class PlanRepository
     }
 
     internal static Refusal Outdated { get; } =
-        new(RefusalCode.Outdated, "It was changed meanwhile: read it again, and repeat the change on what is there.");
+        new(RefusalCode.Outdated, "The resource was modified by another request. Fetch it again and retry.");
 
     private static Refusal? Check(string plan, PlanTerms terms)
     {
-        if (!IdentityNames.IsName(plan)) return Refusal.Invalid("A plan's name is 1 to 64 of a-z, 0-9 and '-'.");
+        if (!IdentityNames.IsName(plan))
+            return Refusal.Invalid("The plan name must be 1 to 64 characters from a-z, 0-9 and '-'.");
         var failures = PlanRules.Failures(terms);
         return failures.Count > 0 ? Refusal.Invalid(string.Join(' ', failures)) : null;
     }
 }
 
-/// <summary>A plan as it is now.</summary>
-/// <param name="Plan">Its name.</param>
-/// <param name="Version">From 1.</param>
-/// <param name="Terms">What it gives and costs.</param>
-/// <param name="Revision">Of its last change; its ETag.</param>
+/// <summary>The current version of a plan.</summary>
+/// <param name="Plan">The plan name.</param>
+/// <param name="Version">The version number, starting at 1.</param>
+/// <param name="Revision">The revision of the last change, used as the ETag.</param>
 public sealed record PlanView(string Plan, int Version, PlanTerms Terms, long Revision);
 
-/// <summary>A plan as it was from a moment on.</summary>
-/// <param name="Version">From 1.</param>
-/// <param name="From">When it began to hold.</param>
-/// <param name="Terms">What it gave and cost.</param>
+/// <summary>One version in a plan's history.</summary>
+/// <param name="Version">The version number, starting at 1.</param>
+/// <param name="From">The time the version took effect.</param>
 public sealed record PlanVersion(int Version, DateTimeOffset From, PlanTerms Terms);

@@ -6,20 +6,20 @@ using Millrace.Management.Routes;
 
 namespace Millrace.Management.Plans;
 
-/// <summary>What a plan gives and costs, as operators write it.</summary>
+/// <summary>The request body that defines a plan's limits and prices.</summary>
 internal record TermsForm
 {
-    [Description("What its tenants may.")]
+    [Description("Default limits for tenants on this plan.")]
     public required LimitsForm Limits { get; init; }
 
-    [Description("ISO 4217 code of its prices, for example EUR.")]
+    [Description("ISO 4217 currency code, for example EUR.")]
     public required string Currency { get; init; }
 
-    // What has a default is settable: generated readers forget the defaults of what is only initialised.
-    [Description("Fixed price of a calendar month, in millionths of the currency. At least 0.")]
+    // Properties with defaults use set, because source-generated deserializers discard the defaults of init properties.
+    [Description("Fixed fee per calendar month, in millionths of the currency unit. Minimum: 0.")]
     public long MonthlyMicros { get; set; }
 
-    [Description("What is counted for money, each unit once; what is not here costs nothing.")]
+    [Description("Usage-based charges, at most one per unit. Units that are not listed are free.")]
     public IReadOnlyList<ChargeForm> Charges { get; set; } = [];
 
     public Problem? Read(out PlanTerms terms)
@@ -34,12 +34,12 @@ internal record TermsForm
             Charges = [.. charges.OfType<PlanCharge>()],
         };
         return problem ?? (charges.Contains(null)
-            ? FieldProblem.Of("charges", "one of its units is none", ChargeForm.UnitsAllowed)
+            ? FieldProblem.Of("charges", "a charge has an unknown unit", ChargeForm.UnitsAllowed)
             : null);
     }
 }
 
-/// <summary>What one unit of use costs.</summary>
+/// <summary>The API representation of a <see cref="PlanCharge"/>.</summary>
 internal sealed record ChargeForm
 {
     public const string UnitsAllowed =
@@ -53,16 +53,17 @@ internal sealed record ChargeForm
         ("cache-hits", UsageUnit.CacheHits),
     ];
 
-    [Description("What is counted: " + UnitsAllowed + ".")]
+    [Description("Unit of usage: " + UnitsAllowed + ".")]
     public required string Unit { get; init; }
 
-    [Description("Units a month that the monthly price covers. At least 0.")]
+    [Description("Number of units per month included in the monthly fee. Minimum: 0.")]
     public long IncludedUnits { get; set; }
 
-    [Description("For how many units the tiers' prices are, for example 1000. At least 1.")]
+    [Description("Number of units that a tier's price pays for, for example 1000. Minimum: 1.")]
     public long PerUnits { get; set; } = 1;
 
-    [Description("Prices of the units beyond, in rising order of where they end; the last has no end. 1 to 16.")]
+    [Description("1 to 16 price tiers for usage beyond the included units, in ascending order of upToUnits. "
+        + "The last tier must omit upToUnits.")]
     public required IReadOnlyList<TierForm> Tiers { get; init; }
 
     public static ChargeForm Of(PlanCharge charge) => new()
@@ -77,7 +78,7 @@ internal sealed record ChargeForm
         })],
     };
 
-    /// <summary>The charge; null when its unit is none.</summary>
+    /// <summary>Converts the charge. Returns null if the unit is unknown.</summary>
     public PlanCharge? ToCharge() => Array.FindIndex(Units, each => each.Name == Unit) is >= 0 and var index
         ? new PlanCharge(
             Units[index].Unit, IncludedUnits, PerUnits,
@@ -85,26 +86,26 @@ internal sealed record ChargeForm
         : null;
 }
 
-/// <summary>The price of a range of units.</summary>
+/// <summary>The API representation of a <see cref="PriceTier"/>.</summary>
 internal sealed record TierForm
 {
-    [Description("Units a month, those included counted too, up to which it holds; absent: all above.")]
+    [Description("Upper bound of the tier in units per month, counting the included units. Omit for no bound.")]
     public long? UpToUnits { get; init; }
 
-    [Description("For perUnits units, in millionths of the currency. At least 0.")]
+    [Description("Price for the number of units given by perUnits, in millionths of the currency unit. Minimum: 0.")]
     public required long PriceMicros { get; init; }
 }
 
-/// <summary>A plan, or one version of it, as operators read it.</summary>
+/// <summary>A plan or plan version in an API response.</summary>
 internal sealed record PlanForm : TermsForm
 {
-    [Description("Its name.")]
+    [Description("Plan name.")]
     public required string Plan { get; init; }
 
-    [Description("Number of the version, from 1.")]
+    [Description("Version number, starting at 1.")]
     public required int Version { get; init; }
 
-    [Description("When this version began to hold; only in a history.")]
+    [Description("Time at which this version took effect. Included only when listing versions.")]
     public DateTimeOffset? From { get; init; }
 
     public static PlanForm Of(PlanView view) => Of(view.Plan, view.Version, null, view.Terms);
@@ -124,7 +125,6 @@ internal sealed record PlanForm : TermsForm
     };
 }
 
-/// <summary>Source-generated reading and writing.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Millrace.Management.Responses;
 
-/// <summary>What a request is answered with: a thing, nothing, or a problem.</summary>
+/// <summary>An API response: a JSON resource, an empty response or an error.</summary>
 internal sealed class Answer
 {
     private readonly Problem? _problem;
@@ -14,25 +14,24 @@ internal sealed class Answer
     private Answer(Problem? problem, Func<byte[]>? write, int status) =>
         (_problem, _write, _status) = (problem, write, status);
 
-    /// <summary>204: it is done, and there is nothing to tell.</summary>
+    /// <summary>A 204 No Content response.</summary>
     public static Answer Nothing { get; } = new(null, null, StatusCodes.Status204NoContent);
 
-    /// <summary>Entity tag, with its quotes; null: none.</summary>
+    /// <summary>The ETag including its quotes, or null for none.</summary>
     public string? Tag { get; init; }
 
-    /// <summary>Where the new thing is, below what a proxy takes off the path; null: none is new.</summary>
+    /// <summary>The path of a newly created resource, relative to the path base. Null if nothing was created.</summary>
     public string? Location { get; init; }
 
-    /// <summary>A thing.</summary>
+    /// <summary>Creates a JSON response.</summary>
     public static Answer Of<T>(
         T thing, JsonTypeInfo<T> type, string? tag = null, int status = StatusCodes.Status200OK,
         string? location = null) =>
         new(null, () => JsonSerializer.SerializeToUtf8Bytes(thing, type), status) { Tag = tag, Location = location };
 
-    /// <summary>A refusal.</summary>
+    /// <summary>Creates an error response.</summary>
     public static implicit operator Answer(Problem problem) => new(problem, null, problem.Kind.Status);
 
-    /// <summary>Tells it.</summary>
     public Task WriteAsync(HttpContext context)
     {
         if (_problem is not null) return ProblemWriter.WriteAsync(context, _problem);

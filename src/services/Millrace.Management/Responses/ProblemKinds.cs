@@ -1,93 +1,95 @@
 namespace Millrace.Management.Responses;
 
-/// <summary>The one table of refusals; docs/operations.md lists it.</summary>
+/// <summary>The catalog of errors returned by the management API.</summary>
 internal static class ProblemKinds
 {
     public static ProblemKind BadField { get; } = new(400, "bad-field",
-        "A field is not as expected", "Correct the named field; allowed says what may stand there.");
+        "Invalid field or parameter", "Correct the value and send the request again.");
 
     public static ProblemKind BadRequest { get; } = new(400, "bad-request",
-        "The request is malformed", "Send a well-formed HTTP request.");
+        "Malformed request", "Send a well-formed HTTP request.");
 
     public static ProblemKind TokenMissing { get; } = new(401, "token-missing",
-        "There is no operator's token", "Send the header Authorization: Bearer and a token.");
+        "Missing operator token", "Send an operator token in the header 'Authorization: Bearer TOKEN'.");
 
     public static ProblemKind TokenUnknown { get; } = new(401, "token-unknown",
-        "The operator's token is not known", "Check the token; it may be mistyped, revoked or past its end.");
+        "Invalid operator token", "Check the token. It may be mistyped, revoked or expired.");
 
     public static ProblemKind KeyMissing { get; } = new(401, "key-missing",
-        "There is no API key", "Send the header Authorization: Bearer mr_….");
+        "Missing API key", "Send an API key in the header 'Authorization: Bearer mr_…'.");
 
     public static ProblemKind KeyUnknown { get; } = new(401, "key-unknown",
-        "The API key is not known", "Check the key; it may be mistyped, revoked or past its end.");
+        "Invalid API key", "Check the key. It may be mistyped, revoked or expired.");
 
     public static ProblemKind SecretUnknown { get; } = new(401, "secret-unknown",
-        "The cluster's secret is not known", "Send the header Authorization: Bearer and the cluster's secret.");
+        "Missing or invalid cluster secret", "Send the cluster secret in the header 'Authorization: Bearer SECRET'.");
 
     public static ProblemKind RoleMissing { get; } = new(403, "role-missing",
-        "The operator may not do this", "Ask an operator with the role that is named.");
+        "Insufficient role", "Use a token that has the required role.");
 
     public static ProblemKind ScopeMissing { get; } = new(403, "scope-missing",
-        "The API key does not open this", "Use a key with the scope that is named.");
+        "Insufficient API key scope", "Use an API key that has the required scope.");
 
     public static ProblemKind ScopeBeyond { get; } = new(403, "scope-beyond",
-        "The new key would open more than the caller's", "Ask for scopes that the caller's own key has.");
+        "Requested scopes exceed the caller's scopes", "Request only scopes that your own API key has.");
 
     public static ProblemKind TenantSuspended { get; } = new(403, "tenant-suspended",
-        "The tenant is suspended", "Ask whoever runs this service; nothing of the tenant is lost.");
+        "Tenant suspended", "Contact the service operator to resume the tenant. No data has been deleted.");
 
     public static ProblemKind NotFound { get; } = new(404, "not-found",
-        "There is nothing at this address", "See /docs for the addresses there are.");
+        "Endpoint not found", "See /docs for the available endpoints.");
 
     public static ProblemKind ThingNotFound { get; } = new(404, "thing-not-found",
-        "There is no such thing", "Check its name, and whose it is.");
+        "Resource not found", "Check the names and IDs in the URL.");
 
     public static ProblemKind MethodNotAllowed { get; } = new(405, "method-not-allowed",
-        "The address does not take this method", "Use a method that the Allow header names.");
+        "Method not allowed", "Use one of the methods listed in the Allow header.");
 
     public static ProblemKind BodyTooSlow { get; } = new(408, "body-too-slow",
-        "The body came too slowly", "Send it again over a faster connection.");
+        "Request body timed out", "Retry over a faster connection.");
 
     public static ProblemKind Taken { get; } = new(409, "name-taken",
-        "The name is taken", "Choose another name, or change what has it.");
+        "Name already in use", "Choose a different name, or update the existing resource.");
 
     public static ProblemKind InUse { get; } = new(409, "in-use",
-        "Something still needs it", "Take it from those who need it first.");
+        "Resource in use", "Remove all references to the resource first.");
 
     public static ProblemKind NotNow { get; } = new(409, "not-now",
-        "It cannot be done as things stand", "Look at the thing's state first.");
+        "Conflict with the current state", "Check the current state of the resource before retrying.");
 
     public static ProblemKind Changed { get; } = new(412, "changed-meanwhile",
-        "It was changed meanwhile", "Fetch it anew, look at it, and send the change with its new ETag.");
+        "Resource was modified", "Fetch the resource again and retry with its current ETag in the If-Match header.");
 
     public static ProblemKind TooManyBytes { get; } = new(413, "too-many-bytes",
-        "The body is too long", "Send a shorter body.");
+        "Request body too large", "Send a smaller request body.");
 
     public static ProblemKind UriTooLong { get; } = new(414, "uri-too-long",
-        "The address is too long", "Send a shorter query.");
+        "URL too long", "Use a shorter query string.");
 
     public static ProblemKind UnsupportedMediaType { get; } = new(415, "unsupported-media-type",
-        "The content type is not taken", "Send application/json without a content coding.");
+        "Unsupported media type", "Send the body as application/json without a Content-Encoding header.");
 
     public static ProblemKind TooMany { get; } = new(422, "too-many",
-        "There are as many as there may be", "Remove one that is not needed any more.");
+        "Resource limit reached", "Remove an item that you no longer need, then retry.");
 
     public static ProblemKind MatchRequired { get; } = new(428, "match-required",
-        "A change must say what it changes", "Send If-Match with the ETag of what was looked at.");
+        "If-Match header required", "Fetch the resource and send its ETag in the If-Match header.");
 
     public static ProblemKind TooManyWrongKeys { get; } = new(429, "too-many-wrong-keys",
-        "Too many unknown keys came from this address", "Check the key, and come again after the time in Retry-After.");
+        "Too many failed authentication attempts from this IP address",
+        "Check the key or token, and retry after the delay in the Retry-After header.");
 
     public static ProblemKind HeadersTooLarge { get; } = new(431, "headers-too-large",
-        "The request headers are too large", "Send fewer or shorter headers.");
+        "Request headers too large", "Send fewer or shorter headers.");
 
     public static ProblemKind InternalError { get; } = new(500, "internal-error",
-        "Something broke on our side", "Try again; if it stays, report it with the job id.");
+        "Internal server error", "Retry the request. If the error persists, report it and include the job ID.");
 
     public static ProblemKind DatabaseAway { get; } = new(503, "database-unavailable",
-        "The database cannot be asked now", "Come again after the time in Retry-After; what was sent may be done.");
+        "Database unavailable",
+        "Retry after the delay in the Retry-After header. The change may already have been applied.");
 
-    /// <summary>All of them, by status.</summary>
+    /// <summary>All problem kinds, ordered by status code.</summary>
     public static IReadOnlyList<ProblemKind> All { get; } =
     [
         BadField, BadRequest, TokenMissing, TokenUnknown, KeyMissing, KeyUnknown, SecretUnknown, RoleMissing,
@@ -96,7 +98,7 @@ internal static class ProblemKinds
         TooManyWrongKeys, HeadersTooLarge, InternalError, DatabaseAway,
     ];
 
-    /// <summary>The kind of a status that the framework gave by itself.</summary>
+    /// <summary>Returns the problem kind for a status code generated by ASP.NET Core.</summary>
     public static ProblemKind OfStatus(int status) => status switch
     {
         404 => NotFound,

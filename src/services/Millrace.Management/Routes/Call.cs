@@ -5,49 +5,54 @@ using Millrace.Management.Responses;
 
 namespace Millrace.Management.Routes;
 
-/// <summary>One request to an address of this API, whose caller is known.</summary>
+/// <summary>An authenticated request to the management API.</summary>
 internal sealed class Call(HttpContext context)
 {
-    /// <summary>Entries of a page when the caller does not say.</summary>
+    /// <summary>The default page size.</summary>
     public const int LimitDefault = 100;
 
-    /// <summary>Most entries of a page.</summary>
+    /// <summary>The maximum page size.</summary>
     public const int LimitMax = 1000;
 
-    /// <summary>Longest mark of a page's end.</summary>
+    /// <summary>The maximum length of a pagination cursor.</summary>
     private const int AfterLengthMax = 256;
 
-    /// <summary>Who calls.</summary>
     public KnownCaller Caller { get; } = KnownCaller.Of(context);
 
-    /// <summary>Ends when the client goes.</summary>
+    /// <summary>Canceled when the client disconnects.</summary>
     public CancellationToken Gone => context.RequestAborted;
 
-    /// <summary>Whose things are meant: the caller's own, or those of the tenant in an operator's address.</summary>
+    /// <summary>
+    /// The ID of the target tenant: the API key's own tenant, or the tenant in the URL for an operator.
+    /// </summary>
     public string Tenant => Caller.Key?.Tenant ?? Part("tenant");
 
-    /// <summary>A part of the address.</summary>
+    /// <summary>Returns a route parameter.</summary>
     public string Part(string name) => (string)context.Request.RouteValues[name]!;
 
-    /// <summary>A query parameter; null when it is not there.</summary>
+    /// <summary>Returns a query parameter, or null if it is missing or repeated.</summary>
     public string? Query(string name) =>
         context.Request.Query.TryGetValue(name, out var values) && values.Count == 1 ? values[0] : null;
 
-    /// <summary>Which page is asked for, or what is wrong with the asking.</summary>
-    /// <param name="page">As the caller asks for it.</param>
-    /// <param name="limitDefault">Entries when the caller does not say.</param>
+    /// <summary>Parses the pagination parameters. Returns an error if they are invalid.</summary>
+    /// <param name="limitDefault">The page size to use if the request does not specify one.</param>
     public Problem? ReadPage(out PageRequest page, int limitDefault = LimitDefault)
     {
         page = new PageRequest(Query("after"), limitDefault);
-        if (page.After?.Length > AfterLengthMax) return FieldProblem.Of("after", "it is too long", "next of a page");
+        if (page.After?.Length > AfterLengthMax)
+            return FieldProblem.Of("after", "the cursor is too long", "the 'next' value of the previous page");
         if (Query("limit") is not { } text) return null;
         var isLimit = int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var limit)
             && limit is >= 1 and <= LimitMax;
         page = page with { Limit = limit };
-        return isLimit ? null : FieldProblem.Of("limit", "it is out of range", $"1 to {LimitMax}");
+        return isLimit
+            ? null
+            : FieldProblem.Of("limit", "expected an integer in the allowed range", $"1 to {LimitMax}");
     }
 
-    /// <summary>The version that the caller has looked at, or why none was named.</summary>
+    /// <summary>
+    /// Reads the expected revision from the If-Match header. Returns an error if the header is missing or invalid.
+    /// </summary>
     public Problem? ReadMatch(out long version)
     {
         version = 0;
@@ -57,17 +62,17 @@ internal sealed class Call(HttpContext context)
     }
 }
 
-/// <summary>A page that is asked for.</summary>
-/// <param name="After"><c>next</c> of the page before; null: the first.</param>
-/// <param name="Limit">Most entries, 1 to 1,000.</param>
+/// <summary>The pagination parameters of a request.</summary>
+/// <param name="After">The <c>next</c> value of the previous page, or null for the first page.</param>
+/// <param name="Limit">The page size, from 1 to 1,000.</param>
 internal readonly record struct PageRequest(string? After, int Limit);
 
-/// <summary>Entity tags: a version in quotes.</summary>
+/// <summary>Formats and parses ETags, which consist of a revision number in quotes.</summary>
 internal static class VersionTag
 {
     public static string Of(long version) => string.Create(CultureInfo.InvariantCulture, $"\"{version}\"");
 
-    /// <summary>The version; null when the tag is none of ours, and so matches nothing.</summary>
+    /// <summary>Returns the revision, or null if the ETag has a different format and therefore cannot match.</summary>
     public static long? Read(string tag)
     {
         var isTag = tag.Length > 2 && tag[0] == '"' && tag[^1] == '"';

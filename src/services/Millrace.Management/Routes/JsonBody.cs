@@ -7,15 +7,15 @@ using Millrace.Management.Responses;
 
 namespace Millrace.Management.Routes;
 
-/// <summary>Reads a body of JSON: bounded, and strict about what it holds.</summary>
+/// <summary>Reads JSON request bodies with a size limit and strict validation.</summary>
 internal static class JsonBody
 {
-    /// <summary>Longest body: a hundred presets, and room.</summary>
+    /// <summary>The maximum body size, which is enough for 100 presets.</summary>
     public const int BytesMax = 256 * 1024;
 
-    /// <summary>Reads a body to its end.</summary>
-    /// <returns>A thing, or what is wrong with the body.</returns>
-    /// <exception cref="OperationCanceledException">The client has gone.</exception>
+    /// <summary>Reads and deserializes the request body.</summary>
+    /// <returns>The deserialized value, or an error.</returns>
+    /// <exception cref="OperationCanceledException">The client disconnected.</exception>
     public static async ValueTask<(T? Thing, Problem? Problem)> ReadAsync<T>(
         HttpContext context, JsonTypeInfo<T> type)
     {
@@ -27,12 +27,11 @@ internal static class JsonBody
     }
 
     /// <summary>
-    /// Refuses a body that says something where none is taken; an empty object, null and white space say nothing.
+    /// Validates the body of an operation that does not accept one. An empty object, null and whitespace are allowed.
     /// </summary>
-    /// <param name="context">The request.</param>
-    /// <param name="query">Names of the address's query parameters: what stands in the body may belong there.</param>
-    /// <returns>What is wrong; null: nothing.</returns>
-    /// <exception cref="OperationCanceledException">The client has gone.</exception>
+    /// <param name="query">The operation's query parameters, which the error suggests as an alternative.</param>
+    /// <returns>An error, or null if the body is empty.</returns>
+    /// <exception cref="OperationCanceledException">The client disconnected.</exception>
     public static async ValueTask<Problem?> RefuseAsync(HttpContext context, IReadOnlyList<string> query)
     {
         if (context.Features.Get<IHttpRequestBodyDetectionFeature>() is { CanHaveBody: false }) return null;
@@ -47,16 +46,18 @@ internal static class JsonBody
                 var field = body.RootElement.EnumerateObject().Select(each => each.Name).FirstOrDefault();
                 return field is null ? null : FieldProblem.Unknown("field", field, []) with
                 {
-                    Detail = $"There is no field '{field}' here: this takes no body. "
-                        + (query.Count > 0 ? $"The query takes {string.Join(", ", query)}." : "Send it without one."),
+                    Detail = $"Unknown field '{field}'. This operation does not accept a request body. "
+                        + (query.Count > 0
+                            ? $"Use these query parameters instead: {string.Join(", ", query)}."
+                            : "Send the request without a body."),
                 };
             }
         }
         catch (JsonException)
         {
-            // Whatever it is, it is not taken.
+            // A body that is not valid JSON is also rejected below.
         }
-        return FieldProblem.Of("body", "there is one", "none");
+        return FieldProblem.Of("body", "this operation does not accept a request body", "an empty body");
     }
 
     private static async ValueTask<(ReadOnlyMemory<byte> Text, Problem? Problem)> ReadTextAsync(HttpContext context)
@@ -84,22 +85,22 @@ internal static class JsonBody
         try
         {
             if (JsonSerializer.Deserialize(text, type) is not { } thing)
-                return (default, FieldProblem.Of("body", "it is null", "an object"));
+                return (default, FieldProblem.Of("body", "the value must not be null", "a JSON object"));
             return ListHoldsNull(text)
-                ? (default, FieldProblem.Of("body", "a list in it holds null", "a value, or nothing"))
+                ? (default, FieldProblem.Of("body", "an array contains null", "arrays without null elements"))
                 : (thing, null);
         }
         catch (JsonException exception)
         {
-            // The path, and not the text: secrets may stand in it.
+            // Report only the JSON path, because the content may include secrets.
             var field = exception.Path?.TrimStart('$', '.') is { Length: > 0 and < 100 } path ? path : "body";
             return (default, exception.Message.Contains("could not be mapped", StringComparison.Ordinal)
                 ? FieldProblem.Unknown("field", field, FieldsBeside(field, type))
-                : FieldProblem.Of(field, ReasonOf(exception), "what /openapi/v1.json says"));
+                : FieldProblem.Of(field, ReasonOf(exception), "see the schema in /openapi/v1.json"));
         }
     }
 
-    // The serializer's own check ends at lists.
+    // The serializer's nullability check does not cover array elements.
     private static bool ListHoldsNull(ReadOnlySpan<byte> text)
     {
         var reader = new Utf8JsonReader(text);
@@ -114,7 +115,7 @@ internal static class JsonBody
         return false;
     }
 
-    // With the path before them, as the field has it that is none: limits.burst beside limits.brust.
+    // Returns the full paths of the valid sibling fields, for example limits.burst for the unknown field limits.brust.
     private static IReadOnlyList<string> FieldsBeside(string field, JsonTypeInfo type)
     {
         var above = field.LastIndexOf('.') + 1;
@@ -129,17 +130,17 @@ internal static class JsonBody
 
     private static string ReasonOf(JsonException exception) =>
         exception.Message.Contains("required properties", StringComparison.Ordinal) ? Missing(exception.Message)
-        : "it cannot be read";
+        : "the JSON is malformed or a value has the wrong type";
 
-    // The serializer lists them after a colon, each in quotes; they are names of ours.
+    // The serializer's message quotes the type name and then each missing property. These names contain no user input.
     private static string Missing(string message)
     {
         var names = message.Split('\'').Where((_, index) => index % 2 == 1).Skip(1);
-        return $"it lacks {string.Join(", ", names).TrimEnd('.')}";
+        return $"required fields are missing ({string.Join(", ", names).TrimEnd('.')})";
     }
 
     private static Problem TooLong() => Problem.Of(
-        ProblemKinds.TooManyBytes, FormattableString.Invariant($"At most {BytesMax} bytes of JSON are taken.")) with
+        ProblemKinds.TooManyBytes, FormattableString.Invariant($"The request body exceeds {BytesMax} bytes.")) with
     {
         Closes = true,
     };

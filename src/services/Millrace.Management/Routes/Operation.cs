@@ -3,42 +3,41 @@ using System.Text.Json.Serialization.Metadata;
 namespace Millrace.Management.Routes;
 
 /// <summary>
-/// What can be done at an address, as data: it is mapped, guarded and described from this alone.
+/// The definition of an API operation, which drives routing, request validation and the OpenAPI document.
 /// </summary>
-/// <param name="Name">In the OpenAPI document; unique.</param>
-/// <param name="Summary">A few words.</param>
+/// <param name="Name">The unique OpenAPI operation ID.</param>
+/// <param name="Summary">A short summary for the OpenAPI document.</param>
 internal sealed record Operation(string Name, string Summary)
 {
-    /// <summary>More about it; empty: there is no more.</summary>
+    /// <summary>An optional longer description.</summary>
     public string Description { get; init; } = "";
 
-    /// <summary>What it answers with; null: nothing.</summary>
+    /// <summary>The type of the response body, or null if there is no body.</summary>
     public JsonTypeInfo? Answer { get; init; }
 
-    /// <summary>Status when it is done.</summary>
+    /// <summary>The status code on success.</summary>
     public int Status { get; init; } = 200;
 
-    /// <summary>Whether it lists: takes <c>after</c> and <c>limit</c>.</summary>
+    /// <summary>Whether the operation is paginated with the <c>after</c> and <c>limit</c> parameters.</summary>
     public bool IsList { get; init; }
 
-    /// <summary>Entries of a page when the caller does not say.</summary>
+    /// <summary>The default page size.</summary>
     public int LimitDefault { get; init; } = Call.LimitDefault;
 
-    /// <summary>Whether it changes what was looked at: If-Match is required.</summary>
+    /// <summary>Whether the operation requires an If-Match header.</summary>
     public bool NeedsMatch { get; init; }
 
-    /// <summary>Query parameters besides, with what each does.</summary>
+    /// <summary>Additional query parameters and their descriptions.</summary>
     public IReadOnlyDictionary<string, string> Query { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>Names of all query parameters that it takes.</summary>
+    /// <summary>The names of all accepted query parameters.</summary>
     public IReadOnlyList<string> QueryNames => IsList ? ["after", "limit", .. Query.Keys] : [.. Query.Keys];
 
-    /// <summary>Refusals of its own, besides those that every address may give.</summary>
+    /// <summary>The errors specific to this operation, in addition to those common to all operations.</summary>
     public IReadOnlyList<ProblemKind> Problems { get; init; } = [];
 }
 
-/// <summary>Metadata of a mapped address, from which the document is made.</summary>
-/// <param name="Verb">HTTP method.</param>
-/// <param name="Operation">What it does.</param>
-/// <param name="Body">What it takes; null: nothing.</param>
+/// <summary>Endpoint metadata from which the OpenAPI document is generated.</summary>
+/// <param name="Verb">The HTTP method.</param>
+/// <param name="Body">The type of the request body, or null if there is no body.</param>
 internal sealed record MappedOperation(string Verb, Operation Operation, JsonTypeInfo? Body);

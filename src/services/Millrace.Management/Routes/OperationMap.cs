@@ -7,30 +7,29 @@ using Millrace.Management.Responses;
 
 namespace Millrace.Management.Routes;
 
-/// <summary>Maps operations below one prefix.</summary>
-/// <param name="routes">Where.</param>
-/// <param name="prefix">Begins with a slash.</param>
-/// <param name="json">Knows every body, and refuses fields that it does not know.</param>
+/// <summary>Maps operations under a common path prefix.</summary>
+/// <param name="prefix">The path prefix, starting with a slash.</param>
+/// <param name="json">The serializer context for request bodies. Must be configured to reject unknown fields.</param>
 internal sealed class OperationMap(RouteTable routes, string prefix, JsonSerializerContext json)
 {
-    /// <summary>An operation that reads.</summary>
+    /// <summary>Maps a GET operation.</summary>
     public void Get(string path, AccessPolicy access, Operation operation, Func<Call, Task<Answer>> handle) =>
         Map(HttpMethods.Get, path, access, operation, null, context => handle(new Call(context)));
 
-    /// <summary>An operation that takes something away.</summary>
+    /// <summary>Maps a DELETE operation.</summary>
     public void Delete(string path, AccessPolicy access, Operation operation, Func<Call, Task<Answer>> handle) =>
         MapBodiless(HttpMethods.Delete, path, access, operation, handle);
 
-    /// <summary>An operation that does something and takes no body.</summary>
+    /// <summary>Maps a POST operation without a request body.</summary>
     public void Post(string path, AccessPolicy access, Operation operation, Func<Call, Task<Answer>> handle) =>
         MapBodiless(HttpMethods.Post, path, access, operation, handle);
 
-    /// <summary>An operation that does something with a body.</summary>
+    /// <summary>Maps a POST operation with a JSON request body.</summary>
     public void Post<TBody>(
         string path, AccessPolicy access, Operation operation, Func<Call, TBody, Task<Answer>> handle) =>
         Map(HttpMethods.Post, path, access, operation, handle);
 
-    /// <summary>An operation that puts something whole.</summary>
+    /// <summary>Maps a PUT operation with a JSON request body.</summary>
     public void Put<TBody>(
         string path, AccessPolicy access, Operation operation, Func<Call, TBody, Task<Answer>> handle) =>
         Map(HttpMethods.Put, path, access, operation, handle);
@@ -47,7 +46,7 @@ internal sealed class OperationMap(RouteTable routes, string prefix, JsonSeriali
     {
         var type = (JsonTypeInfo<TBody>)json.GetTypeInfo(typeof(TBody))!;
         if (type.Options.UnmappedMemberHandling != JsonUnmappedMemberHandling.Disallow)
-            throw new InvalidOperationException($"{json.GetType().Name} passes over fields that it does not know.");
+            throw new InvalidOperationException($"{json.GetType().Name} must be configured to reject unknown fields.");
         Map(verb, path, access, operation, type, async context =>
         {
             var call = new Call(context);
@@ -61,7 +60,7 @@ internal sealed class OperationMap(RouteTable routes, string prefix, JsonSeriali
         Func<HttpContext, Task<Answer>> handle)
     {
         RequestDelegate serve = async context => await (await handle(context)).WriteAsync(context);
-        // HEAD wherever there is GET, as HTTP has it.
+        // HTTP requires HEAD support wherever GET is supported.
         string[] verbs = verb == HttpMethods.Get ? [verb, HttpMethods.Head] : [verb];
         routes.Map(verbs, prefix + path, access, QueryNames.Of(operation.QueryNames), serve)
             .WithMetadata(new MappedOperation(verb, operation, body))

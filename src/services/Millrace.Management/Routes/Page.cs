@@ -2,17 +2,16 @@ using System.ComponentModel;
 
 namespace Millrace.Management.Routes;
 
-/// <summary>A part of a list.</summary>
-/// <param name="Items">In the list's order.</param>
-/// <param name="Next">What to send as <c>after</c> for the part that follows; null: none does.</param>
+/// <summary>One page of a list.</summary>
 internal sealed record Page<T>(
-    [property: Description("In the list's order.")] IReadOnlyList<T> Items,
-    [property: Description("What to send as after for the part that follows; null: none does.")] string? Next);
+    [property: Description("The items on this page.")] IReadOnlyList<T> Items,
+    [property: Description("Cursor to pass as the 'after' parameter for the next page. Null on the last page.")]
+    string? Next);
 
-/// <summary>Makes parts of lists that are read whole.</summary>
+/// <summary>Paginates lists that are fully loaded in memory.</summary>
 internal static class Pages
 {
-    /// <summary>The part that is asked for; empty when there is nothing of the name that it shall follow.</summary>
+    /// <summary>Returns the requested page. The page is empty if the cursor matches no item.</summary>
     public static Page<T> Of<T>(PageRequest request, IReadOnlyList<T> all, Func<T, string> name)
     {
         var rest = request.After is null ? all : [.. all.SkipWhile(each => name(each) != request.After).Skip(1)];

@@ -4,8 +4,8 @@ using Millrace.Management.Responses;
 namespace Millrace.Management.Routes;
 
 /// <summary>
-/// The query parameters that an address takes. Another one is refused: whoever mistypes a name would otherwise get the
-/// default, and not know.
+/// The query parameters that an endpoint accepts. Other parameters are rejected, so that a mistyped name does not
+/// silently fall back to the default value.
 /// </summary>
 internal sealed class QueryNames
 {
@@ -13,22 +13,22 @@ internal sealed class QueryNames
 
     private QueryNames(IReadOnlyList<string>? names) => _names = names;
 
-    /// <summary>It takes none.</summary>
+    /// <summary>Accepts no query parameters.</summary>
     public static QueryNames None { get; } = new([]);
 
     /// <summary>
-    /// It passes over what it does not know: only for probes, browsers, and edges of a later release, which would be
-    /// cut off while a region is upgraded.
+    /// Ignores unknown parameters. Use only for endpoints called by health probes, browsers, or edges, which may run a
+    /// newer release during a rolling upgrade.
     /// </summary>
     public static QueryNames Any { get; } = new(null);
 
-    /// <summary>Whether others are refused.</summary>
+    /// <summary>Whether unknown parameters are rejected.</summary>
     public bool IsStrict => _names is not null;
 
-    /// <summary>It takes these; their case does not count.</summary>
+    /// <summary>Accepts the given parameter names, ignoring case.</summary>
     public static QueryNames Of(params IReadOnlyList<string> names) => new(names);
 
-    /// <summary>What is wrong with a query; null: nothing.</summary>
+    /// <summary>Validates a query. Returns an error, or null if the query is valid.</summary>
     public Problem? Check(IQueryCollection query)
     {
         if (_names is null) return null;
@@ -36,7 +36,7 @@ internal sealed class QueryNames
         {
             if (!_names.Contains(name, StringComparer.OrdinalIgnoreCase))
                 return FieldProblem.Unknown("query parameter", name, _names);
-            if (values.Count > 1) return FieldProblem.Of(name, "it is there more than once", "one value");
+            if (values.Count > 1) return FieldProblem.Of(name, "the parameter is repeated", "a single value");
         }
         return null;
     }

@@ -2,10 +2,9 @@ using Millrace.Management.Responses;
 
 namespace Millrace.Management.Routes;
 
-/// <summary>The one table from what the operations refuse to what callers are told.</summary>
+/// <summary>Maps management errors to HTTP problem responses.</summary>
 internal static class Refusals
 {
-    /// <summary>A refusal as an answer.</summary>
     public static Problem Tell(Refusal refusal) => refusal.Code switch
     {
         RefusalCode.NotFound => Problem.Of(ProblemKinds.ThingNotFound, refusal.Sentence),
@@ -13,6 +12,6 @@ internal static class Refusals
         RefusalCode.Conflict => Problem.Of(ProblemKinds.NotNow, refusal.Sentence),
         RefusalCode.Limit => Problem.Of(ProblemKinds.TooMany, refusal.Sentence),
         RefusalCode.Outdated => Problem.Of(ProblemKinds.Changed),
-        _ => throw new ArgumentOutOfRangeException(nameof(refusal), refusal.Code, "no kind of refusal"),
+        _ => throw new ArgumentOutOfRangeException(nameof(refusal), refusal.Code, "Unknown error code."),
     };
 }

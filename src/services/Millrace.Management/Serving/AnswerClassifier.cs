@@ -4,7 +4,7 @@ using Millrace.Management.Callers;
 
 namespace Millrace.Management.Serving;
 
-/// <summary>Counts the requests of operators, tenants and edges.</summary>
+/// <summary>Classifies responses to operators, tenants and edges for the availability metrics.</summary>
 internal sealed class AnswerClassifier : IAnswerClassifier
 {
     public ServiceDefinition Service => ServiceDefinition.Management;

@@ -9,13 +9,12 @@ using Millrace.Management.Store;
 
 namespace Millrace.Management.Serving;
 
-/// <summary>Whether this process lives, whether it should get traffic, and what it is.</summary>
+/// <summary>The liveness, readiness and service information endpoints.</summary>
 internal sealed class HealthEndpoints(
     DatabaseConnector database, LiveAnswers answers, Draining draining, TimeProvider time)
 {
     private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(2);
 
-    /// <summary>Maps them.</summary>
     public void Map(RouteTable routes)
     {
         string[] methods = [HttpMethods.Get, HttpMethods.Head];
@@ -43,7 +42,7 @@ internal sealed class HealthEndpoints(
             return;
         }
         context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
-        await WriteAsync(context, isLeaving ? "This server is stopping." : "The database does not answer.");
+        await WriteAsync(context, isLeaving ? "The server is shutting down." : "The database is not responding.");
     }
 
     private async Task<bool> AnswersAsync(CancellationToken cancellationToken)

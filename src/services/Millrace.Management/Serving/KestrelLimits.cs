@@ -4,7 +4,9 @@ using Millrace.Management.Routes;
 
 namespace Millrace.Management.Serving;
 
-/// <summary>Limits the size of requests; <see cref="WebComposition"/> limits their time and number.</summary>
+/// <summary>
+/// Configures request size limits. <see cref="WebComposition"/> configures timeouts and connection limits.
+/// </summary>
 internal sealed class KestrelLimits : IConfigureOptions<KestrelServerOptions>
 {
     private const int RequestLineBytesMax = 4 * 1024;

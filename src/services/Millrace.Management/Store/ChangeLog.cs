@@ -4,19 +4,20 @@ using Microsoft.EntityFrameworkCore.ChangeTracking;
 namespace Millrace.Management.Store;
 
 /// <summary>
-/// Makes changes, each in one transaction with its revisions, its audit rows and the digest. The counter's row is taken
-/// first, so that changes of all replicas follow one another and revisions appear in the order of commits.
+/// Runs each change in a single transaction that also updates the revisions, the audit log and the digest. The counter
+/// row is locked first, which serializes changes across all replicas and assigns revisions in commit order.
 /// </summary>
 internal sealed class ChangeLog(DatabaseConnector database, ChangeSignal signal, TimeProvider time)
 {
     private const int TriesMax = 3;
 
-    /// <summary>Runs a change to its end, or not at all.</summary>
-    /// <param name="actor">Who wants it; stands in the audit.</param>
-    /// <param name="change">Changes tracked rows; what it refuses leaves nothing behind. May run more than
-    /// once.</param>
-    /// <param name="cancellationToken">Abandons it before its commit; then nothing is done.</param>
-    /// <exception cref="ManagementStoreException">The database cannot do it now.</exception>
+    /// <summary>Runs a change atomically.</summary>
+    /// <param name="actor">The caller's name for the audit log.</param>
+    /// <param name="change">
+    /// Modifies tracked entities. If it returns an error, the transaction is rolled back. May be called more than once.
+    /// </param>
+    /// <param name="cancellationToken">Rolls back the change if the commit has not started.</param>
+    /// <exception cref="ManagementStoreException">The database operation failed.</exception>
     public async Task<Outcome<T>> RunAsync<T>(
         string actor, Func<Change, Task<Outcome<T>>> change, CancellationToken cancellationToken)
     {
@@ -29,7 +30,8 @@ internal sealed class ChangeLog(DatabaseConnector database, ChangeSignal signal,
             }
             catch (Exception exception) when (number < TriesMax && DatabaseConnector.MayPass(exception))
             {
-                // Nothing was done. The database itself made this one wait.
+                // The transaction was rolled back after a lock conflict. Retry without delay, because the database has
+                // already waited.
             }
             catch (Exception exception) when (DatabaseConnector.IsTrouble(exception))
             {
@@ -51,15 +53,15 @@ internal sealed class ChangeLog(DatabaseConnector database, ChangeSignal signal,
         if (outcome.Refusal is not null) return outcome;
         if (!step.IsAudited)
         {
-            // What is not written down is not saved: nobody is told that it was.
+            // Changes without an audit entry are not saved, so fail instead of reporting success.
             if (db.ChangeTracker.HasChanges())
-                throw new InvalidOperationException($"Rows were changed without {nameof(Change.Audit)}.");
+                throw new InvalidOperationException($"Rows were modified without a call to {nameof(Change.Audit)}.");
             return outcome;
         }
         step.Seal();
         await db.SaveChangesAsync(cancellationToken);
         commit.IsSent = true;
-        // Not to be given up halfway: whoever asked would not know whether it was done.
+        // Do not cancel the commit, or the caller would not know whether the change was applied.
         await transaction.CommitAsync(CancellationToken.None);
         signal.Raise();
         return outcome;
@@ -71,12 +73,9 @@ internal sealed class ChangeLog(DatabaseConnector database, ChangeSignal signal,
     }
 }
 
-/// <summary>One change under way.</summary>
-/// <param name="db">The unit of work; not saved by the change itself.</param>
-/// <param name="counter">The row that is held.</param>
-/// <param name="actor">Who wants it.</param>
-/// <param name="now">When.</param>
-/// <param name="cancellationToken">Of the whole change.</param>
+/// <summary>A change in progress.</summary>
+/// <param name="counter">The locked counter row.</param>
+/// <param name="actor">The caller's name for the audit log.</param>
 internal sealed class Change(
     ManagementDb db, CounterRow counter, string actor, DateTimeOffset now, CancellationToken cancellationToken)
 {
@@ -85,30 +84,29 @@ internal sealed class Change(
     private readonly HashSet<IRevised> _sealed = new(ReferenceEqualityComparer.Instance);
     private int _parts;
 
-    /// <summary>The unit of work.</summary>
+    /// <summary>The database context. <see cref="ChangeLog"/> saves the context, so the change must not.</summary>
     public ManagementDb Db => db;
 
-    /// <summary>Its first revision; each further entry that edges are told of has the next one.</summary>
+    /// <summary>The first revision of this change. Each additional feed entry gets the next revision.</summary>
     public long Revision { get; } = counter.Revision;
 
-    /// <summary>Its time, whole milliseconds.</summary>
+    /// <summary>The time of the change, truncated to milliseconds.</summary>
     public DateTimeOffset Now { get; } = DateTimeOffset.FromUnixTimeMilliseconds(now.ToUnixTimeMilliseconds());
 
-    /// <summary>Of the whole change.</summary>
     public CancellationToken CancellationToken => cancellationToken;
 
-    /// <summary>The counter's row.</summary>
+    /// <summary>The locked counter row.</summary>
     public CounterRow Counter => counter;
 
-    /// <summary>Whether anything was changed: what is not written down is not done.</summary>
+    /// <summary>Whether an audit entry was added. A change without an audit entry is not saved.</summary>
     public bool IsAudited => _parts > 0;
 
-    /// <summary>Writes down what was changed. Secrets do not belong into it.</summary>
-    /// <param name="action">For example <c>tenant.suspend</c>.</param>
-    /// <param name="subject">What: <c>tenant/t-…</c>.</param>
-    /// <param name="before">JSON or text; null when there was nothing.</param>
-    /// <param name="after">JSON or text; null when there is nothing.</param>
-    /// <param name="tenant">Whose it is, where the subject does not say; null: nobody's.</param>
+    /// <summary>Adds an audit log entry. The values must not contain secrets.</summary>
+    /// <param name="action">The action, for example <c>tenant.suspend</c>.</param>
+    /// <param name="subject">The affected resource, for example <c>tenant/t-…</c>.</param>
+    /// <param name="before">The previous value as JSON or text, or null if there was none.</param>
+    /// <param name="after">The new value as JSON or text, or null if there is none.</param>
+    /// <param name="tenant">The tenant that owns the resource, if the subject is not itself a tenant.</param>
     public void Audit(string action, string subject, string? before, string? after, string? tenant = null)
     {
         if (subject.StartsWith(TenantSubject, StringComparison.Ordinal)) tenant ??= subject[TenantSubject.Length..];
@@ -127,8 +125,8 @@ internal sealed class Change(
     }
 
     /// <summary>
-    /// Gives each entry that was changed a revision of its own, so that a page can end between any two of them, and the
-    /// digest its parts. Before rows are shown; again is harmless.
+    /// Assigns a unique revision to each modified entity and updates the digest. Unique revisions allow a feed page to
+    /// end after any entry. Call this before returning entities to the caller. Idempotent.
     /// </summary>
     public void Seal()
     {
@@ -148,7 +146,7 @@ internal sealed class Change(
         if (!entry.Entity.IsRemoved) Count(entry.Entity.Digest(counter.Revision), 1);
     }
 
-    // Modulo 2^64, as the digest is.
+    // The digest sum wraps modulo 2^64.
     private void Count(ulong part, int sign)
     {
         counter.DigestEntries += sign;

@@ -1,14 +1,16 @@
 namespace Millrace.Management.Store;
 
-/// <summary>Wakes whoever waits for this process's next change.</summary>
+/// <summary>Notifies waiters when this process commits a change.</summary>
 internal sealed class ChangeSignal
 {
     private TaskCompletionSource _next = New();
 
-    /// <summary>Ends with the next change. Take it before looking whether there is one.</summary>
+    /// <summary>
+    /// A task that completes on the next change. Read this property before checking for changes, to avoid missing one.
+    /// </summary>
     public Task Next => Volatile.Read(ref _next).Task;
 
-    /// <summary>There is a change.</summary>
+    /// <summary>Signals that a change was committed.</summary>
     public void Raise() => Interlocked.Exchange(ref _next, New()).SetResult();
 
     private static TaskCompletionSource New() => new(TaskCreationOptions.RunContinuationsAsynchronously);

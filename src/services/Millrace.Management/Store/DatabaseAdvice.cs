@@ -2,19 +2,20 @@ using Npgsql;
 
 namespace Millrace.Management.Store;
 
-/// <summary>Asks PostgreSQL for the settings by which it could lose what it has acknowledged.</summary>
+/// <summary>Checks PostgreSQL for settings that could cause committed data to be lost.</summary>
 public static class DatabaseAdvice
 {
     private const string Question = """
         SELECT name, setting FROM pg_settings WHERE name IN ('synchronous_commit', 'fsync', 'full_page_writes')
         """;
 
-    /// <summary>Connects once.</summary>
-    /// <param name="connectionString">As <see cref="StoreOptions.Postgres"/>.</param>
-    /// <param name="passwordFile">As <see cref="StoreOptions.PasswordFile"/>.</param>
-    /// <param name="cancellationToken">Abandons it.</param>
-    /// <returns>What the server is, and of each setting that should be another the statement that repairs it.</returns>
-    /// <exception cref="ManagementStoreException">It cannot be asked.</exception>
+    /// <summary>Connects to the server and checks its durability settings.</summary>
+    /// <param name="connectionString">See <see cref="StoreOptions.Postgres"/>.</param>
+    /// <param name="passwordFile">See <see cref="StoreOptions.PasswordFile"/>.</param>
+    /// <returns>
+    /// The server version, and for each unsafe setting a warning with the SQL statement that fixes it.
+    /// </returns>
+    /// <exception cref="ManagementStoreException">The query failed.</exception>
     public static async Task<(string Server, IReadOnlyList<string> Advice)> AskAsync(
         string connectionString, string? passwordFile, CancellationToken cancellationToken)
     {
@@ -40,9 +41,9 @@ public static class DatabaseAdvice
         }
     }
 
-    // One is a database's own, the others are the server's.
+    // synchronous_commit can be set per database. The other settings are server-wide.
     private static string Mend(string setting, string database) =>
-        $"{setting} is off, so a power cut may take back what was acknowledged: " + (setting == "synchronous_commit"
+        $"{setting} is off, so committed data can be lost in a power failure. Run: " + (setting == "synchronous_commit"
             ? $"ALTER DATABASE \"{database}\" SET synchronous_commit = on"
             : $"ALTER SYSTEM SET {setting} = on; SELECT pg_reload_conf()");
 }

@@ -7,15 +7,14 @@ using Npgsql;
 
 namespace Millrace.Management.Store;
 
-/// <summary>Opens the database that the options name.</summary>
+/// <summary>Creates contexts for the configured SQLite or PostgreSQL database.</summary>
 internal sealed class DatabaseConnector
 {
     private readonly Func<ManagementDb> _open;
 
-    /// <summary>Connects to nothing yet.</summary>
-    /// <param name="options">Where the database is.</param>
-    /// <param name="watchers">Who sees each statement; for tests that do harm in the middle of a change.</param>
-    /// <exception cref="IOException">The password's file cannot be read.</exception>
+    /// <summary>Configures the provider without connecting.</summary>
+    /// <param name="watchers">EF Core interceptors, which tests use to inject faults during a change.</param>
+    /// <exception cref="IOException">The password file cannot be read.</exception>
     public DatabaseConnector(IOptions<StoreOptions> options, IEnumerable<IInterceptor> watchers)
     {
         Options = options.Value;
@@ -23,17 +22,16 @@ internal sealed class DatabaseConnector
         _open = IsShared ? Postgres(Options, all) : Sqlite(Options, all);
     }
 
-    /// <summary>What names the database.</summary>
     public StoreOptions Options { get; }
 
-    /// <summary>Whether other processes may change it.</summary>
+    /// <summary>Whether other processes can modify the database, which is the case for PostgreSQL.</summary>
     public bool IsShared => Options.Postgres.Length > 0;
 
-    /// <summary>Opens a unit of work.</summary>
+    /// <summary>Creates a database context.</summary>
     public ManagementDb Open() => _open();
 
-    /// <summary>Reads.</summary>
-    /// <exception cref="ManagementStoreException">The database cannot do it now.</exception>
+    /// <summary>Runs a query in a new database context.</summary>
+    /// <exception cref="ManagementStoreException">The database operation failed.</exception>
     public async Task<T> ReadAsync<T>(Func<ManagementDb, Task<T>> read)
     {
         try
@@ -47,16 +45,16 @@ internal sealed class DatabaseConnector
         }
     }
 
-    /// <summary>Whether it is the database that failed, and not we.</summary>
+    /// <summary>Checks whether an exception indicates a database failure rather than a bug.</summary>
     public static bool IsTrouble(Exception exception) => exception switch
     {
         DbException or DbUpdateException or IOException or TimeoutException => true,
-        // As the tool tells of failures that it takes for passing ones, whatever it was doing.
+        // EF Core wraps failures that it considers transient in an InvalidOperationException.
         InvalidOperationException { InnerException: { } inner } => IsTrouble(inner),
         _ => false,
     };
 
-    /// <summary>Whether the server does not answer, or not yet: it may start later.</summary>
+    /// <summary>Checks whether an exception indicates that the server is down or still starting.</summary>
     public static bool IsAway(Exception exception) => exception switch
     {
         PostgresException postgres => postgres.SqlState is PostgresErrorCodes.CannotConnectNow
@@ -66,7 +64,7 @@ internal sealed class DatabaseConnector
         _ => false,
     };
 
-    /// <summary>Whether a failure may pass when the whole transaction is tried again: nothing of it was done.</summary>
+    /// <summary>Checks whether the transaction was rolled back by a conflict and can safely be retried.</summary>
     public static bool MayPass(Exception exception) => exception switch
     {
         PostgresException postgres => postgres.SqlState is PostgresErrorCodes.SerializationFailure
@@ -90,17 +88,17 @@ internal sealed class DatabaseConnector
         return () => new SqliteDb(built);
     }
 
-    /// <summary>What connects to PostgreSQL.</summary>
-    /// <exception cref="IOException">The password's file cannot be read.</exception>
+    /// <summary>Builds the PostgreSQL connection string.</summary>
+    /// <exception cref="IOException">The password file cannot be read.</exception>
     public static string ConnectionOf(StoreOptions store)
     {
         var connection = new NpgsqlConnectionStringBuilder(store.Postgres)
         {
             CommandTimeout = Seconds(store),
-            // A peer that is gone silently is noticed within the time of a statement.
+            // Detects a dead connection within the statement timeout.
             KeepAlive = Seconds(store),
             IncludeErrorDetail = false,
-            // Nothing of ours is left in a session, and behind a pooler the next one may be somebody else's.
+            // No session state needs resetting, and behind a pooler the reset could affect another client's session.
             NoResetOnClose = true,
         };
         if (store.PasswordFile.Length > 0) connection.Password = File.ReadLines(store.PasswordFile).First().Trim();
@@ -117,7 +115,7 @@ internal sealed class DatabaseConnector
     private static int Seconds(StoreOptions store) => (int)Math.Ceiling(store.StatementTimeout.TotalSeconds);
 }
 
-/// <summary>What every connection to the file is told first: what was committed is on the disk.</summary>
+/// <summary>Sets <c>synchronous = FULL</c> on every SQLite connection, so that commits are durable.</summary>
 internal sealed class SqlitePragmas : DbConnectionInterceptor
 {
     private const string Durable = "PRAGMA synchronous = FULL";
@@ -139,9 +137,9 @@ internal sealed class SqlitePragmas : DbConnectionInterceptor
 }
 
 /// <summary>
-/// What PostgreSQL is told at the beginning of each transaction: how long it bears a replica that is silent in the
-/// middle of it, as one that hangs would hold the counter, and with it all others. Of the transaction and not of the
-/// session: poolers (PgBouncer, RDS Proxy) refuse options at a session's start, and lend one session to many.
+/// Limits how long a PostgreSQL transaction can be idle, because a hung replica would hold the counter lock and block
+/// all other replicas. The limit is set per transaction because poolers (PgBouncer, RDS Proxy) reject startup options
+/// and share sessions between clients.
 /// </summary>
 internal sealed class IdleTransactionTimeout(TimeSpan limit) : DbTransactionInterceptor
 {
@@ -169,7 +167,7 @@ internal sealed class IdleTransactionTimeout(TimeSpan limit) : DbTransactionInte
     {
         var command = connection.CreateCommand();
         command.Transaction = transaction;
-#pragma warning disable CA2100 // the statement is a constant of this file, with a number in it
+#pragma warning disable CA2100 // The statement contains only a constant and a number.
         command.CommandText = _statement;
 #pragma warning restore CA2100
         return command;

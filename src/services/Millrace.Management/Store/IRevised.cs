@@ -2,39 +2,40 @@ using Millrace.Core.Identity;
 
 namespace Millrace.Management.Store;
 
-/// <summary>What the feed tells, and so has a revision.</summary>
+/// <summary>An entity that is published in the identity feed and therefore has a revision.</summary>
 internal interface IRevised
 {
-    /// <summary>When it was changed last.</summary>
+    /// <summary>The revision of the last change.</summary>
     long Revision { get; set; }
 
-    /// <summary>Whether it is no more, and kept only to say so.</summary>
+    /// <summary>Whether the row is a tombstone.</summary>
     bool IsRemoved { get; }
 
-    /// <summary>Its part of the digest, at a revision.</summary>
+    /// <summary>Computes the entity's contribution to the digest at the given revision.</summary>
     ulong Digest(long revision);
 }
 
-/// <summary>The one row that every change takes first: changes come one after the other, in revision's order.</summary>
+/// <summary>The single row that every change locks first, which serializes changes in revision order.</summary>
 internal sealed class CounterRow
 {
     public int Id { get; set; }
 
     public long Revision { get; set; }
 
-    /// <summary>Revisions up to this may lack removals: whoever reads from before needs a snapshot.</summary>
+    /// <summary>
+    /// The highest revision whose tombstone has been deleted. A reader that is behind this revision needs a snapshot.
+    /// </summary>
     public long Horizon { get; set; }
 
     public long DigestEntries { get; set; }
 
-    /// <summary>Of 64 bits without a sign, kept as one with a sign.</summary>
+    /// <summary>An unsigned 64-bit sum, stored as a signed integer.</summary>
     public long DigestSum { get; set; }
 
-    /// <summary>A known text, sealed: tells whether a replica has this database's seal file.</summary>
+    /// <summary>An encrypted test value, used to verify that a replica has the correct encryption key.</summary>
     public byte[]? SealCheck { get; set; }
 }
 
-/// <summary>A tenant.</summary>
 internal sealed class TenantRow : IRevised
 {
     public required string Id { get; set; }
@@ -45,21 +46,24 @@ internal sealed class TenantRow : IRevised
 
     public required string Plan { get; set; }
 
-    /// <summary>JSON of the limits that differ from the plan's; null: none do.</summary>
+    /// <summary>The tenant's limit overrides as JSON, or null if there are none.</summary>
     public string? Overrides { get; set; }
 
-    /// <summary>Sealed JSON of <see cref="TenantExtras"/>; null when it has none.</summary>
+    /// <summary>The encrypted JSON of <see cref="TenantExtras"/>, or null if there are no settings.</summary>
     public byte[]? Extras { get; set; }
 
     public required DateTimeOffset CreatedAt { get; set; }
 
-    /// <summary>Whether it was suspended when it was deleted, and is again when it is taken back.</summary>
+    /// <summary>
+    /// Whether the tenant was suspended at the time of deletion. If so, restoring the tenant returns it to the
+    /// suspended state.
+    /// </summary>
     public bool WasSuspended { get; set; }
 
-    /// <summary>When it was asked to be deleted; null when it was not.</summary>
+    /// <summary>The time deletion was requested, or null if the tenant is not deleted.</summary>
     public DateTimeOffset? DeletedAt { get; set; }
 
-    /// <summary>Whether the grace is over: name and extras are gone.</summary>
+    /// <summary>Whether the tenant has been purged, which erases its name and settings.</summary>
     public bool IsRemoved { get; set; }
 
     public long Revision { get; set; }
@@ -67,7 +71,7 @@ internal sealed class TenantRow : IRevised
     public ulong Digest(long revision) => IdentityDigest.Of("tenant", Id, revision);
 }
 
-/// <summary>A host name, which is one tenant's.</summary>
+/// <summary>The assignment of a host name to a tenant.</summary>
 internal sealed class HostRow
 {
     public required string Host { get; set; }
@@ -75,7 +79,7 @@ internal sealed class HostRow
     public required string Tenant { get; set; }
 }
 
-/// <summary>From when on a tenant had a plan: what bills are made by.</summary>
+/// <summary>The assignment of a plan to a tenant from a given time. Used for billing.</summary>
 internal sealed class TenantPlanRow
 {
     public required string Tenant { get; set; }
@@ -87,7 +91,7 @@ internal sealed class TenantPlanRow
     public required string Plan { get; set; }
 }
 
-/// <summary>A key: everything but the key.</summary>
+/// <summary>The hash and metadata of an API key. The key itself is not stored.</summary>
 internal sealed class KeyRow : IRevised
 {
     public required byte[] Hash { get; set; }
@@ -113,15 +117,15 @@ internal sealed class KeyRow : IRevised
     public ulong Digest(long revision) => IdentityDigest.Of("key", new KeyHash(Hash).ToString(), revision);
 }
 
-/// <summary>A plan, as its newest version has it.</summary>
+/// <summary>The current version of a plan.</summary>
 internal sealed class PlanRow : IRevised
 {
     public required string Id { get; set; }
 
-    /// <summary>Number of the newest version, from 1.</summary>
+    /// <summary>The current version number, starting at 1.</summary>
     public required int Version { get; set; }
 
-    /// <summary>JSON of the terms.</summary>
+    /// <summary>The plan terms as JSON.</summary>
     public required string Terms { get; set; }
 
     public bool IsRemoved { get; set; }
@@ -131,7 +135,7 @@ internal sealed class PlanRow : IRevised
     public ulong Digest(long revision) => IdentityDigest.Of("plan", Id, revision);
 }
 
-/// <summary>A plan as it was from a moment on; never changed.</summary>
+/// <summary>An immutable version in a plan's history.</summary>
 internal sealed class PlanVersionRow
 {
     public required string Plan { get; set; }
@@ -143,7 +147,7 @@ internal sealed class PlanVersionRow
     public required string Terms { get; set; }
 }
 
-/// <summary>Who changed what; only ever added to, which triggers see to.</summary>
+/// <summary>An audit log entry. Database triggers make the table append-only.</summary>
 internal sealed class AuditRow
 {
     public required long Revision { get; set; }
@@ -158,7 +162,7 @@ internal sealed class AuditRow
 
     public required string Subject { get; set; }
 
-    /// <summary>Whose thing it is; null: no tenant's.</summary>
+    /// <summary>The tenant that owns the affected resource, or null if there is none.</summary>
     public string? Tenant { get; set; }
 
     public string? Before { get; set; }
@@ -166,7 +170,7 @@ internal sealed class AuditRow
     public string? After { get; set; }
 }
 
-/// <summary>A process that reads the feed, and when it was last seen.</summary>
+/// <summary>A feed reader and the time of its last heartbeat.</summary>
 internal sealed class ReaderRow
 {
     public required string Id { get; set; }
@@ -176,14 +180,14 @@ internal sealed class ReaderRow
     public required DateTimeOffset SeenAt { get; set; }
 }
 
-/// <summary>An operator's token: everything but the token.</summary>
+/// <summary>The hash and metadata of an operator token. The token itself is not stored.</summary>
 internal sealed class OperatorTokenRow
 {
     public required byte[] Hash { get; set; }
 
     public required string Name { get; set; }
 
-    /// <summary>Number of the role; the numbers are stored.</summary>
+    /// <summary>The numeric value of the operator's role.</summary>
     public required int Role { get; set; }
 
     public required DateTimeOffset CreatedAt { get; set; }

@@ -3,7 +3,7 @@ using Microsoft.EntityFrameworkCore.Storage.ValueConversion;
 
 namespace Millrace.Management.Store;
 
-/// <summary>The tables of management, the same in both databases. Times are Unix milliseconds.</summary>
+/// <summary>The management schema, shared by SQLite and PostgreSQL. Times are stored as Unix milliseconds.</summary>
 internal abstract class ManagementDb(DbContextOptions options) : DbContext(options)
 {
     private const int NameMax = 64;
@@ -104,6 +104,6 @@ internal abstract class ManagementDb(DbContextOptions options) : DbContext(optio
     }
 }
 
-/// <summary>Times as both databases compare them alike.</summary>
+/// <summary>Stores times as Unix milliseconds, so that both databases compare them identically.</summary>
 internal sealed class MillisecondsConverter() : ValueConverter<DateTimeOffset, long>(
     time => time.ToUnixTimeMilliseconds(), milliseconds => DateTimeOffset.FromUnixTimeMilliseconds(milliseconds));

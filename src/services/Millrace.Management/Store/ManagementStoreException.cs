@@ -4,8 +4,8 @@ using Npgsql;
 namespace Millrace.Management.Store;
 
 /// <summary>
-/// The database cannot do it now; the message says what to do, without statements and secrets. Nothing was done by
-/// halves.
+/// The exception thrown when a management database operation fails. Changes are never partially applied. The message
+/// suggests a fix and contains no SQL or secrets.
 /// </summary>
 public sealed class ManagementStoreException : Exception
 {
@@ -17,41 +17,42 @@ public sealed class ManagementStoreException : Exception
     private const int SqliteCannotOpen = 14;
     private const int SqliteNotADatabase = 26;
 
-    /// <summary>With its cause.</summary>
     public ManagementStoreException(string message, Exception? inner = null) : base(message, inner)
     {
     }
 
     /// <summary>
-    /// Whether the change may be done nonetheless, since the answer to its commit was lost: look before trying again.
+    /// Whether the change may have been applied, because the failure occurred during the commit. Check the current
+    /// state before retrying.
     /// </summary>
     public bool MayHaveHappened { get; private init; }
 
     internal static ManagementStoreException Of(Exception exception, bool mayHaveHappened = false)
     {
         var cause = exception.GetBaseException();
-        return new($"Management's database cannot do it now ({Told(cause)}); {Advice(cause)}.", exception)
+        return new($"The management database operation failed ({Told(cause)}). {Advice(cause)}.", exception)
         {
             MayHaveHappened = mayHaveHappened,
         };
     }
 
-    // Of a refused statement its code and message, never its detail: that has values in it.
+    // Omits the PostgreSQL error detail, because it can contain column values.
     private static string Told(Exception cause) => cause is PostgresException postgres
         ? $"{postgres.SqlState}: {postgres.MessageText}"
         : cause.Message.TrimEnd('.');
 
     private static string Advice(Exception cause) => cause switch
     {
-        SqliteException { SqliteErrorCode: SqliteFull } => "make room on the disk of Management:Store:File",
+        SqliteException { SqliteErrorCode: SqliteFull } => "Free up space on the disk used by Management:Store:File",
         SqliteException { SqliteErrorCode: SqliteCannotOpen or SqliteReadOnly } =>
-            "Management:Store:File must lie in a folder that this account may write",
+            "Set Management:Store:File to a path in a directory that this user can write to",
         SqliteException { SqliteErrorCode: SqliteCorrupt or SqliteNotADatabase } =>
-            "Management:Store:File is damaged: bring it back from a backup",
-        SqliteException { SqliteErrorCode: SqliteInputOutput } => "look at the disk of Management:Store:File",
-        SqliteException { SqliteErrorCode: SqliteBusy } => "another process holds Management:Store:File",
-        SqliteException => "look at Management:Store:File",
-        IOException or UnauthorizedAccessException => "look at Management:Store",
-        _ => "see that PostgreSQL answers at Management:Store:Postgres",
+            "The database in Management:Store:File is corrupt; restore it from a backup",
+        SqliteException { SqliteErrorCode: SqliteInputOutput } => "Check the disk used by Management:Store:File",
+        SqliteException { SqliteErrorCode: SqliteBusy } => "Check whether another process has locked "
+            + "Management:Store:File",
+        SqliteException => "Check the database file in Management:Store:File",
+        IOException or UnauthorizedAccessException => "Check the Management:Store settings",
+        _ => "Check that the server in Management:Store:Postgres is reachable",
     };
 }

@@ -5,8 +5,8 @@ using Microsoft.Extensions.Options;
 namespace Millrace.Management.Store;
 
 /// <summary>
-/// Seals secrets before they go into the database (AES-256-GCM, a nonce each, bound to whose they are), so that a copy
-/// of the database alone tells none.
+/// Encrypts secrets before they are stored, so that a copy of the database alone does not reveal them. Uses AES-256-GCM
+/// with a random nonce per value and the owner's ID as associated data.
 /// </summary>
 internal sealed partial class Sealing : IDisposable
 {
@@ -18,9 +18,8 @@ internal sealed partial class Sealing : IDisposable
 
     private readonly AesGcm _cipher;
 
-    /// <summary>Reads the key, or makes it.</summary>
-    /// <exception cref="IOException">The file cannot be read or made, or is no key; the message says what to
-    /// do.</exception>
+    /// <summary>Reads the encryption key, and creates the key file if it does not exist.</summary>
+    /// <exception cref="IOException">The key file cannot be read or created, or is invalid.</exception>
     public Sealing(IOptions<StoreOptions> options)
     {
         var key = KeyOf(options.Value.SealFile);
@@ -28,9 +27,9 @@ internal sealed partial class Sealing : IDisposable
         CryptographicOperations.ZeroMemory(key);
     }
 
-    /// <summary>Seals a text.</summary>
-    /// <param name="text">UTF-8.</param>
-    /// <param name="owner">Whose it is: needed to open it.</param>
+    /// <summary>Encrypts a value.</summary>
+    /// <param name="text">The UTF-8 plaintext.</param>
+    /// <param name="owner">The owner's ID. The same ID is required for decryption.</param>
     public byte[] Seal(ReadOnlySpan<byte> text, string owner)
     {
         var whole = new byte[1 + NonceBytes + TagBytes + text.Length];
@@ -42,14 +41,16 @@ internal sealed partial class Sealing : IDisposable
         return whole;
     }
 
-    /// <summary>Opens it again.</summary>
-    /// <exception cref="InvalidDataException">It was sealed with another key, for another, or was changed.</exception>
+    /// <summary>Decrypts a value.</summary>
+    /// <exception cref="InvalidDataException">
+    /// The value was encrypted with a different key or for a different owner, or has been modified.
+    /// </exception>
     public byte[] Open(ReadOnlySpan<byte> whole, string owner)
     {
         try
         {
             if (whole.Length < 1 + NonceBytes + TagBytes || whole[0] != Version)
-                throw new InvalidDataException($"What is sealed for '{owner}' has no known form.");
+                throw new InvalidDataException($"The encrypted data for '{owner}' has an unknown format.");
             var text = new byte[whole.Length - 1 - NonceBytes - TagBytes];
             _cipher.Decrypt(
                 whole.Slice(1, NonceBytes), whole[(1 + NonceBytes + TagBytes)..],
@@ -59,8 +60,8 @@ internal sealed partial class Sealing : IDisposable
         catch (CryptographicException exception)
         {
             throw new InvalidDataException(
-                $"What is sealed for '{owner}' cannot be opened: Management:Store:SealFile must be the file it was "
-                + "sealed with.", exception);
+                $"Cannot decrypt the data for '{owner}'. Set Management:Store:SealFile to the key file that was used "
+                + "to encrypt the data.", exception);
         }
     }
 
@@ -75,11 +76,11 @@ internal sealed partial class Sealing : IDisposable
         return text.Length == KeyBytes * 2 && text.All(char.IsAsciiHexDigit)
             ? Convert.FromHexString(text)
             : throw new IOException(
-                $"Management:Store:SealFile '{path}' must have {KeyBytes * 2} hexadecimal digits. Restore it from its "
-                + "backup; only if this database has never held a secret, delete it, and it is made anew.");
+                $"Management:Store:SealFile '{path}' must contain {KeyBytes * 2} hexadecimal digits. Restore the file "
+                + "from a backup. Delete it to generate a new key only if the database has never stored a secret.");
     }
 
-    // Of two that make it at once, one does; both then read that.
+    // If two processes create the key concurrently, one succeeds and both read that key.
     private static void Make(string path)
     {
         var draft = $"{path}.{Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(8))}";
@@ -101,13 +102,14 @@ internal sealed partial class Sealing : IDisposable
         }
     }
 
-    // The framework's move that does not replace looks first and moves then: two would both do it.
+    // On Unix, File.Move checks for an existing file and then renames, so two processes could both succeed. link() is
+    // atomic.
     private static void Name(string draft, string path)
     {
         if (!OperatingSystem.IsWindows())
         {
             if (Link(draft, path) == 0 || File.Exists(path)) return;
-            throw new IOException($"Management:Store:SealFile '{path}' cannot be made: error "
+            throw new IOException($"Cannot create Management:Store:SealFile '{path}': error "
                 + FormattableString.Invariant($"{Marshal.GetLastPInvokeError()}."));
         }
         try
@@ -116,7 +118,7 @@ internal sealed partial class Sealing : IDisposable
         }
         catch (IOException) when (File.Exists(path))
         {
-            // Another one was first.
+            // Another process created the file first.
         }
     }
 

@@ -4,7 +4,10 @@ using Millrace.Core.Plans;
 
 namespace Millrace.Management.Store;
 
-/// <summary>The JSON in columns. Fields may be added; names and meanings stay.</summary>
+/// <summary>
+/// Serializes the JSON stored in database columns. Fields can be added, but existing names and meanings must not
+/// change.
+/// </summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, UseStringEnumConverter = true,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]

@@ -4,30 +4,30 @@ using Microsoft.Extensions.Logging;
 
 namespace Millrace.Management.Store;
 
-/// <summary>Brings the database to this build's shape. Any number of replicas may do so at once.</summary>
+/// <summary>Migrates the database to the current schema. Safe to run on multiple replicas concurrently.</summary>
 internal sealed partial class StoreOpening(
     DatabaseConnector database, Sealing sealing, TimeProvider time, ILogger<StoreOpening> log)
 {
-    // The tool's own lock of a file is a row, which outlives a process that is killed while it migrates.
+    // On SQLite, EF Core's migration lock is a row, which remains if the process is killed during a migration.
     private const string ForgetLock = "DELETE FROM \"__EFMigrationsLock\"";
 
-    // Any number that nobody else uses in this database: "mill" in ASCII.
+    // An arbitrary advisory lock ID ("mill" in ASCII).
     private const long PostgresLock = 0x6D696C6C;
 
     private const string SealOwner = "seal-check";
 
-    // Between two looks for a server that is away.
+    // The delay between connection attempts while the server is down.
     private static readonly TimeSpan Rest = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(50);
 
     /// <summary>
-    /// Migrates; returns when the database is ready. Of a server that is away the start waits, as machines start in any
-    /// order.
+    /// Migrates the database and returns when it is ready. Waits if the server is down, because machines can start in
+    /// any order.
     /// </summary>
     /// <exception cref="ManagementStoreException">
-    /// It cannot be reached for too long, cannot be written, was changed by a newer build, was sealed by another file,
-    /// or another process migrates it for too long.
+    /// The database is not writable, has a newer schema, or uses a different encryption key; or the wait for the server
+    /// or for another process's migration timed out.
     /// </exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -65,15 +65,16 @@ internal sealed partial class StoreOpening(
     {
         Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(database.Options.File))!);
         await using var held = await TakeLockAsync(database.Options.File + ".lock", cancellationToken);
-        // Readers and who writes do not wait for one another; the file remembers it.
+        // In WAL mode, readers and the writer do not block each other. The setting persists in the file.
         await db.Database.ExecuteSqlRawAsync("PRAGMA journal_mode = WAL", cancellationToken);
         if (await IsLockedAsync(db, cancellationToken))
             await db.Database.ExecuteSqlRawAsync(ForgetLock, cancellationToken);
         await MigrateAsync(db, cancellationToken);
     }
 
-    // The lock is a transaction's, and ends with it: a session may be a pooler's, which keeps it and its locks. Two
-    // connections are needed, so whoever waits holds none: with all replicas waiting in a small pool none would go on.
+    // The lock is scoped to a transaction because a pooler can keep a session, and its locks, alive. Migration needs
+    // two connections, so a waiting replica releases its connection. Otherwise, waiting replicas could exhaust a small
+    // pool and deadlock.
     private async Task MigrateSharedAsync(ManagementDb db, CancellationToken cancellationToken)
     {
         await using var guard = database.Open();
@@ -88,7 +89,7 @@ internal sealed partial class StoreOpening(
         while (true)
         {
             var transaction = await guard.Database.BeginTransactionAsync(cancellationToken);
-            // It is silent while the other connection migrates.
+            // This transaction is idle while the other connection migrates, so disable the idle timeout.
             await guard.Database.ExecuteSqlRawAsync(
                 "SET LOCAL idle_in_transaction_session_timeout = 0", cancellationToken);
             var isMine = await guard.Database.SqlQuery<bool>(
@@ -98,8 +99,8 @@ internal sealed partial class StoreOpening(
             if (time.GetElapsedTime(start) >= database.Options.StartTimeout)
             {
                 throw new ManagementStoreException(
-                    "Another process has been migrating management's database for "
-                    + $"{database.Options.StartTimeout}: see that it goes on, or end it.");
+                    $"Timed out after {database.Options.StartTimeout} waiting for another process to migrate the "
+                    + "management database. Check that the process is making progress, or stop it.");
             }
             await Task.Delay(Look, time, cancellationToken);
         }
@@ -112,13 +113,14 @@ internal sealed partial class StoreOpening(
         if (applied.FirstOrDefault(each => !known.Contains(each)) is { } newer)
         {
             throw new ManagementStoreException(
-                $"Management's database was changed by a newer build ({newer}): start that one.");
+                $"The management database was migrated by a newer version of Millrace (migration {newer}). "
+                + "Run that version instead.");
         }
         if (applied.Count() < known.Count) await db.Database.MigrateAsync(cancellationToken);
         await CheckSealAsync(db, cancellationToken);
     }
 
-    // A replica that sealed by a file of its own would write what the others cannot read.
+    // A replica with a different encryption key would write data that the other replicas cannot read.
     private async Task CheckSealAsync(ManagementDb db, CancellationToken cancellationToken)
     {
         var counter = await db.Counter.AsNoTracking().SingleAsync(cancellationToken);
@@ -136,7 +138,7 @@ internal sealed partial class StoreOpening(
         catch (InvalidDataException exception)
         {
             throw new ManagementStoreException(
-                "Management:Store:SealFile is not the file that this database was sealed with: bring that one here.",
+                "The key in Management:Store:SealFile does not match this database. Restore the original key file.",
                 exception);
         }
     }
@@ -157,15 +159,15 @@ internal sealed partial class StoreOpening(
             }
             catch (IOException) when (File.Exists(path) && time.GetElapsedTime(start) < database.Options.StartTimeout)
             {
-                // Another process migrates.
+                // Another process is migrating the database.
                 await Task.Delay(Look, time, cancellationToken);
             }
         }
     }
 
-    [LoggerMessage(7000, LogLevel.Information, "Management's database is open at revision {Revision}.")]
+    [LoggerMessage(7000, LogLevel.Information, "Opened the management database at revision {Revision}.")]
     private partial void LogOpen(long revision);
 
-    [LoggerMessage(7001, LogLevel.Warning, "The start waits: {Reason}")]
+    [LoggerMessage(7001, LogLevel.Warning, "Waiting for the database to become available: {Reason}")]
     private partial void LogAway(string reason);
 }

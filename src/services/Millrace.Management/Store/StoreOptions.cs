@@ -3,85 +3,95 @@ using Microsoft.Extensions.Options;
 
 namespace Millrace.Management.Store;
 
-/// <summary>Where management keeps what it knows. Configuration section <c>Management:Store</c>.</summary>
+/// <summary>Settings for the management database. Configuration section: <c>Management:Store</c>.</summary>
 public sealed record StoreOptions
 {
     /// <summary>
-    /// The file of the embedded database, for one process. Exactly one of this and <see cref="Postgres"/>.
+    /// Path of the embedded SQLite database, for a single process. Set either this or <see cref="Postgres"/>, but not
+    /// both.
     /// </summary>
     public string File { get; init; } = "";
 
     /// <summary>
-    /// Connection string of PostgreSQL, for any number of replicas; without the password when
-    /// <see cref="PasswordFile"/> has it.
+    /// PostgreSQL connection string, for any number of replicas. Omit the password if <see cref="PasswordFile"/> is
+    /// set.
     /// </summary>
     public string Postgres { get; init; } = "";
 
-    /// <summary>A file whose first line is the password of PostgreSQL. Empty: as the connection string says.</summary>
+    /// <summary>
+    /// Path of a file whose first line is the PostgreSQL password. Default: empty (the connection string is used as
+    /// is).
+    /// </summary>
     public string PasswordFile { get; init; } = "";
 
     /// <summary>
-    /// A file of 64 hexadecimal digits that seals secrets (webhooks', URL signing pairs) in the database; made when it
-    /// is missing, and then needed for ever: keep it apart from the database's backups. All replicas have the same.
+    /// Path of the key file (64 hexadecimal digits) used to encrypt webhook secrets and URL signing pairs in the
+    /// database. The file is created if it does not exist, and the database cannot be opened without it. Back it up
+    /// separately from the database. All replicas must use the same key.
     /// </summary>
     [Required] public string SealFile { get; init; } = "";
 
     /// <summary>
-    /// How long a statement may take, a change waits for those before it, and PostgreSQL bears a replica that is silent
-    /// in the middle of a change. 1 s to 5 min; default 15 s.
+    /// Timeout for a SQL statement, for waiting on earlier changes, and for an idle PostgreSQL transaction. Range: 1 s
+    /// to 5 min. Default: 15 s.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:01", "00:05:00")]
     public TimeSpan StatementTimeout { get; init; } = TimeSpan.FromSeconds(15);
 
     /// <summary>
-    /// How long a start waits for PostgreSQL that does not answer, and for another process that migrates. 1 s to 1 h;
-    /// default 2 min.
+    /// Maximum time to wait at startup for PostgreSQL to become available or for another process to finish migrating.
+    /// Range: 1 s to 1 h. Default: 2 min.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:01", "01:00:00")]
     public TimeSpan StartTimeout { get; init; } = TimeSpan.FromMinutes(2);
 
     /// <summary>
-    /// How long after a start, and after a jump of the calendar, nothing is ended or forgotten: time to see that the
-    /// clock is wrong. 0 to 7 days; default 1 h.
+    /// How long purging is paused after startup or a system clock jump, to leave time to notice an incorrect clock.
+    /// Range: 0 to 7 days. Default: 1 h.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00", "7.00:00:00")]
     public TimeSpan ClockRest { get; init; } = TimeSpan.FromHours(1);
 
-    /// <summary>How long a deleted tenant can be taken back. 0 to 365 days; default 30 days.</summary>
+    /// <summary>
+    /// Grace period during which a deleted tenant can be restored. Range: 0 to 365 days. Default: 30 days.
+    /// </summary>
     [Range(typeof(TimeSpan), "00:00:00", "365.00:00:00")]
     public TimeSpan DeletionGrace { get; init; } = TimeSpan.FromDays(30);
 
     /// <summary>
-    /// How long the feed remembers what was removed; a reader that was away for longer reads everything. 1 h to 365
-    /// days; default 7 days.
+    /// How long the feed retains tombstones for removed entries. A reader that is offline for longer must load a full
+    /// snapshot. Range: 1 h to 365 days. Default: 7 days.
     /// </summary>
     [Range(typeof(TimeSpan), "01:00:00", "365.00:00:00")]
     public TimeSpan RemovalsKept { get; init; } = TimeSpan.FromDays(7);
 
-    /// <summary>Live keys of a tenant. 1 to 1,000; default 20.</summary>
+    /// <summary>Maximum number of active API keys per tenant. Range: 1 to 1,000. Default: 20.</summary>
     [Range(1, 1_000)] public int KeysMax { get; init; } = 20;
 
-    /// <summary>How often a change made by another replica is looked for. 50 ms to 10 s; default 250 ms.</summary>
+    /// <summary>
+    /// Interval for polling for changes made by other replicas. Range: 50 ms to 10 s. Default: 250 ms.
+    /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.050", "00:00:10")]
     public TimeSpan PollInterval { get; init; } = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>After this without contact an edge no longer counts as alive. 3 s to 10 min; default 60 s.</summary>
+    /// <summary>
+    /// Time without contact after which an edge is no longer counted as live. Range: 3 s to 10 min. Default: 60 s.
+    /// </summary>
     [Range(typeof(TimeSpan), "00:00:03", "00:10:00")]
     public TimeSpan ReaderLifetime { get; init; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>Tells no secrets.</summary>
+    /// <summary>Describes the database without revealing the connection string.</summary>
     public override string ToString() => File.Length > 0 ? File : "PostgreSQL";
 }
 
-/// <summary>Checks <see cref="StoreOptions"/> before the host serves.</summary>
 [OptionsValidator]
 internal sealed partial class StoreOptionsValidator : IValidateOptions<StoreOptions>;
 
-/// <summary>Checks what no range can say.</summary>
+/// <summary>Validates that exactly one database is configured.</summary>
 internal sealed class StoreKindCheck : IValidateOptions<StoreOptions>
 {
     public ValidateOptionsResult Validate(string? name, StoreOptions options) =>
         (options.File.Length > 0) == (options.Postgres.Length > 0)
-            ? ValidateOptionsResult.Fail("Management:Store needs either File or Postgres, and not both.")
+            ? ValidateOptionsResult.Fail("Set exactly one of Management:Store:File and Management:Store:Postgres.")
             : ValidateOptionsResult.Success;
 }

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Millrace.Management.Store;
 
-/// <summary>Opens the database before anything is served. Hosted services that need it come after this one.</summary>
+/// <summary>Opens the database at startup. Register this before any hosted service that uses the database.</summary>
 internal sealed class StoreStart(StoreOpening opening) : IHostedService
 {
     public Task StartAsync(CancellationToken cancellationToken) => opening.RunAsync(cancellationToken);

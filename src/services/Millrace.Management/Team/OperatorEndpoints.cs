@@ -8,7 +8,9 @@ using Millrace.Management.Routes;
 
 namespace Millrace.Management.Team;
 
-/// <summary><c>/admin/v1/operators</c>: who has a token. Those whom an issuer lets in are not among them.</summary>
+/// <summary>
+/// The operator token endpoints under <c>/admin/v1/operators</c>. Operators who use OIDC are not managed here.
+/// </summary>
 internal sealed class OperatorEndpoints(OperatorTokens tokens)
 {
     private const string Prefix = "/admin/v1/operators";
@@ -16,26 +18,25 @@ internal sealed class OperatorEndpoints(OperatorTokens tokens)
     private static readonly AccessPolicy Viewer = AccessPolicy.Operator(OperatorRole.Viewer);
     private static readonly AccessPolicy Owner = AccessPolicy.Operator(OperatorRole.Owner);
 
-    /// <summary>Maps them.</summary>
     public void Map(RouteTable routes)
     {
         var map = new OperationMap(routes, Prefix, TeamJson.Default);
-        map.Get("", Viewer, new("listOperators", "List who has a token")
+        map.Get("", Viewer, new("listOperators", "List operator tokens")
         {
             Answer = TeamJson.Default.PageOperatorForm,
             IsList = true,
             LimitDefault = Call.LimitMax,
         }, ListAsync);
-        map.Post<OperatorBody>("", Owner, new("createOperator", "Let an operator in")
+        map.Post<OperatorBody>("", Owner, new("createOperator", "Create an operator token")
         {
             Answer = TeamJson.Default.NewOperatorForm,
             Status = StatusCodes.Status201Created,
             Problems = [ProblemKinds.NotNow, ProblemKinds.TooMany],
         }, CreateAsync);
-        map.Delete("/{name}", Owner, new("deleteOperator", "Take an operator's token away")
+        map.Delete("/{name}", Owner, new("deleteOperator", "Delete an operator token")
         {
-            Description = "At once. Again is harmless. Whoever takes the last owner's away needs "
-                + "millrace manage --reset-token.",
+            Description = "Takes effect immediately. This operation is idempotent. If you delete the last owner "
+                + "token, run `millrace manage --reset-token` to create a new one.",
             Status = StatusCodes.Status204NoContent,
         }, DeleteAsync);
     }
@@ -51,7 +52,7 @@ internal sealed class OperatorEndpoints(OperatorTokens tokens)
     private async Task<Answer> CreateAsync(Call call, OperatorBody body)
     {
         if (OperatorRoles.Parse(body.Role) is not { } role)
-            return FieldProblem.Of("role", "it is none", OperatorRoles.Allowed);
+            return FieldProblem.Of("role", "the role is unknown", OperatorRoles.Allowed);
         var outcome = await tokens.CreateAsync(call.Caller.Actor, body.Name, role, call.Gone);
         return outcome.Refusal is { } refusal ? Refusals.Tell(refusal) : Answer.Of(
             new NewOperatorForm { Name = body.Name, Role = body.Role, Token = outcome.Value! },
@@ -66,46 +67,45 @@ internal sealed class OperatorEndpoints(OperatorTokens tokens)
     }
 }
 
-/// <summary>An operator to be let in.</summary>
+/// <summary>The request body for creating an operator token.</summary>
 internal sealed record OperatorBody
 {
-    [Description("1 to 64 of a-z, 0-9 and '-'; nobody else's.")]
+    [Description("Unique operator name, 1 to 64 characters from a-z, 0-9 and '-'.")]
     public required string Name { get; init; }
 
-    [Description("viewer, operator or owner.")]
+    [Description("Role: viewer, operator or owner.")]
     public required string Role { get; init; }
 }
 
-/// <summary>An operator who has a token.</summary>
+/// <summary>The metadata of an operator token in a response.</summary>
 internal sealed record OperatorForm
 {
-    [Description("Whose.")]
+    [Description("Operator name.")]
     public required string Name { get; init; }
 
-    [Description("viewer, operator or owner.")]
+    [Description("Role: viewer, operator or owner.")]
     public required string Role { get; init; }
 
-    [Description("When it was made.")]
+    [Description("Creation time.")]
     public required DateTimeOffset CreatedAt { get; init; }
 
     public static OperatorForm Of(OperatorView view) =>
         new() { Name = view.Name, Role = view.Role.Name(), CreatedAt = view.CreatedAt };
 }
 
-/// <summary>A token that was made: the only time that it is told.</summary>
+/// <summary>The response for a new operator token. This is the only response that contains the token.</summary>
 internal sealed record NewOperatorForm
 {
-    [Description("Whose.")]
+    [Description("Operator name.")]
     public required string Name { get; init; }
 
-    [Description("viewer, operator or owner.")]
+    [Description("Role: viewer, operator or owner.")]
     public required string Role { get; init; }
 
-    [Description("The token. It is told this once.")]
+    [Description("The secret token. Store it securely, because it cannot be retrieved again.")]
     public required string Token { get; init; }
 }
 
-/// <summary>Source-generated reading and writing.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,

@@ -6,16 +6,17 @@ using Millrace.Management.Routes;
 
 namespace Millrace.Management.Tenants;
 
-/// <summary>A tenant's webhook endpoints: their secrets are made here and told once.</summary>
+/// <summary>
+/// The API for managing a tenant's webhook endpoints. Signing secrets are generated here and returned only once.
+/// </summary>
 internal sealed class EndpointEndpoints(ExtrasRepository extras)
 {
     private const int SecretBytes = 32;
 
-    /// <summary>Maps them.</summary>
     public void Map(RouteTable routes, TenantAddress at)
     {
         var map = new OperationMap(routes, at.Prefix + "/endpoints", TenantJson.Default);
-        map.Get("", at.Read, new(at.Name("list", "Endpoints"), "List the webhook endpoints")
+        map.Get("", at.Read, new(at.Name("list", "Endpoints"), "List webhook endpoints")
         {
             Answer = TenantJson.Default.PageEndpointForm,
             IsList = true,
@@ -23,20 +24,22 @@ internal sealed class EndpointEndpoints(ExtrasRepository extras)
             Problems = [ProblemKinds.ThingNotFound],
         }, ListAsync);
         map.Put<EndpointBody>("/{endpoint}", at.Write, new(
-            at.Name("put", "Endpoint"), "Make a webhook endpoint, or change it")
+            at.Name("put", "Endpoint"), "Create or update a webhook endpoint")
         {
-            Description = "A new one is told its secret in the answer; a change keeps the secrets.",
+            Description = "For a new endpoint, the response includes the signing secret. An update does not change "
+                + "the secrets.",
             Answer = TenantJson.Default.EndpointForm,
             Problems = [ProblemKinds.ThingNotFound, ProblemKinds.NotNow],
         }, PutAsync);
         map.Post("/{endpoint}:rotate", at.Write, new(
-            at.Name("rotate", "Endpoint"), "Give a webhook endpoint another secret")
+            at.Name("rotate", "Endpoint"), "Rotate the signing secret of a webhook endpoint")
         {
-            Description = "Both sign from now on; the older of two goes. Again takes the one before away.",
+            Description = "Generates a new secret. Webhooks are then signed with both the new secret and the previous "
+                + "one. Any older secret is removed.",
             Answer = TenantJson.Default.EndpointForm,
             Problems = [ProblemKinds.ThingNotFound, ProblemKinds.NotNow],
         }, RotateAsync);
-        map.Delete("/{endpoint}", at.Write, new(at.Name("delete", "Endpoint"), "Take a webhook endpoint away")
+        map.Delete("/{endpoint}", at.Write, new(at.Name("delete", "Endpoint"), "Delete a webhook endpoint")
         {
             Status = StatusCodes.Status204NoContent,
             Problems = [ProblemKinds.ThingNotFound],
@@ -64,7 +67,7 @@ internal sealed class EndpointEndpoints(ExtrasRepository extras)
     {
         var fresh = Secret();
         return SetAsync(call, call.Part("endpoint"), fresh, before => before is null
-            ? Refusal.NotFound("such endpoint")
+            ? Refusal.NotFound("webhook endpoint")
             : before with { Secrets = [fresh, before.Secrets[0]] });
     }
 
@@ -78,7 +81,7 @@ internal sealed class EndpointEndpoints(ExtrasRepository extras)
         return outcome.Refusal is { } refusal ? Refusals.Tell(refusal) : Answer.Nothing;
     }
 
-    // The edit may run more than once; what it last made is what was stored.
+    // The edit may be retried. The result of the last attempt is the stored value.
     private async Task<Answer> SetAsync(
         Call call, string name, string fresh, Func<TenantEndpoint?, Outcome<TenantEndpoint>> edit)
     {

@@ -6,38 +6,38 @@ using Millrace.Management.Routes;
 namespace Millrace.Management.Tenants;
 
 /// <summary>
-/// A tenant's allowed sources, presets, host names and terms of pictures by URL: each read and put whole.
+/// The endpoints for a tenant's allowed sources, presets, host names and image URL settings. Each setting is read and
+/// replaced as a whole.
 /// </summary>
 internal sealed class ExtrasEndpoints(ExtrasRepository extras, TenantRepository tenants)
 {
-    /// <summary>Maps them.</summary>
     public void Map(RouteTable routes, TenantAddress at)
     {
         var map = new OperationMap(routes, at.Prefix, TenantJson.Default);
-        map.Get("/sources", at.Read, Look(at, "Sources", "List the allowed sources"), SourcesAsync);
-        map.Put<SourcesForm>("/sources", at.Write, Put(at, "Sources", "Put the allowed sources"), PutSourcesAsync);
-        map.Get("/presets", at.Read, Look(at, "Presets", "List the presets"), PresetsAsync);
-        map.Put<PresetsForm>("/presets", at.Write, Put(at, "Presets", "Put the presets"), PutPresetsAsync);
-        map.Get("/pictures", at.Read, Look(at, "Pictures", "Tell how pictures are served by URL"), PicturesAsync);
+        map.Get("/sources", at.Read, Look(at, "Sources", "List allowed sources"), SourcesAsync);
+        map.Put<SourcesForm>("/sources", at.Write, Put(at, "Sources", "Replace allowed sources"), PutSourcesAsync);
+        map.Get("/presets", at.Read, Look(at, "Presets", "List presets"), PresetsAsync);
+        map.Put<PresetsForm>("/presets", at.Write, Put(at, "Presets", "Replace presets"), PutPresetsAsync);
+        map.Get("/pictures", at.Read, Look(at, "Pictures", "Get image URL settings"), PicturesAsync);
         map.Put<PicturesForm>(
-            "/pictures", at.Write, Put(at, "Pictures", "Put how pictures are served by URL"), PutPicturesAsync);
+            "/pictures", at.Write, Put(at, "Pictures", "Replace image URL settings"), PutPicturesAsync);
     }
 
     /// <summary>
-    /// Maps what operators alone give out: host names, as whose a name is decides whose requests are, and folders of
-    /// their own stores.
+    /// Maps the settings that only operators can manage: host names, which determine the tenant of a request, and
+    /// directories in the operator's storage.
     /// </summary>
     public void MapGiven(RouteTable routes)
     {
         var at = TenantAddress.OfOperators;
         var map = new OperationMap(routes, at.Prefix, TenantJson.Default);
-        map.Get("/hosts", at.Read, Look(at, "Hosts", "List the host names"), HostsAsync);
-        map.Put<HostsForm>("/hosts", at.Write, Put(at, "Hosts", "Put the host names"), PutHostsAsync);
+        map.Get("/hosts", at.Read, Look(at, "Hosts", "List host names"), HostsAsync);
+        map.Put<HostsForm>("/hosts", at.Write, Put(at, "Hosts", "Replace host names"), PutHostsAsync);
         map.Get(
-            "/originals", at.Read, Look(at, "Originals", "List the folders whose pictures URLs may name"),
+            "/originals", at.Read, Look(at, "Originals", "List allowed source image directories"),
             OriginalsAsync);
         map.Put<OriginalsForm>(
-            "/originals", at.Write, Put(at, "Originals", "Put the folders whose pictures URLs may name"),
+            "/originals", at.Write, Put(at, "Originals", "Replace allowed source image directories"),
             PutOriginalsAsync);
     }
 
@@ -79,7 +79,7 @@ internal sealed class ExtrasEndpoints(ExtrasRepository extras, TenantRepository 
     }
 
     private async Task<Answer> PutPresetsAsync(Call call, PresetsForm body) => body.Presets.Values.Contains(null!)
-        ? FieldProblem.Of("presets", "one of them is null", "a query as images:convert takes it")
+        ? FieldProblem.Of("presets", "a preset is null", "a query string accepted by images:convert")
         : await PutAsync(call, before => before with { Presets = body.Presets }, tag => Tell(body.Presets, tag));
 
     private Task<Answer> PutPicturesAsync(Call call, PicturesForm body)
@@ -98,7 +98,8 @@ internal sealed class ExtrasEndpoints(ExtrasRepository extras, TenantRepository 
         call, before => before with { Originals = body.Originals.Count == 0 ? null : body.Originals },
         tag => TellOriginals(body.Originals, tag));
 
-    // The version first: what is read after it is as new, and a change between the two is found out by the next put.
+    // Read the revision first, so that the data is at least as new as the ETag. A change between the two reads then
+    // fails the If-Match check of the next PUT.
     private async Task<Answer> LookAsync(Call call, Func<TenantExtras, string, Answer> tell)
     {
         var tenant = await tenants.FindAsync(call.Tenant, call.Gone);

@@ -11,9 +11,8 @@ using Millrace.Management.Store;
 namespace Millrace.Management.Tenants;
 
 /// <summary>
-/// A tenant's URL-signing pairs, sources, presets, host names and webhook endpoints: read and replaced as one value,
-/// whose
-/// secrets are sealed in the database.
+/// Manages a tenant's URL signing pairs, sources, presets, host names and webhook endpoints. The settings are read and
+/// replaced as one value, which is encrypted in the database.
 /// </summary>
 public sealed class ExtrasRepository
 {
@@ -25,10 +24,10 @@ public sealed class ExtrasRepository
     private const int EndpointsMax = 20;
     private const int HostLengthMax = 253;
 
-    // What every edge holds in memory, and a page of the feed a thousand times.
+    // Every edge holds these settings in memory, and a feed page can contain 1,000 tenants.
     private const int BytesMax = 64 << 10;
 
-    // Strict reading alone: whether http and private networks are dialled is for senders to say.
+    // Validates only the URL syntax. The process that connects decides whether HTTP and private networks are allowed.
     private static readonly OutboundRules Readable = new()
     {
         AllowsHttp = true,
@@ -43,22 +42,20 @@ public sealed class ExtrasRepository
         (_tenants, _database, _sealing) = (tenants, database, sealing);
 
     /// <summary>
-    /// What a tenant has, secrets included: for its own eyes only when they are made, never for a list.
+    /// Returns a tenant's settings, including secrets. Secrets must never be included in list responses.
     /// </summary>
     public async Task<Outcome<TenantExtras>> FindAsync(string tenant, CancellationToken cancellationToken)
     {
         var found = await _database.ReadAsync(db => db.Tenants.AsNoTracking()
             .SingleOrDefaultAsync(row => row.Id == tenant && !row.IsRemoved, cancellationToken));
-        return found is null ? Refusal.NotFound("such tenant") : Open(found);
+        return found is null ? Refusal.NotFound("tenant") : Open(found);
     }
 
-    /// <summary>Changes what a tenant has.</summary>
-    /// <param name="actor">Who; stands in the audit.</param>
-    /// <param name="tenant">Whose.</param>
-    /// <param name="edit">From what is there to what shall be; may run more than once.</param>
-    /// <param name="expected">The revision of the tenant that the caller saw; null: whichever.</param>
-    /// <param name="cancellationToken">Abandons it.</param>
-    /// <exception cref="ManagementStoreException">The database cannot do it now.</exception>
+    /// <summary>Updates a tenant's settings.</summary>
+    /// <param name="actor">The caller's name for the audit log.</param>
+    /// <param name="edit">Computes the new settings from the current ones. May be called more than once.</param>
+    /// <param name="expected">The tenant's expected current revision, or null to skip the concurrency check.</param>
+    /// <exception cref="ManagementStoreException">The database operation failed.</exception>
     public Task<Outcome<TenantView>> ChangeAsync(
         string actor, string tenant, Func<TenantExtras, Outcome<TenantExtras>> edit, long? expected,
         CancellationToken cancellationToken) =>
@@ -72,7 +69,8 @@ public sealed class ExtrasRepository
     private async Task<Refusal?> ApplyAsync(
         Change change, TenantRow row, Func<TenantExtras, Outcome<TenantExtras>> edit)
     {
-        if (row.State == TenantState.Deleted) return Refusal.Conflict("It is being deleted: resume it first.");
+        if (row.State == TenantState.Deleted)
+            return Refusal.Conflict("The tenant is pending deletion and must be resumed first.");
         var before = Open(row);
         var outcome = edit(before);
         if (outcome.Refusal is { } refused) return refused;
@@ -82,7 +80,8 @@ public sealed class ExtrasRepository
         var text = JsonSerializer.SerializeToUtf8Bytes(after, StoreJson.Default.TenantExtras);
         if (text.AsSpan().SequenceEqual(JsonSerializer.SerializeToUtf8Bytes(before, StoreJson.Default.TenantExtras)))
             return null;
-        if (text.Length > BytesMax) return Refusal.Limit($"All of it together may have {BytesMax} bytes.");
+        if (text.Length > BytesMax)
+            return Refusal.Limit($"The total size of a tenant's settings must not exceed {BytesMax} bytes.");
         row.Extras = _sealing.Seal(text, row.Id);
         change.Audit("tenant.extras", $"tenant/{row.Id}", Told(before), Told(after));
         return null;
@@ -99,14 +98,14 @@ public sealed class ExtrasRepository
         var held = await change.Db.Hosts
             .Where(row => row.Tenant == tenant || hosts.Contains(row.Host)).ToListAsync(change.CancellationToken);
         if (held.Find(row => row.Tenant != tenant) is { } foreign)
-            return Refusal.Conflict($"The host '{foreign.Host}' is taken.");
+            return Refusal.Conflict($"The host name '{foreign.Host}' is already assigned to another tenant.");
         change.Db.Hosts.RemoveRange(held.Where(row => !hosts.Contains(row.Host)));
         foreach (var host in hosts.Where(host => held.TrueForAll(row => row.Host != host)))
             change.Db.Hosts.Add(new HostRow { Host = host, Tenant = tenant });
         return null;
     }
 
-    // What the audit may know: names and addresses, no secrets.
+    // The audit text includes names and URLs but no secrets.
     private static string Told(TenantExtras extras) => string.Join("; ",
         $"signing pairs {string.Join(' ', extras.SigningPairs)}",
         $"sources {string.Join(' ', extras.Sources.Select(source => $"{source.Scheme}://{source.HostSuffix}"))}",
@@ -123,11 +122,12 @@ public sealed class ExtrasRepository
 
     private static string? CheckPairs(IReadOnlyList<UrlSigningPair> pairs)
     {
-        if (pairs.Count > PairsMax) return $"There may be {PairsMax} signing pairs.";
-        if (pairs.DistinctBy(pair => pair.Id).Count() < pairs.Count) return "Signing pairs must have different ids.";
+        if (pairs.Count > PairsMax) return $"At most {PairsMax} signing pairs are allowed.";
+        if (pairs.DistinctBy(pair => pair.Id).Count() < pairs.Count) return "Signing pair IDs must be unique.";
         return pairs.Any(
             pair => !IdentityNames.IsName(pair.Id) || !IsHexadecimal(pair.Key) || !IsHexadecimal(pair.Salt))
-            ? "A signing pair has an id of a-z, 0-9 and '-', and a key and a salt of 32 to 128 hexadecimal digits."
+            ? "A signing pair ID must be 1 to 64 characters from a-z, 0-9 and '-'. The key and the salt must each be "
+                + "16 to 64 bytes in hexadecimal (32 to 128 digits)."
             : null;
     }
 
@@ -136,31 +136,31 @@ public sealed class ExtrasRepository
 
     private static string? CheckSources(IReadOnlyList<AllowedSource> sources)
     {
-        if (sources.Count > SourcesMax) return $"There may be {SourcesMax} sources.";
+        if (sources.Count > SourcesMax) return $"At most {SourcesMax} sources are allowed.";
         return sources.Any(source => source.Scheme is not ("http" or "https")
             || !IsHost(source.HostSuffix.TrimStart('.')) || source.Port is < 1 or > ushort.MaxValue)
-                ? "A source has the scheme http or https, a host in lower case (with a leading dot: all below it), and "
-                    + "a port of 1 to 65535 or none."
+                ? "Each source must have the scheme http or https, a lowercase host name (a leading dot matches all "
+                    + "subdomains), and optionally a port between 1 and 65535."
                 : null;
     }
 
     private static string? CheckPresets(IReadOnlyDictionary<string, string> presets)
     {
-        if (presets.Count > PresetsMax) return $"There may be {PresetsMax} presets.";
+        if (presets.Count > PresetsMax) return $"At most {PresetsMax} presets are allowed.";
         foreach (var (name, transform) in presets)
         {
-            if (!IdentityNames.IsName(name)) return "A preset's name is 1 to 64 of a-z, 0-9 and '-'.";
+            if (!IdentityNames.IsName(name)) return "A preset name must be 1 to 64 characters from a-z, 0-9 and '-'.";
             var parsing = TransformParser.Parse(transform);
-            if (parsing.Transform is null) return $"The preset '{name}': {parsing.Refusal}";
+            if (parsing.Transform is null) return $"The preset '{name}' is invalid: {parsing.Refusal}";
         }
         return null;
     }
 
     private static string? CheckHosts(IReadOnlyList<string> hosts)
     {
-        if (hosts.Count > HostsMax) return $"There may be {HostsMax} hosts.";
-        if (hosts.Distinct(StringComparer.Ordinal).Count() < hosts.Count) return "Each host may stand once.";
-        return hosts.All(IsHost) ? null : "A host is a domain name in lower case, in its ASCII form.";
+        if (hosts.Count > HostsMax) return $"At most {HostsMax} host names are allowed.";
+        if (hosts.Distinct(StringComparer.Ordinal).Count() < hosts.Count) return "Host names must be unique.";
+        return hosts.All(IsHost) ? null : "Each host must be a lowercase ASCII domain name.";
     }
 
     private static string? CheckPictures(TenantExtras extras)
@@ -168,16 +168,18 @@ public sealed class ExtrasRepository
         if (extras.Pictures?.Fallback is not { } fallback) return null;
         if (OriginalFolders.Find(extras.Originals, fallback) is not null) return null;
         var verdict = OutboundUrl.Check(fallback, Readable);
-        if (verdict.Refusal is { } refusal) return $"The fallback picture's URL is refused. {refusal.Told()}";
+        if (verdict.Refusal is { } refusal) return $"The fallback image URL is invalid. {refusal.Told()}";
         return extras.Sources.Any(source => source.Covers(verdict.Url!))
             ? null
-            : "The fallback picture must stand in one of the tenant's sources.";
+            : "The fallback image URL must match one of the tenant's allowed sources.";
     }
 
     private static string? CheckOriginals(IReadOnlyList<string> originals)
     {
-        if (originals.Count > OriginalsMax) return $"There may be {OriginalsMax} folders of originals.";
-        return originals.All(OriginalFolders.IsOne) ? null : $"A folder of originals is {OriginalFolders.Allowed}.";
+        if (originals.Count > OriginalsMax) return $"At most {OriginalsMax} source image directories are allowed.";
+        return originals.All(OriginalFolders.IsOne)
+            ? null
+            : $"Each source image directory must have the form {OriginalFolders.Allowed}.";
     }
 
     private static bool IsHost(string host) =>
@@ -186,24 +188,25 @@ public sealed class ExtrasRepository
 
     private static string? CheckEndpoints(IReadOnlyList<TenantEndpoint> endpoints)
     {
-        if (endpoints.Count > EndpointsMax) return $"There may be {EndpointsMax} endpoints.";
+        if (endpoints.Count > EndpointsMax) return $"At most {EndpointsMax} webhook endpoints are allowed.";
         if (endpoints.DistinctBy(endpoint => endpoint.Name).Count() < endpoints.Count)
-            return "Endpoints must have different names.";
+            return "Webhook endpoint names must be unique.";
         return endpoints.Select(Check).FirstOrDefault(sentence => sentence is not null);
     }
 
     private static string? Check(TenantEndpoint endpoint)
     {
-        if (!IdentityNames.IsName(endpoint.Name)) return "An endpoint's name is 1 to 64 of a-z, 0-9 and '-'.";
-        var name = $"The endpoint '{endpoint.Name}'";
+        if (!IdentityNames.IsName(endpoint.Name))
+            return "A webhook endpoint name must be 1 to 64 characters from a-z, 0-9 and '-'.";
+        var name = $"The webhook endpoint '{endpoint.Name}'";
         var verdict = OutboundUrl.Check(endpoint.Url, Readable);
-        if (verdict.Refusal is { } refusal) return $"{name}: its URL is refused. {refusal.Told()}";
-        if (verdict.Url!.Fragment.Length > 0) return $"{name}: its URL must have no fragment.";
+        if (verdict.Refusal is { } refusal) return $"{name} has an invalid URL. {refusal.Told()}";
+        if (verdict.Url!.Fragment.Length > 0) return $"{name} must have a URL without a fragment.";
         var known = string.Join(", ", WebhookEvents.All.Select(each => each.Type()));
         if (endpoint.Types.Any(type => WebhookEvents.OfType(type) is null))
-            return $"{name}: types are some of {known}.";
+            return $"{name} has an unknown event type. Valid types: {known}.";
         return endpoint.Secrets.Count is 0 or > 2 || endpoint.Secrets.Any(secret => WebhookSecret.Read(secret) is null)
-            ? $"{name} needs one or two secrets: {WebhookSecret.Allowed}."
+            ? $"{name} requires one or two secrets in this format: {WebhookSecret.Allowed}."
             : null;
     }
 }

@@ -3,59 +3,59 @@ using Millrace.Core.Identity;
 
 namespace Millrace.Management.Tenants;
 
-/// <summary>A pair that signs URLs, brought along.</summary>
+/// <summary>The request body for importing an existing URL signing pair.</summary>
 internal sealed record PairBody
 {
-    [Description("Hexadecimal, 16 to 64 bytes.")]
+    [Description("Signing key, 16 to 64 bytes in hexadecimal.")]
     public required string Key { get; init; }
 
-    [Description("Hexadecimal, 16 to 64 bytes.")]
+    [Description("Salt, 16 to 64 bytes in hexadecimal.")]
     public required string Salt { get; init; }
 }
 
-/// <summary>A pair that signs URLs; its secrets are not told.</summary>
+/// <summary>A URL signing pair in a response, without its secrets.</summary>
 internal record PairForm
 {
-    [Description("Its name.")]
+    [Description("Signing pair ID.")]
     public required string Id { get; init; }
 }
 
-/// <summary>A pair that was made: the only time that its secrets are told.</summary>
+/// <summary>The response for a generated signing pair. This is the only response that contains the secrets.</summary>
 internal sealed record NewPairForm : PairForm
 {
-    [Description("Hexadecimal. It is told this once.")]
+    [Description("Signing key in hexadecimal. Store it securely, because it cannot be retrieved again.")]
     public required string Key { get; init; }
 
-    [Description("Hexadecimal. It is told this once.")]
+    [Description("Salt in hexadecimal. Store it securely, because it cannot be retrieved again.")]
     public required string Salt { get; init; }
 }
 
-/// <summary>What of a webhook endpoint can be chosen.</summary>
+/// <summary>The request body for creating or updating a webhook endpoint.</summary>
 internal sealed record EndpointBody
 {
-    [Description("Where it is: https, or http where the service allows it.")]
+    [Description("URL that receives the webhooks. Must use HTTPS unless the service is configured to allow HTTP.")]
     public required string Url { get; init; }
 
-    [Description("What it is told, for example job.failed; none: all.")]
+    [Description("Event types to deliver, for example job.failed. An empty list means all types.")]
     public IReadOnlyList<string> Types { get; set; } = [];
 }
 
-/// <summary>A webhook endpoint.</summary>
+/// <summary>A webhook endpoint in a response.</summary>
 internal sealed record EndpointForm
 {
-    [Description("Its name.")]
+    [Description("Endpoint name.")]
     public required string Name { get; init; }
 
-    [Description("Where it is.")]
+    [Description("URL that receives the webhooks.")]
     public required string Url { get; init; }
 
-    [Description("What it is told; none: all.")]
+    [Description("Event types to deliver. An empty list means all types.")]
     public required IReadOnlyList<string> Types { get; init; }
 
-    [Description("How many secrets sign: two while one is replaced.")]
+    [Description("Number of active signing secrets: one, or two after a rotation.")]
     public required int Secrets { get; init; }
 
-    [Description("A secret that was just made. It is told this once.")]
+    [Description("The new signing secret. Returned only when the endpoint is created or its secret is rotated.")]
     public string? Secret { get; init; }
 
     public static EndpointForm Of(TenantEndpoint endpoint) => Of(endpoint, null);
@@ -70,53 +70,55 @@ internal sealed record EndpointForm
     };
 }
 
-/// <summary>Where a tenant's images may be fetched from.</summary>
+/// <summary>The origins from which a tenant's source images may be fetched.</summary>
 internal sealed record SourcesForm
 {
-    [Description("At most 100.")]
+    [Description("Origins from which source images may be fetched. At most 100.")]
     public required IReadOnlyList<SourceForm> Sources { get; init; }
 }
 
-/// <summary>Sources that are allowed.</summary>
+/// <summary>The API representation of an <see cref="AllowedSource"/>.</summary>
 internal sealed record SourceForm
 {
-    [Description("https or http.")]
+    [Description("URL scheme: https or http.")]
     public required string Scheme { get; init; }
 
-    [Description("A host, or with a leading dot all hosts below it; lower case, in ASCII form.")]
+    [Description("Lowercase ASCII host name. A leading dot matches all subdomains.")]
     public required string Host { get; init; }
 
-    [Description("1 to 65535; absent: the scheme's.")]
+    [Description("Port, from 1 to 65535. Omit to use the scheme's default port.")]
     public int? Port { get; init; }
 }
 
-/// <summary>Transforms by name.</summary>
+/// <summary>A tenant's named transforms.</summary>
 internal sealed record PresetsForm
 {
-    [Description("Each a query as images:convert takes it. At most 100.")]
+    [Description("Maps each preset name to a query string accepted by images:convert. At most 100 presets.")]
     public required IReadOnlyDictionary<string, string> Presets { get; init; }
 }
 
-/// <summary>Names under which a tenant's images are asked for.</summary>
+/// <summary>The host names that serve a tenant's images.</summary>
 internal sealed record HostsForm
 {
-    [Description("Domain names in lower case; each is one tenant's. At most 20.")]
+    [Description("Lowercase domain names that serve the tenant's images. At most 20. "
+        + "A name can belong to only one tenant.")]
     public required IReadOnlyList<string> Hosts { get; init; }
 }
 
-/// <summary>Folders of the operator's own stores whose pictures a tenant's URLs may name.</summary>
+/// <summary>The directories in the operator's storage from which a tenant may load source images.</summary>
 internal sealed record OriginalsForm
 {
-    [Description("Each is " + OriginalFolders.Allowed + ". At most 20.")]
+    [Description("At most 20 directories, each in the form " + OriginalFolders.Allowed + ".")]
     public required IReadOnlyList<string> Originals { get; init; }
 }
 
-/// <summary>How a tenant's pictures are served by URL.</summary>
+/// <summary>A tenant's settings for serving images by URL.</summary>
 internal sealed record PicturesForm
 {
-    [Description("Whether URLs pass that nobody signed: anybody may then ask for any picture of the tenant's sources.")]
+    [Description("Whether unsigned URLs are accepted. If true, anyone can request any image from the tenant's "
+        + "sources.")]
     public required bool Unsigned { get; init; }
 
-    [Description("The URL of the picture that is shown where another cannot be; absent: none.")]
+    [Description("URL of the image to serve when the requested image is unavailable. Omit for no fallback.")]
     public string? Fallback { get; init; }
 }

@@ -6,37 +6,39 @@ using Millrace.Management.Routes;
 
 namespace Millrace.Management.Tenants;
 
-/// <summary>A tenant's pairs that sign URLs: made here or brought along, told once, several at a time.</summary>
+/// <summary>
+/// The endpoints for a tenant's URL signing pairs. Pairs can be generated or imported, and several can be active at the
+/// same time. Generated secrets are returned only once.
+/// </summary>
 internal sealed class PairEndpoints(ExtrasRepository extras)
 {
     private const int SecretBytes = 32;
     private const int IdBytes = 5;
 
-    /// <summary>Maps them.</summary>
     public void Map(RouteTable routes, TenantAddress at)
     {
         var map = new OperationMap(routes, at.Prefix + "/signing-pairs", TenantJson.Default);
-        map.Get("", at.Read, new(at.Name("list", "SigningPairs"), "List the pairs that sign URLs")
+        map.Get("", at.Read, new(at.Name("list", "SigningPairs"), "List URL signing pairs")
         {
             Answer = TenantJson.Default.PagePairForm,
             IsList = true,
             LimitDefault = Call.LimitMax,
             Problems = [ProblemKinds.ThingNotFound],
         }, ListAsync);
-        map.Post("", at.Write, new(at.Name("create", "SigningPair"), "Make a pair")
+        map.Post("", at.Write, new(at.Name("create", "SigningPair"), "Generate a URL signing pair")
         {
             Answer = TenantJson.Default.NewPairForm,
             Status = StatusCodes.Status201Created,
             Problems = [ProblemKinds.BadField, ProblemKinds.ThingNotFound, ProblemKinds.NotNow],
         }, call => CreateAsync(call, at));
-        map.Put<PairBody>("/{pair}", at.Write, new(at.Name("put", "SigningPair"), "Bring a pair along, or change it")
+        map.Put<PairBody>("/{pair}", at.Write, new(at.Name("put", "SigningPair"), "Import or update a URL signing pair")
         {
             Answer = TenantJson.Default.PairForm,
             Problems = [ProblemKinds.ThingNotFound, ProblemKinds.NotNow],
         }, PutAsync);
-        map.Delete("/{pair}", at.Write, new(at.Name("delete", "SigningPair"), "Take a pair away")
+        map.Delete("/{pair}", at.Write, new(at.Name("delete", "SigningPair"), "Delete a URL signing pair")
         {
-            Description = "URLs that it signed are refused from now on. Again is harmless.",
+            Description = "URLs signed with this pair are no longer accepted. This operation is idempotent.",
             Status = StatusCodes.Status204NoContent,
             Problems = [ProblemKinds.ThingNotFound],
         }, DeleteAsync);

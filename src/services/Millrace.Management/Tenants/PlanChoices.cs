@@ -3,18 +3,17 @@ using Millrace.Management.Store;
 
 namespace Millrace.Management.Tenants;
 
-/// <summary>Which plan every tenant has had and when, also of those that are gone: what bills are made by.</summary>
+/// <summary>Reads the plan history of all tenants, including deleted tenants, for billing.</summary>
 public sealed class PlanChoices
 {
     private readonly DatabaseConnector _database;
 
     internal PlanChoices(DatabaseConnector database) => _database = database;
 
-    /// <summary>Some tenants, by id.</summary>
-    /// <param name="after">Only those behind this one; null from the first.</param>
-    /// <param name="limit">At most so many; fewer are the last.</param>
-    /// <param name="cancellationToken">Abandons it.</param>
-    /// <exception cref="ManagementStoreException">The database cannot do it now.</exception>
+    /// <summary>Reads a page of tenants, ordered by ID.</summary>
+    /// <param name="after">The last ID of the previous page, or null for the first page.</param>
+    /// <param name="limit">The page size. A shorter page is the last one.</param>
+    /// <exception cref="ManagementStoreException">The database operation failed.</exception>
     public Task<List<TenantPlans>> ReadAsync(string? after, int limit, CancellationToken cancellationToken) =>
         _database.ReadAsync(async db =>
         {
@@ -30,8 +29,10 @@ public sealed class PlanChoices
         });
 }
 
-/// <summary>A tenant's plans.</summary>
-/// <param name="Tenant">Its id.</param>
-/// <param name="Plans">The first first.</param>
-/// <param name="Until">When it was asked to be deleted, which ends the last one; null while it was not.</param>
+/// <summary>The plan history of a tenant.</summary>
+/// <param name="Tenant">The tenant ID.</param>
+/// <param name="Plans">The plan assignments, oldest first.</param>
+/// <param name="Until">
+/// The time deletion was requested, which ends the last assignment. Null if the tenant is not deleted.
+/// </param>
 public sealed record TenantPlans(string Tenant, IReadOnlyList<TenantPlan> Plans, DateTimeOffset? Until);

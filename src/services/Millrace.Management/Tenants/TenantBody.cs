@@ -7,54 +7,54 @@ using Millrace.Management.Routes;
 
 namespace Millrace.Management.Tenants;
 
-/// <summary>A tenant that is wanted.</summary>
+/// <summary>The request body for creating a tenant.</summary>
 internal sealed record TenantBody
 {
-    [Description("For people; 1 to 200 characters.")]
+    [Description("Display name, 1 to 200 characters.")]
     public required string Name { get; init; }
 
-    [Description("An existing plan.")]
+    [Description("Name of an existing plan.")]
     public required string Plan { get; init; }
 }
 
-/// <summary>What of a tenant can be changed, whole.</summary>
+/// <summary>The request body for replacing a tenant's editable properties.</summary>
 internal sealed record TenantPut
 {
-    [Description("For people; 1 to 200 characters.")]
+    [Description("Display name, 1 to 200 characters.")]
     public required string Name { get; init; }
 
-    [Description("An existing plan; holds from now on.")]
+    [Description("Name of an existing plan. A plan change takes effect immediately.")]
     public required string Plan { get; init; }
 
-    [Description("Where it differs from its plan; absent: nowhere any more.")]
+    [Description("Overrides of the plan's limits. Omit to remove all overrides.")]
     public OverridesForm? Overrides { get; init; }
 }
 
-/// <summary>A tenant.</summary>
+/// <summary>A tenant in a response.</summary>
 internal sealed record TenantForm
 {
-    [Description("Its name in addresses; not to be guessed.")]
+    [Description("Randomly generated tenant ID, used in URLs.")]
     public required string Id { get; init; }
 
-    [Description("For people.")]
+    [Description("Display name.")]
     public required string Name { get; init; }
 
-    [Description("active, suspended or deleted; what is deleted can be resumed while the grace lasts.")]
+    [Description("State: active, suspended or deleted. A deleted tenant can be resumed during the grace period.")]
     public required string State { get; init; }
 
-    [Description("Its plan.")]
+    [Description("Name of the tenant's plan.")]
     public required string Plan { get; init; }
 
-    [Description("Where it differs from its plan; absent: nowhere.")]
+    [Description("Overrides of the plan's limits. Omitted if there are none.")]
     public OverridesForm? Overrides { get; init; }
 
-    [Description("What it may, plan and exceptions together; not in lists.")]
+    [Description("Effective limits, with overrides applied. Included only when getting a single tenant.")]
     public LimitsForm? Limits { get; init; }
 
-    [Description("When it was made.")]
+    [Description("Creation time.")]
     public required DateTimeOffset CreatedAt { get; init; }
 
-    [Description("When it was deleted; absent: it is not.")]
+    [Description("Deletion time. Omitted if the tenant is not deleted.")]
     public DateTimeOffset? DeletedAt { get; init; }
 
     public static TenantForm Of(TenantView tenant) => Of(tenant, null);
@@ -78,21 +78,20 @@ internal sealed record TenantForm
         TenantState.Active => "active",
         TenantState.Suspended => "suspended",
         TenantState.Deleted => "deleted",
-        _ => throw new ArgumentOutOfRangeException(nameof(state), state, "no state"),
+        _ => throw new ArgumentOutOfRangeException(nameof(state), state, "Unknown tenant state."),
     };
 }
 
-/// <summary>Since when a tenant has had a plan.</summary>
+/// <summary>An entry in a tenant's plan history.</summary>
 internal sealed record TenantPlanForm
 {
-    [Description("Since when.")]
+    [Description("Time at which the plan was assigned.")]
     public required DateTimeOffset From { get; init; }
 
-    [Description("Which plan.")]
+    [Description("Plan name.")]
     public required string Plan { get; init; }
 }
 
-/// <summary>Source-generated reading and writing.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,

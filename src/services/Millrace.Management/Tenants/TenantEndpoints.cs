@@ -9,7 +9,7 @@ using Millrace.Management.Routes;
 
 namespace Millrace.Management.Tenants;
 
-/// <summary><c>/admin/v1/tenants</c>, and the tenant's own view of itself.</summary>
+/// <summary>The tenant endpoints under <c>/admin/v1/tenants</c>, and <c>GET /v1/account</c>.</summary>
 internal sealed class TenantEndpoints(TenantRepository tenants, PlanRepository plans)
 {
     private const string Prefix = "/admin/v1/tenants";
@@ -18,33 +18,33 @@ internal sealed class TenantEndpoints(TenantRepository tenants, PlanRepository p
     private static readonly AccessPolicy Operator = AccessPolicy.Operator(OperatorRole.Operator);
     private static readonly AccessPolicy Owner = AccessPolicy.Operator(OperatorRole.Owner);
 
-    /// <summary>Maps what operators do.</summary>
+    /// <summary>Maps the operator endpoints.</summary>
     public void Map(RouteTable routes)
     {
         var map = new OperationMap(routes, Prefix, TenantJson.Default);
-        map.Get("", Viewer, new("listTenants", "List the tenants")
+        map.Get("", Viewer, new("listTenants", "List tenants")
         {
             Answer = TenantJson.Default.PageTenantForm,
             IsList = true,
-            Query = new Dictionary<string, string> { ["state"] = "active, suspended or deleted; without it all." },
+            Query = new Dictionary<string, string> { ["state"] = "Filters by state: active, suspended or deleted." },
         }, ListAsync);
-        map.Post<TenantBody>("", Operator, new("createTenant", "Make a tenant")
+        map.Post<TenantBody>("", Operator, new("createTenant", "Create a tenant")
         {
             Answer = TenantJson.Default.TenantForm,
             Status = StatusCodes.Status201Created,
         }, CreateAsync);
-        map.Get("/{tenant}", Viewer, new("getTenant", "Look at a tenant")
+        map.Get("/{tenant}", Viewer, new("getTenant", "Get a tenant")
         {
             Answer = TenantJson.Default.TenantForm,
             Problems = [ProblemKinds.ThingNotFound],
         }, GetAsync);
-        map.Put<TenantPut>("/{tenant}", Operator, new("putTenant", "Change a tenant's name, plan and exceptions")
+        map.Put<TenantPut>("/{tenant}", Operator, new("putTenant", "Update a tenant's name, plan and limit overrides")
         {
             Answer = TenantJson.Default.TenantForm,
             NeedsMatch = true,
             Problems = [ProblemKinds.ThingNotFound, ProblemKinds.NotNow],
         }, PutAsync);
-        map.Get("/{tenant}/plans", Viewer, new("listTenantPlans", "List the plans that a tenant has had")
+        map.Get("/{tenant}/plans", Viewer, new("listTenantPlans", "List a tenant's plan history")
         {
             Answer = TenantJson.Default.PageTenantPlanForm,
             IsList = true,
@@ -53,10 +53,10 @@ internal sealed class TenantEndpoints(TenantRepository tenants, PlanRepository p
         MapStates(map);
     }
 
-    /// <summary>Maps what a tenant sees of itself.</summary>
+    /// <summary>Maps the endpoint that returns the caller's own tenant.</summary>
     public void MapOwn(RouteTable routes) =>
         new OperationMap(routes, TenantAddress.Own.Prefix, TenantJson.Default).Get(
-            "", AccessPolicy.Tenant, new("getOwnTenant", "Look at the own tenant")
+            "", AccessPolicy.Tenant, new("getOwnTenant", "Get the tenant that owns the API key")
             {
                 Answer = TenantJson.Default.TenantForm,
             }, GetAsync);
@@ -64,15 +64,15 @@ internal sealed class TenantEndpoints(TenantRepository tenants, PlanRepository p
     private void MapStates(OperationMap map)
     {
         map.Post("/{tenant}:suspend", Operator, StateOf(
-            "suspendTenant", "Refuse a tenant's requests until it is resumed"),
+            "suspendTenant", "Suspend a tenant, rejecting its requests until it is resumed"),
             call => SetAsync(call, tenants.SuspendAsync));
         map.Post("/{tenant}:resume", Operator, StateOf(
-            "resumeTenant", "Serve a tenant again, also one that was deleted, while the grace lasts"),
+            "resumeTenant", "Resume a suspended tenant, or restore a deleted tenant during the grace period"),
             call => SetAsync(call, tenants.ResumeAsync));
         map.Delete("/{tenant}", Owner, new("deleteTenant", "Delete a tenant")
         {
-            Description = "Its keys are as unknown from now on; when the grace is over all of it goes. Again is "
-                + "harmless.",
+            Description = "The tenant's API keys stop working. When the grace period ends, its name, keys and "
+                + "settings are permanently removed. This operation is idempotent.",
             Status = StatusCodes.Status204NoContent,
             Problems = [ProblemKinds.ThingNotFound],
         }, DeleteAsync);
@@ -80,7 +80,7 @@ internal sealed class TenantEndpoints(TenantRepository tenants, PlanRepository p
 
     private static Operation StateOf(string name, string summary) => new(name, summary)
     {
-        Description = "Everywhere within seconds. Again is harmless.",
+        Description = "Takes effect on all edges within seconds. This operation is idempotent.",
         Answer = TenantJson.Default.TenantForm,
         Problems = [ProblemKinds.ThingNotFound, ProblemKinds.NotNow],
     };
@@ -93,10 +93,10 @@ internal sealed class TenantEndpoints(TenantRepository tenants, PlanRepository p
         {
             state = Enum.GetValues<TenantState>().Cast<TenantState?>()
                 .FirstOrDefault(each => TenantForm.NameOf(each!.Value) == name);
-            if (state is null) return FieldProblem.Of("state", "it is none", "active, suspended or deleted");
+            if (state is null) return FieldProblem.Of("state", "the state is unknown", "active, suspended or deleted");
         }
         var items = await tenants.ListAsync(page.After, page.Limit, state, call.Gone);
-        // A full page may be the last: then the next is empty.
+        // If a full page is the last one, the next page is empty.
         var next = items.Count == page.Limit ? items[^1].Id : null;
         return Answer.Of(
             new Page<TenantForm>([.. items.Select(TenantForm.Of)], next), TenantJson.Default.PageTenantForm);

@@ -9,13 +9,13 @@ using Millrace.Management.Store;
 
 namespace Millrace.Management.Tenants;
 
-/// <summary>Tenants: made, suspended, resumed, deleted with a grace, and what differs from their plan.</summary>
+/// <summary>Manages the lifecycle, plan and limit overrides of tenants.</summary>
 public sealed class TenantRepository
 {
-    /// <summary>Most tenants made in one change.</summary>
+    /// <summary>The maximum number of tenants that can be created in one transaction.</summary>
     public const int ImportMax = 1_000;
 
-    /// <summary>Most tenants of one page.</summary>
+    /// <summary>The maximum page size.</summary>
     public const int PageMax = 1_000;
 
     private const int NameMax = 200;
@@ -30,18 +30,17 @@ public sealed class TenantRepository
     internal TenantRepository(ChangeLog changes, DatabaseConnector database, IOptions<StoreOptions> options) =>
         (_changes, _database, _options) = (changes, database, options.Value);
 
-    /// <summary>Makes tenants, all in one change, with ids that cannot be guessed.</summary>
-    /// <param name="actor">Who; stands in the audit.</param>
-    /// <param name="tenants">1 to <see cref="ImportMax"/>.</param>
-    /// <param name="cancellationToken">Abandons it.</param>
-    /// <exception cref="ManagementStoreException">The database cannot do it now.</exception>
+    /// <summary>Creates tenants with random IDs in a single transaction.</summary>
+    /// <param name="actor">The caller's name for the audit log.</param>
+    /// <param name="tenants">Between 1 and <see cref="ImportMax"/> tenants.</param>
+    /// <exception cref="ManagementStoreException">The database operation failed.</exception>
     public Task<Outcome<IReadOnlyList<TenantView>>> CreateAsync(
         string actor, IReadOnlyList<NewTenant> tenants, CancellationToken cancellationToken) =>
         _changes.RunAsync<IReadOnlyList<TenantView>>(
             actor, change => CreateAsync(change, tenants), cancellationToken);
 
-    /// <summary>Makes one.</summary>
-    /// <exception cref="ManagementStoreException">The database cannot do it now.</exception>
+    /// <summary>Creates a tenant with a random ID.</summary>
+    /// <exception cref="ManagementStoreException">The database operation failed.</exception>
     public async Task<Outcome<TenantView>> CreateAsync(
         string actor, NewTenant tenant, CancellationToken cancellationToken)
     {
@@ -49,54 +48,50 @@ public sealed class TenantRepository
         return outcome.Refusal is { } refusal ? refusal : outcome.Value![0];
     }
 
-    /// <summary>Changes name, plan or exceptions.</summary>
-    /// <param name="actor">Who; stands in the audit.</param>
-    /// <param name="tenant">Which.</param>
-    /// <param name="wanted">What to change; what is null stays.</param>
-    /// <param name="expected">The revision that the caller saw; null: whichever.</param>
-    /// <param name="cancellationToken">Abandons it.</param>
-    /// <exception cref="ManagementStoreException">The database cannot do it now.</exception>
+    /// <summary>Updates a tenant's name, plan or limit overrides.</summary>
+    /// <param name="actor">The caller's name for the audit log.</param>
+    /// <param name="wanted">The new values. Null properties are left unchanged.</param>
+    /// <param name="expected">The expected current revision, or null to skip the concurrency check.</param>
+    /// <exception cref="ManagementStoreException">The database operation failed.</exception>
     public Task<Outcome<TenantView>> ChangeAsync(
         string actor, string tenant, TenantChange wanted, long? expected, CancellationToken cancellationToken) =>
         EditAsync(actor, tenant, expected, (change, row) => ApplyAsync(change, row, wanted), cancellationToken);
 
-    /// <summary>Refuses its requests from now on, until it is resumed.</summary>
-    /// <exception cref="ManagementStoreException">The database cannot do it now.</exception>
+    /// <summary>Suspends a tenant, so that its requests are rejected until it is resumed.</summary>
+    /// <exception cref="ManagementStoreException">The database operation failed.</exception>
     public Task<Outcome<TenantView>> SuspendAsync(
         string actor, string tenant, long? expected, CancellationToken cancellationToken) =>
         SetStateAsync(actor, "tenant.suspend", tenant, expected, TenantState.Suspended, cancellationToken);
 
     /// <summary>
-    /// Serves it again after a suspension; takes it back after a deletion, within the grace, as it was before that.
+    /// Resumes a suspended tenant, or restores a deleted tenant to its previous state during the grace period.
     /// </summary>
-    /// <exception cref="ManagementStoreException">The database cannot do it now.</exception>
+    /// <exception cref="ManagementStoreException">The database operation failed.</exception>
     public Task<Outcome<TenantView>> ResumeAsync(
         string actor, string tenant, long? expected, CancellationToken cancellationToken) =>
         SetStateAsync(actor, "tenant.resume", tenant, expected, TenantState.Active, cancellationToken);
 
     /// <summary>
-    /// Its keys are as unknown from now on. Until the grace is over it can be resumed, then its names, keys and
-    /// secrets go.
-    /// Again is harmless.
+    /// Marks a tenant as deleted, so that its keys are treated as unknown. The tenant can be restored until the grace
+    /// period ends, after which its name, keys and secrets are purged. Idempotent.
     /// </summary>
-    /// <exception cref="ManagementStoreException">The database cannot do it now.</exception>
+    /// <exception cref="ManagementStoreException">The database operation failed.</exception>
     public Task<Outcome<TenantView>> DeleteAsync(
         string actor, string tenant, long? expected, CancellationToken cancellationToken) =>
         SetStateAsync(actor, "tenant.delete", tenant, expected, TenantState.Deleted, cancellationToken);
 
-    /// <summary>A tenant, as long as its grace is not over.</summary>
+    /// <summary>Returns a tenant that has not been purged.</summary>
     public async Task<Outcome<TenantView>> FindAsync(string tenant, CancellationToken cancellationToken)
     {
         var found = await _database.ReadAsync(db => db.Tenants.AsNoTracking()
             .SingleOrDefaultAsync(row => row.Id == tenant && !row.IsRemoved, cancellationToken));
-        return found is null ? Refusal.NotFound("such tenant") : View(found);
+        return found is null ? Refusal.NotFound("tenant") : View(found);
     }
 
-    /// <summary>Tenants in the order of their ids.</summary>
-    /// <param name="after">The last id of the page before; null: from the first.</param>
-    /// <param name="limit">1 to <see cref="PageMax"/>.</param>
-    /// <param name="state">Only these; null: all.</param>
-    /// <param name="cancellationToken">Abandons it.</param>
+    /// <summary>Lists tenants, ordered by ID.</summary>
+    /// <param name="after">The last ID of the previous page, or null for the first page.</param>
+    /// <param name="limit">The page size, from 1 to <see cref="PageMax"/>.</param>
+    /// <param name="state">The state to filter by, or null for all states.</param>
     public async Task<IReadOnlyList<TenantView>> ListAsync(
         string? after, int limit, TenantState? state, CancellationToken cancellationToken)
     {
@@ -110,7 +105,7 @@ public sealed class TenantRepository
         return [.. page.Select(View)];
     }
 
-    /// <summary>Since when a tenant has had which plan, the first first: what bills are made by.</summary>
+    /// <summary>Lists a tenant's plan assignments, oldest first. Billing is based on this history.</summary>
     public async Task<IReadOnlyList<TenantPlan>> PlansAsync(string tenant, CancellationToken cancellationToken)
     {
         var rows = await _database.ReadAsync(db => db.TenantPlans.AsNoTracking()
@@ -119,11 +114,11 @@ public sealed class TenantRepository
     }
 
     /// <summary>
-    /// Ends what has been deleted for longer than the grace, some at a time: names, extras, hosts and keys go, the id
-    /// stays so that nobody gets it again.
+    /// Purges a batch of deleted tenants whose grace period has ended. Removes their names, settings, host names and
+    /// keys, but retains their IDs so that they are never reused.
     /// </summary>
-    /// <returns>How many it ended; as many as may be at once means there may be more.</returns>
-    /// <exception cref="ManagementStoreException">The database cannot do it now.</exception>
+    /// <returns>The number of tenants purged. After a full batch, more may remain.</returns>
+    /// <exception cref="ManagementStoreException">The database operation failed.</exception>
     public async Task<int> PurgeAsync(string actor, CancellationToken cancellationToken)
     {
         var outcome = await _changes.RunAsync<int>(actor, PurgeAsync, cancellationToken);
@@ -144,7 +139,7 @@ public sealed class TenantRepository
             {
                 var row = await change.Db.Tenants.SingleOrDefaultAsync(
                     each => each.Id == tenant && !each.IsRemoved, change.CancellationToken);
-                if (row is null) return Refusal.NotFound("such tenant");
+                if (row is null) return Refusal.NotFound("tenant");
                 if (expected is { } seen && row.Revision != seen) return PlanRepository.Outdated;
                 if (await edit(change, row) is { } refusal) return refusal;
                 if (change.IsAudited) change.Seal();
@@ -157,13 +152,14 @@ public sealed class TenantRepository
     private static async Task<Outcome<IReadOnlyList<TenantView>>> CreateAsync(
         Change change, IReadOnlyList<NewTenant> tenants)
     {
-        if (tenants.Count is < 1 or > ImportMax) return Refusal.Invalid($"1 to {ImportMax} tenants at once.");
+        if (tenants.Count is < 1 or > ImportMax)
+            return Refusal.Invalid($"Between 1 and {ImportMax} tenants can be created at a time.");
         var plans = await change.Db.Plans.Select(row => row.Id).ToListAsync(change.CancellationToken);
         var rows = new List<TenantRow>();
         foreach (var tenant in tenants)
         {
             if (CheckName(tenant.Name) is { } wrong) return wrong;
-            if (!plans.Contains(tenant.Plan)) return Refusal.Invalid($"There is no plan '{tenant.Plan}'.");
+            if (!plans.Contains(tenant.Plan)) return Refusal.Invalid($"The plan '{tenant.Plan}' does not exist.");
             rows.Add(new TenantRow
             {
                 Id = NewId(),
@@ -196,12 +192,13 @@ public sealed class TenantRepository
 
     private static async Task<Refusal?> ApplyAsync(Change change, TenantRow row, TenantChange wanted)
     {
-        if (row.State == TenantState.Deleted) return Refusal.Conflict("It is being deleted: resume it first.");
+        if (row.State == TenantState.Deleted)
+            return Refusal.Conflict("The tenant is pending deletion and must be resumed first.");
         if (wanted.Name is { } name && CheckName(name) is { } wrong) return wrong;
         var plan = wanted.Plan ?? row.Plan;
         var planRow = await change.Db.Plans.AsNoTracking().SingleOrDefaultAsync(
             each => each.Id == plan, change.CancellationToken);
-        if (planRow is null) return Refusal.Invalid($"There is no plan '{plan}'.");
+        if (planRow is null) return Refusal.Invalid($"The plan '{plan}' does not exist.");
         var limits = (wanted.Overrides ?? LimitOverrides.None).Over(PlanRepository.Read(planRow.Terms).Limits);
         if (PlanRules.Failures(limits) is { Count: > 0 } failures) return Refusal.Invalid(string.Join(' ', failures));
         Set(change, row, wanted, plan);
@@ -234,7 +231,10 @@ public sealed class TenantRepository
             {
                 if (row.State == state) return Task.FromResult<Refusal?>(null);
                 if (row.State == TenantState.Deleted && state == TenantState.Suspended)
-                    return Task.FromResult<Refusal?>(Refusal.Conflict("It is being deleted: resume it first."));
+                {
+                    return Task.FromResult<Refusal?>(
+                        Refusal.Conflict("The tenant is pending deletion and must be resumed first."));
+                }
                 var before = row.State;
                 Move(row, state, change.Now);
                 change.Audit(action, $"tenant/{row.Id}", before.ToString(), row.State.ToString());
@@ -242,7 +242,7 @@ public sealed class TenantRepository
             },
             cancellationToken);
 
-    // Taken back, it is as it was: whoever was suspended is not served by being deleted and taken back.
+    // A restored tenant returns to its previous state, so deleting and restoring a tenant does not lift a suspension.
     private static void Move(TenantRow row, TenantState state, DateTimeOffset now)
     {
         var wasDeleted = row.State == TenantState.Deleted;
@@ -253,7 +253,7 @@ public sealed class TenantRepository
 
     private static Refusal? CheckName(string name) => PlainText.Is(name, NameMax) && name.Trim().Length > 0
         ? null
-        : Refusal.Invalid($"A tenant's name is 1 to {NameMax} characters, none of them a control character.");
+        : Refusal.Invalid($"The tenant name must have 1 to {NameMax} characters and no control characters.");
 
     private async Task<Outcome<int>> PurgeAsync(Change change)
     {
