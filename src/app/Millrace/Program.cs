@@ -47,10 +47,10 @@ var root = new RootCommand("Millrace resizes and converts images, as a service o
 var parsed = root.Parse(args);
 var exitCode = await parsed.InvokeAsync(new InvocationConfiguration
 {
-    // The default of two seconds would cut a service's drain short; the drain has limits of its own.
+    // The default of two seconds would interrupt a service's graceful shutdown, which has its own timeouts.
     ProcessTerminationTimeout = TimeSpan.FromMinutes(20),
 
-    // What is wrong with a command line is no output of it: stdout is for pixels.
+    // Print usage errors to stderr, because stdout can carry image data.
     Output = parsed.Errors.Count > 0 ? Console.Error : Console.Out,
 });
 return parsed.Errors.Count > 0 ? ExitCode.Unusable : exitCode;

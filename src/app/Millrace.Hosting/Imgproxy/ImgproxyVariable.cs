@@ -3,15 +3,15 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Hosting.Imgproxy;
 
-/// <summary>A variable that is honoured, by its name without <c>IMGPROXY_</c>.</summary>
-/// <param name="Name">The name.</param>
+/// <summary>A supported imgproxy environment variable.</summary>
+/// <param name="Name">The variable name without the <c>IMGPROXY_</c> prefix.</param>
 /// <param name="Settings">
-/// The settings that a value stands for, given all variables; a hash sign in a key is the next place of a list.
+/// Maps the variable's value, given all variables, to settings. A <c>#</c> in a key represents the next list index.
 /// </param>
 internal sealed record ImgproxyVariable(
     string Name, Func<string, IReadOnlyDictionary<string, string>, IEnumerable<(string Key, string Value)>> Settings)
 {
-    /// <summary>The setting that several variables add options to.</summary>
+    /// <summary>The setting to which several variables append default processing options.</summary>
     public const string Defaults = UrlOptions.Section + ":Defaults";
 
     private const string Url = UrlOptions.Section;
@@ -20,7 +20,7 @@ internal sealed record ImgproxyVariable(
     private const string Avif = "avif";
     private const string Webp = "webp";
 
-    // In the order in which settings that meet in a list are to stand there.
+    // The order matters: variables that append to the same list setting do so in this order.
     private static readonly ImgproxyVariable[] Table =
     [
         List("KEY", "Pictures:SigningPairs:#:Key"),
@@ -85,36 +85,136 @@ internal sealed record ImgproxyVariable(
         new("MAX_SRC_RESOLUTION", (value, _) => [("Limits:PixelsMax", Whole(value, "MAX_SRC_RESOLUTION", 1_000_000))]),
         new("MAX_SRC_FILE_SIZE", (value, _) => value == "0" ? [] : [("Limits:BytesMax", value)]),
         new("WORKERS", (value, _) => Kernels(value)),
-        // Its older name, which holds where the other is not set.
+        // The legacy name of WORKERS. Used only if WORKERS is not set.
         new("CONCURRENCY", (value, all) => all.ContainsKey("WORKERS") ? [] : Kernels(value)),
         new("BIND", (_, _) => []),
         new("NETWORK", (_, _) => []),
-        // Always so here.
+        // Accepted without a warning: ETag and Last-Modified are always enabled, and no license is needed.
         new("USE_ETAG", (_, _) => []),
         new("USE_LAST_MODIFIED", (_, _) => []),
         new("LICENSE_KEY", (_, _) => []),
     ];
 
+    private static readonly Dictionary<string, string> Descriptions = new(StringComparer.Ordinal)
+    {
+        ["KEY"] = "Keys for URL signatures, in hexadecimal and separated by commas. Each key needs a matching salt.",
+        ["SALT"] = "Salts for URL signatures, in hexadecimal and separated by commas, in the same order as the keys.",
+        ["SIGNATURE_SIZE"] = "Number of bytes to which signatures are truncated. Range: 1 to 32. Default: 32.",
+        ["TRUSTED_SIGNATURES"] = "Comma-separated signatures that are accepted without verification.",
+        ["TTL"] = "Time in seconds for which browsers and CDNs can cache an image. Default: one year.",
+        ["CACHE_CONTROL_PASSTHROUGH"] =
+            "Whether to forward the source's Cache-Control header instead of using the TTL. Default: false.",
+        ["SET_CANONICAL_HEADER"] = "Whether responses include a canonical link to the source URL. Default: false.",
+        ["ENABLE_CLIENT_HINTS"] =
+            "Whether the Sec-CH-Width and Sec-CH-DPR request headers set the image size. Default: false.",
+        ["ALLOW_ORIGIN"] =
+            "Origin that is allowed to read responses through CORS, or * for all origins. Default: none.",
+        ["FALLBACK_IMAGE_URL"] = "Source URL of the image to serve when the requested image is unavailable.",
+        ["WATERMARK_PATH"] = "Path of the default watermark image file.",
+        ["WATERMARK_URL"] = "Source URL of the default watermark image.",
+        ["WATERMARK_DATA"] = "Default watermark image, encoded in Base64.",
+        ["WATERMARK_OPACITY"] =
+            "Factor by which the opacity of every watermark is multiplied. Range: 0 to 1. Default: 1.",
+        ["ALLOW_SECURITY_OPTIONS"] =
+            "Whether URLs can set source limits such as max_src_resolution. The server's limits still apply. "
+            + "Default: false.",
+        ["PATH_PREFIX"] = "Path prefix that precedes the signature in image URLs, for example /images.",
+        ["BASE_URL"] = "Prefix added to each source URL that does not already start with it.",
+        ["URL_REPLACEMENTS"] =
+            "Rules that rewrite the start of source URLs, in the format PATTERN=REPLACEMENT and separated by "
+            + "semicolons.",
+        ["SOURCE_URL_ENCRYPTION_KEY"] = "Key for encrypted source URLs: 32, 48 or 64 hexadecimal digits.",
+        ["PRESETS"] = "Presets in the format NAME=OPTIONS, separated by IMGPROXY_PRESETS_SEPARATOR.",
+        ["PRESETS_SEPARATOR"] = "Separator between the entries of IMGPROXY_PRESETS. Default: a comma.",
+        ["PRESETS_PATH"] =
+            "Path of a file with one preset per line. Blank lines and lines that start with # are ignored.",
+        ["ONLY_PRESETS"] = "Whether URLs contain only preset names instead of processing options. Default: false.",
+        ["ALLOWED_PROCESSING_OPTIONS"] =
+            "Comma-separated processing options that URLs can use. Presets are not restricted. Default: all "
+            + "options.",
+        ["ENFORCE_AVIF"] =
+            "Whether to serve AVIF to browsers that accept it, even if the URL specifies another format. Default: "
+            + "false.",
+        ["AUTO_AVIF"] =
+            "Whether to serve AVIF to browsers that accept it if the URL specifies no format. Default: false.",
+        ["ENABLE_AVIF_DETECTION"] = "Legacy name of IMGPROXY_AUTO_AVIF.",
+        ["ENFORCE_WEBP"] =
+            "Whether to serve WebP to browsers that accept it, even if the URL specifies another format. Default: "
+            + "false.",
+        ["AUTO_WEBP"] =
+            "Whether to serve WebP to browsers that accept it if the URL specifies no format. Default: false.",
+        ["ENABLE_WEBP_DETECTION"] = "Legacy name of IMGPROXY_AUTO_WEBP.",
+        ["QUALITY"] = "Default quality of JPEG output. Use IMGPROXY_FORMAT_QUALITY for other formats.",
+        ["FORMAT_QUALITY"] =
+            "Default quality per format, for example jpeg=80,avif=50. Unsupported formats are ignored.",
+        ["JPEG_PROGRESSIVE"] = "Whether JPEG output is progressive.",
+        ["JPEG_NO_SUBSAMPLE"] = "Whether to disable chroma subsampling in JPEG output.",
+        ["JPEG_TRELLIS_QUANT"] = "Whether to use trellis quantization for JPEG output.",
+        ["JPEG_OVERSHOOT_DERINGING"] = "Whether to use overshoot deringing for JPEG output.",
+        ["JPEG_OPTIMIZE_SCANS"] = "Whether to optimize the scans of progressive JPEG output.",
+        ["JPEG_QUANT_TABLE"] = "Quantization table for JPEG output. Range: 0 to 8.",
+        ["PNG_INTERLACED"] = "Whether PNG output is interlaced.",
+        ["PNG_QUANTIZE"] = "Whether PNG output is reduced to a color palette.",
+        ["PNG_QUANTIZATION_COLORS"] =
+            "Number of colors for quantized PNG output. Range: 2 to 256. The resulting palette has 2, 4, 16 or 256 "
+            + "colors.",
+        ["WEBP_COMPRESSION"] = "Compression mode of WebP output: lossy, near_lossless or lossless.",
+        ["STRIP_METADATA"] = "Whether to remove EXIF, XMP and IPTC metadata from the output.",
+        ["KEEP_COPYRIGHT"] = "Whether to preserve the copyright and artist fields when metadata is removed.",
+        ["STRIP_COLOR_PROFILE"] = "Whether to convert the output to sRGB and remove its color profile.",
+        ["AUTO_ROTATE"] = "Whether to rotate images according to their EXIF orientation.",
+        ["RETURN_ATTACHMENT"] =
+            "Whether images are served as attachments, which browsers download instead of displaying.",
+        ["MAX_ANIMATION_FRAMES"] = "Maximum number of animation frames to keep. Cannot raise the server's own limit.",
+        ["SKIP_PROCESSING_FORMATS"] =
+            "Comma-separated source formats that are served unprocessed when the output format would be the same.",
+        ["LOCAL_FILESYSTEM_ROOT"] = "Directory that local:/// source URLs refer to.",
+        ["ALLOWED_SOURCES"] =
+            "Comma-separated prefixes of allowed source URLs. * matches any characters except a slash. Default: all "
+            + "public addresses and the configured stores.",
+        ["DOWNLOAD_TIMEOUT"] = "Timeout in seconds for downloading a source image. Maximum: 120. Default: 15.",
+        ["USE_S3"] = "Whether s3://BUCKET/KEY source URLs are enabled. Default: false.",
+        ["S3_ALLOWED_BUCKETS"] =
+            "Comma-separated buckets that source URLs can use. Requires IMGPROXY_USE_S3. Default: all buckets that "
+            + "the credentials can access.",
+        ["S3_REGION"] = "Region for which S3 requests are signed. Default: us-east-1.",
+        ["S3_ENDPOINT"] = "URL of an S3-compatible service. Default: Amazon S3.",
+        ["S3_ENDPOINT_USE_PATH_STYLE"] =
+            "Whether S3 requests put the bucket in the path instead of the host name. Default: true.",
+        ["MAX_SRC_RESOLUTION"] = "Maximum resolution of a source image, in megapixels.",
+        ["MAX_SRC_FILE_SIZE"] = "Maximum size of a source image, in bytes. 0 keeps Millrace's default limit.",
+        ["WORKERS"] = "Number of concurrent conversions. Default: the number of CPUs plus one.",
+        ["CONCURRENCY"] = "Legacy name of IMGPROXY_WORKERS. Ignored if that variable is set.",
+        ["BIND"] = "Listen address as HOST:PORT or :PORT, or a Unix socket path. The --urls option takes precedence.",
+        ["NETWORK"] = "Network type of IMGPROXY_BIND: tcp or unix. Default: tcp.",
+        ["USE_ETAG"] = "Accepted but has no effect. ETag support is always enabled.",
+        ["USE_LAST_MODIFIED"] = "Accepted but has no effect. Last-Modified support is always enabled.",
+        ["LICENSE_KEY"] = "Accepted but has no effect. Millrace needs no license key.",
+    };
+
     private static readonly Dictionary<string, string> Hints = new(StringComparer.Ordinal)
     {
-        ["SECRET"] = " Whoever reaches the server may ask for pictures with a signature: let only your proxy reach it.",
+        ["SECRET"] = " Any client that can reach the server can request signed URLs. Restrict access to your proxy.",
         ["ALLOW_LOOPBACK_SOURCE_ADDRESSES"] = NetworksHint,
         ["ALLOW_LINK_LOCAL_SOURCE_ADDRESSES"] = NetworksHint,
         ["ALLOW_PRIVATE_SOURCE_ADDRESSES"] = NetworksHint,
-        ["TIMEOUT"] = " See Edge:Convert in docs/operations.md.",
+        ["TIMEOUT"] = " See Edge:Convert in docs/reference/settings.md.",
         ["LOG_FORMAT"] = " Use --log json.",
-        ["PROMETHEUS_BIND"] = " Metrics are at /metrics.",
+        ["PROMETHEUS_BIND"] = " Metrics are served at /metrics. Use --metrics-urls for a separate listener.",
     };
 
-    private const string NetworksHint = " Name the networks in Outbound:AllowedNetworks, for example 10.0.0.0/8.";
+    private const string NetworksHint = " List the networks in Outbound:AllowedNetworks, for example 10.0.0.0/8.";
 
-    /// <summary>All of them.</summary>
+    /// <summary>The description of the variable for the reference documentation.</summary>
+    public string Description => Descriptions[Name];
+
+    /// <summary>All supported variables.</summary>
     public static IReadOnlyList<ImgproxyVariable> All => Table;
 
-    /// <summary>Whether one is honoured.</summary>
+    /// <summary>Determines whether a variable is supported.</summary>
     public static bool IsKnown(string name) => Array.Exists(Table, variable => variable.Name == name);
 
-    /// <summary>What to do in place of one that is not; empty where there is no advice.</summary>
+    /// <summary>Returns advice for an unsupported variable, or an empty string if there is none.</summary>
     public static string Hint(string name) => Hints.GetValueOrDefault(name, "");
 
     private static ImgproxyVariable Text(string name, string key) => new(name, (value, _) => [(key, value)]);
@@ -130,7 +230,7 @@ internal sealed record ImgproxyVariable(
 
     private static ImgproxyVariable Option(string name, string option) => Field(name, option, 0);
 
-    // One of an option's arguments; those that are left empty stay as they are.
+    // Sets one argument of a processing option. The preceding arguments are left empty, which preserves their values.
     private static ImgproxyVariable Field(string name, string option, int place) =>
         new(name, (value, _) => [(Defaults, $"{option}:{new string(':', place)}{(IsTrue(value) ? 1 : 0)}")]);
 
@@ -145,9 +245,9 @@ internal sealed record ImgproxyVariable(
         decimal.TryParse(value, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number)
             && number < int.MaxValue
             ? ((long)(number * factor)).ToString(CultureInfo.InvariantCulture)
-            : throw new InvalidDataException($"IMGPROXY_{name}: '{value}' is no number.");
+            : throw new InvalidDataException($"IMGPROXY_{name}: '{value}' is not a valid number.");
 
-    // Formats that are not written here are refused by URL, and need no quality.
+    // Skips unsupported output formats. URLs that request them are rejected, so they need no quality setting.
     private static IEnumerable<(string Key, string Value)> Qualities(string value) =>
         from pair in value.Split(',', StringSplitOptions.TrimEntries)
         let parts = pair.Split('=')

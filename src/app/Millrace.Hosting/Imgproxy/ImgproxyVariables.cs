@@ -4,18 +4,20 @@ using Microsoft.Extensions.Configuration.Memory;
 namespace Millrace.Hosting.Imgproxy;
 
 /// <summary>
-/// Translates the environment variables that configure imgproxy into settings of this program, so that a container
-/// serves the same URLs once its image is another. Settings of our own go before them.
+/// Translates imgproxy's environment variables to Millrace settings, so that a container serves the same URLs after its
+/// image is switched to Millrace. Millrace's own settings take precedence.
 /// </summary>
 internal static class ImgproxyVariables
 {
     private const string Prefix = "IMGPROXY_";
 
-    // What Kubernetes sets in every container beside a service of that name.
+    // Kubernetes defines variables with these prefixes in every container when a service named imgproxy exists.
     private static readonly string[] Foreign = ["SERVICE_", "PORT"];
 
-    /// <summary>Adds the settings below all that are there; says a sentence for each that has no effect.</summary>
-    /// <exception cref="InvalidDataException">A variable cannot be used; the message names it.</exception>
+    /// <summary>
+    /// Adds the translated settings with the lowest precedence and returns warnings, such as for unsupported variables.
+    /// </summary>
+    /// <exception cref="InvalidDataException">A variable is invalid. The message names the variable.</exception>
     public static IReadOnlyList<string> AddTo(IConfigurationBuilder configuration)
     {
         var variables = Given();
@@ -24,7 +26,7 @@ internal static class ImgproxyVariables
         return [.. Notes(variables)];
     }
 
-    /// <summary>Where to listen, as IMGPROXY_BIND has it; null: it is not set.</summary>
+    /// <summary>Returns the listen URL from IMGPROXY_BIND, or null if the variable is not set.</summary>
     public static string? Address()
     {
         var variables = Given();
@@ -34,7 +36,7 @@ internal static class ImgproxyVariables
         return "http://" + (bind.StartsWith(':') ? "*" + bind : bind);
     }
 
-    // By name without the prefix; an empty one counts as not set.
+    // Returns the variables keyed by name without the prefix. Empty variables are treated as unset.
     private static Dictionary<string, string> Given() => Environment.GetEnvironmentVariables()
         .Cast<DictionaryEntry>()
         .Select(variable => (Name: (string)variable.Key, Value: variable.Value as string ?? ""))
@@ -54,7 +56,7 @@ internal static class ImgproxyVariables
         return settings;
     }
 
-    // A hash sign stands for the next place of a list. Options of URLs that come one after another hold together.
+    // A '#' in the key is replaced with the next list index. Default processing options are joined into one value.
     private static void Set(
         Dictionary<string, string?> settings, Dictionary<string, int> places, string key, string text)
     {
@@ -73,7 +75,7 @@ internal static class ImgproxyVariables
         var keys = variables.GetValueOrDefault("KEY", "").Split(',').Length;
         var salts = variables.GetValueOrDefault("SALT", "").Split(',').Length;
         if (keys != salts || variables.ContainsKey("KEY") != variables.ContainsKey("SALT"))
-            throw new InvalidDataException("IMGPROXY_KEY and IMGPROXY_SALT must name as many keys as salts.");
+            throw new InvalidDataException("IMGPROXY_KEY and IMGPROXY_SALT must have the same number of values.");
     }
 
     private static IEnumerable<string> Notes(Dictionary<string, string> variables)
@@ -82,21 +84,21 @@ internal static class ImgproxyVariables
             .Where(name => !ImgproxyVariable.IsKnown(name) && !Foreign.Any(name.StartsWith))
             .Order(StringComparer.Ordinal);
         foreach (var name in ignored)
-            yield return $"{Prefix}{name} is set and has no effect here.{ImgproxyVariable.Hint(name)}";
+            yield return $"{Prefix}{name} is not supported and is ignored.{ImgproxyVariable.Hint(name)}";
         if (variables.Count > 0 && !variables.ContainsKey("KEY") && variables.Keys.Any(ImgproxyVariable.IsKnown))
         {
-            yield return "IMGPROXY_KEY is not set: pictures by URL need a signature here all the same, unless "
-                + "Pictures__AllowUnsigned=true or --open says otherwise.";
+            yield return "IMGPROXY_KEY is not set. Unlike imgproxy, Millrace still requires signed image URLs. To "
+                + "allow unsigned URLs, set Pictures__AllowUnsigned=true or use --open.";
         }
     }
 }
 
-/// <summary>The settings that variables were translated into.</summary>
+/// <summary>A configuration source for the settings translated from imgproxy variables.</summary>
 internal sealed class ImgproxySource(Dictionary<string, string?> settings) : IConfigurationSource
 {
     public IConfigurationProvider Build(IConfigurationBuilder builder) =>
         new ImgproxySettings(new MemoryConfigurationSource { InitialData = settings });
 }
 
-/// <summary>Tells these settings from those of the command line.</summary>
+/// <summary>A distinct provider type, so that these settings can be distinguished from command-line settings.</summary>
 internal sealed class ImgproxySettings(MemoryConfigurationSource source) : MemoryConfigurationProvider(source);

@@ -7,67 +7,76 @@ using Millrace.Urls.Signing;
 
 namespace Millrace.Hosting.Imgproxy;
 
-/// <summary>How the URLs of the server's own pictures are read. Configuration section <c>Pictures:Url</c>.</summary>
+/// <summary>
+/// Options for parsing image URLs that do not belong to a tenant. Configuration section: <c>Pictures:Url</c>.
+/// </summary>
 public sealed record UrlOptions
 {
-    /// <summary>The section of the settings.</summary>
+    /// <summary>The name of the configuration section.</summary>
     public const string Section = "Pictures:Url";
 
-    /// <summary>What stands before the signature, for example <c>/images</c>. Default: nothing.</summary>
+    /// <summary>
+    /// Path prefix that precedes the signature in image URLs, for example <c>/images</c>. Default: none.
+    /// </summary>
     public string PathPrefix { get; init; } = "";
 
-    /// <summary>Options that hold for every URL, as they stand in one: <c>q:70/sm:0</c>. Default: none.</summary>
+    /// <summary>
+    /// Processing options applied to every URL, in URL syntax, for example <c>q:70/sm:0</c>. Default: none.
+    /// </summary>
     public string Defaults { get; init; } = "";
 
     /// <summary>
-    /// Presets, each <c>NAME=OPTIONS</c>: <c>thumb=rs:fill:300:200</c>. The one named default holds for every URL.
-    /// Default: none.
+    /// Presets in the format <c>NAME=OPTIONS</c>, for example <c>thumb=rs:fill:300:200</c>. A preset named
+    /// <c>default</c> applies to every URL. Default: none.
     /// </summary>
     public IReadOnlyList<string> Presets { get; init; } = [];
 
-    /// <summary>Whether URLs hold names of presets in place of options. Default false.</summary>
+    /// <summary>Whether URLs contain only preset names instead of processing options. Default: false.</summary>
     public bool OnlyPresets { get; init; }
 
-    /// <summary>Options that URLs may hold; presets may hold all. Default: all.</summary>
+    /// <summary>
+    /// Processing options that URLs can use. This restriction does not apply to presets. Default: all options.
+    /// </summary>
     public IReadOnlyList<string> AllowedOptions { get; init; } = [];
 
     /// <summary>
-    /// Formats that a browser's Accept header may choose where a URL names none, the best first: avif, webp. Default:
-    /// none.
+    /// Formats to select from the Accept header when a URL specifies no format, in order of preference, for example
+    /// <c>avif</c>, <c>webp</c>. Default: none.
     /// </summary>
     public IReadOnlyList<string> AutoFormats { get; init; } = [];
 
-    /// <summary>Formats that a browser's Accept header may choose whatever a URL names. Default: none.</summary>
+    /// <summary>Formats to select from the Accept header even when a URL specifies a format. Default: none.</summary>
     public IReadOnlyList<string> EnforcedFormats { get; init; } = [];
 
     /// <summary>
-    /// Whether URLs may name limits of their source, as max_src_resolution does; the server's hold beside them. Default
-    /// false.
+    /// Whether URLs can set source limits with options such as <c>max_src_resolution</c>. The server's limits still
+    /// apply. Default: false.
     /// </summary>
     public bool AllowLimits { get; init; }
 
-    /// <summary>What the opacity of each watermark is multiplied by. 0 to 1; default 1.</summary>
+    /// <summary>Factor by which the opacity of every watermark is multiplied. Range: 0 to 1. Default: 1.</summary>
     public double WatermarkOpacity { get; init; } = 1;
 
-    /// <summary>Put before each source that does not begin with it. Default: nothing.</summary>
+    /// <summary>Prefix added to each source URL that does not already start with it. Default: none.</summary>
     public string BaseUrl { get; init; } = "";
 
     /// <summary>
-    /// What is put in the place of a source's beginning, each <c>PATTERN=REPLACEMENT</c>; <c>*</c> is anything but a
-    /// slash, and <c>${1}</c> what the first one stood for. Default: none.
+    /// Rules that rewrite the start of a source URL, in the format <c>PATTERN=REPLACEMENT</c>. In the pattern, <c>*</c>
+    /// matches any characters except a slash. In the replacement, <c>${1}</c> is the text matched by the first
+    /// <c>*</c>. Default: none.
     /// </summary>
     public IReadOnlyList<string> Replacements { get; init; } = [];
 
     /// <summary>
-    /// Key of encrypted sources: 32, 48 or 64 hexadecimal digits. Default: none, and such sources are refused. It only
-    /// protects where URLs must be signed.
+    /// Key for encrypted source URLs: 32, 48 or 64 hexadecimal digits. Encryption protects source URLs only if
+    /// signatures are also required. Default: none (encrypted source URLs are rejected).
     /// </summary>
     public string SourceKey { get; init; } = "";
 
-    /// <summary>Does not tell the key.</summary>
+    /// <summary>Returns only the section name, so that the key is not revealed.</summary>
     public override string ToString() => Section;
 
-    /// <summary>These as rules; they are valid.</summary>
+    /// <summary>Converts the options, which must be valid, to URL parsing rules.</summary>
     public PictureUrlRules Rules() => new()
     {
         PathPrefix = PathPrefix,
@@ -84,7 +93,7 @@ public sealed record UrlOptions
         Replacements = [.. Replacements.Select(Pair).Select(pair => new SourceReplacement(new(pair.Name), pair.Value))],
     };
 
-    /// <summary>What stands before the first equals sign and behind it; empty names where there is none.</summary>
+    /// <summary>Splits text at the first equals sign. The name is empty if there is no equals sign.</summary>
     internal static (string Name, string Value) Pair(string text)
     {
         var equals = text.IndexOf('=', StringComparison.Ordinal);
@@ -92,7 +101,7 @@ public sealed record UrlOptions
     }
 }
 
-/// <summary>Checks <see cref="UrlOptions"/> before the host serves.</summary>
+/// <summary>Validates <see cref="UrlOptions"/> at startup.</summary>
 internal sealed class UrlOptionsValidator : IValidateOptions<UrlOptions>
 {
     private static readonly SignedPath Bare = new("-", "/plain/https://example.com/a");
@@ -107,19 +116,21 @@ internal sealed class UrlOptionsValidator : IValidateOptions<UrlOptions>
     private static IEnumerable<string> Malformed(UrlOptions options) =>
     [
         .. Each([options.PathPrefix], IsNoPrefix,
-            text => $"PathPrefix: '{text}' must begin with a slash, and end without one."),
-        .. Each(options.Presets, IsNoPair, text => $"Presets: '{text}' is not NAME=OPTIONS."),
-        .. Each(Twice(options.Presets), _ => true, name => $"Presets: '{name}' is there twice."),
-        .. Each(options.Replacements, IsNoPair, text => $"Replacements: '{text}' is not PATTERN=REPLACEMENT."),
+            text => $"PathPrefix: '{text}' must start with a slash and must not end with one."),
+        .. Each(options.Presets, IsNoPair, text => $"Presets: '{text}' is not in the format NAME=OPTIONS."),
+        .. Each(Twice(options.Presets), _ => true, name => $"Presets: '{name}' is defined more than once."),
+        .. Each(options.Replacements, IsNoPair,
+            text => $"Replacements: '{text}' is not in the format PATTERN=REPLACEMENT."),
         .. Each(options.AllowedOptions, text => PictureOptions.Find(text) is null,
-            text => $"AllowedOptions: '{text}' is no option of picture URLs."),
-        .. Each(options.AutoFormats, IsNoFormat, text => $"AutoFormats: '{text}' is no format; use avif or webp."),
+            text => $"AllowedOptions: '{text}' is not a known processing option."),
+        .. Each(options.AutoFormats, IsNoFormat,
+            text => $"AutoFormats: '{text}' is not a supported format. Use avif or webp."),
         .. Each(options.EnforcedFormats, IsNoFormat,
-            text => $"EnforcedFormats: '{text}' is no format; use avif or webp."),
+            text => $"EnforcedFormats: '{text}' is not a supported format. Use avif or webp."),
         .. Each([options.WatermarkOpacity.ToString("R", CultureInfo.InvariantCulture)],
             _ => !(options.WatermarkOpacity is >= 0 and <= 1),
-            text => $"WatermarkOpacity: {text} is not from 0 to 1."),
-        .. Each([options.SourceKey], IsNoKey, _ => "SourceKey: it must have 32, 48 or 64 hexadecimal digits."),
+            text => $"WatermarkOpacity: {text} is out of range. Use a value from 0 to 1."),
+        .. Each([options.SourceKey], IsNoKey, _ => "SourceKey: The key must have 32, 48 or 64 hexadecimal digits."),
     ];
 
     private static IEnumerable<string> Each(
@@ -139,7 +150,8 @@ internal sealed class UrlOptionsValidator : IValidateOptions<UrlOptions>
         .Where(all => all.Count() > 1)
         .Select(all => all.Key);
 
-    // Read as URLs would: what is wrong in a preset is told now, and not to whoever asks for a picture.
+    // Parses the defaults and each preset as part of a URL, so that errors are reported at startup rather than to
+    // clients.
     private static string? WrongPreset(PictureUrlRules rules)
     {
         var all = rules with { OnlyPresets = false, AllowedOptions = new HashSet<string>() };

@@ -4,12 +4,12 @@ using Millrace.Urls;
 
 namespace Millrace.Hosting.Imgproxy;
 
-/// <summary>Adds how picture URLs are read to a role that serves them.</summary>
+/// <summary>Loads the rules for parsing image URLs from the configuration.</summary>
 internal static class UrlRules
 {
     /// <summary>
-    /// Adds the rules of the settings, those of <see cref="ImgproxyVariables"/> below all others. Says on stderr which
-    /// of the variables have no effect.
+    /// Registers the URL rules. Settings from <see cref="ImgproxyVariables"/> have the lowest precedence. Prints a
+    /// warning to stderr for each unsupported variable.
     /// </summary>
     public static void Add(WebApplicationBuilder builder)
     {
@@ -20,8 +20,8 @@ internal static class UrlRules
         builder.Services.AddSingleton(provider => provider.GetRequiredService<IOptions<UrlOptions>>().Value.Rules());
     }
 
-    /// <summary>The rules of a configuration, for whoever serves nothing.</summary>
-    /// <exception cref="InvalidDataException">They are wrong; the message says where.</exception>
+    /// <summary>Reads the URL rules without a host, for use by commands.</summary>
+    /// <exception cref="InvalidDataException">The settings are invalid. The message names the setting.</exception>
     public static PictureUrlRules Read(IConfiguration configuration)
     {
         var options = configuration.GetSection(UrlOptions.Section).Get<UrlOptions>() ?? new UrlOptions();
@@ -31,7 +31,7 @@ internal static class UrlRules
             : options.Rules();
     }
 
-    /// <summary>The pairs that sign the server's own URLs.</summary>
+    /// <summary>Reads the key and salt pairs that sign URLs that do not belong to a tenant.</summary>
     public static IReadOnlyList<UrlSigningPair> Pairs(IConfiguration configuration) =>
         [.. configuration.GetSection("Pictures:SigningPairs").GetChildren()
             .Select(pair => new UrlSigningPair(pair.Key, pair["Key"] ?? "", pair["Salt"] ?? ""))];

@@ -6,9 +6,9 @@ using Millrace.Core.Availability;
 namespace Millrace.Hosting.Roles;
 
 /// <summary>
-/// Keeps what services of this process count of their answers in a folder, so that a figure of 30 days outlives a
-/// restart. Without a folder they count since the start, and say so. Each file is replaced as a whole; a death of the
-/// process loses what was counted since the last one, an orderly stop no less.
+/// Periodically saves the response counts of this process's services, so that 30-day availability figures survive a
+/// restart. Without a configured directory, the counts cover only the time since startup. Each file is replaced
+/// atomically. Both a crash and a graceful shutdown lose the counts since the last save.
 /// </summary>
 internal sealed partial class AnswerCountStore(
     LiveAnswers answers, IReadOnlyList<ServiceDefinition> services, IOptions<ServiceOptions> options, TimeProvider time,
@@ -18,11 +18,11 @@ internal sealed partial class AnswerCountStore(
     private const string NewSuffix = ".new";
 
     /// <summary>
-    /// Adds it; called before whatever serves, so that what was kept is there first, and after
-    /// <see cref="UsageRecording.Add"/>, whose folder it takes where the settings name none.
+    /// Registers the store. Call this before adding services that handle requests, so that the counts are restored
+    /// first. Call it after <see cref="UsageRecording.Add"/>, whose directory is the default location.
     /// </summary>
-    /// <param name="builder">Its settings are complete.</param>
-    /// <param name="services">Those that live in the process.</param>
+    /// <param name="builder">A builder whose configuration is fully loaded.</param>
+    /// <param name="services">The services that run in this process.</param>
     public static void Add(WebApplicationBuilder builder, params ServiceDefinition[] services)
     {
         if (string.IsNullOrEmpty(builder.Configuration[FolderSetting]))
@@ -57,7 +57,7 @@ internal sealed partial class AnswerCountStore(
         }
         catch (OperationCanceledException)
         {
-            // The host stops.
+            // The host is shutting down.
         }
     }
 
@@ -97,33 +97,36 @@ internal sealed partial class AnswerCountStore(
         Path.GetFullPath(Path.Combine(folder, $"answers.{service.Role}"));
 
     [LoggerMessage(1050, LogLevel.Warning,
-        "{Path} is damaged or from a later time: answers are counted since this start")]
+        "{Path} is corrupt or dated in the future; response counts restart from zero")]
     private partial void LogDisbelieved(string path);
 
-    [LoggerMessage(1051, LogLevel.Warning, "{Path} cannot be read: answers are counted since this start")]
+    [LoggerMessage(1051, LogLevel.Warning, "{Path} could not be read; response counts restart from zero")]
     private partial void LogUnread(string path, Exception exception);
 
-    [LoggerMessage(1052, LogLevel.Warning, "{Path} cannot be written: a restart forgets the answers counted since")]
+    [LoggerMessage(1052, LogLevel.Warning, "{Path} could not be written; a restart will lose recent response counts")]
     private partial void LogUnkept(string path, Exception exception);
 }
 
-/// <summary>Where a process keeps what it counts of its answers. Configuration section <c>Service</c>.</summary>
+/// <summary>
+/// Options for saving the response counts behind the availability figures. Configuration section: <c>Service</c>.
+/// </summary>
 public sealed record ServiceOptions
 {
-    /// <summary>Its name.</summary>
+    /// <summary>The name of the configuration section.</summary>
     public const string Section = "Service";
 
     /// <summary>
-    /// A folder of this process alone, made if need be. Default: <c>answers</c> in the data folder of a server, the
-    /// recorder's of an edge or a worker, that of its SQLite file of management; else none.
+    /// Directory for the response counts behind the availability figures. It is created if missing and must not be
+    /// shared with another process. Default: <c>answers</c> in the data directory for <c>serve</c>, the usage
+    /// recorder's directory for an edge or worker, and the SQLite file's directory for management. Otherwise, the
+    /// counts are not saved.
     /// </summary>
     public string? Folder { get; init; }
 
-    /// <summary>How often it is written. 1 s to 1 h; default 10 s.</summary>
+    /// <summary>Interval at which the response counts are saved. Range: 1 s to 1 h. Default: 10 s.</summary>
     [Range(typeof(TimeSpan), "00:00:01", "01:00:00")]
     public TimeSpan KeepInterval { get; init; } = TimeSpan.FromSeconds(10);
 }
 
-/// <summary>Checks <see cref="ServiceOptions"/> before the host serves.</summary>
 [OptionsValidator]
 internal sealed partial class ServiceOptionsValidator : IValidateOptions<ServiceOptions>;

@@ -2,10 +2,10 @@ using System.Globalization;
 
 namespace Millrace.Hosting.Roles;
 
-/// <summary>The option --brokers as settings.</summary>
+/// <summary>Converts the <c>--brokers</c> option to settings.</summary>
 internal static class BrokerList
 {
-    /// <summary>Adds each node's address to the section <c>Queue:Rabbit</c>.</summary>
+    /// <summary>Adds each node's URL to the <c>Queue:Rabbit</c> section.</summary>
     public static void AddTo(Dictionary<string, string?> settings, string brokers)
     {
         var nodes = brokers.Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);

@@ -6,10 +6,10 @@ using Millrace.Worker;
 
 namespace Millrace.Hosting.Roles;
 
-/// <summary>Adds durable jobs to a role, where there is an object store to keep them in.</summary>
+/// <summary>Adds durable job support to a role if an object store is configured.</summary>
 internal static class DurableJobs
 {
-    /// <summary>Adds jobs to an edge whose store is there, which checks that its workers have the same one.</summary>
+    /// <summary>Adds job support to an edge, including the check that its workers use the same object store.</summary>
     public static void AddToEdge(WebApplicationBuilder builder)
     {
         if (!ObjectStores.Add(builder)) return;
@@ -18,7 +18,7 @@ internal static class DurableJobs
         builder.Services.AddWorkerStores();
     }
 
-    /// <summary>Adds jobs to a worker whose store is there; one without says so to its edges.</summary>
+    /// <summary>Adds job support to a worker. A worker without an object store reports that to the edges.</summary>
     public static void AddToWorker(WebApplicationBuilder builder)
     {
         if (!ObjectStores.Add(builder))

@@ -4,17 +4,15 @@ using Millrace.Management.Operators;
 namespace Millrace.Hosting.Roles;
 
 /// <summary>
-/// Keeps the first owner's token from its making until somebody has it: a start that breaks off in between, as its port
-/// is taken, loses none. Starts right behind <see cref="FirstOperator"/>.
+/// Saves the first owner's token to a file until it has been shown, so that the token is not lost if startup fails, for
+/// example because the port is in use. Starts immediately after <see cref="FirstOperator"/>.
 /// </summary>
-/// <param name="maker">Makes it.</param>
-/// <param name="file">Keeps it.</param>
 internal sealed class FirstToken(FirstOperator maker, FirstSecret file) : IHostedService
 {
     private const string FileName = "first-owner.token";
 
-    /// <summary>The file, beside the key that seals the database's secrets.</summary>
-    /// <param name="settings">They are complete.</param>
+    /// <summary>Returns the token file, which is stored next to the key that encrypts the database's secrets.</summary>
+    /// <param name="settings">The fully loaded configuration.</param>
     public static FirstSecret FileOf(IConfiguration settings) => new(Path.Combine(
         Path.GetDirectoryName(Path.GetFullPath(settings["Management:Store:SealFile"] ?? FileName))!, FileName));
 
@@ -27,20 +25,20 @@ internal sealed class FirstToken(FirstOperator maker, FirstSecret file) : IHoste
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            // The seal's folder may be mounted read-only: then it is told now, or made again.
+            // The key file's directory might be read-only. The token is then printed at startup or must be reset.
         }
         return Task.CompletedTask;
     }
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>What to print of it; null when everybody who needs one has one.</summary>
+    /// <summary>Returns the startup message about the token, or null if there is no token to show.</summary>
     public string? Greeting() => (file.Text ?? maker.Token, OutputLog.TakesOutput()) switch
     {
         (null, _) => null,
         (var token, false) => $"the first owner's token, shown this once: {token}",
         _ when file.Text is not null =>
-            $"the first owner's token is in '{file.Path}': keep it, and delete the file",
-        _ => "the first owner's token is not printed into a log: the same command with --reset-token prints a new one",
+            $"the first owner's token is in '{file.Path}': save the token securely and delete the file",
+        _ => "the first owner's token is not written to logs: run this command with --reset-token to print a new one",
     };
 }

@@ -4,17 +4,22 @@ using Millrace.Hosting.Imgproxy;
 
 namespace Millrace.Hosting.Roles;
 
-/// <summary>A setting as somebody has given it.</summary>
-/// <param name="Key">Its name, divided by colons.</param>
-/// <param name="Value">Null: an empty section.</param>
-/// <param name="Origin">Where it stands, for people.</param>
-/// <param name="IsForUs">Whether all that stands there is meant for this program.</param>
+/// <summary>A configured setting and its origin.</summary>
+/// <param name="Key">The setting name, with sections separated by colons.</param>
+/// <param name="Value">The value, or null for an empty section.</param>
+/// <param name="Origin">A human-readable description of where the setting was configured.</param>
+/// <param name="IsForUs">
+/// Whether the source is a Millrace settings file, in which every key is expected to be a known setting.
+/// </param>
 internal sealed record GivenSetting(string Key, string? Value, string Origin, bool IsForUs)
 {
-    /// <summary>Whether a variable of the environment gives it.</summary>
+    /// <summary>Whether the setting comes from an environment variable.</summary>
     public bool IsVariable => Origin == VariableOf(Key);
 
-    /// <summary>All that is given, what goes first at the end: of one key, the last one holds.</summary>
+    /// <summary>
+    /// Returns all configured settings in ascending order of precedence, so the last entry for a key is the effective
+    /// one.
+    /// </summary>
     public static IReadOnlyList<GivenSetting> Read(IConfiguration configuration) =>
         [.. ((IConfigurationRoot)configuration).Providers.SelectMany(Of)];
 
@@ -25,7 +30,7 @@ internal sealed record GivenSetting(string Key, string? Value, string Origin, bo
             JsonConfigurationProvider { Source: SettingsFile file } => (true, _ => file.FullPath),
             JsonConfigurationProvider json => (false, _ => json.Source.Path ?? "a file"),
             EnvironmentVariablesConfigurationProvider => (false, VariableOf),
-            ImgproxySettings => (false, _ => "a variable that begins with IMGPROXY_"),
+            ImgproxySettings => (false, _ => "an IMGPROXY_* environment variable"),
             _ => (false, (Func<string, string>)(_ => "the command line")),
         };
         return Keys(provider, null).Select(key => new GivenSetting(
@@ -46,9 +51,9 @@ internal sealed record GivenSetting(string Key, string? Value, string Origin, bo
     }
 }
 
-/// <summary>A file of settings for this program alone.</summary>
+/// <summary>A JSON configuration source that contains only Millrace settings.</summary>
 internal sealed class SettingsFile : JsonConfigurationSource
 {
-    /// <summary>Where it is.</summary>
+    /// <summary>The absolute path of the file.</summary>
     public required string FullPath { get; init; }
 }

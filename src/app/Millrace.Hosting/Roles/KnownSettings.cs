@@ -43,12 +43,12 @@ using Millrace.Worker.Pool;
 namespace Millrace.Hosting.Roles;
 
 /// <summary>
-/// Every setting of every role, as the options classes have them: one file may be given to all roles, so each knows the
-/// others' settings too.
+/// The catalog of all settings of all roles, derived from the options classes. Roles can share one settings file, so
+/// each role must also recognize the settings of the others.
 /// </summary>
 internal static class KnownSettings
 {
-    /// <summary>Stands in a key for the place in a list.</summary>
+    /// <summary>The placeholder for a list index in a key.</summary>
     public const string Place = "#";
 
     private static readonly (string Section, Type Options)[] Sections =
@@ -77,7 +77,7 @@ internal static class KnownSettings
         ("Archive:Store:Files", typeof(FileObjectStoreOptions)), ("Archive:Store:S3", typeof(S3ObjectStoreOptions)),
     ];
 
-    // Read by themselves, before it is known which options there are.
+    // Settings that are read directly, because they determine which options classes are registered.
     private static readonly KnownSetting[] Single =
     [
         OneOf("Storage:Kind", "s3", "files"), OneOf("Archive:Store:Kind", "s3", "files"),
@@ -89,32 +89,34 @@ internal static class KnownSettings
         .SelectMany(section => Of(section.Section, section.Options)).Concat(Single)
         .ToDictionary(setting => setting.Key, StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>All of them, by name.</summary>
+    /// <summary>All known settings, sorted by key.</summary>
     public static IReadOnlyList<KnownSetting> All { get; } =
         [.. ByKey.Values.OrderBy(setting => setting.Key, StringComparer.Ordinal)];
 
-    /// <summary>The setting that a key means; null when there is none.</summary>
+    /// <summary>Returns the setting for a key, or null if the key is unknown.</summary>
     public static KnownSetting? Find(string key) => ByKey.GetValueOrDefault(Shape(key));
 
-    /// <summary>Whether a key is one of ours, well written or not: its first part is.</summary>
+    /// <summary>
+    /// Determines whether a key starts with a Millrace section name, even if the rest of the key is misspelled.
+    /// </summary>
     public static bool IsOurs(string key) => key.Contains(':', StringComparison.Ordinal) && IsBegun(key.Split(':')[0]);
 
-    /// <summary>Whether settings stand below a key.</summary>
+    /// <summary>Determines whether a key is a section that contains known settings.</summary>
     public static bool IsBegun(string key)
     {
         var begin = Shape(key) + ":";
         return ByKey.Keys.Any(known => known.StartsWith(begin, StringComparison.OrdinalIgnoreCase));
     }
 
-    /// <summary>Where a class of options stands; null when it is none of these.</summary>
+    /// <summary>Returns the section that an options class is bound to, or null if the class is unknown.</summary>
     public static string? SectionOf(Type options) =>
         Sections.FirstOrDefault(section => section.Options == options).Section;
 
-    /// <summary>The key that was probably meant; null when none is near.</summary>
+    /// <summary>Returns the known key that is most similar to a misspelled key, or null if none is similar.</summary>
     public static string? Nearest(string wrong) =>
         Corrected(wrong.Split(':')) ?? NearestName.Find(wrong, ByKey.Keys);
 
-    // Part by part, so that a whole name is not outweighed by what stands before it.
+    // Corrects each segment separately, so that a long common prefix does not dominate the similarity score.
     private static string? Corrected(IEnumerable<string> wrong)
     {
         var right = "";
@@ -150,7 +152,7 @@ internal static class KnownSettings
     {
         var defaults = Activator.CreateInstance(options);
 
-        // The archive's store is made by the archive, from the same classes as everybody's.
+        // The archive reads these sections itself, although they use the same options classes as the main store.
         var reader = section.StartsWith("Archive:", StringComparison.Ordinal) ? typeof(ArchiveOptions) : options;
         return options.GetProperties(BindingFlags.Public | BindingFlags.Instance)
             .Where(property => property.SetMethod is { IsPublic: true })
@@ -170,14 +172,16 @@ internal static class KnownSettings
     }
 }
 
-/// <summary>A setting that there is.</summary>
-/// <param name="Key">Its name, with <see cref="KnownSettings.Place"/> for a place in a list.</param>
-/// <param name="Type">What it is, never nullable.</param>
-/// <param name="Default">What holds when nobody sets it; null: nothing, or none.</param>
-/// <param name="Rules">What its value must be.</param>
+/// <summary>The definition of a setting.</summary>
+/// <param name="Key">The setting name, with <see cref="KnownSettings.Place"/> in place of a list index.</param>
+/// <param name="Type">The type of the value, with any nullable wrapper removed.</param>
+/// <param name="Default">The default value, or null if there is none.</param>
+/// <param name="Rules">The validation rules for the value.</param>
 internal sealed record KnownSetting(
     string Key, Type Type, object? Default, IReadOnlyList<ValidationAttribute> Rules)
 {
-    /// <summary>The class of options that a process has if it reads this; null: every process may.</summary>
+    /// <summary>
+    /// The options class that a process registers if it reads this setting, or null if any process can read it.
+    /// </summary>
     public Type? Reader { get; init; }
 }

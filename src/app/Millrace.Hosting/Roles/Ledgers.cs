@@ -4,7 +4,7 @@ using Millrace.Ledger.Sqlite;
 
 namespace Millrace.Hosting.Roles;
 
-/// <summary>Chooses the usage ledger by the settings.</summary>
+/// <summary>Selects the usage ledger implementation from the settings.</summary>
 internal static class Ledgers
 {
     private const string KindSetting = "Ledger:Kind";
@@ -12,10 +12,10 @@ internal static class Ledgers
     private const string FolderSetting = "Ledger:Sqlite:Folder";
 
     /// <summary>
-    /// Adds the ledger that <c>Ledger:Kind</c> names, <c>dynamo</c> or <c>sqlite</c>; without it that of the DynamoDB
-    /// API when there is a table, SQLite when there is a folder.
+    /// Registers the ledger selected by <c>Ledger:Kind</c> (<c>dynamo</c> or <c>sqlite</c>). If that setting is absent,
+    /// uses DynamoDB when a table is configured, or SQLite when a directory is configured.
     /// </summary>
-    /// <returns>False when the settings name none: the role then does without what needs one.</returns>
+    /// <returns>False if no ledger is configured. The role then runs without the features that need one.</returns>
     public static bool Add(WebApplicationBuilder builder)
     {
         switch (KindOf(builder.Configuration))
@@ -29,12 +29,12 @@ internal static class Ledgers
             case "":
                 return false;
             default:
-                // It is none: the check of all settings says so before anything is built.
+                // The kind is invalid. Settings validation reports this before the host is built.
                 return true;
         }
     }
 
-    /// <summary>Adds usage to an edge whose ledger is there.</summary>
+    /// <summary>Registers the ledger and the edge's usage endpoints if a ledger is configured.</summary>
     public static void AddToEdge(WebApplicationBuilder builder)
     {
         if (Add(builder)) builder.Services.AddEdgeUsage();

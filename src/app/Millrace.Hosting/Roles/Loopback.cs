@@ -2,25 +2,25 @@ using System.Net;
 
 namespace Millrace.Hosting.Roles;
 
-/// <summary>Where clients may be served: with keys anywhere, without them on loopback only.</summary>
+/// <summary>Validates listen URLs. A server that runs without API keys can listen only on loopback addresses.</summary>
 internal static class Loopback
 {
-    /// <summary>Why these addresses cannot be served so, as a sentence; null when they can.</summary>
-    /// <param name="urls">Separated by semicolons.</param>
-    /// <param name="open">Whether everybody is served.</param>
+    /// <summary>Returns an error message if the URLs are not allowed; otherwise, null.</summary>
+    /// <param name="urls">The listen URLs, separated by semicolons.</param>
+    /// <param name="open">Whether the server runs without API keys.</param>
     public static string? Refusal(string urls, bool open)
     {
         foreach (var url in urls.Split(';', StringSplitOptions.TrimEntries))
         {
             if (!Uri.TryCreate(Named(url), UriKind.Absolute, out var uri) || uri.Scheme != Uri.UriSchemeHttp)
-                return $"--urls: '{url}' is not an address like http://127.0.0.1:8080.";
+                return $"--urls: '{url}' is not a valid HTTP listen URL. Example: http://127.0.0.1:8080.";
             if (open && !IsLoopback(uri))
-                return $"--open serves everybody without a key, so it listens on loopback only; '{url}' is not.";
+                return $"--open disables API keys and requires a loopback address, but '{url}' is not one.";
         }
         return null;
     }
 
-    // Kestrel's words for every address of the machine, which no URI has.
+    // Kestrel accepts * and + for all interfaces, but they are not valid hosts in a URI.
     private static string Named(string url) =>
         url.Replace("//*:", "//[::]:", StringComparison.Ordinal).Replace("//+:", "//[::]:", StringComparison.Ordinal);
 

@@ -3,14 +3,13 @@ using Millrace.Management;
 
 namespace Millrace.Hosting.Roles;
 
-/// <summary>Composes management, for its own role and for a server that has it in the same process.</summary>
+/// <summary>Configures the management service, both as its own role and embedded in <c>millrace serve</c>.</summary>
 internal static class ManagementHost
 {
-    /// <summary>All that management consists of.</summary>
-    /// <param name="urls">Where it listens, separated by semicolons.</param>
-    /// <param name="settingsPaths">Files of JSON with settings; of two that name one, the later one holds.</param>
-    /// <param name="settings">Those of the command line, which go first.</param>
-    /// <param name="jsonLog">Form of the log.</param>
+    /// <summary>Creates an application builder with all management services.</summary>
+    /// <param name="urls">The listen URLs, separated by semicolons.</param>
+    /// <param name="settingsPaths">JSON settings files. Later files override earlier ones.</param>
+    /// <param name="settings">Settings from the command line, which take precedence.</param>
     public static WebApplicationBuilder Compose(
         string urls, IEnumerable<string> settingsPaths, Dictionary<string, string?> settings, bool jsonLog)
     {

@@ -3,31 +3,33 @@ using System.Runtime.InteropServices;
 namespace Millrace.Hosting.Roles;
 
 /// <summary>
-/// Keeps keys, secrets and customers' pictures, which a role has in memory, out of files that a crash would leave.
+/// Disables crash dumps, which would write the keys, secrets and customer images in a role's memory to disk.
 /// </summary>
 internal static partial class MemoryDumps
 {
     private const int ResourceCore = 4;
     private const int PrSetDumpable = 4;
 
-    // Set, the runtime itself writes its memory into a file when it crashes, whatever the kernel was told.
+    // These variables make the .NET runtime write its own dump on a crash, regardless of the operating system's limits.
     private static readonly string[] Switches = ["DOTNET_DbgEnableMiniDump", "COMPlus_DbgEnableMiniDump"];
 
-    /// <summary>No core dump from here on, nor may another process of the same user read this one's memory.</summary>
-    /// <exception cref="InvalidDataException">It cannot be forbidden; the message says what to do.</exception>
+    /// <summary>
+    /// Disables core dumps and prevents other processes of the same user from reading this process's memory.
+    /// </summary>
+    /// <exception cref="InvalidDataException">Dumps cannot be disabled. The message describes the fix.</exception>
     public static void Forbid()
     {
         if (Array.Find(Switches, IsOn) is { } found)
         {
             throw new InvalidDataException(
-                $"{found} would write keys and pictures into a file at a crash: unset it for this process.");
+                $"{found} is set, so a crash would write keys and images to a dump file. Unset it for this process.");
         }
         if (!OperatingSystem.IsLinux()) return;
         var none = default(ResourceLimit);
         if (setrlimit(ResourceCore, in none) != 0 || prctl(PrSetDumpable, 0, 0, 0, 0) != 0)
         {
             throw new InvalidDataException(
-                "Core dumps cannot be forbidden (setrlimit, prctl): allow both calls where the process is confined.");
+                "Core dumps could not be disabled. Allow the setrlimit and prctl system calls for this process.");
         }
     }
 

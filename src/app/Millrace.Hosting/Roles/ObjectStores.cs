@@ -5,7 +5,7 @@ using Millrace.Storage.S3;
 
 namespace Millrace.Hosting.Roles;
 
-/// <summary>Chooses the object store by the settings.</summary>
+/// <summary>Selects the object store implementation from the settings.</summary>
 internal static class ObjectStores
 {
     private const string KindSetting = "Storage:Kind";
@@ -13,11 +13,11 @@ internal static class ObjectStores
     private const string FolderSetting = "Storage:Files:Folder";
 
     /// <summary>
-    /// Adds the store that <c>Storage:Kind</c> names, <c>s3</c> or <c>files</c>; without it S3 when there is a bucket,
-    /// files when there is a folder.
+    /// Registers the store selected by <c>Storage:Kind</c> (<c>s3</c> or <c>files</c>). If that setting is absent, uses
+    /// S3 when a bucket is configured, or the file store when a directory is configured.
     /// </summary>
-    /// <remarks>A process whose store is not fit for use says so in its readiness.</remarks>
-    /// <returns>False when the settings name none: the role then does without what needs one.</returns>
+    /// <remarks>A process whose store is unusable fails its readiness check.</remarks>
+    /// <returns>False if no store is configured. The role then runs without the features that need one.</returns>
     public static bool Add(WebApplicationBuilder builder)
     {
         switch (KindOf(builder.Configuration))
@@ -32,15 +32,15 @@ internal static class ObjectStores
             case "":
                 return false;
             default:
-                // It is none: the check of all settings says so before anything is built.
+                // The kind is invalid. Settings validation reports this before the host is built.
                 return true;
         }
     }
 
-    /// <summary>Whether the settings name a store.</summary>
+    /// <summary>Determines whether an object store is configured.</summary>
     public static bool IsConfigured(ConfigurationManager settings) => KindOf(settings).Length > 0;
 
-    // Files are fit from the start on, or the process does not start.
+    // Only S3 needs a readiness check. If the file store is unusable, the process does not start.
     private static void AddReadiness(IServiceCollection services) =>
         services.AddSingleton<IReadinessCheck, StoreReadiness>();
 
@@ -53,6 +53,6 @@ internal static class ObjectStores
 
     private sealed class StoreReadiness(StorageHealth health) : IReadinessCheck
     {
-        public string? Unready => health.Unready is { } reason ? "The object store: " + reason : null;
+        public string? Unready => health.Unready is { } reason ? "The object store is not ready: " + reason : null;
     }
 }

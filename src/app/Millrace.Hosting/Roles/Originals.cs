@@ -2,15 +2,15 @@ using Millrace.Storage.Originals;
 
 namespace Millrace.Hosting.Roles;
 
-/// <summary>Adds the operator's own pictures to a role that serves pictures by URL, as the settings say.</summary>
+/// <summary>Registers the operator's source image stores for a role that serves images by URL.</summary>
 internal static class Originals
 {
-    /// <summary>The setting that names the folder behind <c>local://</c>.</summary>
+    /// <summary>The setting for the directory that <c>local://</c> URLs refer to.</summary>
     public const string FolderSetting = "Pictures:Sources:Folder";
 
     private const string BucketsSetting = "Pictures:Sources:S3:Buckets";
 
-    /// <summary>Adds a folder where one is named, and buckets where any are.</summary>
+    /// <summary>Registers the local directory and the S3 buckets, if they are configured.</summary>
     public static void Add(WebApplicationBuilder builder)
     {
         if (builder.Configuration[FolderSetting] is { Length: > 0 } folder) builder.Services.AddFolderOriginals(folder);

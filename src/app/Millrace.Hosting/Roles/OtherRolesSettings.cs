@@ -3,13 +3,13 @@ using Microsoft.Extensions.Options;
 namespace Millrace.Hosting.Roles;
 
 /// <summary>
-/// Settings that only other roles read. One file may be given to all roles: what is out of range for one of them stops
-/// that one, and is a warning to the others.
+/// Handles settings that only other roles read. Roles can share one settings file, so an invalid value prevents startup
+/// only for the role that reads it. The other roles log a warning.
 /// </summary>
 internal static partial class OtherRolesSettings
 {
-    /// <summary>Tells settings that this process may read from those that it does not.</summary>
-    /// <param name="services">Of this process, with all its options.</param>
+    /// <summary>Returns a predicate that determines whether this process reads a setting.</summary>
+    /// <param name="services">The process's services, with all options registered.</param>
     public static Func<GivenSetting, bool> ReadBy(IServiceCollection services)
     {
         var read = services.Select(service => service.ServiceType)
@@ -18,16 +18,14 @@ internal static partial class OtherRolesSettings
         return setting => KnownSettings.Find(setting.Key)?.Reader is not { } reader || read.Contains(reader);
     }
 
-    /// <summary>Logs each whose value cannot be used.</summary>
-    /// <param name="log">Of the process.</param>
-    /// <param name="given">What goes first at the end.</param>
-    /// <param name="services">Of the process.</param>
+    /// <summary>Logs a warning for each invalid setting that belongs to another role.</summary>
+    /// <param name="given">The configured settings, in ascending order of precedence.</param>
     public static void Warn(ILogger log, IReadOnlyList<GivenSetting> given, IServiceCollection services)
     {
         foreach (var sentence in Unusable(given, services)) LogUnusable(log, sentence);
     }
 
-    /// <summary>A sentence for each whose value cannot be used.</summary>
+    /// <summary>Returns an error message for each invalid setting that belongs to another role.</summary>
     public static IEnumerable<string> Unusable(IReadOnlyList<GivenSetting> given, IServiceCollection services)
     {
         var isOurs = ReadBy(services);
@@ -35,6 +33,6 @@ internal static partial class OtherRolesSettings
     }
 
     [LoggerMessage(1081, LogLevel.Warning,
-        "{Sentence} This process does not read it; the role that does will not start")]
+        "{Sentence} This process ignores the setting, but the role that reads it will fail to start")]
     private static partial void LogUnusable(ILogger log, string sentence);
 }

@@ -1,14 +1,13 @@
 namespace Millrace.Hosting.Roles;
 
 /// <summary>
-/// Warns where a variable of the environment and the file of settings disagree. The variable holds; in release 0.1 the
-/// file did, so an upgrade may change what an installation does.
+/// Warns when an environment variable and the settings file specify different values. The variable takes precedence. In
+/// release 0.1 the file took precedence, so an upgrade can change an installation's behavior.
 /// </summary>
 internal static partial class OverruledSettings
 {
-    /// <summary>Logs each, without its values, which may be secret.</summary>
-    /// <param name="log">Of the process.</param>
-    /// <param name="given">What goes first at the end.</param>
+    /// <summary>Logs each conflict. The values are omitted because they might be secrets.</summary>
+    /// <param name="given">The configured settings, in ascending order of precedence.</param>
     public static void Warn(ILogger log, IReadOnlyList<GivenSetting> given)
     {
         var holding = new Dictionary<string, GivenSetting>(StringComparer.OrdinalIgnoreCase);
@@ -21,6 +20,7 @@ internal static partial class OverruledSettings
     }
 
     [LoggerMessage(1080, LogLevel.Warning,
-        "{Setting}: {Variable} holds, and not what {File} says; in release 0.1 the file did. Take one of the two away")]
+        "{Setting}: {Variable} overrides the value in {File}. In release 0.1 the file took precedence. "
+        + "Remove one of the two values")]
     private static partial void LogOverruled(ILogger log, string setting, string variable, string file);
 }

@@ -6,31 +6,33 @@ using IPNetwork = System.Net.IPNetwork;
 
 namespace Millrace.Hosting.Roles;
 
-/// <summary>Whose headers about the caller are trusted. Configuration section <c>Proxies</c>, of every role.</summary>
+/// <summary>Reverse proxy options for all roles. Configuration section: <c>Proxies</c>.</summary>
 internal sealed record ProxyOptions
 {
     /// <summary>
-    /// Addresses of proxies, or networks of them: <c>127.0.0.1</c>, <c>10.0.0.0/8</c>. What they say in
-    /// <c>X-Forwarded-For</c>, <c>-Proto</c>, <c>-Host</c> and <c>-Prefix</c> counts; from everybody else it is passed
-    /// over. Default: none. Wrong keys are then counted against the real caller, and links use the caller's address.
-    /// Have the proxy set or remove all four: a caller's own header that it passes on is believed.
+    /// IP addresses or networks of trusted reverse proxies, for example <c>127.0.0.1</c> or <c>10.0.0.0/8</c>. The
+    /// <c>X-Forwarded-For</c>, <c>-Proto</c>, <c>-Host</c> and <c>-Prefix</c> headers are honored only from these
+    /// addresses. Invalid API keys are then counted against the real client, and links use the URL that the client
+    /// requested. Configure the proxy to set or remove all four headers, because a client's header that the proxy
+    /// passes through is trusted. Default: none.
     /// </summary>
     public IReadOnlyList<string> Trusted { get; init; } = [];
 
     /// <summary>
-    /// What stands before every path as it comes, for example <c>/images</c>, where a proxy does not take it off; with
-    /// <c>Pictures:Url:PathPrefix</c> for URLs of pictures. Default: nothing. A proxy that takes it off sends
-    /// <c>X-Forwarded-Prefix</c>.
+    /// Path prefix of all requests, for example <c>/images</c>, for a proxy that does not strip the prefix. For image
+    /// URLs, use it together with <c>Pictures:Url:PathPrefix</c>. A proxy that strips the prefix should send
+    /// <c>X-Forwarded-Prefix</c> instead. Default: none.
     /// </summary>
     public string PathBase { get; init; } = "";
 }
 
 /// <summary>
-/// Has proxies tell the caller's address, which wrong keys are counted against, and the address that the caller used.
+/// Applies forwarded headers from trusted proxies to obtain the client's IP address, which invalid API keys are counted
+/// against, and the URL that the client requested.
 /// </summary>
 internal static class Proxies
 {
-    /// <summary>Reads and checks the settings.</summary>
+    /// <summary>Registers and validates the proxy options.</summary>
     public static void Add(WebApplicationBuilder builder)
     {
         builder.Services.AddOptions<ProxyOptions>().BindConfiguration("Proxies").ValidateOnStart();
@@ -38,28 +40,30 @@ internal static class Proxies
         IdleConnections.OutliveProxies(builder.Services, builder.Configuration);
     }
 
-    /// <summary>Comes before all that looks at the caller.</summary>
+    /// <summary>Adds the proxy middleware. It must precede all middleware that inspects the client.</summary>
     public static void Use(WebApplication app)
     {
         var proxies = app.Services.GetRequiredService<IOptions<ProxyOptions>>().Value;
         if (proxies.Trusted.Count > 0) UseForwarded(app, proxies.Trusted);
         if (proxies.PathBase.Length == 0) return;
         app.UsePathBase(proxies.PathBase);
-        // By what is left of the path; else it is done before.
+        // Routing must run after the path base is removed. Without this call, it would run first.
         app.UseRouting();
     }
 
     private static void UseForwarded(WebApplication app, IReadOnlyList<string> trusted)
     {
         var options = new ForwardedHeadersOptions { ForwardedHeaders = ForwardedHeaders.All, ForwardLimit = null };
-        // Loopback is in it from the start: only what the operator names counts.
+        // Loopback is trusted by default. Clear the lists so that only configured proxies are trusted.
         options.KnownProxies.Clear();
         options.KnownIPNetworks.Clear();
         foreach (var text in trusted) options.KnownIPNetworks.Add(Network(text)!.Value);
         app.UseForwardedHeaders(options);
     }
 
-    /// <summary>A network, or a single address as one; null when it is neither.</summary>
+    /// <summary>
+    /// Parses a network in CIDR notation or a single IP address. Returns null if the text is neither.
+    /// </summary>
     public static IPNetwork? Network(string text)
     {
         if (IPNetwork.TryParse(text, out var network)) return network;
@@ -69,7 +73,7 @@ internal static class Proxies
     }
 }
 
-/// <summary>Checks <see cref="ProxyOptions"/> before the host serves.</summary>
+/// <summary>Validates <see cref="ProxyOptions"/> at startup.</summary>
 internal sealed class ProxyAddresses : IValidateOptions<ProxyOptions>
 {
     public ValidateOptionsResult Validate(string? name, ProxyOptions options)
@@ -77,8 +81,10 @@ internal sealed class ProxyAddresses : IValidateOptions<ProxyOptions>
         IReadOnlyList<string> wrong =
         [
             .. options.Trusted.Where(text => Proxies.Network(text) is null)
-                .Select(text => $"Trusted: '{text}' is no address or network; write 127.0.0.1 or 10.0.0.0/8."),
-            .. options.PathBase is "" or ['/', .., not '/'] ? [] : new[] { "PathBase: it must be like /images." },
+                .Select(text => $"Trusted: '{text}' is not an IP address or network, such as 127.0.0.1 or 10.0.0.0/8."),
+            .. options.PathBase is "" or ['/', .., not '/']
+                ? []
+                : new[] { "PathBase: The value must start with a slash and not end with one, for example /images." },
         ];
         return wrong.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(wrong);
     }

@@ -8,15 +8,16 @@ using OpenTelemetry.Metrics;
 
 namespace Millrace.Hosting.Roles;
 
-/// <summary>Runs one role until it is told to stop, and says on stderr what keeps it from running.</summary>
+/// <summary>Runs a role until shutdown and prints startup errors to stderr.</summary>
 internal static class RoleHost
 {
-    /// <summary>Checks the settings, builds, starts, greets and waits.</summary>
-    /// <param name="builder">All that the role consists of.</param>
-    /// <param name="map">Puts its addresses onto the built application.</param>
-    /// <param name="greeting">The one line on stdout, made of the first address that is listened on.</param>
-    /// <param name="cancellationToken">Stops it.</param>
-    /// <param name="told">What the greeting tells, if it waits to be shown.</param>
+    /// <summary>
+    /// Validates the settings, starts the application, prints the ready message and waits for shutdown.
+    /// </summary>
+    /// <param name="builder">A builder with all of the role's services.</param>
+    /// <param name="map">Maps the role's endpoints.</param>
+    /// <param name="greeting">Builds the ready message for stdout from the first listen URL.</param>
+    /// <param name="told">A newly generated secret that the ready message shows, if any.</param>
     /// <returns>An <see cref="ExitCode"/>.</returns>
     public static async Task<int> RunAsync(
         WebApplicationBuilder builder, Action<WebApplication> map, Func<WebApplication, string, string> greeting,
@@ -29,7 +30,7 @@ internal static class RoleHost
         var given = GivenSetting.Read(builder.Configuration);
         OverruledSettings.Warn(app.Logger, given);
         OtherRolesSettings.Warn(app.Logger, given, builder.Services);
-        // First of all: counters begin at 0 when they are made, and nobody would hear it later.
+        // Create the meter provider first. Counters record an initial 0 on creation, which a later listener would miss.
         app.Services.GetService<MeterProvider>();
         Proxies.Use(app);
         map(app);
@@ -43,12 +44,12 @@ internal static class RoleHost
         return ExitCode.Done;
     }
 
-    /// <summary>Runs what may fail for reasons that the operator can repair: each is a line on stderr.</summary>
+    /// <summary>Runs an operation and prints errors that an operator can fix to stderr, one per line.</summary>
     public static async Task<int> GuardAsync(Func<Task<int>> run)
     {
         try
         {
-            // Before anything secret is in memory.
+            // Disable dumps before any secrets are loaded into memory.
             MemoryDumps.Forbid();
             return await run();
         }
@@ -64,7 +65,7 @@ internal static class RoleHost
         }
     }
 
-    /// <summary>Says why nothing was begun.</summary>
+    /// <summary>Prints error messages to stderr and returns <see cref="ExitCode.Unusable"/>.</summary>
     public static int Refuse(params string[] reasons)
     {
         foreach (var reason in reasons)
@@ -74,7 +75,7 @@ internal static class RoleHost
         return ExitCode.Unusable;
     }
 
-    /// <summary>Where the application listens, ports resolved; the public addresses first.</summary>
+    /// <summary>Returns the listen URLs with their actual ports, public URLs first.</summary>
     public static IReadOnlyCollection<string> Addresses(WebApplication app) =>
         [.. app.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!.Addresses];
 }

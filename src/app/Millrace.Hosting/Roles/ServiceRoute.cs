@@ -3,13 +3,13 @@ using Millrace.Core.Availability;
 
 namespace Millrace.Hosting.Roles;
 
-/// <summary>Tells what a role is, to everybody.</summary>
+/// <summary>Maps the public endpoint that describes a role.</summary>
 internal static class ServiceRoute
 {
     /// <summary>Maps <see cref="ServiceDefinition.Path"/>.</summary>
-    /// <param name="app">The role's server.</param>
-    /// <param name="definition">What the role is.</param>
-    /// <param name="live">Writes further properties of how it stands now; null when there are none.</param>
+    /// <param name="live">
+    /// Writes additional JSON properties with the role's current state, or null if there are none.
+    /// </param>
     public static void MapService(
         this WebApplication app, ServiceDefinition definition, Action<Utf8JsonWriter>? live = null)
     {

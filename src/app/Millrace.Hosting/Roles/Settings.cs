@@ -6,10 +6,10 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Hosting.Roles;
 
-/// <summary>Checks all that was configured before any of it is used, so that what is wrong is told at once.</summary>
+/// <summary>Loads the settings and validates them before use, so that all errors are reported together.</summary>
 internal static class Settings
 {
-    /// <summary>The environment variable that turns on faults in test builds of the kernel.</summary>
+    /// <summary>The environment variable that enables fault injection in test builds of the kernel.</summary>
     public const string FaultVariable = "MILLRACE_KERNEL_FAULTS";
 
     /// <summary>The setting behind <c>--metrics-urls</c>.</summary>
@@ -18,32 +18,32 @@ internal static class Settings
     private const string WatchSwitch = "ASPNETCORE_hostBuilder__reloadConfigOnChange";
 
     /// <summary>
-    /// A builder that watches no files: settings are read once, and to watch the folder of <c>appsettings.json</c> is
-    /// to watch all below it, the objects of a data folder too (0.27 ms of a durable job's 12.9 ms of CPU time).
+    /// Creates an application builder with file watching disabled. Settings are read only once, and watching the
+    /// directory of <c>appsettings.json</c> also watches all subdirectories, including a data directory's objects. That
+    /// costs 0.27 ms of a durable job's 12.9 ms of CPU time.
     /// </summary>
     public static WebApplicationBuilder Builder()
     {
-        // The only way: what the builder adds watches from then on, and arguments are read too late.
+        // Only the environment variable works: the builder starts watching before it reads command-line arguments.
         Environment.SetEnvironmentVariable(WatchSwitch, "false");
         return WebApplication.CreateSlimBuilder();
     }
 
     /// <summary>
-    /// Reads a file of settings. The environment goes before it, and so does what is added later, as the command line.
+    /// Adds a JSON settings file. Environment variables and sources added later, such as the command line, take
+    /// precedence over it.
     /// </summary>
-    /// <param name="configuration">Of the role.</param>
-    /// <param name="path">Of the file.</param>
-    /// <param name="isOptional">Whether the file may be missing: a folder's own, which nobody has named.</param>
-    /// <exception cref="InvalidDataException">It is missing or no JSON; the message says where.</exception>
+    /// <param name="isOptional">Whether the file can be missing, as a data directory's own settings file can.</param>
+    /// <exception cref="InvalidDataException">The file is missing or is not valid JSON.</exception>
     public static void AddFile(ConfigurationManager configuration, string path, bool isOptional = false)
     {
         var full = Path.GetFullPath(path);
         if (!File.Exists(full))
         {
             if (isOptional) return;
-            throw new InvalidDataException($"--settings: there is no file '{path}'.");
+            throw new InvalidDataException($"--settings: The file '{path}' does not exist.");
         }
-        // The usual provider does not see files whose names begin with a dot.
+        // The default file provider ignores files whose names start with a dot.
         var folder = new PhysicalFileProvider(Path.GetDirectoryName(full)!, ExclusionFilters.None);
         var file = new SettingsFile
         {
@@ -59,11 +59,12 @@ internal static class Settings
         catch (InvalidDataException exception)
         {
             var reason = exception.GetBaseException().Message;
-            throw new InvalidDataException($"'{path}' cannot be read: {reason}", exception);
+            throw new InvalidDataException($"The settings file '{path}' could not be read: {reason}", exception);
         }
     }
 
-    // Before the environment that has no prefix; those with one are the host's own, and stand at the beginning.
+    // Returns the position before the unprefixed environment variables. Prefixed sources belong to the host and come
+    // first in the list.
     private static int PlaceOf(IList<IConfigurationSource> sources)
     {
         var environment = sources.LastOrDefault(
@@ -71,7 +72,7 @@ internal static class Settings
         return environment is null ? sources.Count : sources.IndexOf(environment);
     }
 
-    /// <summary>Adds <see cref="ImageLimits"/> from the section <c>Limits</c>, with a check of their ranges.</summary>
+    /// <summary>Registers <see cref="ImageLimits"/> from the <c>Limits</c> section, with range validation.</summary>
     public static void AddLimits(IServiceCollection services)
     {
         services.AddOptions<ImageLimits>().BindConfiguration("Limits").ValidateOnStart();
@@ -80,8 +81,8 @@ internal static class Settings
     }
 
     /// <summary>
-    /// Passes on the fault switch of the environment, which only test builds of the kernel take: a production kernel
-    /// refuses to start with it.
+    /// Copies the fault injection variable to the settings. Only test builds of the kernel accept it; a production
+    /// kernel fails to start if it is set.
     /// </summary>
     public static void AddFaultSwitch(Dictionary<string, string?> settings)
     {
@@ -90,11 +91,12 @@ internal static class Settings
     }
 
     /// <summary>
-    /// All that is wrong, a sentence each with the setting's name: what nobody reads, what is of the wrong kind, out of
-    /// range or missing. Empty when all is well.
+    /// Validates a role's settings. Returns one message, including the setting name, for each setting that is unknown,
+    /// of the wrong type, out of range or missing.
     /// </summary>
     /// <param name="services">
-    /// Not built yet: the host itself reads settings while it is built, and would throw at the first that is wrong.
+    /// The services before the host is built. Building the host reads settings and would throw on the first invalid
+    /// one.
     /// </param>
     public static IReadOnlyList<string> Failures(IServiceCollection services)
     {
@@ -108,12 +110,13 @@ internal static class Settings
         return [.. Unread(given), .. unusable.Values, .. failures];
     }
 
-    /// <summary>What is wrong with given settings by themselves, whichever role they are for.</summary>
+    /// <summary>Validates each configured setting on its own, regardless of which role reads it.</summary>
     public static IReadOnlyList<string> Failures(IReadOnlyList<GivenSetting> given) =>
         [.. Unread(given), .. SettingsCheck.Unusable(given).Values];
 
     /// <summary>
-    /// What to throw when a role lacks something: it names what else is wrong too, as the missing one may be misspelt.
+    /// Creates the exception for a missing required setting. The exception includes all other settings errors, because
+    /// the missing setting might be misspelled.
     /// </summary>
     public static SettingsException Missing(IConfiguration configuration, string sentence) =>
         new([.. Failures(GivenSetting.Read(configuration)), sentence]);
@@ -124,7 +127,7 @@ internal static class Settings
     private static IEnumerable<string> Variables() =>
         Environment.GetEnvironmentVariables().Keys.OfType<string>().Order(StringComparer.Ordinal);
 
-    // The binder gives up at the first text that is no value, and nothing else would be told.
+    // The binder stops at the first unparsable value, so validate again without those values to find the other errors.
     private static IEnumerable<string> FailuresWithout(
         IServiceCollection services, IConfiguration configuration, IReadOnlyList<string> unusable)
     {
@@ -134,7 +137,7 @@ internal static class Settings
         foreach (var service in services) ((IServiceCollection)again).Add(service);
         again.AddSingleton<IConfiguration>(new ConfigurationBuilder().AddInMemoryCollection(others).Build());
         using var provider = again.BuildServiceProvider();
-        // Without its value a required one is said to be missing.
+        // Omit the "required" errors that result from removing an invalid value.
         return FailuresOf(provider).Where(
             failure => !unusable.Any(key => failure.StartsWith(key, StringComparison.OrdinalIgnoreCase)));
     }
@@ -156,7 +159,7 @@ internal static class Settings
         }
         catch (InvalidOperationException exception)
         {
-            // The binder's own, for what is no value inside a list: it names the setting and its value.
+            // The binder throws this for an invalid value in a list. The message includes the setting and its value.
             return [exception.Message];
         }
     }
@@ -165,14 +168,13 @@ internal static class Settings
         exception.Failures.Select(failure => SettingsCheck.Named(failure, exception.OptionsType));
 }
 
-/// <summary>The settings cannot be used.</summary>
-/// <param name="failures">A sentence for each that is wrong, for people.</param>
+/// <summary>The settings are invalid.</summary>
+/// <param name="failures">One error message per invalid setting.</param>
 internal sealed class SettingsException(IReadOnlyList<string> failures) : IOException(string.Join(' ', failures))
 {
-    /// <summary>A sentence for each that is wrong.</summary>
+    /// <summary>One error message per invalid setting.</summary>
     public IReadOnlyList<string> Failures => failures;
 }
 
-/// <summary>Checks the ranges named on <see cref="ImageLimits"/>.</summary>
 [OptionsValidator]
 internal sealed partial class ImageLimitsValidator : IValidateOptions<ImageLimits>;

@@ -7,8 +7,7 @@ using Millrace.Queue.Rabbit;
 namespace Millrace.Hosting.Roles;
 
 /// <summary>
-/// What is wrong with given settings, by their names: those that nobody reads, and those whose value is of another kind
-/// or out of range, whichever role they are for.
+/// Finds configured settings that are unknown, of the wrong type or out of range, regardless of which role reads them.
 /// </summary>
 internal static partial class SettingsCheck
 {
@@ -16,7 +15,7 @@ internal static partial class SettingsCheck
     private const int LengthsApartMax = 2;
     private const string FieldWords = "The field ";
 
-    // What the framework reads; its own sections are not ours to check.
+    // Settings that belong to ASP.NET Core and are not validated here.
     private static readonly string[] Framework =
     [
         "Kestrel", "Logging", "AllowedHosts", "urls", "http_ports", "https_ports", "environment", "applicationName",
@@ -35,18 +34,18 @@ internal static partial class SettingsCheck
         }.Select(name => name[Prefix.Length..]),
     ];
 
-    /// <summary>A sentence for each setting that nobody reads.</summary>
+    /// <summary>Returns an error message for each unknown setting.</summary>
     public static IEnumerable<string> Unknown(IEnumerable<GivenSetting> given) => given
         .Where(IsUnknown)
-        .Select(setting => $"{setting.Key} is no setting ({setting.Origin}).{Hint(setting.Key)}");
+        .Select(setting => $"{setting.Key} is not a known setting ({setting.Origin}).{Hint(setting.Key)}");
 
-    /// <summary>A sentence for each setting whose value cannot be used, by its key.</summary>
+    /// <summary>Returns an error message for each setting with an invalid value, keyed by setting name.</summary>
     public static IReadOnlyDictionary<string, string> Unusable(IEnumerable<GivenSetting> given)
     {
         var wrong = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
         foreach (var setting in given)
         {
-            // What goes first comes last: only that is used.
+            // Later entries take precedence, so only the last value of a key is validated.
             wrong.Remove(setting.Key);
             if (KnownSettings.Find(setting.Key) is { } known && Judge(known, setting) is { } sentence)
                 wrong[setting.Key] = sentence;
@@ -55,8 +54,9 @@ internal static partial class SettingsCheck
     }
 
     /// <summary>
-    /// A sentence for each variable that is nearly one that is read. Others with the same beginning belong to somebody
-    /// else: Kubernetes makes a dozen for a service of that name.
+    /// Returns an error message for each environment variable that looks like a misspelling of a known one. Other
+    /// variables with the same prefix are ignored, because Kubernetes defines many of them for a service named
+    /// millrace.
     /// </summary>
     public static IEnumerable<string> Misspelt(IEnumerable<string> variables) =>
         from variable in variables
@@ -65,9 +65,9 @@ internal static partial class SettingsCheck
         where !Variables.Contains(name)
         let meant = Variables.FirstOrDefault(known => IsMisspelt(name, known))
         where meant is not null
-        select $"The environment variable {variable} is read by nobody. Did you mean '{Prefix}{meant}'?";
+        select $"The environment variable {variable} is not recognized. Did you mean '{Prefix}{meant}'?";
 
-    /// <summary>What a class of options says of itself, with the settings' names in place of the class's.</summary>
+    /// <summary>Rewrites an options validation message to use the setting name instead of the class name.</summary>
     public static string Named(string failure, Type options)
     {
         if (KnownSettings.SectionOf(options) is not { } section) return failure;
@@ -78,7 +78,8 @@ internal static partial class SettingsCheck
         return section + (isMember ? ":" : ": ") + failure;
     }
 
-    // Word by word: RABBIT_URL is near RABBIT_USER as a whole, and a name that somebody's own script may well have.
+    // Compares word by word. As a whole string, RABBIT_URL is similar to RABBIT_USER, but a user's script might
+    // legitimately define it.
     private static bool IsMisspelt(string name, string known)
     {
         var (words, right) = (name.Split('_'), known.Split('_'));
@@ -94,7 +95,7 @@ internal static partial class SettingsCheck
         return setting.IsForUs ? !IsFrameworks(setting.Key) : KnownSettings.IsOurs(setting.Key);
     }
 
-    // JSON has no comments of its own: "_comment", "//" and "$schema" are for people and editors.
+    // JSON has no comment syntax, so keys such as "_comment", "//" and "$schema" are allowed and ignored.
     private static bool IsNote(string key) => key.Split(':').Any(part => part is ['_' or '/' or '$', ..]);
 
     private static bool IsFrameworks(string key) =>
@@ -103,12 +104,12 @@ internal static partial class SettingsCheck
 
     private static string Hint(string key) => KnownSettings.Nearest(key) is { } near ? $" Did you mean '{near}'?" : "";
 
-    // As the binder does it: an empty text leaves what is not a text at its default.
+    // Like the binder, treat an empty string as the default value of a non-string setting.
     private static string? Judge(KnownSetting known, GivenSetting setting)
     {
         if (string.IsNullOrEmpty(setting.Value)) return null;
         if (ValueOf(known.Type, setting.Value) is not { } value)
-            return $"{setting.Key}: '{setting.Value}' is no {KindOf(known.Type)} ({setting.Origin}).";
+            return $"{setting.Key}: '{setting.Value}' is not {KindOf(known.Type)} ({setting.Origin}).";
         return known.Rules.FirstOrDefault(rule => !rule.IsValid(value)) is { } broken
             ? $"{Sentence(broken, setting.Key)}, not '{setting.Value}' ({setting.Origin})."
             : null;
@@ -136,17 +137,17 @@ internal static partial class SettingsCheck
     private static string KindOf(Type type) => type switch
     {
         _ when type == typeof(bool) => "'true' or 'false'",
-        _ when type == typeof(TimeSpan) => "time such as 00:00:30",
-        _ when type.IsEnum => "word of: " + string.Join(", ", Enum.GetNames(type)),
-        _ when type == typeof(int) || type == typeof(long) => "whole number that it can hold",
-        _ => "number",
+        _ when type == typeof(TimeSpan) => "a duration such as 00:00:30",
+        _ when type.IsEnum => "one of " + string.Join(", ", Enum.GetNames(type)),
+        _ when type == typeof(int) || type == typeof(long) => "an integer in the supported range",
+        _ => "a number",
     };
 
     private static Regex OfMember(Type options) => new(
         $@"^(?:[\w.]+: )?The (?:field )?{Regex.Escape(options.Name)}\.(?<member>[\w.:\[\]]+)(?: field)?",
         RegexOptions.CultureInvariant, TimeSpan.FromSeconds(1));
 
-    // The validator puts the property's name before a message that has the setting's.
+    // Matches the property name that the validator prepends to a message that already contains the setting name.
     [GeneratedRegex(@"^\w+: $")]
     private static partial Regex Member();
 

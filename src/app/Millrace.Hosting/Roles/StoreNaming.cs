@@ -3,7 +3,7 @@ using Millrace.Core.Objects;
 namespace Millrace.Hosting.Roles;
 
 /// <summary>
-/// Finds out what the object store of this process is called, once the store can be read, and sees that it stays so.
+/// Reads the object store's identity as soon as the store is reachable, and rechecks it periodically.
 /// </summary>
 internal sealed class StoreNaming(IObjectStore store, StoreIdentity identity, TimeProvider time) : BackgroundService
 {
@@ -18,11 +18,11 @@ internal sealed class StoreNaming(IObjectStore store, StoreIdentity identity, Ti
         }
         catch (OperationCanceledException)
         {
-            // The host stops.
+            // The host is shutting down.
         }
     }
 
-    // Why the store cannot be used is told by its own health.
+    // Errors are ignored here because the store's health check reports them.
     private async Task<bool> TryAsync(CancellationToken cancellationToken)
     {
         try

@@ -5,8 +5,8 @@ using System.Text;
 namespace Millrace.Hosting.Roles;
 
 /// <summary>
-/// Tells systemd, where it started this process, that the service is ready, stops, and still runs (sd_notify). Units of
-/// type <c>notify</c> wait for the first; with <c>WatchdogSec=</c> a process that stands still is started again.
+/// Sends ready, stopping and watchdog notifications to systemd (sd_notify). Units of type <c>notify</c> wait for the
+/// ready notification. With <c>WatchdogSec=</c>, systemd restarts a process that hangs.
 /// </summary>
 internal sealed class SupervisorNotice : IDisposable
 {
@@ -14,25 +14,26 @@ internal sealed class SupervisorNotice : IDisposable
     private readonly UnixDomainSocketEndPoint? _supervisor;
     private readonly ITimer? _watchdog;
 
-    /// <summary>Reads the environment: without a supervisor this does nothing.</summary>
-    /// <param name="time">Of the watchdog.</param>
+    /// <summary>
+    /// Reads the notification socket from the environment. If there is none, the instance does nothing.
+    /// </summary>
     public SupervisorNotice(TimeProvider time)
     {
         if (Environment.GetEnvironmentVariable("NOTIFY_SOCKET") is not { Length: > 1 } address) return;
-        // '@' stands for the name space without files.
+        // A leading '@' denotes the abstract socket namespace.
         _supervisor = new UnixDomainSocketEndPoint(address[0] == '@' ? '\0' + address[1..] : address);
         _socket = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
         var watchdog = Environment.GetEnvironmentVariable("WATCHDOG_USEC");
         if (!long.TryParse(watchdog, CultureInfo.InvariantCulture, out var limit)) return;
-        // The timer's thread is of the pool that serves requests: where that is stuck, no notification goes out.
+        // The timer runs on the thread pool that serves requests, so notifications stop if the pool hangs.
         var interval = TimeSpan.FromMicroseconds(limit / 3.0);
         _watchdog = time.CreateTimer(_ => Tell("WATCHDOG=1"), null, interval, interval);
     }
 
-    /// <summary>The service serves.</summary>
+    /// <summary>Reports that the service is accepting requests.</summary>
     public void Ready() => Tell("READY=1");
 
-    /// <summary>The service drains and ends.</summary>
+    /// <summary>Reports that the service is shutting down.</summary>
     public void Stopping() => Tell("STOPPING=1");
 
     public void Dispose()
@@ -49,7 +50,7 @@ internal sealed class SupervisorNotice : IDisposable
         }
         catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
         {
-            // A supervisor that is gone waits for nothing.
+            // If the supervisor is gone, the notification is not needed.
         }
     }
 }

@@ -6,7 +6,7 @@ using Millrace.Metering;
 
 namespace Millrace.Hosting.Roles;
 
-/// <summary>Has a role write down and ship what it does, unless the settings say that nobody is billed here.</summary>
+/// <summary>Adds usage metering to a role unless <c>Metering:Enabled</c> is false.</summary>
 internal static partial class UsageRecording
 {
     private const string EnabledSetting = "Metering:Enabled";
@@ -15,16 +15,16 @@ internal static partial class UsageRecording
     private const int NameLengthMax = 64;
 
     private const string Nowhere =
-        "Usage has nowhere to go: set Storage (docs/operations.md) and Metering:Folder, or Metering:Enabled to false "
-        + "if nobody is to be billed.";
+        "Usage metering requires an object store. Set Storage and Metering:Folder (see docs/reference/settings.md), "
+        + "or set Metering:Enabled to false if you do not need billing.";
 
     /// <summary>
-    /// Adds metering, which fails its check where there is no object store for the records; called before whatever
-    /// records is added, as it must stop after that.
+    /// Registers metering. Validation fails if no object store is configured. Call this before adding the services that
+    /// record usage, so that metering stops after them.
     /// </summary>
-    /// <param name="builder">Its settings are complete.</param>
-    /// <param name="role">What the recorder's name begins with.</param>
-    /// <param name="name">Of the process; null: the machine's.</param>
+    /// <param name="builder">A builder whose configuration is fully loaded.</param>
+    /// <param name="role">The prefix of the recorder name.</param>
+    /// <param name="name">The process name, or null to use the host name.</param>
     public static void Add(WebApplicationBuilder builder, string role, string? name)
     {
         if (!builder.Configuration.GetValue(EnabledSetting, defaultValue: true))
@@ -40,8 +40,8 @@ internal static partial class UsageRecording
         builder.Services.AddSingleton<IReadinessCheck, RecorderReadiness>();
     }
 
-    /// <summary>The folder of a recorder, which no other process has; null when the settings name none.</summary>
-    /// <param name="settings">After <see cref="Add"/>.</param>
+    /// <summary>Returns the recorder's own directory, or null if none is configured.</summary>
+    /// <param name="settings">The configuration after <see cref="Add"/> has been called.</param>
     public static string? FolderOf(ConfigurationManager settings) =>
         settings[FolderSetting] is { Length: > 0 } folder && settings[RecorderSetting] is { Length: > 0 } recorder
             ? Path.Combine(folder, recorder)
@@ -63,16 +63,16 @@ internal static partial class UsageRecording
     }
 }
 
-/// <summary>Records nothing, as the settings say.</summary>
+/// <summary>A usage recorder that discards all records. Used when metering is disabled.</summary>
 internal sealed partial class NoUsage : IUsageRecorder
 {
-    /// <summary>Says so once.</summary>
+    /// <summary>Logs a warning that usage is not recorded.</summary>
     public NoUsage(ILogger<NoUsage> logger) => LogOff(logger);
 
     public string? Refusing => null;
 
     public bool Record(UsageRecord record) => true;
 
-    [LoggerMessage(1040, LogLevel.Warning, "Usage is not recorded (Metering:Enabled is false): nobody can be billed")]
+    [LoggerMessage(1040, LogLevel.Warning, "Metering:Enabled is false, so usage is not recorded and cannot be billed")]
     private static partial void LogOff(ILogger logger);
 }

@@ -1,39 +1,40 @@
 namespace Millrace.Hosting.Secrets;
 
 /// <summary>
-/// A key or token that a first start makes. It stands in a file of mode 0600 until it has been shown, so that a start
-/// that breaks off behind its making loses none. Shown means printed; where what is printed goes into a log, the file
-/// is named instead, and stays until its reader deletes it.
+/// A key or token that is generated at first startup. It is stored in a file with mode 0600 until it has been printed,
+/// so that a failed startup does not lose it. If stdout goes to a log, only the file path is printed, and the file
+/// remains until the operator deletes it.
 /// </summary>
-/// <param name="path">The file.</param>
 internal sealed class FirstSecret(string path)
 {
-    // Nobody's key: it says that one is being made.
+    // A marker that indicates that generation is in progress. It is never a valid secret.
     private const string Begun = "unfinished";
 
-    /// <summary>Where it stands.</summary>
+    /// <summary>The path of the file.</summary>
     public string Path => path;
 
-    /// <summary>What waits to be shown; null: nothing does.</summary>
+    /// <summary>The secret that has not been shown yet, or null if there is none.</summary>
     public string? Text => WholeFile.Read(path) is { } text && text != Begun ? text : null;
 
-    /// <summary>Whether its making was begun, and may have broken off.</summary>
+    /// <summary>Whether generation started but might not have completed.</summary>
     public bool IsUnfinished => WholeFile.Read(path) == Begun;
 
-    /// <summary>Notes that it is being made.</summary>
-    /// <exception cref="IOException">It cannot be written.</exception>
+    /// <summary>Records that generation has started.</summary>
+    /// <exception cref="IOException">The file cannot be written.</exception>
     public void Begin() => WholeFile.Write(path, Begun, WholeFile.OwnerOnly);
 
-    /// <summary>Keeps what was made.</summary>
-    /// <exception cref="IOException">It cannot be written.</exception>
+    /// <summary>Saves the generated secret.</summary>
+    /// <exception cref="IOException">The file cannot be written.</exception>
     public void Keep(string text) => WholeFile.Write(path, text, WholeFile.OwnerOnly);
 
-    /// <summary>It was printed, or its file was named: then that stays.</summary>
+    /// <summary>
+    /// Deletes the file if the secret itself was printed. If only the path was printed, the file remains.
+    /// </summary>
     public void Told()
     {
         if (!OutputLog.TakesOutput()) Forget();
     }
 
-    /// <summary>It needs not be shown any more.</summary>
+    /// <summary>Deletes the file.</summary>
     public void Forget() => File.Delete(path);
 }

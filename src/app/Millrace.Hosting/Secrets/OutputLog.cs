@@ -1,27 +1,31 @@
 namespace Millrace.Hosting.Secrets;
 
 /// <summary>
-/// Whether what this process prints goes into a log that is kept and that others read: systemd's journal, or the log of
-/// a container. A terminal, a file and a program that reads are none.
+/// Detects whether stdout goes to a persistent log that other users can read: the systemd journal or a container log.
+/// Terminals, files and pipes to other programs do not count as logs.
 /// </summary>
 internal static class OutputLog
 {
     private const string JournalVariable = "JOURNAL_STREAM";
     private const int FirstProcess = 1;
 
-    /// <summary>Of stdout.</summary>
+    /// <summary>Determines whether this process's stdout goes to a log.</summary>
     public static bool TakesOutput() => Takes(
         Environment.GetEnvironmentVariable(JournalVariable), Target(), Environment.ProcessId,
         Console.IsOutputRedirected);
 
-    /// <summary>The same of what is known of a process.</summary>
-    /// <param name="journal">What systemd says of the journal's socket, as <c>device:inode</c>; null: nothing.</param>
-    /// <param name="target">What stdout is by /proc: <c>socket:[inode]</c>, <c>pipe:[inode]</c>, a file.</param>
-    /// <param name="processId">1 for the main process of a container, whose pipe is read by what keeps its log.</param>
-    /// <param name="isRedirected">Whether stdout is no terminal.</param>
+    /// <summary>Determines from the given process properties whether stdout goes to a log.</summary>
+    /// <param name="journal">The value of JOURNAL_STREAM (<c>device:inode</c>), or null if it is not set.</param>
+    /// <param name="target">
+    /// The target of stdout in /proc: <c>socket:[inode]</c>, <c>pipe:[inode]</c> or a file name.
+    /// </param>
+    /// <param name="processId">
+    /// The process ID. A container's main process has ID 1, and its stdout pipe goes to the container log.
+    /// </param>
+    /// <param name="isRedirected">Whether stdout is not a terminal.</param>
     public static bool Takes(string? journal, string target, int processId, bool isRedirected)
     {
-        // Children inherit the variable too, and may print elsewhere: the socket tells.
+        // Child processes inherit the variable even if their stdout is redirected, so compare the socket's inode.
         var inode = journal?.Split(':') is [_, var found] ? found : null;
         if (inode is not null && target == $"socket:[{inode}]") return true;
         return processId == FirstProcess && isRedirected && target.StartsWith("pipe:", StringComparison.Ordinal);

@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 namespace Millrace.Hosting.Secrets;
 
 /// <summary>
-/// Warns of files with secrets that every user of the machine can read, and tells the command that repairs it. They are
-/// taken all the same: what ran with them goes on.
+/// Warns about secret files that all users of the machine can access, and suggests the command that fixes the
+/// permissions. The files are still used, so that existing installations keep working.
 /// </summary>
 internal static partial class ReadableSecrets
 {
@@ -12,13 +12,13 @@ internal static partial class ReadableSecrets
     private const int ToWrite = 2;
     private const int ReadOnly = 30;
 
-    // The names of settings whose value is such a file, wherever they stand.
+    // Names of settings, in any section, whose value is the path of a secret file.
     private static readonly string[] Names =
     [
         "SecretFile", "SecretPath", "OwnerFile", "PasswordFile", "SealFile", "ClientKeyFile", "CertificateKey",
     ];
 
-    // Lists of such files.
+    // Names of settings whose value is a list of secret file paths.
     private static readonly string[] ListNames = ["SecretFiles"];
 
     public static void Warn(ILogger log, IEnumerable<KeyValuePair<string, string?>> settings)
@@ -26,16 +26,15 @@ internal static partial class ReadableSecrets
         foreach (var path in Find(settings)) LogReadable(log, path);
     }
 
-    /// <summary>Says the same of one file on stderr: for commands, which keep no log.</summary>
+    /// <summary>Prints the warning for one file to stderr. Used by commands that have no logger.</summary>
     public static void Warn(string path)
     {
         if (!IsOpen(path)) return;
         Console.Error.WriteLine(
-            $"millrace: '{path}' has a secret, and every user of this machine can read it: chmod 600 '{path}'");
+            $"millrace: The secret file '{path}' is accessible to all users. Run: chmod 600 '{path}'");
     }
 
-    /// <summary>Their paths.</summary>
-    /// <param name="settings">All of them, by their keys.</param>
+    /// <summary>Returns the paths of the secret files in the settings that all users can access.</summary>
     public static IReadOnlyList<string> Find(IEnumerable<KeyValuePair<string, string?>> settings) =>
     [
         .. settings.Where(setting => IsSecret(setting.Key)).Select(setting => setting.Value)
@@ -49,8 +48,8 @@ internal static partial class ReadableSecrets
             || (parts.Length > 1 && ListNames.Contains(parts[^2], StringComparer.OrdinalIgnoreCase));
     }
 
-    // What an orchestrator mounts read-only, as Kubernetes does with 0444, nobody but the container's own users sees,
-    // and no command changes.
+    // Files on read-only mounts are exempt. Kubernetes, for example, mounts secrets with mode 0444, but only the
+    // container can see them and chmod cannot change them.
     private static bool IsOpen(string path) => !OperatingSystem.IsWindows() && File.Exists(path)
         && (File.GetUnixFileMode(TargetOf(path)) & Everybody) != 0 && !IsReadOnly(path);
 
@@ -61,7 +60,7 @@ internal static partial class ReadableSecrets
         Access(path, ToWrite) != 0 && Marshal.GetLastPInvokeError() == ReadOnly;
 
     [LoggerMessage(1070, LogLevel.Warning,
-        "'{Path}' has a secret, and every user of this machine can read it: chmod 600 '{Path}'")]
+        "The secret file '{Path}' is accessible to all users. Run: chmod 600 '{Path}'")]
     private static partial void LogReadable(ILogger log, string path);
 
     [LibraryImport("libc", EntryPoint = "access", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]

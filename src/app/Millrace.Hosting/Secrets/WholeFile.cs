@@ -6,29 +6,28 @@ using Microsoft.Win32.SafeHandles;
 namespace Millrace.Hosting.Secrets;
 
 /// <summary>
-/// Small files that are there whole or not at all, whenever a process or the machine dies: written under another name,
-/// on the disk before they take theirs. For one writer a file.
+/// Writes small files atomically, so that they survive a process crash or power failure either complete or not at all.
+/// The content is written to a temporary file, flushed and renamed. Each file must have a single writer.
 /// </summary>
 internal static partial class WholeFile
 {
-    /// <summary>Of files with secrets.</summary>
+    /// <summary>The mode for files that contain secrets (0600).</summary>
     public const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-    /// <summary>Of files that everybody may read.</summary>
+    /// <summary>The mode for files that all users can read (0644).</summary>
     public const UnixFileMode Readable = OwnerOnly | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
 
     private const string DraftSuffix = ".new";
 
-    /// <summary>Makes or replaces a file; on the disk when this returns.</summary>
-    /// <param name="path">Its name.</param>
-    /// <param name="line">What it says; a line end follows.</param>
-    /// <param name="mode">Who may read it, less what the process's mask takes away.</param>
-    /// <exception cref="IOException">It cannot be written; what stood there stands.</exception>
-    /// <exception cref="UnauthorizedAccessException">The same.</exception>
+    /// <summary>Creates or replaces a file and flushes it to disk before returning.</summary>
+    /// <param name="line">The content. A newline is appended.</param>
+    /// <param name="mode">The file mode, before the process's umask is applied.</param>
+    /// <exception cref="IOException">The file cannot be written. An existing file is left unchanged.</exception>
+    /// <exception cref="UnauthorizedAccessException">Access is denied. An existing file is left unchanged.</exception>
     public static void Write(string path, string line, UnixFileMode mode)
     {
         var draft = path + DraftSuffix;
-        // What a broken start left may have another mode.
+        // A temporary file left by an interrupted write might have a different mode.
         File.Delete(draft);
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
         if (!OperatingSystem.IsWindows()) options.UnixCreateMode = mode;
@@ -41,19 +40,19 @@ internal static partial class WholeFile
         if (!OperatingSystem.IsWindows()) FlushNames(Path.GetDirectoryName(Path.GetFullPath(path))!);
     }
 
-    /// <summary>The first line of a file; null when there is no file, or it says nothing.</summary>
-    /// <exception cref="IOException">It cannot be read.</exception>
-    /// <exception cref="UnauthorizedAccessException">The same.</exception>
+    /// <summary>Returns the first line of a file, or null if the file is missing or the line is blank.</summary>
+    /// <exception cref="IOException">The file cannot be read.</exception>
+    /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
     public static string? Read(string path) =>
         File.Exists(path) && File.ReadLines(path).FirstOrDefault("").Trim() is { Length: > 0 } line ? line : null;
 
-    // A file that is on the disk, but not its name, is gone when the machine dies.
+    // The directory must also be flushed, or a power failure could lose the rename.
     private static void FlushNames(string folder)
     {
         using var handle = Open(folder, 0);
         if (!handle.IsInvalid && Flush(handle) == 0) return;
         var reason = new Win32Exception(Marshal.GetLastPInvokeError());
-        throw new IOException($"The disk does not flush the folder '{folder}': {reason.Message}", reason);
+        throw new IOException($"The directory '{folder}' could not be flushed to disk: {reason.Message}", reason);
     }
 
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]

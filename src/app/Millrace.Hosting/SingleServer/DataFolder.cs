@@ -3,7 +3,7 @@ using Millrace.Hosting.Secrets;
 
 namespace Millrace.Hosting.SingleServer;
 
-/// <summary>The folder of one server's state, held by one process at a time.</summary>
+/// <summary>The data directory of a single server. Only one process can lock it at a time.</summary>
 internal sealed class DataFolder : IDisposable
 {
     private const string SecretName = "operator.secret";
@@ -12,46 +12,46 @@ internal sealed class DataFolder : IDisposable
     private const string IgnoreName = ".gitignore";
     private const int SecretBytes = 32;
 
-    // As edges and management demand.
+    // The minimum length that edges and management require.
     private const int SecretLengthMin = 16;
     private readonly string _path;
     private readonly FileStream _lock;
 
     private DataFolder(string path, FileStream held) => (_path, _lock) = (path, held);
 
-    /// <summary>Settings of this server, if the file is there.</summary>
+    /// <summary>The path of the server's optional settings file.</summary>
     public string SettingsPath => SettingsOf(_path);
 
-    /// <summary>The folder of the embedded queue and poison ledger.</summary>
+    /// <summary>The directory of the embedded queue and poison ledger.</summary>
     public string QueuePath => Path.Combine(_path, "queue");
 
-    /// <summary>The folder of the embedded object store.</summary>
+    /// <summary>The directory of the embedded object store.</summary>
     public string ObjectsPath => Path.Combine(_path, "objects");
 
-    /// <summary>The folder of pictures that were made of URLs; whatever is there can be made again.</summary>
+    /// <summary>The directory of the image cache. All of its contents can be regenerated.</summary>
     public string PicturesPath => Path.Combine(_path, "pictures");
 
-    /// <summary>The folder of the embedded usage ledger.</summary>
+    /// <summary>The directory of the embedded usage ledger.</summary>
     public string LedgerPath => LedgerOf(_path);
 
-    /// <summary>The folder of management's database.</summary>
+    /// <summary>The directory of the management database.</summary>
     public string ManagementPath => Path.Combine(_path, "management");
 
-    /// <summary>The folder of usage that is not shipped yet.</summary>
+    /// <summary>The directory of usage records that have not been shipped yet.</summary>
     public string UsagePath => Path.Combine(_path, "usage");
 
-    /// <summary>The folder of what is counted of this server's answers.</summary>
+    /// <summary>The directory of the server's response counts.</summary>
     public string AnswersPath => Path.Combine(_path, "answers");
 
-    /// <summary>The secret of this server's operators.</summary>
+    /// <summary>The path of the file that contains the operator secret.</summary>
     public string SecretPath => Path.Combine(_path, SecretName);
 
-    /// <summary>The key of the first tenant, until it has been shown.</summary>
+    /// <summary>The first tenant's API key, stored until it has been shown.</summary>
     public FirstSecret FirstKey => new(Path.Combine(_path, "first.key"));
 
-    /// <summary>Makes the folder if need be, and holds it until disposed.</summary>
+    /// <summary>Creates the directory if necessary and locks it until the instance is disposed.</summary>
     /// <exception cref="IOException">
-    /// It cannot be made or written, or another process holds it; the message says which.
+    /// The directory cannot be created or written, or another process has locked it.
     /// </exception>
     public static DataFolder Open(DirectoryInfo folder)
     {
@@ -69,40 +69,42 @@ internal sealed class DataFolder : IDisposable
         }
     }
 
-    /// <summary>Where the server that works on this folder hears its operators, and their secret's file.</summary>
-    /// <exception cref="IOException">No server has said so in this folder.</exception>
+    /// <summary>
+    /// Returns the internal URL and the operator secret file of the server that uses a data directory.
+    /// </summary>
+    /// <exception cref="IOException">No server is running with this directory.</exception>
     public static (Uri Address, string SecretPath) OperatorsOf(DirectoryInfo folder)
     {
         var address = Path.Combine(folder.FullName, AddressName);
         return File.Exists(address)
             ? (new Uri(File.ReadAllText(address).Trim()), Path.Combine(folder.FullName, SecretName))
             : throw new IOException(
-                $"--data: no millrace serves from '{folder.FullName}'; start it with serve --data.");
+                $"--data: No server is running in '{folder.FullName}'. Start one with 'millrace serve --data'.");
     }
 
-    /// <summary>Where a server that works on a folder has its settings.</summary>
+    /// <summary>Returns the path of the settings file in a data directory.</summary>
     public static string SettingsOf(string folder) => Path.Combine(folder, "millrace.json");
 
-    /// <summary>Where a server that works on a folder has its usage ledger.</summary>
+    /// <summary>Returns the path of the usage ledger in a data directory.</summary>
     public static string LedgerOf(string folder) => Path.Combine(folder, "ledger");
 
-    /// <summary>Where the server that works on this folder has its management, and its owner's token's file.</summary>
-    /// <exception cref="IOException">No server with keys serves from this folder.</exception>
+    /// <summary>Returns the management URL and the owner token file of the server that uses a data directory.</summary>
+    /// <exception cref="IOException">No server with API keys enabled is running with this directory.</exception>
     public static (Uri Address, string TokenPath) ManagementOf(DirectoryInfo folder)
     {
         var address = Path.Combine(folder.FullName, ManagementName);
         return File.Exists(address)
             ? (new Uri(File.ReadAllText(address).Trim()), Path.Combine(folder.FullName, SecretName))
             : throw new IOException(
-                $"--data: no millrace with keys serves from '{folder.FullName}'; start it with serve --data, "
-                + "without --open.");
+                $"--data: No server with API keys enabled is running in '{folder.FullName}'. Start one with "
+                + "'millrace serve --data', without --open.");
     }
 
-    /// <summary>Writes down for operators where management is.</summary>
+    /// <summary>Writes the management URL to a file, where operator commands find it.</summary>
     public void TellManagement(string address) =>
         WholeFile.Write(Path.Combine(_path, ManagementName), address, WholeFile.Readable);
 
-    /// <summary>Writes down for operators where this server hears them.</summary>
+    /// <summary>Writes the internal listener's URL to a file, where operator commands find it.</summary>
     public void TellOperators(string address) =>
         WholeFile.Write(Path.Combine(_path, AddressName), address, WholeFile.Readable);
 
@@ -113,8 +115,8 @@ internal sealed class DataFolder : IDisposable
         _lock.Dispose();
     }
 
-    // Release 0.1 left an empty one when its first start broke off. No server has ever served with one that is shorter
-    // than they must be: nobody can depend on it.
+    // Replaces a secret that is too short, such as the empty file that release 0.1 leaves after an interrupted first
+    // startup. This is safe because no server can have run with such a secret.
     private void MakeSecret()
     {
         if (WholeFile.Read(SecretPath) is { Length: >= SecretLengthMin }) return;
@@ -122,7 +124,7 @@ internal sealed class DataFolder : IDisposable
         WholeFile.Write(SecretPath, secret, WholeFile.OwnerOnly);
     }
 
-    // A folder of state and secrets often lies in a repository, where "git add ." would take it.
+    // A data directory is often inside a repository, where "git add ." would stage its secrets.
     private void KeepOutOfGit()
     {
         var path = Path.Combine(_path, IgnoreName);
@@ -141,7 +143,7 @@ internal sealed class DataFolder : IDisposable
         catch (IOException exception) when (File.Exists(lockPath))
         {
             throw new IOException(
-                $"--data: '{folder.FullName}' is in use by another millrace; stop that, or name another folder.",
+                $"--data: '{folder.FullName}' is in use by another millrace process. Stop it or use another directory.",
                 exception);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
@@ -151,5 +153,5 @@ internal sealed class DataFolder : IDisposable
     }
 
     private static IOException Unwritable(DirectoryInfo folder, Exception exception) =>
-        new($"--data: '{folder.FullName}' cannot be written: {exception.Message}", exception);
+        new($"--data: '{folder.FullName}' is not writable: {exception.Message}", exception);
 }

@@ -6,8 +6,8 @@ using Millrace.Web;
 namespace Millrace.Hosting.SingleServer;
 
 /// <summary>
-/// Management in the same process: the same code as <c>millrace manage</c>, on a listener of its own on loopback, for
-/// whom the folder's secret is known to. It starts before whoever asks it, and stops after.
+/// Runs the same management service as <c>millrace manage</c> inside the server process. It has its own loopback
+/// listener and accepts the data directory's operator secret. It starts before its consumers and stops after them.
 /// </summary>
 internal sealed class EmbeddedManagement : IAsyncDisposable
 {
@@ -16,14 +16,14 @@ internal sealed class EmbeddedManagement : IAsyncDisposable
 
     private EmbeddedManagement(WebApplication app) => _app = app;
 
-    /// <summary>What it is made of.</summary>
+    /// <summary>The services of the management application.</summary>
     public IServiceProvider Services => _app.Services;
 
-    /// <summary>What edges follow; here a method call.</summary>
+    /// <summary>The in-process feed of tenants and keys for the edge.</summary>
     public IIdentityFeed Feed => Services.GetRequiredService<IIdentityFeed>();
 
-    /// <summary>Opens the database, listens, and makes the first tenant where there is none.</summary>
-    /// <exception cref="SettingsException">Its settings cannot be used.</exception>
+    /// <summary>Opens the database, starts the listener and creates the first tenant if none exists.</summary>
+    /// <exception cref="SettingsException">The management settings are invalid.</exception>
     public static async Task<EmbeddedManagement> StartAsync(
         ServeArguments arguments, DataFolder folder, CancellationToken cancellationToken)
     {
@@ -64,7 +64,7 @@ internal sealed class EmbeddedManagement : IAsyncDisposable
             ["Management:Store:File"] = Path.Combine(folder.ManagementPath, "management.db"),
             ["Management:Store:SealFile"] = Path.Combine(folder.ManagementPath, "management.seal"),
             ["Management:Callers:OwnerFile"] = folder.SecretPath,
-            // It is stopped after the edge, which alone asks it then.
+            // No drain delay is needed, because management stops after the edge, its only remaining client.
             ["Management:Serving:DrainDelay"] = "00:00:00",
         };
     }

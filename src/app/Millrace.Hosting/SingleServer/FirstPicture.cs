@@ -7,27 +7,28 @@ using Millrace.Urls.Signing;
 
 namespace Millrace.Hosting.SingleServer;
 
-/// <summary>
-/// Says where a server shows a picture of the folder that it was given, ready to be pasted into a browser.
-/// </summary>
+/// <summary>Builds the example image URL that is printed at startup for the <c>--images</c> directory.</summary>
 internal static class FirstPicture
 {
-    /// <summary>Files that are looked at before it is said that there is no picture.</summary>
+    /// <summary>Maximum number of files to examine when searching for an image.</summary>
     private const int FilesMax = 1_000;
 
-    /// <summary>What a picture's head needs, as good as always.</summary>
+    /// <summary>Number of bytes to read from each file, which is enough for almost any image header.</summary>
     private const int HeadBytes = 256 * 1024;
 
     private const string Options = "/rs:fill:300:200/plain/local:///";
     private const string Unsigned = "/unsafe";
 
-    /// <summary>What is asked for in an empty folder: its URL can be signed before it is there.</summary>
+    /// <summary>
+    /// The file name used if the directory has no images. Its URL can be signed before the file exists.
+    /// </summary>
     private const string Wanted = "photo.jpg";
 
-    /// <summary>The line below the greeting, with its break; empty without <c>--images</c>.</summary>
-    /// <param name="services">The server's.</param>
-    /// <param name="address">Where it listens.</param>
-    /// <param name="arguments">What the command line says.</param>
+    /// <summary>
+    /// Returns the line that follows the ready message, with a leading newline, or an empty string if <c>--images</c>
+    /// is not given.
+    /// </summary>
+    /// <param name="address">The server's listen URL.</param>
     public static string Tell(IServiceProvider services, string address, ServeArguments arguments) =>
         arguments.Images is { } folder ? "\n" + Tell(services, address, folder, arguments.Open) : "";
 
@@ -41,15 +42,15 @@ internal static class FirstPicture
             : options.SigningPairs is [var pair, ..] ? "/" + Sign(path, pair, options.SignatureSize)
             : null;
         if (signature is null)
-            return "pictures by URL must be signed: set Pictures:SigningPairs:0:Key and :Salt, or serve with --open";
-        return (found is null ? $"there is no picture in '{folder.FullName}' yet: put {Wanted} there, and " : "")
+            return "image URLs must be signed: set Pictures:SigningPairs:0:Key and :Salt, or start with --open";
+        return (found is null ? $"no images found in '{folder.FullName}'. Add {Wanted} there to " : "")
             + $"see a picture: {address}{prefix}{signature}{path}";
     }
 
     private static string Sign(string path, SigningPairOptions pair, int size) =>
         UrlSignature.Sign(path, new UrlSigningPair("settings", pair.Key, pair.Salt), size);
 
-    // Those of the folder itself come first. Links are skipped: they may lead out of it.
+    // Top-level files are examined first. Symbolic links are skipped because they can point outside the directory.
     private static string? Find(DirectoryInfo folder) => folder
         .EnumerateFiles("*", new EnumerationOptions
         {
@@ -63,7 +64,7 @@ internal static class FirstPicture
 
     private static bool IsPicture(FileInfo file)
     {
-        // A pipe or device has no length, and opening it might wait for ever.
+        // Pipes and devices have a length of zero, and opening one could block indefinitely.
         if (file.Length == 0) return false;
         try
         {

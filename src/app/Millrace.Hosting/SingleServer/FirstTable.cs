@@ -3,8 +3,8 @@ using Millrace.Identity.Following;
 namespace Millrace.Hosting.SingleServer;
 
 /// <summary>
-/// Has a server say that it is ready only when it knows its tenants: whoever sends the first request as the ready line
-/// says is not told to come again.
+/// Delays the ready message until the tenant table has loaded, so that the example request in that message does not
+/// fail with a retry error.
 /// </summary>
 internal sealed class FirstTable(KnownTenants known, TimeProvider time) : IHostedService
 {
@@ -14,7 +14,7 @@ internal sealed class FirstTable(KnownTenants known, TimeProvider time) : IHoste
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         var start = time.GetTimestamp();
-        // When it takes longer, readiness says why, as it does in a region.
+        // After the timeout, startup continues and the readiness check reports the reason, as it does in a region.
         while (known.Table is null && time.GetElapsedTime(start) < TimeLimit)
             await Task.Delay(Interval, time, cancellationToken);
     }

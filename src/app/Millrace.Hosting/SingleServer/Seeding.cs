@@ -9,14 +9,14 @@ using Millrace.Management.Tenants;
 
 namespace Millrace.Hosting.SingleServer;
 
-/// <summary>What a server with an empty folder begins with: a plan, a tenant and a key.</summary>
+/// <summary>Creates the initial plan, tenant and API key for a new data directory.</summary>
 internal static class Seeding
 {
     private const string Actor = "millrace";
     private const string Plan = "standard";
     private const string Name = "first";
 
-    // As much as one machine gives; what the service itself allows still holds.
+    // These limits are generous for a single machine. The service's own limits still apply.
     private static readonly PlanTerms Terms = new()
     {
         Currency = "EUR",
@@ -34,12 +34,11 @@ internal static class Seeding
     };
 
     /// <summary>
-    /// Makes them, where there is no plan and no tenant yet. Started again half way, it goes on: a key that nobody was
-    /// shown is made again.
+    /// Creates the initial data if the database has no tenants. An interrupted run is resumed, and a key that was never
+    /// shown is revoked and replaced.
     /// </summary>
-    /// <param name="management">Where.</param>
-    /// <param name="key">Gets the key.</param>
-    /// <param name="cancellationToken">Breaks it off.</param>
+    /// <param name="management">The services of the management application.</param>
+    /// <param name="key">Receives the generated API key.</param>
     public static async Task RunAsync(
         IServiceProvider management, FirstSecret key, CancellationToken cancellationToken)
     {
@@ -60,7 +59,7 @@ internal static class Seeding
     {
         var plans = management.GetRequiredService<PlanRepository>();
         if ((await plans.FindAsync(Plan, cancellationToken)).Refusal is null) return true;
-        // Somebody who has plans, and has taken all tenants away, wants none of ours.
+        // If the operator has defined other plans and deleted all tenants, do not create the defaults again.
         if ((await plans.ListAsync(cancellationToken)).Count > 0) return false;
         Done(await plans.PutAsync(Actor, Plan, Terms, null, cancellationToken));
         return true;

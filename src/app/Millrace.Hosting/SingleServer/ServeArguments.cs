@@ -3,7 +3,7 @@ using Millrace.Worker.Pool;
 
 namespace Millrace.Hosting.SingleServer;
 
-/// <summary>What the command line of <c>serve</c> says.</summary>
+/// <summary>The command-line arguments of <c>millrace serve</c>.</summary>
 internal sealed record ServeArguments
 {
     public required string Urls { get; init; }
@@ -12,7 +12,7 @@ internal sealed record ServeArguments
 
     public required DirectoryInfo Data { get; init; }
 
-    /// <summary>JSON with settings, below those of the folder; null: none.</summary>
+    /// <summary>An optional JSON settings file. The data directory's settings file takes precedence over it.</summary>
     public FileInfo? SettingsFile { get; init; }
 
     public bool Open { get; init; }
@@ -25,6 +25,6 @@ internal sealed record ServeArguments
 
     public bool JsonLog { get; init; }
 
-    /// <summary>Why it cannot be served so, as a sentence that says what to do; null when it can.</summary>
+    /// <summary>Returns an error message if the listen URLs are not allowed; otherwise, null.</summary>
     public string? Refusal() => Loopback.Refusal(Urls, Open);
 }

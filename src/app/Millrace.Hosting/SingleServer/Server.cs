@@ -22,14 +22,15 @@ using Millrace.Worker.Pool;
 namespace Millrace.Hosting.SingleServer;
 
 /// <summary>
-/// Composes and runs the embedded service: edge, queue and worker in one process, the same code as in a cluster.
+/// Configures and runs the embedded service: the edge, queue and worker in one process, using the same code as a
+/// cluster.
 /// </summary>
 internal static class Server
 {
     private const string CacheSetting = "Pictures:Cache:Folder";
 
-    /// <summary>Serves until told to stop.</summary>
-    /// <returns>An <see cref="ExitCode"/>; whatever keeps it from serving was said on stderr, a line each.</returns>
+    /// <summary>Runs the server until shutdown.</summary>
+    /// <returns>An <see cref="ExitCode"/>. Startup errors are printed to stderr, one per line.</returns>
     public static async Task<int> RunAsync(ServeArguments arguments, CancellationToken cancellationToken)
     {
         if (arguments.Refusal() is { } refusal) return RoleHost.Refuse(refusal);
@@ -48,7 +49,7 @@ internal static class Server
         });
     }
 
-    // Hosted services start in this order and stop in the other: who asks stops before who answers.
+    // Hosted services start in registration order and stop in reverse, so consumers stop before their dependencies.
     private static WebApplicationBuilder Compose(
         ServeArguments arguments, DataFolder folder, EmbeddedManagement? management)
     {
@@ -56,7 +57,7 @@ internal static class Server
         if (arguments.SettingsFile is { } file) Settings.AddFile(builder.Configuration, file.FullName);
         Settings.AddFile(builder.Configuration, folder.SettingsPath, isOptional: true);
         builder.Configuration.AddInMemoryCollection(FromCommandLine(arguments, folder));
-        // Somebody may want it on another disk, or not at all.
+        // Apply the default only if unset, so that the operator can move the cache to another disk or disable it.
         if (builder.Configuration[CacheSetting] is null) builder.Configuration[CacheSetting] = folder.PicturesPath;
         UrlRules.Add(builder);
         builder.WebHost.UseUrls(arguments.Urls);
@@ -128,7 +129,7 @@ internal static class Server
             () => folder.TellOperators(app.Services.GetRequiredService<InternalAddresses>().All.First()));
     }
 
-    // Programs read its first line.
+    // Scripts parse the first line of this message, so its format must not change.
     private static string Greeting(string address, EmbeddedManagement? management, FirstSecret first)
     {
         var (header, note) = (management, first.Text) switch
@@ -137,8 +138,8 @@ internal static class Server
             (_, null) => ("-H \"Authorization: Bearer $KEY\" ", ""),
             _ when OutputLog.TakesOutput() => (
                 $"-H \"Authorization: Bearer $(cat '{first.Path}')\" ",
-                "; the key stands in that file alone: keep it, and delete the file"),
-            (_, var key) => ($"-H 'Authorization: Bearer {key}' ", "; the key is shown this once"),
+                "; the API key is stored only in that file: save the key and delete the file"),
+            (_, var key) => ($"-H 'Authorization: Bearer {key}' ", "; the API key is shown only once"),
         };
         return $"millrace is ready: curl {header}--data-binary @photo.jpg "
             + $"'{address}/v1/images:convert?width=300&format=webp' -o out.webp (more at {address}/docs{note})";

@@ -62,7 +62,7 @@ internal static class TenantsCommand
             Of("delete", "Deletes a tenant. It can be restored during the grace period (30 days by default).",
                 (client, parsed, token) => client.DeleteAsync(
                     Path(parsed),
-                    $"Deleted {parsed.GetValue(Tenant)}; 'millrace tenants resume' restores it during the grace period.",
+                    $"Deleted {parsed.GetValue(Tenant)}; 'millrace tenants resume' restores it in the grace period.",
                     token)),
         });
     }

@@ -34,7 +34,7 @@ internal static class BillCommand
     };
 
     private static readonly Option<string> Urls =
-        RoleOptions.Urls("Listen URLs for health checks and metrics, separated by semicolons.", "http://127.0.0.1:9400");
+        RoleOptions.Urls("Listen URLs for health and metrics, separated by semicolons.", "http://127.0.0.1:9400");
 
     private static readonly Option<string> Log = RoleOptions.Log();
 

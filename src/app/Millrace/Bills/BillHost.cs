@@ -94,7 +94,7 @@ internal static class BillHost
         {
             throw Settings.Missing(
                 settings,
-                $"No source of prices is configured. Set {PlanFileSetting}, {PostgresSetting} or {DatabaseFileSetting}.");
+                $"No prices are configured. Set {PlanFileSetting}, {PostgresSetting} or {DatabaseFileSetting}.");
         }
         builder.Services.AddManagementStore();
         builder.Services.AddSingleton<IPlanHistory>(provider => new ManagedPlans(

@@ -43,7 +43,7 @@ internal sealed record ConvertArguments
         var parsing = TransformParser.Parse(query);
         return parsing.Transform?.Format == OutputFormat.Auto
             ? new TransformParsing(
-                null, new TransformRefusal("format", "auto", "a specific format, because auto requires an HTTP request"))
+                null, new TransformRefusal("format", "auto", "a specific format, because auto needs an Accept header"))
             : parsing;
     }
 }

@@ -16,7 +16,7 @@ internal static class HealthCommand
     public static Command Create()
     {
         var command = new Command(
-            "health", "Checks whether a process is ready. Exits with 0 if it is, or prints the reason and exits with 1.")
+            "health", "Checks whether a process is ready. Exits with 0 if so, or prints the reason and exits with 1.")
         {
             Server, Timeout,
         };

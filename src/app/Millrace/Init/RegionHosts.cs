@@ -4,10 +4,10 @@ using Millrace.Imaging.Text;
 
 namespace Millrace.Init;
 
-/// <summary>Which hosts have which role in a region, and the stores that they use. Pure.</summary>
+/// <summary>The hosts of a region by role, and the stores that they use.</summary>
 internal sealed partial record RegionHosts
 {
-    /// <summary>What it looks like.</summary>
+    /// <summary>An example host list for help texts and error messages.</summary>
     public const string Example = "edge=edge-1,edge-2 worker=worker-1,worker-2 queue=queue-1,queue-2,queue-3 "
         + "manage=manage-1 database=database-1 store=http://store-1:8080/millrace ledger=none";
 
@@ -17,8 +17,9 @@ internal sealed partial record RegionHosts
 
     private static readonly (string Role, string Hosts)[] Wanted =
     [
-        ("edge", "who serves clients"), ("worker", "who converts images"), ("queue", "who runs RabbitMQ: three"),
-        ("manage", "who keeps tenants and keys"), ("database", "the one with PostgreSQL"),
+        ("edge", "the hosts that serve clients"), ("worker", "the hosts that convert images"),
+        ("queue", "the RabbitMQ hosts (three are recommended)"), ("manage", "the hosts that manage tenants and keys"),
+        ("database", "the PostgreSQL host"),
     ];
 
     private static readonly string[] MemberRoles = ["edge", "worker", "webhooks", "bill", "manage"];
@@ -30,29 +31,29 @@ internal sealed partial record RegionHosts
 
     private RegionHosts(ILookup<string, string> given) => _given = given;
 
-    /// <summary>Hosts that run a role of this program, each once.</summary>
+    /// <summary>The distinct hosts that run a Millrace role.</summary>
     public IReadOnlyList<string> Members => [.. MemberRoles.SelectMany(Of).Distinct()];
 
-    /// <summary>All hosts, each once.</summary>
+    /// <summary>All distinct hosts, including queue and database hosts.</summary>
     public IReadOnlyList<string> All => [.. Members.Concat(Of("queue")).Concat(Of("database")).Distinct()];
 
-    /// <summary>The object store with its bucket; null: none.</summary>
+    /// <summary>The URL of the object store including the bucket, or null if there is none.</summary>
     public Uri? Store => AddressOf("store");
 
-    /// <summary>The usage ledger; null: none.</summary>
+    /// <summary>The URL of the usage ledger, or null if there is none.</summary>
     public Uri? Ledger => AddressOf("ledger");
 
-    /// <summary>What records of usage are kept under.</summary>
+    /// <summary>The region name under which usage is recorded.</summary>
     public string Region => _given["region"].FirstOrDefault("local");
 
-    /// <summary>The hosts of a role, each once, in the order in which they were given.</summary>
+    /// <summary>Returns the distinct hosts of a role in the order in which they were specified.</summary>
     public IReadOnlyList<string> Of(string role) => [.. _given[role].Distinct()];
 
     /// <summary>
-    /// Reads <c>role=host,host</c>, divided by blanks or lines, with comments behind <c>#</c>. A role that is there
-    /// twice has the hosts of both.
+    /// Parses <c>role=host,host</c> entries separated by whitespace. <c>#</c> starts a comment. If a role appears more
+    /// than once, its hosts are merged.
     /// </summary>
-    /// <exception cref="SettingsException">It cannot be a region; the message says why, and what to do.</exception>
+    /// <exception cref="SettingsException">The entries do not form a valid region.</exception>
     public static RegionHosts Read(string text)
     {
         var words = text.Split('\n').SelectMany(line => line.Split('#')[0].Split(
@@ -64,28 +65,28 @@ internal sealed partial record RegionHosts
         string[] failures =
         [
             .. words.Where(word => !word.Contains('=', StringComparison.Ordinal)).Select(word =>
-                $"'{word}' is no role with its hosts; write for example edge=edge-1,edge-2."),
+                $"'{word}' is not in the format ROLE=HOSTS. Example: edge=edge-1,edge-2."),
             .. given.Select(role => role.Key).Except(Words).Select(role =>
-                $"There is no role '{role}'.{NearestName.Hint(role, Words)} There are: {string.Join(", ", Words)}."),
+                $"Unknown role '{role}'.{NearestName.Hint(role, Words)} Valid roles: {string.Join(", ", Words)}."),
             .. Wanted.Where(one => !given.Contains(one.Role)).Select(one =>
-                $"{one.Role} is missing: {one.Hosts}, for example {ExampleOf(one.Role)}."),
+                $"{one.Role} is missing. Specify {one.Hosts}, for example {ExampleOf(one.Role)}."),
             .. given.Where(role => role.Key is not ("store" or "ledger")).SelectMany(WrongNames),
             .. hosts.WrongCounts(), .. hosts.WrongStores(),
         ];
         return failures.Length == 0 ? hosts : throw new SettingsException(failures);
     }
 
-    /// <summary>What works and may not be what was meant, a sentence each.</summary>
+    /// <summary>Returns warnings about choices that are valid but might be unintended.</summary>
     public IEnumerable<string> Notes()
     {
         if (Of("queue").Count == 1)
-            yield return "there is one RabbitMQ host: while it is away nothing is converted; three bear one loss";
+            yield return "with one RabbitMQ host, conversions stop while it is down; three hosts tolerate one failure";
         if (Store is null)
-            yield return "store=none: there are no durable jobs, no webhooks, and usage is not recorded";
+            yield return "with store=none, durable jobs, webhooks and usage recording are disabled";
         else if (Ledger is null)
-            yield return "there is no ledger: tenants cannot look at their usage; bills lack nothing";
+            yield return "without a ledger, tenants cannot query their usage; billing is not affected";
         if (Store is not null && Of("webhooks").Count == 0)
-            yield return "there is no host with webhooks: nobody is told of the end of a job";
+            yield return "without a webhooks host, job completion webhooks are not sent";
     }
 
     private static IEnumerable<string> WrongNames(IGrouping<string, string> role)
@@ -93,9 +94,9 @@ internal sealed partial record RegionHosts
         foreach (var name in role)
         {
             if (!HostName().IsMatch(name) || name.Length > NameLengthMax)
-                yield return $"{role.Key}: '{name}' is no host's name; give its name alone, without a port.";
+                yield return $"{role.Key}: '{name}' is not a valid host name. Omit any scheme and port.";
             else if (name is "localhost" || name.StartsWith("127.", StringComparison.Ordinal))
-                yield return $"{role.Key}: '{name}' is each host itself; give the name by which others reach it.";
+                yield return $"{role.Key}: '{name}' is a loopback host. Use a name that the other hosts can reach.";
         }
     }
 
@@ -104,14 +105,15 @@ internal sealed partial record RegionHosts
         var queue = Of("queue");
         if (queue.Count > 0 && queue.Count % 2 == 0)
         {
-            yield return $"queue has {queue.Count} hosts: the cluster works while more than half of them do, so "
-                + $"{queue.Count} bear no more losses than {queue.Count - 1}: give one more, or one less.";
+            yield return $"queue has {queue.Count} hosts. The cluster needs a majority, so {queue.Count} hosts "
+                + $"tolerate no more failures than {queue.Count - 1}. Use an odd number of hosts.";
         }
-        if (queue.Count > QueueHostsMax) yield return $"queue has {queue.Count} hosts: {QueueHostsMax} at most.";
+        if (queue.Count > QueueHostsMax) yield return $"queue has {queue.Count} hosts. The maximum is {QueueHostsMax}.";
         foreach (var host in queue.Where(host => char.IsAsciiDigit(host[^1]) && Address().IsMatch(host)))
-            yield return $"queue: '{host}' is an address, and RabbitMQ names its nodes by host names; give its name.";
-        if (!RegionName().IsMatch(Region)) yield return $"region: '{Region}' must be 1 to 32 of a-z, 0-9 and '-'.";
-        if (Of("database").Count > 1) yield return "database has several hosts; name the one that is written to.";
+            yield return $"queue: '{host}' is an IP address. Use a host name, which RabbitMQ needs to name the node.";
+        if (!RegionName().IsMatch(Region))
+            yield return $"region: '{Region}' must be 1 to 32 characters from a-z, 0-9 and '-'.";
+        if (Of("database").Count > 1) yield return "database has more than one host. Specify only the primary.";
     }
 
     private IEnumerable<string> WrongStores()
@@ -119,18 +121,18 @@ internal sealed partial record RegionHosts
         var needsStore = Of("webhooks").Concat(Of("bill")).Concat(Of("ledger").Where(ledger => ledger != None)).Any();
         var wrong = Of("store") switch
         {
-            [] => "store is missing: where objects are kept, by S3's interface, with the bucket: "
-                + $"{ExampleOf("store")}; or store=none, without durable jobs and usage.",
-            [None] when needsStore => "webhooks, bill and ledger need a store: name one, or leave them out.",
+            [] => "store is missing. Specify the URL of an S3-compatible bucket, for example "
+                + $"{ExampleOf("store")}, or use store=none to run without durable jobs and usage recording.",
+            [None] when needsStore => "webhooks, bill and ledger require a store. Specify a store or remove them.",
             [None] => null,
             [var bucket] when !IsAddress(bucket) || new Uri(bucket).Segments.Length != 2 =>
-                $"store: '{bucket}' is no address with a bucket such as https://s3.example.com/millrace.",
+                $"store: '{bucket}' is not a valid bucket URL. Example: https://s3.example.com/millrace.",
             [_] => null,
-            _ => "store has several addresses; a region has one.",
+            _ => "store has more than one URL. A region has exactly one store.",
         };
         if (wrong is not null) yield return wrong;
         if (Of("ledger") is not ([] or [None]) and var ledger && !(ledger.Count == 1 && IsAddress(ledger[0])))
-            yield return $"ledger: '{ledger[^1]}' is no address such as http://ledger-1:8000; or leave it out.";
+            yield return $"ledger: '{ledger[^1]}' is invalid. Use one URL such as http://ledger-1:8000, or omit it.";
     }
 
     private Uri? AddressOf(string store) => Of(store) is [not None and var address] ? new Uri(address) : null;

@@ -5,34 +5,36 @@ using Millrace.Hosting.Secrets;
 namespace Millrace.Init;
 
 /// <summary>
-/// The secrets of a region, a file each in one folder that only its owner reads. Each is made once, and stays the same.
+/// The secrets of a region, stored one per file in a directory that only its owner can read. Each secret is generated
+/// once and never overwritten.
 /// </summary>
-/// <param name="folder">Made if need be.</param>
 internal sealed class RegionSecrets(string folder)
 {
-    /// <summary>RabbitMQ's and PostgreSQL's user.</summary>
+    /// <summary>The user name for RabbitMQ and PostgreSQL.</summary>
     public const string User = "millrace";
 
     private const int Bytes = 32;
     private const string KeyIdVariable = "AWS_ACCESS_KEY_ID";
     private const string KeyVariable = "AWS_SECRET_ACCESS_KEY";
 
-    /// <summary>What edges, workers, senders and management share: two lines while it is replaced.</summary>
+    /// <summary>
+    /// The secret shared by edges, workers, webhook senders and management. Has two lines during rotation.
+    /// </summary>
     public string Region { get; } = Whole(folder, "region.secret");
 
-    /// <summary>RabbitMQ's password of <see cref="User"/>.</summary>
+    /// <summary>The RabbitMQ password of <see cref="User"/>.</summary>
     public string Rabbit { get; } = Make(folder, "rabbit.password");
 
-    /// <summary>PostgreSQL's.</summary>
+    /// <summary>The PostgreSQL password of <see cref="User"/>.</summary>
     public string Postgres { get; } = Make(folder, "postgres.password");
 
     /// <summary>
-    /// Credentials of object store and ledger as lines of an environment file; null: none were given, and machines are
-    /// known by their role.
+    /// The credentials for the object store and the ledger, as lines of an environment file. Null if none were given,
+    /// in which case the machines authenticate with their instance role.
     /// </summary>
     public string? Store { get; } = KeepStore(Path.Combine(folder, "store.keys"));
 
-    /// <summary>Makes those that only commands read.</summary>
+    /// <summary>Generates the remaining secrets, which only the setup commands use.</summary>
     public void Complete()
     {
         Make(folder, "erlang.cookie");
@@ -49,7 +51,7 @@ internal sealed class RegionSecrets(string folder)
         var path = Path.Combine(folder, name);
         WriteNew(path, RandomNumberGenerator.GetHexString(2 * Bytes, lowercase: true));
         return WholeFile.Read(path)
-            ?? throw new InvalidDataException($"'{path}' is empty; delete it, and it is made anew.");
+            ?? throw new InvalidDataException($"The file '{path}' is empty. Delete it to generate a new secret.");
     }
 
     private static string Whole(string folder, string name)
@@ -67,18 +69,18 @@ internal sealed class RegionSecrets(string folder)
     {
         var (id, key) = (Variable(KeyIdVariable), Variable(KeyVariable));
         if ((id is null) != (key is null))
-            throw new SettingsException([$"Of {KeyIdVariable} and {KeyVariable} one is set; set both, or none."]);
+            throw new SettingsException([$"Set both {KeyIdVariable} and {KeyVariable}, or neither."]);
         if (id is not null) WriteNew(path, $"{KeyIdVariable}={id}\n{KeyVariable}={key}");
         return File.Exists(path) ? File.ReadAllText(path).Trim() : null;
     }
 
-    // What systemd reads without quotes means itself.
+    // Accept only characters that need no quoting in a systemd environment file.
     private static string? Variable(string name)
     {
         var value = Environment.GetEnvironmentVariable(name);
         if (string.IsNullOrEmpty(value)) return null;
         return value.All(letter => char.IsAsciiLetterOrDigit(letter) || "+/=:._-".Contains(letter))
             ? value
-            : throw new SettingsException([$"{name} has letters that no file of settings can hold."]);
+            : throw new SettingsException([$"{name} can contain only ASCII letters, digits and any of +/=:._-"]);
     }
 }

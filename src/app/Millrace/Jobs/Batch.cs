@@ -9,7 +9,7 @@ using Millrace.Hosting.Secrets;
 
 namespace Millrace.Jobs;
 
-/// <summary>Hands every image of a folder in and, when watched, fetches what becomes of it.</summary>
+/// <summary>Submits each image in a directory as a job and, with <c>--watch</c>, downloads the results.</summary>
 internal sealed class Batch : IDisposable
 {
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(100);
@@ -29,10 +29,10 @@ internal sealed class Batch : IDisposable
         var retrying = new RetryingHttpClient(
             _http, arguments.RetryTimeout, TimeProvider.System, new Jitter(new Random(Environment.ProcessId)));
         _client = new JobsClient(retrying, arguments.Webhook);
-        _report = new Report(TimeProvider.System, images, arguments.Watch ? "converted" : "handed in");
+        _report = new Report(TimeProvider.System, images, arguments.Watch ? "converted" : "submitted");
     }
 
-    /// <returns>An <see cref="ExitCode"/>; every failure was named on stderr.</returns>
+    /// <returns>An <see cref="ExitCode"/>. Each failure is printed to stderr.</returns>
     public static Task<int> RunAsync(BatchArguments arguments, CancellationToken cancellationToken) =>
         RoleHost.GuardAsync(async () =>
         {
@@ -68,13 +68,13 @@ internal sealed class Batch : IDisposable
         catch (OperationCanceledException)
         {
             _report.Print();
-            RoleHost.Refuse("stopped; what was handed in goes on, and the same command goes on with the rest.");
+            RoleHost.Refuse("Interrupted. Submitted jobs continue to run. Run the same command again to resume.");
             return ExitCode.Failed;
         }
         catch (Exception exception) when (exception is TimeoutException or RefusedException { ConcernsAll: true })
         {
             _report.Print();
-            RoleHost.Refuse($"{exception.Message} The same command goes on with the rest.");
+            RoleHost.Refuse($"{exception.Message} Run the same command again to resume.");
             return ExitCode.Failed;
         }
         _report.Print();
@@ -85,7 +85,7 @@ internal sealed class Batch : IDisposable
     {
         try
         {
-            // How many the server takes, it says itself.
+            // The server enforces its own size limit.
             var bytes = await ImageFile.ReadAsync(
                 Path.Combine(_arguments.Folder, image.Path), Array.MaxLength, cancellationToken);
             var key = Key(image.Path, bytes);
@@ -98,7 +98,7 @@ internal sealed class Batch : IDisposable
             }
             if (await EndAsync(entry.Job, isOld: known is not null, cancellationToken) is not { } ended)
             {
-                // Too long ago: the server has forgotten it, and its results.
+                // The job and its results have expired on the server, so submit the image again.
                 entry = await SubmitAsync(image, bytes, key, cancellationToken);
                 ended = await _client.EndAsync(entry.Job, cancellationToken);
             }
@@ -123,7 +123,7 @@ internal sealed class Batch : IDisposable
         return entry;
     }
 
-    /// <returns>Null when it is old and not kept any more.</returns>
+    /// <returns>Null if the job was submitted by an earlier run and has since expired.</returns>
     private async Task<EndedJob?> EndAsync(Guid job, bool isOld, CancellationToken cancellationToken)
     {
         try
@@ -163,7 +163,7 @@ internal sealed class Batch : IDisposable
     private bool IsDone(JournalEntry? known) =>
         known?.Files is { } files && files.All(file => File.Exists(Path.Combine(_arguments.Output, file)));
 
-    // A changed image, or another request, is another job.
+    // Computes the idempotency key. A changed image, transform or webhook results in a new job.
     private string Key(string path, byte[] image)
     {
         var content = System.Convert.ToHexStringLower(SHA256.HashData(image));
@@ -181,7 +181,7 @@ internal sealed class Batch : IDisposable
         {
             ReadableSecrets.Warn(path);
             var key = File.ReadLines(path).FirstOrDefault()?.Trim();
-            if (string.IsNullOrEmpty(key)) throw new InvalidDataException($"There is no key in {path}.");
+            if (string.IsNullOrEmpty(key)) throw new InvalidDataException($"The file '{path}' contains no API key.");
             http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", key);
         }
         if (arguments.Tenant is { } tenant) http.DefaultRequestHeaders.Add("Millrace-Tenant", tenant);

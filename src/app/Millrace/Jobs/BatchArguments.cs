@@ -3,7 +3,7 @@ using Millrace.Imaging.Transforms;
 
 namespace Millrace.Jobs;
 
-/// <summary>What the command line of <c>jobs submit</c> says.</summary>
+/// <summary>The command-line arguments of <c>millrace jobs submit</c>.</summary>
 internal sealed record BatchArguments
 {
     public required string Folder { get; init; }
@@ -26,7 +26,7 @@ internal sealed record BatchArguments
 
     public TimeSpan RetryTimeout { get; init; }
 
-    /// <summary>The transforms by name, or why there are none.</summary>
+    /// <summary>Parses the <c>--transform</c> values. Returns the transforms or an error message.</summary>
     public (IReadOnlyList<BatchTransform> Transforms, string? Refusal) Parse()
     {
         var transforms = new List<BatchTransform>();
@@ -38,18 +38,18 @@ internal sealed record BatchArguments
             var parsing = TransformParser.Parse(isNamed ? text[(colon + 1)..] : text);
             if (parsing.Transform is not { } transform) return ([], parsing.Refusal!.ToString());
             if (transforms.Exists(one => one.Name == name))
-                return ([], $"Two transforms are called '{name}'; name each: small:width=300, large:width=1200.");
+                return ([], $"Two transforms are named '{name}'. Use unique names, for example small:width=300.");
             transforms.Add(new BatchTransform(name, transform));
         }
         return transforms.Count <= JobRecord.TransformsMax
             ? (transforms, null)
-            : ([], $"{transforms.Count} transforms are too many; a job has at most {JobRecord.TransformsMax}.");
+            : ([], $"Too many transforms ({transforms.Count}). A job can have at most {JobRecord.TransformsMax}.");
     }
 }
 
-/// <summary>One of the results that each image gets.</summary>
+/// <summary>A named transform that is applied to every image in the batch.</summary>
 internal sealed record BatchTransform(string Name, Transform Transform)
 {
-    /// <summary>As the query of a request has it.</summary>
+    /// <summary>The transform as a query string.</summary>
     public string Query { get; } = Transform.ToString();
 }

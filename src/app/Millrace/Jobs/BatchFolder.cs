@@ -5,29 +5,33 @@ using Millrace.Imaging.Transforms;
 
 namespace Millrace.Jobs;
 
-/// <summary>Which images a batch has, and where their results go.</summary>
+/// <summary>Finds the images of a batch and determines their output paths.</summary>
 internal static class BatchFolder
 {
-    /// <summary>The images in order, and what the command ends with when none fails; or why nothing is begun.</summary>
+    /// <summary>
+    /// Returns the images sorted by path and the exit code to use if no job fails, or an error message.
+    /// </summary>
     public static (IReadOnlyList<BatchImage> Images, int Result, string? Refusal) Images(string folder, string output)
     {
-        if (!Directory.Exists(folder)) return Refused($"'{folder}' is no folder.");
+        if (!Directory.Exists(folder)) return Refused($"'{folder}' is not a directory.");
         if (FileIdentity.Of(folder) == FileIdentity.Of(output))
-            return Refused("The results need a folder of their own: they would be taken for images the next time.");
+            return Refused("--output must differ from the input directory, or the next run would submit the results.");
         var content = FolderContent.Of(folder, output);
         content.TellOthers();
         var paths = content.Images.Select(path => Path.GetRelativePath(folder, path)).ToList();
-        if (paths.Count == 0) return Refused($"There is no image in '{folder}'.");
+        if (paths.Count == 0) return Refused($"No images were found in '{folder}'.");
         var stems = paths.CountBy(Stem).ToDictionary();
 
-        // Of two images that differ in their extension alone, each result keeps its own in its name.
+        // If two images differ only in their extension, their output names include the original extension.
         var images = paths.Select(path => new BatchImage(path, stems[Stem(path)] == 1 ? Stem(path) : path));
         return ([.. images], content.Result, null);
 
         static (IReadOnlyList<BatchImage>, int, string?) Refused(string reason) => ([], ExitCode.Unusable, reason);
     }
 
-    /// <summary>Which original a result would replace, whatever path leads to it; null when none would.</summary>
+    /// <summary>
+    /// Returns an error message if a result would overwrite an input file through any path; otherwise, null.
+    /// </summary>
     public static string? Harm(
         BatchArguments arguments, IReadOnlyList<BatchImage> images, IReadOnlyList<BatchTransform> transforms)
     {
@@ -36,10 +40,10 @@ internal static class BatchFolder
             .SelectMany(image => transforms.SelectMany(transform => Results(image, transform)))
             .Select(result => originals.At(Path.Combine(arguments.Output, result)))
             .FirstOrDefault(original => original is not null);
-        return lost is null ? null : $"'{lost}' would be replaced by a result; name another folder as --output.";
+        return lost is null ? null : $"A result would overwrite '{lost}'. Specify a different --output directory.";
     }
 
-    // Where the transform names no format, the server does.
+    // If the transform specifies no format, the server chooses one, so consider every possible extension.
     private static IEnumerable<string> Results(BatchImage image, BatchTransform transform) =>
         CanonicalTransform.Explicit(transform.Transform.Format) is { } format
             ? [image.ResultPath(transform.Name, format)]
@@ -49,14 +53,14 @@ internal static class BatchFolder
     private static string Stem(string path) => Path.ChangeExtension(path, null);
 }
 
-/// <summary>An image of a batch.</summary>
-/// <param name="Path">From the folder.</param>
-/// <param name="Stem">How the names of its results begin, from the output folder; no other image's do.</param>
+/// <summary>An image in a batch.</summary>
+/// <param name="Path">The path relative to the input directory.</param>
+/// <param name="Stem">The unique prefix of the image's result paths, relative to the output directory.</param>
 internal sealed record BatchImage(string Path, string Stem)
 {
-    /// <summary>Where a result goes, from the output folder.</summary>
-    /// <param name="name">Of the transform.</param>
-    /// <param name="format">Of the result; null leaves the image's extension.</param>
+    /// <summary>Returns the path of a result relative to the output directory.</summary>
+    /// <param name="name">The transform name.</param>
+    /// <param name="format">The result format, or null to keep the image's extension.</param>
     public string ResultPath(string name, ImageFormat? format)
     {
         var extension = format?.Extension() ?? System.IO.Path.GetExtension(Path);

@@ -3,13 +3,12 @@ using System.Text.Json;
 namespace Millrace.Jobs;
 
 /// <summary>
-/// What was handed in and what is done, a line of JSON each, in the output folder: the same command goes on where it
-/// was
-/// stopped, however it was stopped. Safe for any number of threads.
+/// Records submitted and completed jobs as JSON lines in the output directory, so that the command can resume after any
+/// interruption. Thread-safe.
 /// </summary>
 internal sealed class BatchJournal : IDisposable
 {
-    /// <summary>Its name in the output folder.</summary>
+    /// <summary>The name of the journal file in the output directory.</summary>
     public const string FileName = ".millrace-jobs";
 
     private readonly Lock _lock = new();
@@ -22,12 +21,14 @@ internal sealed class BatchJournal : IDisposable
         var isWhole = true;
         while (reader.ReadLine() is { } line) isWhole = Take(line);
         _writer = new StreamWriter(file);
-        // A line that was broken off must not spoil the next one.
+        // Terminate a truncated last line so that it does not corrupt the next entry.
         if (!isWhole) _writer.WriteLine();
     }
 
-    /// <summary>Opens the journal of a folder, or begins one.</summary>
-    /// <exception cref="IOException">Another command works with this folder, or it cannot be written.</exception>
+    /// <summary>Opens or creates the journal in a directory.</summary>
+    /// <exception cref="IOException">
+    /// Another process is using the directory, or the journal is not writable.
+    /// </exception>
     public static BatchJournal Open(string folder)
     {
         Directory.CreateDirectory(folder);
@@ -38,17 +39,17 @@ internal sealed class BatchJournal : IDisposable
         }
         catch (IOException exception) when (File.Exists(path))
         {
-            throw new IOException($"Another command works with {folder}, or its journal cannot be written.", exception);
+            throw new IOException($"Another process is using '{folder}', or its journal is not writable.", exception);
         }
     }
 
-    /// <summary>What is known of an image under its key; null when nothing is.</summary>
+    /// <summary>Returns the entry for an idempotency key, or null if there is none.</summary>
     public JournalEntry? Find(string key)
     {
         lock (_lock) return _entries.GetValueOrDefault(key);
     }
 
-    /// <summary>Notes something; written out before this returns.</summary>
+    /// <summary>Appends an entry and flushes it to the file.</summary>
     public void Note(JournalEntry entry)
     {
         lock (_lock)
@@ -71,15 +72,15 @@ internal sealed class BatchJournal : IDisposable
         }
         catch (JsonException)
         {
-            // Broken off by a crash: its image is handed in again under the same key, and is the same job.
+            // The line was truncated by a crash. Its image is resubmitted with the same key and maps to the same job.
             return false;
         }
     }
 }
 
-/// <summary>What is known of an image.</summary>
-/// <param name="Key">Its idempotency key.</param>
-/// <param name="Path">Of the image, from the folder.</param>
-/// <param name="Job">The job that it became.</param>
-/// <param name="Files">Its results, from the output folder; null while they are not written.</param>
+/// <summary>The journal entry for an image.</summary>
+/// <param name="Key">The idempotency key.</param>
+/// <param name="Path">The image path relative to the input directory.</param>
+/// <param name="Job">The ID of the submitted job.</param>
+/// <param name="Files">The result paths relative to the output directory, or null if they are not written yet.</param>
 internal sealed record JournalEntry(string Key, string Path, Guid Job, IReadOnlyList<string>? Files = null);

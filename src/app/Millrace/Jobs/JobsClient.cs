@@ -6,17 +6,17 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Jobs;
 
-/// <summary>Speaks to a server's jobs API. Safe for any number of threads.</summary>
+/// <summary>A client for the jobs API. Thread-safe.</summary>
 internal sealed class JobsClient(RetryingHttpClient http, string? webhook)
 {
     private const string Path = "/v1/jobs";
     private const string WaitHeader = "wait=10";
 
     /// <summary>
-    /// Hands an image in under a key: the same image under the same key is the same job, however often it is sent.
+    /// Submits an image with an idempotency key. Resubmitting the same image with the same key returns the same job.
     /// </summary>
-    /// <exception cref="RefusedException">The server does not want it.</exception>
-    /// <exception cref="TimeoutException">The server was away or full until the retry timeout.</exception>
+    /// <exception cref="RefusedException">The server rejected the job.</exception>
+    /// <exception cref="TimeoutException">The server was unavailable or overloaded until the retry timeout.</exception>
     public async Task<Guid> SubmitAsync(
         byte[] image, IReadOnlyList<BatchTransform> transforms, string key, CancellationToken cancellationToken)
     {
@@ -27,9 +27,9 @@ internal sealed class JobsClient(RetryingHttpClient http, string? webhook)
         return job.RootElement.GetProperty("id").GetGuid();
     }
 
-    /// <summary>Waits until a job has ended.</summary>
-    /// <exception cref="RefusedException">The server does not know it.</exception>
-    /// <exception cref="TimeoutException">The server was away until the retry timeout.</exception>
+    /// <summary>Polls a job until it finishes.</summary>
+    /// <exception cref="RefusedException">The job was not found.</exception>
+    /// <exception cref="TimeoutException">The server was unavailable until the retry timeout.</exception>
     public async Task<EndedJob> EndAsync(Guid id, CancellationToken cancellationToken)
     {
         while (true)
@@ -41,16 +41,16 @@ internal sealed class JobsClient(RetryingHttpClient http, string? webhook)
         }
     }
 
-    /// <summary>Fetches a result.</summary>
-    /// <exception cref="RefusedException">It is not kept any more.</exception>
-    /// <exception cref="IOException">What came is not what the job says.</exception>
+    /// <summary>Downloads a result and verifies its hash.</summary>
+    /// <exception cref="RefusedException">The result has expired.</exception>
+    /// <exception cref="IOException">The content does not match the hash reported by the job.</exception>
     public async Task<byte[]> FetchAsync(EndedResult result, CancellationToken cancellationToken)
     {
         using var answer = await http.SendAsync(() => new(HttpMethod.Get, result.Address), cancellationToken);
         var bytes = await answer.Content.ReadAsByteArrayAsync(cancellationToken);
         return System.Convert.ToHexStringLower(SHA256.HashData(bytes)) == result.ContentHash
             ? bytes
-            : throw new IOException("The server sent other bytes than it has promised; try again.");
+            : throw new IOException("The downloaded result does not match its SHA-256 hash. Run the command again.");
     }
 
     private async Task<HttpResponseMessage> SubmitNamedAsync(
@@ -116,19 +116,19 @@ internal sealed class JobsClient(RetryingHttpClient http, string? webhook)
         catch (JsonException)
         {
             var start = Encoding.UTF8.GetString(text.AsSpan(0, Math.Min(text.Length, 80)));
-            throw new RefusedException($"The server's answer is no JSON; is it a Millrace? It begins: {start}");
+            throw new RefusedException(
+                $"The response is not JSON. Check that --server is a Millrace server. Response text: {start}");
         }
     }
 }
 
-/// <summary>A job that has ended.</summary>
-/// <param name="Results">Its results.</param>
-/// <param name="Problems">What went wrong, a sentence each.</param>
-/// <param name="IsExpired">Whether its results are not kept any more.</param>
+/// <summary>A finished job.</summary>
+/// <param name="Problems">One error message per failure.</param>
+/// <param name="IsExpired">Whether the job's results have expired.</param>
 internal sealed record EndedJob(
     IReadOnlyList<EndedResult> Results, IReadOnlyList<string> Problems, bool IsExpired)
 {
-    /// <summary>Reads a job; null while it has not ended.</summary>
+    /// <summary>Parses a job response. Returns null if the job has not finished.</summary>
     public static EndedJob? Read(JsonElement job)
     {
         var state = job.GetProperty("state").GetString();
@@ -136,7 +136,7 @@ internal sealed record EndedJob(
         var results = job.GetProperty("results").EnumerateArray().ToList();
         var problems = results.Where(one => one.TryGetProperty("problem", out _)).Select(Problem).ToList();
         var made = results.Where(one => one.TryGetProperty("href", out _)).Select(EndedResult.Read).ToList();
-        if (problems.Count == 0 && made.Count < results.Count) problems.Add($"The job is {state}.");
+        if (problems.Count == 0 && made.Count < results.Count) problems.Add($"The job ended in state '{state}'.");
         return new EndedJob(made, problems, state == "expired");
     }
 
@@ -149,14 +149,14 @@ internal sealed record EndedJob(
     }
 }
 
-/// <summary>A result that can be fetched.</summary>
-/// <param name="Name">Of its transform.</param>
-/// <param name="Address">At the server.</param>
-/// <param name="Format">Of the image; null when this build does not know it.</param>
-/// <param name="ContentHash">SHA-256, lower-case hexadecimal.</param>
+/// <summary>A job result that is available for download.</summary>
+/// <param name="Name">The transform name.</param>
+/// <param name="Address">The download URL.</param>
+/// <param name="Format">The image format, or null if this build does not recognize it.</param>
+/// <param name="ContentHash">The SHA-256 hash in lowercase hexadecimal.</param>
 internal sealed record EndedResult(string Name, string Address, ImageFormat? Format, string ContentHash)
 {
-    /// <summary>Whether pixels of the source were missing or broken.</summary>
+    /// <summary>Whether the source image had missing or corrupt pixel data.</summary>
     public bool IsDamaged { get; private init; }
 
     internal static EndedResult Read(JsonElement result) => new(

@@ -3,61 +3,63 @@ using Millrace.Roles;
 
 namespace Millrace.Jobs;
 
-/// <summary><c>millrace jobs submit</c>: a folder of images as durable jobs of a server.</summary>
+/// <summary>The <c>millrace jobs submit</c> command, which submits a directory of images as durable jobs.</summary>
 internal static class JobsCommand
 {
     private static readonly Argument<DirectoryInfo> Folder = new("folder")
     {
-        Description = "Folder of images, with the folders in it.",
+        Description = "Directory of images to submit, including its subdirectories.",
     };
 
     private static readonly Option<string[]> Transforms = new("--transform")
     {
-        Description = "What to make of each image, as the query of images:convert: width=300&format=webp. Given more "
-            + "than once, each has a name of its own: small:width=300&format=webp.",
+        Description = "Transform to apply to each image, as a query string for /v1/images:convert, for example "
+            + "width=300&format=webp. To apply several, repeat the option and prefix each transform with a unique "
+            + "name, for example small:width=300&format=webp.",
         Required = true,
         Arity = ArgumentArity.OneOrMore,
     };
 
     private static readonly Option<DirectoryInfo> Output = new("--output")
     {
-        Description = "Folder of the results, and of the journal from which the same command goes on.",
+        Description = "Directory for the results and for the journal that allows an interrupted run to resume.",
         Required = true,
     };
 
     private static readonly Option<Uri> Server =
-        RoleOptions.Address("--server", "The service.", "http://127.0.0.1:8080");
+        RoleOptions.Address("--server", "URL of the Millrace server.", "http://127.0.0.1:8080");
 
     private static readonly Option<bool> Watch = new("--watch")
     {
-        Description = "Wait for the results and write them. Without it, images are only handed in.",
+        Description = "Wait for the jobs and download their results. By default, the images are only submitted.",
     };
 
     private static readonly Option<FileInfo?> KeyFile = new("--key-file")
     {
-        Description = "File with the API key.",
+        Description = "File that contains the API key on its first line.",
     };
 
     private static readonly Option<string?> Tenant = new("--tenant")
     {
-        Description = "Whose jobs they are, at a server that is open to everybody.",
+        Description = "Tenant that owns the jobs. Applies only to servers that run with --open.",
     };
 
     private static readonly Option<string?> Webhook = new("--webhook")
     {
-        Description = "The endpoint that is told of the end of each job.",
+        Description = "Name or URL of the webhook endpoint to notify when each job finishes.",
     };
 
     private static readonly Option<int> Concurrency = RoleOptions.Whole(
-        "--concurrency", "Images in hand at the same time, 1 to 256.", otherwise: 16, least: 1, most: 256);
+        "--concurrency", "Number of images to process concurrently, from 1 to 256.", otherwise: 16, least: 1,
+        most: 256);
 
     private static readonly Option<int> RetryTimeout = RoleOptions.Whole(
-        "--patience", "Seconds for which a server that is away or full is asked again, 1 to 86400.", otherwise: 600,
-        least: 1, most: 86_400);
+        "--patience", "Seconds to keep retrying while the server is unavailable or overloaded, from 1 to 86400.",
+        otherwise: 600, least: 1, most: 86_400);
 
     public static Command Create()
     {
-        var submit = new Command("submit", "Hands a folder of images in, and fetches what becomes of them.")
+        var submit = new Command("submit", "Submits a directory of images as jobs and can download the results.")
         {
             Folder, Transforms, Output, Server, Watch, KeyFile, Tenant, Webhook, Concurrency, RetryTimeout,
         };
@@ -76,6 +78,6 @@ internal static class JobsCommand
                 RetryTimeout = TimeSpan.FromSeconds(parsed.GetValue(RetryTimeout)),
             },
             cancellationToken));
-        return new Command("jobs", "Durable jobs.") { submit };
+        return new Command("jobs", "Runs conversions as durable background jobs on a server.") { submit };
     }
 }

@@ -2,15 +2,19 @@ using System.Text.Json;
 
 namespace Millrace.Jobs;
 
-/// <summary>A server has said no, and would again. The message is its own, for people.</summary>
+/// <summary>
+/// The server rejected a request, and retrying would not help. The message is the server's error text.
+/// </summary>
 internal sealed class RefusedException(string message, bool concernsAll = false) : Exception(message)
 {
     private static readonly string[] Said = ["title", "detail", "allowed"];
 
-    /// <summary>Whether it would say the same of every other image: a wrong key, no such address.</summary>
+    /// <summary>
+    /// Whether the error would apply to every other image too, such as an invalid API key or an unknown endpoint.
+    /// </summary>
     public bool ConcernsAll { get; } = concernsAll;
 
-    /// <summary>A problem (RFC 9457) in words.</summary>
+    /// <summary>Formats an RFC 9457 problem details object as a message.</summary>
     public static string Words(JsonElement problem)
     {
         var parts = Said

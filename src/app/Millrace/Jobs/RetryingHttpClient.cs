@@ -6,25 +6,23 @@ using Millrace.Core.Retries;
 namespace Millrace.Jobs;
 
 /// <summary>
-/// Requests to one server, sent again while it is away or full, until the retry timeout. The one layer that
-/// retries.
+/// Sends requests to one server and retries while the server is unavailable or overloaded. This is the only layer of
+/// the jobs client that retries.
 /// </summary>
-/// <param name="client">Has the server's address.</param>
-/// <param name="retryTimeout">From the first failure of a request to the last try.</param>
-/// <param name="time">Of all waits.</param>
-/// <param name="jitter">Spreads the waits.</param>
+/// <param name="client">A client whose base address is the server.</param>
+/// <param name="retryTimeout">Maximum time from the first attempt of a request to its last retry.</param>
 internal sealed class RetryingHttpClient(HttpClient client, TimeSpan retryTimeout, TimeProvider time, Jitter jitter)
 {
     private static readonly TimeSpan FirstWait = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan LastWait = TimeSpan.FromSeconds(30);
     private const int ProblemBytesMax = 64 * 1024;
 
-    /// <summary>Sends a request until the answer is final.</summary>
-    /// <param name="make">Makes the request, once a try.</param>
-    /// <param name="cancellationToken">Ends it; the server may still do what was asked.</param>
-    /// <returns>A success, to be disposed.</returns>
-    /// <exception cref="RefusedException">The answer is a no.</exception>
-    /// <exception cref="TimeoutException">There was no final answer within the retry timeout.</exception>
+    /// <summary>Sends a request and retries transient failures.</summary>
+    /// <param name="make">Creates the request. Called once per attempt.</param>
+    /// <param name="cancellationToken">Cancels the operation. The server might still process the request.</param>
+    /// <returns>A successful response, which the caller must dispose.</returns>
+    /// <exception cref="RefusedException">The server returned a permanent error.</exception>
+    /// <exception cref="TimeoutException">The request did not succeed within the retry timeout.</exception>
     public async Task<HttpResponseMessage> SendAsync(
         Func<HttpRequestMessage> make, CancellationToken cancellationToken)
     {
@@ -39,17 +37,17 @@ internal sealed class RetryingHttpClient(HttpClient client, TimeSpan retryTimeou
             if (time.GetElapsedTime(start) + asked > retryTimeout)
             {
                 throw new TimeoutException(
-                    $"{client.BaseAddress} was asked for {retryTimeout.TotalSeconds:0} s: {trouble}.");
+                    $"Requests to {client.BaseAddress} kept failing for {retryTimeout.TotalSeconds:0} s: {trouble}.");
             }
             await Task.Delay(jitter.AtLeast(asked), time, cancellationToken);
         }
     }
 
-    /// <summary>Waits before the server is asked again how far it is.</summary>
+    /// <summary>Waits before the next status poll, honoring the Retry-After header.</summary>
     public Task PauseAsync(RetryConditionHeaderValue? told, CancellationToken cancellationToken) =>
         Task.Delay(jitter.AtLeast(Asked(told) ?? FirstWait), time, cancellationToken);
 
-    /// <returns>An answer, and what keeps it from being final; empty when nothing does.</returns>
+    /// <returns>The response, if any, and a description of the transient failure, which is empty on success.</returns>
     private async Task<(HttpResponseMessage? Answer, string Trouble)> TryAsync(
         Func<HttpRequestMessage> make, CancellationToken cancellationToken)
     {
@@ -58,7 +56,8 @@ internal sealed class RetryingHttpClient(HttpClient client, TimeSpan retryTimeou
             using var request = make();
             var answer = await client.SendAsync(request, cancellationToken);
             if (answer.IsSuccessStatusCode) return (answer, "");
-            if (IsPassing(answer)) return (answer, $"it answers {(int)answer.StatusCode} {answer.ReasonPhrase}");
+            if (IsPassing(answer))
+                return (answer, $"the server returned {(int)answer.StatusCode} {answer.ReasonPhrase}");
             using (answer) throw await RefusedAsync(answer, cancellationToken);
         }
         catch (HttpRequestException exception)
@@ -67,11 +66,11 @@ internal sealed class RetryingHttpClient(HttpClient client, TimeSpan retryTimeou
         }
         catch (TaskCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return (null, $"it did not answer within {client.Timeout.TotalSeconds:0} s");
+            return (null, $"the server did not respond within {client.Timeout.TotalSeconds:0} s");
         }
     }
 
-    // 409 is another try of the same key that is still being accepted.
+    // A 409 with Retry-After means that another request with the same idempotency key is still in progress.
     private static bool IsPassing(HttpResponseMessage answer) => answer.StatusCode
         is HttpStatusCode.TooManyRequests or HttpStatusCode.RequestTimeout or HttpStatusCode.BadGateway
         or HttpStatusCode.ServiceUnavailable or HttpStatusCode.GatewayTimeout or HttpStatusCode.InternalServerError
@@ -82,7 +81,7 @@ internal sealed class RetryingHttpClient(HttpClient client, TimeSpan retryTimeou
     {
         await answer.Content.LoadIntoBufferAsync(ProblemBytesMax, cancellationToken);
         var text = await answer.Content.ReadAsByteArrayAsync(cancellationToken);
-        // A server that takes no jobs knows no such address.
+        // A server without durable jobs returns 404 for the jobs endpoints.
         var concernsAll = answer.StatusCode is HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden
             || (answer.StatusCode == HttpStatusCode.NotFound && answer.RequestMessage?.Method == HttpMethod.Post);
         try
@@ -92,7 +91,7 @@ internal sealed class RetryingHttpClient(HttpClient client, TimeSpan retryTimeou
         }
         catch (Exception exception) when (exception is JsonException or InvalidOperationException)
         {
-            return new RefusedException($"The server answered {(int)answer.StatusCode}.", concernsAll);
+            return new RefusedException($"The server returned status {(int)answer.StatusCode}.", concernsAll);
         }
     }
 

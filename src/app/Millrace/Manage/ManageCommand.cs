@@ -9,40 +9,44 @@ using Millrace.Roles;
 
 namespace Millrace.Manage;
 
-/// <summary><c>millrace manage</c>: the control plane. Nobody's images stop while it is down.</summary>
+/// <summary>
+/// The <c>millrace manage</c> command, which runs the control plane. Images are still served while it is down.
+/// </summary>
 internal static class ManageCommand
 {
     private static readonly Option<string> Urls = RoleOptions.Urls(
-        "Where operators, tenants and edges are heard, apart from the data plane; https needs a certificate.",
+        "Listen URLs for the management API, which operators, tenants and edges use, separated by semicolons. "
+        + "HTTPS requires a certificate.",
         "http://127.0.0.1:9300");
 
     private static readonly Option<string> Database = new("--database")
     {
-        Description = "A file for SQLite, for one process; or a connection string of PostgreSQL (Host=…;Database=…), "
-            + "for any number.",
+        Description = "SQLite file path, for a single instance, or PostgreSQL connection string (Host=…;Database=…), "
+            + "for any number of replicas.",
         Required = true,
     };
 
     private static readonly Option<FileInfo?> PasswordFile = new("--password-file")
     {
-        Description = "File with PostgreSQL's password in its first line. Default: what PGPASSWORD has.",
+        Description = "File that contains the PostgreSQL password on its first line. Default: the password in the "
+            + "PGPASSWORD environment variable.",
     };
 
     private static readonly Option<FileInfo?> SealFile = new("--seal-file")
     {
-        Description = "File with the key that seals secrets in the database, made if need be; all replicas have the "
-            + "same. Default: beside the file of SQLite.",
+        Description = "File that contains the key that encrypts secrets in the database. Created if missing. All "
+            + "replicas must use the same key. Default: the SQLite file path with .seal appended.",
     };
 
     private static readonly Option<FileInfo?> SecretFile = new("--secret-file")
     {
-        Description = "File with the secret that edges, workers and senders of a region share: who has it reads the "
-            + "feed. Without it nobody does.",
+        Description = "File that contains the region's shared secret, which edges and webhook senders use to read the "
+            + "feed of tenants and keys. Without this option, they cannot read the feed.",
     };
 
     private static readonly Option<bool> ResetToken = new("--reset-token")
     {
-        Description = "Make the first owner's token anew, print it and end; the one before is worth nothing then.",
+        Description = "Generate a new token for the first owner, print it and exit. The previous token is revoked.",
     };
 
     private static readonly Option<string?> MetricsUrls = RoleOptions.MetricsUrls();
@@ -51,7 +55,7 @@ internal static class ManageCommand
 
     public static Command Create()
     {
-        var command = new Command("manage", "Starts management: tenants, keys, plans, and the feed that edges follow.")
+        var command = new Command("manage", "Runs the management service for tenants, API keys and plans.")
         {
             Urls, MetricsUrls, Database, PasswordFile, SealFile, SecretFile, ResetToken, SettingsFile, Log,
         };
@@ -90,7 +94,7 @@ internal static class ManageCommand
     {
         var settings = new Dictionary<string, string?>();
         var database = parsed.GetRequiredValue(Database);
-        // No path of ours needs an equals sign, and no connection string does without.
+        // A connection string always contains an equals sign. A database file path is assumed not to.
         if (database.Contains('=', StringComparison.Ordinal))
         {
             settings["Management:Store:Postgres"] = database;

@@ -4,43 +4,44 @@ using Millrace.Poison;
 
 namespace Millrace.Pictures;
 
-/// <summary><c>millrace pictures purge</c>: deletes pictures that edges keep.</summary>
+/// <summary>The <c>millrace pictures purge</c> command, which deletes images from the edges' caches.</summary>
 internal static class PicturesCommand
 {
     private static readonly Argument<string> Tenant = new("tenant")
     {
-        Description = "Whose pictures; those of the server's own URLs are of 'open', unless Pictures:Tenant says else.",
+        Description = "ID of the tenant whose cached images are purged. URLs without a tenant belong to the tenant in "
+            + "Pictures:Tenant ('open' by default).",
     };
 
     private static readonly Option<string?> Source = new("--source")
     {
-        Description = "Only those of this source, as URLs name it, for example local:///photo.jpg.",
+        Description = "Purge only images generated from this source URL, for example local:///photo.jpg.",
     };
 
     private static readonly Option<string?> Tag = new("--tag")
     {
-        Description = "Only those with this cache tag.",
+        Description = "Purge only images with this cache tag.",
     };
 
     private static readonly Option<DirectoryInfo?> Data = new("--data")
     {
-        Description = "Folder of the server that is asked, on this machine. Either this or --edge.",
+        Description = "Data directory of a server running on this machine. Specify either --data or --edge.",
     };
 
     private static readonly Option<string[]> Edges = new("--edge")
     {
-        Description = "Internal address of an edge. Each keeps pictures of its own: name all of them.",
+        Description = "Internal URLs of the edges. Each edge has its own cache, so list all of them.",
         AllowMultipleArgumentsPerToken = true,
     };
 
     private static readonly Option<FileInfo?> SecretFile = new("--secret-file")
     {
-        Description = "File with the region's secret; needed with --edge.",
+        Description = "File that contains the region's shared secret. Required with --edge.",
     };
 
     private static readonly Option<string> Operator = new("--operator")
     {
-        Description = "Who purges them; logged. Default: the user's name.",
+        Description = "Operator name to record in the log. Default: the current user name.",
         DefaultValueFactory = _ => Environment.UserName,
     };
 
@@ -49,20 +50,20 @@ internal static class PicturesCommand
         Edges.Validators.Add(result =>
         {
             foreach (var token in result.Tokens.Where(token => !IsAddress(token.Value)))
-                result.AddError($"'{token.Value}' is no address; use one such as http://127.0.0.1:9000.");
+                result.AddError($"'{token.Value}' is not a valid URL. Example: http://127.0.0.1:9000.");
         });
-        var purge = new Command("purge", "Deletes pictures that edges keep: they are made anew when asked for.")
+        var purge = new Command("purge", "Deletes cached images. They are generated again on the next request.")
         {
             Tenant, Source, Tag, Data, Edges, SecretFile, Operator,
         };
         purge.SetAction(PurgeAsync);
-        return new Command("pictures", "Pictures by URL that edges keep.") { purge };
+        return new Command("pictures", "Manages the cache of images served by URL.") { purge };
     }
 
     private static bool IsAddress(string text) =>
         Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Scheme is "http" or "https";
 
-    // Each edge is asked, whatever the others say.
+    // Sends the request to every edge, even if some of them fail.
     private static async Task<int> PurgeAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
         var wanted = "tenant=" + Uri.EscapeDataString(parsed.GetRequiredValue(Tenant));

@@ -1,37 +1,38 @@
 namespace Millrace.Plan;
 
-/// <summary>What a region needs for its peak, and how far that reaches.</summary>
-/// <param name="Parts">Each kind of server or store.</param>
-/// <param name="KeptBytes">Of durable jobs, sources and results of a day: as long as they are kept by default.</param>
-/// <param name="RecordBytes">Of usage records, a day, which are kept for billing.</param>
+/// <summary>
+/// The capacity that a region needs for its peak load, and the load at which each component saturates.
+/// </summary>
+/// <param name="Parts">One entry per server type or store.</param>
+/// <param name="KeptBytes">Bytes of job sources and results stored per day, which is their default retention.</param>
+/// <param name="RecordBytes">Bytes of usage records stored per day for billing.</param>
 internal sealed record CapacityPlan(IReadOnlyList<PlanPart> Parts, double KeptBytes, double RecordBytes)
 {
     private const double SecondsADay = 86_400;
 
-    /// <summary>Copies of each queue, by a majority of which a ticket is stored.</summary>
+    /// <summary>Minimum number of queue replicas. A ticket is stored once a majority of them has it.</summary>
     private const int QueueNodesMin = 3;
 
-    /// <summary>Source, record, claim, result and outcome.</summary>
+    /// <summary>Objects stored per job: source, record, claim, result and outcome.</summary>
     private const int ObjectsOfAJob = 5;
 
-    /// <summary>Each API server tells the ledger this often what each tenant has used.</summary>
+    /// <summary>Interval at which each edge reports each tenant's usage to the ledger, in seconds.</summary>
     private const double SecondsABatch = 10;
 
-    /// <summary>Of a usage record in Parquet; see docs/performance.md.</summary>
+    /// <summary>Measured size of a usage record in Parquet, in bytes.</summary>
     private const double BytesARecord = 24.5;
 
-    /// <summary>The part that is full first when there are more and more requests.</summary>
+    /// <summary>The component that saturates first as the request rate grows.</summary>
     public PlanPart First => Parts.MinBy(part => part.HoldsTo)!;
 
-    /// <summary>Works it out.</summary>
     public static CapacityPlan Of(PlanFigures figures)
     {
         var (source, both) = (figures.ImageKb, figures.ImageKb + figures.ResultKb);
-        // An API server gets both, the result from a worker, and sends both on.
+        // An edge receives and forwards both the source and the result.
         var edges = Servers("API servers", figures, figures.EdgeMs, both);
         var workers = Servers(
             "workers", figures, figures.WorkerMs + figures.KernelMs, Math.Max(source, figures.ResultKb));
-        // A ticket has no pixels.
+        // Tickets contain no image data.
         var queue = Servers("queue nodes", figures, figures.QueueMs, kilobytes: 0, QueueNodesMin);
         var jobs = figures.Rps * figures.JobsPercent / 100;
         return new CapacityPlan(
@@ -48,7 +49,7 @@ internal sealed record CapacityPlan(IReadOnlyList<PlanPart> Parts, double KeptBy
             new("Gbit/s", figures.Rps * kilobytes * 8 / 1_000_000, figures.Gbit),
         ];
         var busy = needs.Max(need => need.Amount / (need.Capacity * figures.BusyPercent / 100));
-        // One of them may be away. What is whole but for the last digits of a fraction is whole.
+        // Add one spare server. The epsilon keeps floating-point error from rounding a whole number up.
         var servers = Math.Max((int)Math.Ceiling(busy - 1e-9) + 1, serversMin);
         var limit = needs.MaxBy(need => need.Amount / need.Capacity)!;
         return new PlanPart(name, needs, limit.Unit, figures.Rps * (servers - 1) * limit.Capacity / limit.Amount)
@@ -57,7 +58,7 @@ internal sealed record CapacityPlan(IReadOnlyList<PlanPart> Parts, double KeptBy
         };
     }
 
-    // A row for each job, and for the other requests of a tenant one a batch.
+    // Each job writes one row. A tenant's other requests are combined into one row per batch.
     private static PlanPart Ledger(PlanFigures figures, int edges)
     {
         var jobs = figures.JobsPercent / 100;
@@ -78,19 +79,18 @@ internal sealed record CapacityPlan(IReadOnlyList<PlanPart> Parts, double KeptBy
     }
 }
 
-/// <summary>Servers of one kind, or a store.</summary>
-/// <param name="Name">What it is.</param>
-/// <param name="Needs">What the peak takes of it, all servers together.</param>
-/// <param name="Limit">Unit of the need that is full first.</param>
-/// <param name="HoldsTo">Requests a second at which that is, with one server away; infinite: never.</param>
+/// <summary>A server type or a store in a capacity plan.</summary>
+/// <param name="Needs">The resources used at peak load, across all servers.</param>
+/// <param name="Limit">The unit of the resource that saturates first.</param>
+/// <param name="HoldsTo">
+/// The requests per second at which that resource saturates with one server down, or infinity if it never does.
+/// </param>
 internal sealed record PlanPart(string Name, IReadOnlyList<PlanNeed> Needs, string Limit, double HoldsTo)
 {
-    /// <summary>How many, one of which may be away; 0 for a store.</summary>
+    /// <summary>The number of servers, including one spare. 0 for a store.</summary>
     public int Servers { get; init; }
 }
 
-/// <summary>What the peak takes of one thing.</summary>
-/// <param name="Unit">In what it is counted.</param>
-/// <param name="Amount">How much of it.</param>
-/// <param name="Capacity">What one server, or the store, has; 0: not known.</param>
+/// <summary>The demand for one resource at peak load.</summary>
+/// <param name="Capacity">The capacity of one server or of the store, or 0 if it is unknown.</param>
 internal sealed record PlanNeed(string Unit, double Amount, double Capacity);

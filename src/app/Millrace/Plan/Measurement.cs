@@ -9,29 +9,31 @@ using Millrace.Worker.Pool;
 
 namespace Millrace.Plan;
 
-/// <summary>Measures what a kernel takes for a photograph on this machine, in some seconds.</summary>
+/// <summary>Measures a kernel's CPU time per conversion on this machine. The measurement takes a few seconds.</summary>
 internal static class Measurement
 {
-    /// <summary>Conversions before and while it is measured: a kernel's first ones are slower.</summary>
+    /// <summary>
+    /// Number of warm-up conversions, and of measured conversions. A kernel's first conversions are slower.
+    /// </summary>
     private const int Conversions = 50;
 
     private const int ResultWidth = 300;
 
-    /// <summary>Of the drawn photograph as a JPEG; photographs have 0.02 to 0.5.</summary>
+    /// <summary>
+    /// JPEG size per pixel of the generated test image. Real photos range from 0.02 to 0.5 bytes per pixel.
+    /// </summary>
     private const double KilobytesAPixel = 0.00012;
 
     private const double DrawnKbMax = 1000;
 
-    /// <summary>Takes over what was found.</summary>
-    /// <param name="figures">What is known.</param>
-    /// <param name="photograph">Null: one is drawn, about as large as a source is.</param>
-    /// <param name="cancellationToken">Ends it.</param>
-    /// <exception cref="InvalidDataException">The photograph cannot be converted.</exception>
+    /// <summary>Returns <paramref name="figures"/> updated with the measured sizes and CPU time.</summary>
+    /// <param name="photograph">The test image, or null to generate one of about the configured source size.</param>
+    /// <exception cref="InvalidDataException">The test image cannot be converted.</exception>
     public static async Task<PlanFigures> RunAsync(
         PlanFigures figures, FileInfo? photograph, CancellationToken cancellationToken)
     {
         if (photograph is null && figures.ImageKb > DrawnKbMax)
-            throw new InvalidDataException("--measure: name a photograph; none so large is drawn.");
+            throw new InvalidDataException("--measure: Specify an image file if --image-kb is greater than 1000.");
         await using var services = Compose();
         var pool = services.GetRequiredService<KernelPool>();
         await pool.StartAsync(cancellationToken);
@@ -75,7 +77,7 @@ internal static class Measurement
         return sum + kernel.TotalProcessorTime;
     });
 
-    // Clouds, with as many fine details as photographs have.
+    // Generates a cloud pattern with about as much fine detail as a photo.
     private static byte[] Drawing(double kilobytes)
     {
         var height = Math.Sqrt(kilobytes / KilobytesAPixel * 3 / 4);

@@ -4,21 +4,23 @@ using Millrace.Hosting.Roles;
 
 namespace Millrace.Plan;
 
-/// <summary><c>millrace plan</c>: how many servers a region needs, and what is full first when it grows.</summary>
+/// <summary>
+/// The <c>millrace plan</c> command, which estimates a region's server counts and its first bottleneck.
+/// </summary>
 internal static class PlanCommand
 {
     private static readonly Option<FileInfo?> Measure = new("--measure")
     {
-        Description = "Measures --kernel-ms and --result-kb on this machine: with this photograph, made 300 wide, or "
-            + "with one that is drawn for it.",
+        Description = "Measure --kernel-ms and --result-kb on this machine by resizing an image to 300 pixels wide. "
+            + "Uses the given image file, or a generated image if no file is given.",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
-    private static readonly Option<bool> Json = new("--json") { Description = "JSON in place of a table." };
+    private static readonly Option<bool> Json = new("--json") { Description = "Print JSON instead of a table." };
 
     public static Command Create()
     {
-        var command = new Command("plan", "Says how many servers so many requests need, and what is full first.");
+        var command = new Command("plan", "Estimates the servers needed for a request rate, and the first bottleneck.");
         foreach (var option in PlanOption.All) command.Add(option.Option);
         command.Add(Measure);
         command.Add(Json);
@@ -30,8 +32,8 @@ internal static class PlanCommand
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
         var figures = Given(parsed, new PlanFigures());
-        if (figures.Rps == 0) return RoleHost.Refuse("--rps: say how many requests a second there are at the peak.");
-        // What is given goes before what is measured.
+        if (figures.Rps == 0) return RoleHost.Refuse("--rps is required. Specify the peak requests per second.");
+        // Values from the command line override measured values.
         if (parsed.GetResult(Measure) is not null)
         {
             var measured = await Measurement.RunAsync(figures, parsed.GetValue(Measure), cancellationToken);

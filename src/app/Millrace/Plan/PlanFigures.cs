@@ -1,52 +1,52 @@
 namespace Millrace.Plan;
 
 /// <summary>
-/// What a region is planned from. Costs are milliseconds of one processor; their defaults were measured on the machine
-/// that docs/performance.md names.
+/// The inputs of a capacity plan. Costs are in milliseconds of CPU time; their defaults were measured on the project's
+/// benchmark machine.
 /// </summary>
 internal sealed record PlanFigures
 {
-    /// <summary>Requests a second at the peak.</summary>
+    /// <summary>Peak requests per second.</summary>
     public double Rps { get; init; }
 
-    /// <summary>Mean size of a source, in thousands of bytes.</summary>
+    /// <summary>Mean size of a source image, in kB (1,000 bytes).</summary>
     public double ImageKb { get; init; } = 256;
 
-    /// <summary>Mean size of a result, in thousands of bytes.</summary>
+    /// <summary>Mean size of a result, in kB (1,000 bytes).</summary>
     public double ResultKb { get; init; } = 20;
 
-    /// <summary>Part of all requests that are durable jobs, in percent.</summary>
+    /// <summary>Percentage of requests that are durable jobs.</summary>
     public double JobsPercent { get; init; } = 10;
 
-    /// <summary>Tenants that send something in the same ten seconds.</summary>
+    /// <summary>Number of tenants that are active within the same ten seconds.</summary>
     public double Tenants { get; init; } = 100_000;
 
-    /// <summary>Processors of a server, of whatever kind.</summary>
+    /// <summary>CPU cores per server, for all server types.</summary>
     public double Cores { get; init; } = 16;
 
-    /// <summary>What a server's network carries in each direction, in Gbit/s.</summary>
+    /// <summary>Network bandwidth per server in each direction, in Gbit/s.</summary>
     public double Gbit { get; init; } = 10;
 
-    /// <summary>How busy servers may be while one of their kind is away, in percent.</summary>
+    /// <summary>Maximum utilization, in percent, while one server of the same type is down.</summary>
     public double BusyPercent { get; init; } = 70;
 
-    /// <summary>Of an API server, a request.</summary>
+    /// <summary>CPU time of an edge per request.</summary>
     public double EdgeMs { get; init; } = 1.6;
 
-    /// <summary>Of a worker without its kernels, a conversion.</summary>
+    /// <summary>CPU time of a worker per conversion, excluding its kernels.</summary>
     public double WorkerMs { get; init; } = 1.6;
 
-    /// <summary>Of a kernel, a conversion.</summary>
+    /// <summary>CPU time of a kernel per conversion.</summary>
     public double KernelMs { get; init; } = 6;
 
-    /// <summary>Of all queue nodes together, a ticket, when they are busy.</summary>
+    /// <summary>CPU time per ticket across all queue nodes under load.</summary>
     public double QueueMs { get; init; } = 0.47;
 
     /// <summary>
-    /// Rows that the usage ledger takes a second. The default is what DynamoDB allows a table until one asks for more.
+    /// Rows per second that the usage ledger can write. The default is DynamoDB's default quota per table.
     /// </summary>
     public double LedgerRows { get; init; } = 40_000;
 
-    /// <summary>Objects that the store takes a second; 0: it is no limit.</summary>
+    /// <summary>Objects per second that the object store can write, or 0 for no limit.</summary>
     public double StorePuts { get; init; }
 }

@@ -5,7 +5,7 @@ using System.Text.Json.Nodes;
 
 namespace Millrace.Plan;
 
-/// <summary>Shows a plan to people and to programs.</summary>
+/// <summary>Formats a capacity plan as text or JSON.</summary>
 internal static class PlanReport
 {
     private const int NameWidth = 14;
@@ -15,7 +15,7 @@ internal static class PlanReport
 
     private static readonly JsonSerializerOptions Indented = new(JsonSerializerDefaults.Web) { WriteIndented = true };
 
-    /// <summary>A table, and what follows from it.</summary>
+    /// <summary>Formats the plan as a table followed by a summary.</summary>
     public static string Text(PlanFigures figures, CapacityPlan plan)
     {
         var text = new StringBuilder();
@@ -27,15 +27,15 @@ internal static class PlanReport
         foreach (var part in plan.Parts) AppendRow(text, part);
         text.AppendLine();
         text.AppendLine(Invariant(
-            $"A server has {figures.Cores:0.#} cores and {figures.Gbit:0.#} Gbit/s each way. One of each kind may be ")
-            + Invariant($"away: the others are then {figures.BusyPercent:0.#} % busy at most."));
+            $"Each server has {figures.Cores:0.#} cores and {figures.Gbit:0.#} Gbit/s in each direction. With one ")
+            + Invariant($"server of each type down, the others are at most {figures.BusyPercent:0.#} % busy."));
         text.AppendLine(Invariant($"Storage, a day: {plan.KeptBytes / Gigabyte:N0} GB for durable jobs, ")
             + Invariant($"{plan.RecordBytes / Gigabyte:N1} GB for usage records."));
         text.Append("First to break: " + Breaks(plan.First));
         return text.ToString();
     }
 
-    /// <summary>The figures it was made from, and all that came out.</summary>
+    /// <summary>Formats the plan and its inputs as JSON.</summary>
     public static string Json(PlanFigures figures, CapacityPlan plan) => new JsonObject
     {
         ["figures"] = JsonSerializer.SerializeToNode(figures, Indented),
@@ -71,8 +71,8 @@ internal static class PlanReport
 
     private static string Breaks(PlanPart part) => double.IsFinite(part.HoldsTo)
         ? Invariant($"{part.Name}, by {part.Limit}, at {part.HoldsTo:N0} requests/s")
-            + (part.Servers == 0 ? "" : " with one of them away")
-        : "nothing that is known here";
+            + (part.Servers == 0 ? "" : " with one server down")
+        : "none of the modeled components";
 
     private static string Invariant(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
 }

@@ -9,7 +9,7 @@ using Spectre.Console;
 
 namespace Millrace.Poison;
 
-/// <summary>Asks the internal listener of an edge.</summary>
+/// <summary>A client for the operator endpoints on an edge's internal listener.</summary>
 internal sealed class Operators : IDisposable
 {
     private const int LimitMax = 1000;
@@ -22,12 +22,12 @@ internal sealed class Operators : IDisposable
         _client.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", secret);
     }
 
-    /// <summary>Finds the server, does something with it, and says what went wrong.</summary>
+    /// <summary>Connects to the server, runs an action and prints any error to stderr.</summary>
     /// <returns>An <see cref="ExitCode"/>.</returns>
     public static Task<int> RunAsync(AskedServer asked, Func<Operators, Task<int>> act) =>
         RoleHost.GuardAsync(() => AskAsync(asked, act));
 
-    /// <summary>Prints a table.</summary>
+    /// <summary>Prints the poison ledger as a table.</summary>
     public async Task<int> ListAsync(CancellationToken cancellationToken)
     {
         var list = await _client.GetFromJsonAsync<JsonElement[]>(
@@ -55,7 +55,7 @@ internal sealed class Operators : IDisposable
         request.Headers.Add("Millrace-Operator", operatorName);
         using var response = await _client.SendAsync(request, cancellationToken);
         if (response.StatusCode == HttpStatusCode.NotFound)
-            return RoleHost.Refuse($"Nothing is held against '{fingerprint}'; see millrace poison list.");
+            return RoleHost.Refuse($"'{fingerprint}' is not in the poison ledger. See 'millrace poison list'.");
         if (response.StatusCode == HttpStatusCode.BadRequest)
             return RoleHost.Refuse((await response.Content.ReadAsStringAsync(cancellationToken)).Trim());
         response.EnsureSuccessStatusCode();
@@ -63,10 +63,10 @@ internal sealed class Operators : IDisposable
         return ExitCode.Done;
     }
 
-    /// <summary>Purges pictures that the edge keeps.</summary>
-    /// <param name="wanted">Query that says which.</param>
-    /// <param name="operatorName">Who says so.</param>
-    /// <param name="cancellationToken">Gives up waiting; they may be purged nonetheless.</param>
+    /// <summary>Purges images from the edge's cache.</summary>
+    /// <param name="wanted">The query string that selects the images.</param>
+    /// <param name="operatorName">The operator name to record in the log.</param>
+    /// <param name="cancellationToken">Cancels the wait. The images might still be purged.</param>
     public async Task<int> PurgeAsync(string wanted, string operatorName, CancellationToken cancellationToken)
     {
         using var request = new HttpRequestMessage(HttpMethod.Delete, "/internal/v1/pictures?" + wanted);
@@ -94,12 +94,12 @@ internal sealed class Operators : IDisposable
         catch (HttpRequestException exception)
         {
             return RoleHost.Refuse(exception.StatusCode == HttpStatusCode.Unauthorized
-                ? "The edge does not take this secret."
-                : $"The edge cannot be asked: {exception.Message}");
+                ? "The edge rejected the secret. Check that the secret file matches the one that the edge uses."
+                : $"The request to the edge failed: {exception.Message}");
         }
         catch (TaskCanceledException)
         {
-            return RoleHost.Refuse($"The edge did not answer within {TimeLimit.TotalSeconds:0} s.");
+            return RoleHost.Refuse($"The edge did not respond within {TimeLimit.TotalSeconds:0} s.");
         }
     }
 
@@ -108,7 +108,7 @@ internal sealed class Operators : IDisposable
         { Data: { } data, Edge: null, SecretFile: null } => DataFolder.OperatorsOf(data),
         { Data: null, Edge: { } edge, SecretFile: { } secret } => (edge, secret.FullName),
         _ => throw new InvalidDataException(
-            "Name the server: either --data DIR, or --edge URL with --secret-file FILE."),
+            "Specify the server with --data DIR, or with --edge URL and --secret-file FILE."),
     };
 
     private static string Text(JsonElement entry, string name) => entry.GetProperty(name).ToString();

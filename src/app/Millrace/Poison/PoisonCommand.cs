@@ -3,42 +3,42 @@ using Millrace.Roles;
 
 namespace Millrace.Poison;
 
-/// <summary><c>millrace poison list|release</c>: what operators do about images that kill kernels.</summary>
+/// <summary>The <c>millrace poison</c> command, which lists and releases images that crash kernels.</summary>
 internal static class PoisonCommand
 {
     private static readonly Option<DirectoryInfo?> Data = new("--data")
     {
-        Description = "Folder of the server that is asked, on this machine. Either this or --edge.",
+        Description = "Data directory of a server running on this machine. Specify either --data or --edge.",
         Recursive = true,
     };
 
     private static readonly Option<Uri> Edge =
-        RoleOptions.Address("--edge", "Internal address of an edge; any of a region will do.");
+        RoleOptions.Address("--edge", "Internal URL of any edge in the region.");
 
     private static readonly Option<FileInfo?> SecretFile = new("--secret-file")
     {
-        Description = "File with the region's secret; needed with --edge.",
+        Description = "File that contains the region's shared secret. Required with --edge.",
         Recursive = true,
     };
 
     private static readonly Argument<string> Fingerprint = new("fingerprint")
     {
-        Description = "As listed.",
+        Description = "Fingerprint of the image, as shown by 'millrace poison list'.",
     };
 
     private static readonly Option<string> Operator = new("--operator")
     {
-        Description = "Who releases it; kept with the release. Default: the user's name.",
+        Description = "Operator name to record with the release. Default: the current user name.",
         DefaultValueFactory = _ => Environment.UserName,
     };
 
     public static Command Create()
     {
         Edge.Recursive = true;
-        var list = new Command("list", "Lists images that have killed kernels, latest first.");
+        var list = new Command("list", "Lists images that have crashed kernels, most recent first.");
         list.SetAction((parsed, cancellationToken) => Operators.RunAsync(
             Asked(parsed), asked => asked.ListAsync(cancellationToken)));
-        var release = new Command("release", "Forgets what is held against an image, everywhere.")
+        var release = new Command("release", "Clears an image's strikes and lifts its quarantine in the whole region.")
         {
             Fingerprint, Operator,
         };
@@ -46,7 +46,7 @@ internal static class PoisonCommand
             Asked(parsed),
             asked => asked.ReleaseAsync(
                 parsed.GetRequiredValue(Fingerprint), parsed.GetRequiredValue(Operator), cancellationToken)));
-        return new Command("poison", "Images that killed kernels and are quarantined.")
+        return new Command("poison", "Manages images that have crashed kernels (sandboxed decoder processes).")
         {
             Data, Edge, SecretFile, list, release,
         };
@@ -56,5 +56,7 @@ internal static class PoisonCommand
         new(parsed.GetValue(Data), parsed.GetValue(Edge), parsed.GetValue(SecretFile));
 }
 
-/// <summary>Which server the command line means.</summary>
+/// <summary>
+/// The server selected on the command line: either a local data directory, or an edge URL and a secret file.
+/// </summary>
 internal sealed record AskedServer(DirectoryInfo? Data, Uri? Edge, FileInfo? SecretFile);

@@ -14,22 +14,23 @@ using Millrace.Queue.Rabbit;
 
 namespace Millrace.Roles;
 
-/// <summary><c>millrace edge</c>: an API server of a region, without state and without kernels.</summary>
+/// <summary>The <c>millrace edge</c> command, which runs a stateless API server without kernels.</summary>
 internal static class EdgeCommand
 {
     private static readonly Option<string> Urls = RoleOptions.Urls(
-        "Where clients are served, separated by semicolons.",
+        "Listen URLs for client requests, separated by semicolons. Also configurable with IMGPROXY_BIND.",
         ImgproxyVariables.Address() ?? "http://127.0.0.1:8080");
 
     private static readonly Option<string> InternalUrls = new("--internal-urls")
     {
-        Description = "Where workers and operators are heard, apart from clients; https needs a certificate.",
+        Description = "Listen URLs for workers and operators, separate from client traffic. HTTPS requires a "
+            + "certificate.",
         DefaultValueFactory = _ => "http://127.0.0.1:9000",
     };
 
     private static readonly Option<string?> Advertised = new("--advertise")
     {
-        Description = "The address by which workers reach that. Default: the first of --internal-urls.",
+        Description = "URL at which workers reach the internal listener. Default: the first URL in --internal-urls.",
     };
 
     private static readonly Option<string?> MetricsUrls = RoleOptions.MetricsUrls();
@@ -43,7 +44,7 @@ internal static class EdgeCommand
 
     public static Command Create()
     {
-        var command = new Command("edge", "Starts an API server of a region: workers and queue are elsewhere.")
+        var command = new Command("edge", "Runs an edge, the API server of a region. Requires RabbitMQ and workers.")
         {
             Urls, InternalUrls, Advertised, MetricsUrls, Brokers, SecretFile, Open, Name, SettingsFile, Log,
         };

@@ -3,32 +3,30 @@ using System.Globalization;
 
 namespace Millrace.Roles;
 
-/// <summary>Options of roles that follow management: where it is, and where its tenants and keys are kept.</summary>
+/// <summary>Command-line options for roles that consume the management feed of tenants and keys.</summary>
 internal sealed class FollowerOptions
 {
     private readonly Option<string?> _management = new("--management")
     {
-        Description = "Where management is, http://host:port or https://host:port; several divided by commas. Needed "
-            + "without --open.",
+        Description = "Management URLs (http://host:port or https://host:port), separated by commas. Required unless "
+            + "--open is given.",
     };
 
     private readonly Option<DirectoryInfo?> _folder = new("--identity")
     {
-        Description = "Folder of this process's copy of tenants and keys, made if need be: with it the process can "
-            + "start while management is away.",
+        Description = "Directory for this process's snapshot of tenants and keys, created if missing. The snapshot "
+            + "allows the process to start while management is down.",
     };
 
-    /// <summary>Gives them to a command.</summary>
+    /// <summary>Adds the options to a command.</summary>
     public void AddTo(Command command)
     {
         command.Add(_management);
         command.Add(_folder);
     }
 
-    /// <summary>Writes what was given as settings.</summary>
-    /// <param name="settings">Of the role.</param>
-    /// <param name="parsed">The command line.</param>
-    /// <param name="secretFile">Of the region; null when it is not given.</param>
+    /// <summary>Copies the parsed option values to the role's settings.</summary>
+    /// <param name="secretFile">The file with the region's shared secret, or null if none was given.</param>
     public void Write(Dictionary<string, string?> settings, ParseResult parsed, FileInfo? secretFile)
     {
         if (secretFile is not null) settings["Identity:Feed:SecretFile"] = secretFile.FullName;

@@ -5,7 +5,7 @@ using Millrace.Worker.Pool;
 
 namespace Millrace.Roles;
 
-/// <summary>Options that several roles have.</summary>
+/// <summary>Creates command-line options that several commands share.</summary>
 internal static class RoleOptions
 {
     public static Option<string> Urls(string description, string address) => new("--urls")
@@ -14,13 +14,16 @@ internal static class RoleOptions
         DefaultValueFactory = _ => address,
     };
 
+    /// <summary>The setting that the <see cref="MetricsUrls"/> option maps to.</summary>
+    public const string MetricsSetting = "Telemetry:MetricsUrls";
+
     public static Option<string?> MetricsUrls() => new("--metrics-urls")
     {
-        Description = "Where metrics are answered, apart from clients. Default: at /metrics of --urls, without the "
-            + "addresses of brokers.",
+        Description = "Listen URLs for metrics, separate from client traffic. By default, metrics are served at "
+            + "/metrics on --urls, with broker addresses omitted.",
     };
 
-    /// <summary>An address of a server; the library reads no URIs by itself.</summary>
+    /// <summary>Creates an option for a server URL. System.CommandLine has no built-in parser for URIs.</summary>
     public static Option<Uri> Address(string name, string description, string? address = null)
     {
         var option = new Option<Uri>(name)
@@ -32,7 +35,7 @@ internal static class RoleOptions
         return option;
     }
 
-    /// <summary>As <see cref="Address"/>, of one server or several.</summary>
+    /// <summary>Creates an option for one or more server URLs.</summary>
     public static Option<Uri[]> Addresses(string name, string description, string address) => new(name)
     {
         Description = description,
@@ -41,7 +44,7 @@ internal static class RoleOptions
         CustomParser = result => [.. result.Tokens.Select(token => ParseAddress(result, token)).OfType<Uri>()],
     };
 
-    /// <summary>A whole number within bounds.</summary>
+    /// <summary>Creates an option for an integer within an inclusive range.</summary>
     public static Option<int> Whole(string name, string description, int otherwise, int least, int most) => new(name)
     {
         Description = description,
@@ -54,7 +57,7 @@ internal static class RoleOptions
             {
                 return value;
             }
-            result.AddError($"{name}: '{text}' is no number from {least} to {most}.");
+            result.AddError($"{name}: '{text}' is not an integer from {least} to {most}.");
             return otherwise;
         },
     };
@@ -64,48 +67,52 @@ internal static class RoleOptions
         var text = token.Value;
         var isAddress = Uri.TryCreate(text, UriKind.Absolute, out var address)
             && (address.Scheme == Uri.UriSchemeHttp || address.Scheme == Uri.UriSchemeHttps);
-        if (!isAddress) result.AddError($"'{text}' is no address; use one such as http://127.0.0.1:8080.");
+        if (!isAddress) result.AddError($"'{text}' is not a valid URL. Example: http://127.0.0.1:8080.");
         return isAddress ? address : null;
     }
 
     public static Option<bool> Open() => new("--open")
     {
-        Description = "Serve everybody without API keys; on loopback addresses only.",
+        Description = "Accept requests without API keys or URL signatures. Allowed only on loopback addresses.",
     };
 
     public static Option<int?> Kernels() => new("--kernels")
     {
-        Description = "Images converted at the same time. Default: one a processor and one more.",
+        Description = "Number of kernels (sandboxed decoder processes), which is the number of concurrent "
+            + "conversions. Default: the number of CPUs plus one.",
     };
 
     public static Option<string?> Name() => new("--name")
     {
-        Description = "What this process is called in logs and lists. Default: the machine's name.",
+        Description = "Name of this process in logs and listings. Default: the host name.",
     };
 
     public static Option<string> Brokers() => new("--brokers")
     {
-        Description = "Every RabbitMQ node, amqp://host:port or amqps://host:port, separated by semicolons. User and "
-            + "password come from MILLRACE_RABBIT_USER and MILLRACE_RABBIT_PASSWORD, or files named in the settings.",
+        Description = "URLs of all RabbitMQ nodes (amqp://host:port or amqps://host:port), separated by semicolons. "
+            + "Credentials come from MILLRACE_RABBIT_USER and MILLRACE_RABBIT_PASSWORD, or from files specified in "
+            + "the settings.",
         Required = true,
     };
 
     public static Option<FileInfo> SecretFile() => new("--secret-file")
     {
-        Description = "File with the secret that edges and workers of a region share; at least 32 characters.",
+        Description = "File that contains the secret shared by the region's edges and workers. The secret must have "
+            + "at least 16 characters; 32 or more are recommended.",
         Required = true,
     };
 
     public static Option<FileInfo?> SettingsFile() => new("--settings")
     {
-        Description = "JSON file with settings; the environment and the command line go before it.",
+        Description = "JSON settings file. Environment variables and command-line options take precedence over it.",
     };
 
     public static Option<string> Sandbox()
     {
         var option = new Option<string>("--sandbox")
         {
-            Description = "Where a sandbox mechanism is missing: refuse to start (required), or go on (best-effort).",
+            Description = "Behavior if a sandbox feature is unavailable: fail to start (required) or continue without "
+                + "the feature (best-effort).",
             DefaultValueFactory = _ => "required",
         };
         option.AcceptOnlyFromAmong("required", "best-effort");
@@ -116,14 +123,14 @@ internal static class RoleOptions
     {
         var option = new Option<string>("--log")
         {
-            Description = "Form of the log on stderr: text or json.",
+            Description = "Format of the log on stderr: text or json.",
             DefaultValueFactory = _ => "text",
         };
         option.AcceptOnlyFromAmong("text", "json");
         return option;
     }
 
-    /// <summary>The demand that the sandbox option's text stands for.</summary>
+    /// <summary>Converts the value of the <c>--sandbox</c> option to a <see cref="SandboxDemand"/>.</summary>
     public static SandboxDemand ToDemand(string text) =>
         text == "best-effort" ? SandboxDemand.BestEffort : SandboxDemand.Required;
 }

@@ -13,23 +13,24 @@ using Millrace.Webhooks;
 namespace Millrace.Roles;
 
 /// <summary>
-/// <c>millrace webhooks</c>: a sender of webhooks of a region; it dials strangers, and nobody else does.
+/// The <c>millrace webhooks</c> command, which runs a webhook sender. It is the only role that connects to tenants'
+/// webhook endpoints.
 /// </summary>
 internal static class WebhooksCommand
 {
     private static readonly Option<string> Urls =
-        RoleOptions.Urls("Where health and metrics are answered.", "http://127.0.0.1:9200");
+        RoleOptions.Urls("Listen URLs for health and metrics, separated by semicolons.", "http://127.0.0.1:9200");
 
     private static readonly Option<string> Brokers = RoleOptions.Brokers();
     private static readonly Option<FileInfo?> SecretFile = new("--secret-file")
     {
-        Description = "File with the secret of the region, by which management knows this process. Needed without "
-            + "--open.",
+        Description = "File that contains the region's shared secret, used to authenticate to management. Required "
+            + "unless --open is given.",
     };
 
     private static readonly Option<bool> Open = new("--open")
     {
-        Description = "Take endpoints from the settings instead of management, for edges that serve without API keys.",
+        Description = "Read webhook endpoints from the settings instead of management. Use when edges run with --open.",
     };
 
     private static readonly FollowerOptions Follower = new();
@@ -38,7 +39,7 @@ internal static class WebhooksCommand
 
     public static Command Create()
     {
-        var command = new Command("webhooks", "Starts a sender of webhooks of a region.")
+        var command = new Command("webhooks", "Runs a webhook sender, which notifies tenants when their jobs finish.")
         {
             Urls, Brokers, SecretFile, Open, SettingsFile, Log,
         };
@@ -62,7 +63,7 @@ internal static class WebhooksCommand
         {
             throw Settings.Missing(
                 builder.Configuration,
-                "The settings name no object store, where the jobs stand that webhooks tell of.");
+                "No object store is configured. The webhook sender reads jobs from it. Set the Storage section.");
         }
         AnswerCountStore.Add(builder, ServiceDefinition.Webhooks);
         builder.Services.AddRabbitQueue(RandomNumberGenerator.GetInt32(int.MaxValue));
@@ -87,7 +88,7 @@ internal static class WebhooksCommand
 
     private static string? Unknowing(WebApplication app) =>
         app.Services.GetService<KnownTenants>() is { Table: null }
-            ? "Management was not heard yet, and there is no copy of what it told earlier."
+            ? "No tenant data has been received from management yet, and no snapshot file is available."
             : null;
 
     private static string Greeting(WebApplication app, string address) =>

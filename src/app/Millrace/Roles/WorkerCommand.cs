@@ -15,11 +15,14 @@ using Millrace.Worker.Pool;
 
 namespace Millrace.Roles;
 
-/// <summary><c>millrace worker</c>: kernels, and no state. Its one address answers health and metrics.</summary>
+/// <summary>
+/// The <c>millrace worker</c> command, which runs a stateless worker with its kernels. Its listener serves only health
+/// checks and metrics.
+/// </summary>
 internal static class WorkerCommand
 {
     private static readonly Option<string> Urls =
-        RoleOptions.Urls("Where health and metrics are answered.", "http://127.0.0.1:9100");
+        RoleOptions.Urls("Listen URLs for health and metrics, separated by semicolons.", "http://127.0.0.1:9100");
 
     private static readonly Option<string> Brokers = RoleOptions.Brokers();
     private static readonly Option<FileInfo> SecretFile = RoleOptions.SecretFile();
@@ -31,7 +34,7 @@ internal static class WorkerCommand
 
     public static Command Create()
     {
-        var command = new Command("worker", "Starts a worker of a region: it leases tickets and converts.")
+        var command = new Command("worker", "Runs a worker, which takes conversions from the queue and performs them.")
         {
             Urls, Brokers, SecretFile, Name, Kernels, Sandbox, SettingsFile, Log,
         };

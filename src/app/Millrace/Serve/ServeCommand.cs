@@ -5,31 +5,34 @@ using Millrace.Roles;
 
 namespace Millrace.Serve;
 
-/// <summary>The command line of <c>millrace serve</c>: everything embedded in one process.</summary>
+/// <summary>The <c>millrace serve</c> command, which runs all components in one process.</summary>
 internal static class ServeCommand
 {
     private static readonly Option<string> Urls = RoleOptions.Urls(
-        "Where to listen, separated by semicolons.", ImgproxyVariables.Address() ?? "http://127.0.0.1:8080");
+        "Listen URLs for client requests, separated by semicolons. Also configurable with IMGPROXY_BIND.",
+        ImgproxyVariables.Address() ?? "http://127.0.0.1:8080");
 
     private static readonly Option<string?> MetricsUrls = RoleOptions.MetricsUrls();
 
     private static readonly Option<DirectoryInfo> Data = new("--data")
     {
-        Description = "Folder of this server's state, made if need be; millrace.json in it has its settings.",
+        Description = "Data directory for the server's state, created if missing. Settings are read from "
+            + "millrace.json in this directory, if the file exists.",
         Required = true,
     };
 
     private static readonly Option<FileInfo?> SettingsFile = new("--settings")
     {
-        Description = "JSON file with settings; millrace.json of --data, the environment and the command line go "
-            + "before it.",
+        Description = "Additional JSON settings file. The data directory's millrace.json, environment variables and "
+            + "command-line options take precedence over it.",
     };
 
     private static readonly Option<bool> Open = RoleOptions.Open();
 
     private static readonly Option<DirectoryInfo?> Images = new("--images")
     {
-        Description = "Folder of pictures to serve by URL, as local:///photo.jpg; the start prints such a URL.",
+        Description = "Directory of source images that URLs can reference, as in local:///photo.jpg. An example URL "
+            + "is printed at startup.",
     };
 
     private static readonly Option<int?> Kernels = RoleOptions.Kernels();
@@ -40,7 +43,7 @@ internal static class ServeCommand
 
     public static Command Create()
     {
-        var command = new Command("serve", "Starts the whole service in this process, without any server to install.")
+        var command = new Command("serve", "Runs the complete service in one process, with no external dependencies.")
         {
             Urls, MetricsUrls, Data, SettingsFile, Open, Images, Kernels, Sandbox, Log,
         };

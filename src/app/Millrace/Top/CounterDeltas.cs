@@ -1,6 +1,6 @@
 namespace Millrace.Top;
 
-/// <summary>How much a member's counters rose between two of its pages. Pure.</summary>
+/// <summary>The increase in a process's counters between two metrics scrapes.</summary>
 internal sealed class CounterDeltas
 {
     private readonly Dictionary<string, double> _before;
@@ -13,7 +13,7 @@ internal sealed class CounterDeltas
         (_now, _seconds) = (now, between.TotalSeconds);
     }
 
-    /// <summary>Null when one of the two pages is missing: there is nothing to compare.</summary>
+    /// <summary>Compares two scrapes. Returns null if either is missing or failed.</summary>
     public static CounterDeltas? Between(MemberPage? before, MemberPage now, TimeProvider time)
     {
         if (before is null or { Failure: not null } || now.Failure is not null) return null;
@@ -21,13 +21,13 @@ internal sealed class CounterDeltas
         return between > TimeSpan.Zero ? new CounterDeltas(before, now, between) : null;
     }
 
-    /// <summary>Each series of a counter, with its rise a second.</summary>
+    /// <summary>Returns each series of a counter with its rate per second.</summary>
     public IEnumerable<(Sample Series, double PerSecond)> Of(string name) =>
         from sample in _now.Samples
         where sample.Name == name
         select (sample, RiseOf(sample) / _seconds);
 
-    // One that is less than before was begun again, with its process; one that was not there began at 0.
+    // A lower value means that the process restarted and the counter was reset. A new series starts from 0.
     private double RiseOf(Sample sample)
     {
         var before = _before.GetValueOrDefault(KeyOf(sample));

@@ -1,13 +1,12 @@
 namespace Millrace.Top;
 
-/// <summary>What a member answered when it was asked for its metrics.</summary>
-/// <param name="Address">Where it was asked.</param>
-/// <param name="At">When it had answered, by <see cref="TimeProvider.GetTimestamp"/>.</param>
-/// <param name="Samples">Those that are looked at; empty when it failed.</param>
-/// <param name="Failure">Why there are none, as a sentence without a full stop; null when there are.</param>
+/// <summary>The result of scraping the metrics of one process.</summary>
+/// <param name="At">The time of the response, from <see cref="TimeProvider.GetTimestamp"/>.</param>
+/// <param name="Samples">The samples of the displayed metrics. Empty if the scrape failed.</param>
+/// <param name="Failure">The error text, which is displayed after the URL, or null if the scrape succeeded.</param>
 internal sealed record MemberPage(Uri Address, long At, IReadOnlyList<Sample> Samples, string? Failure)
 {
-    /// <summary>The sum of a gauge's values; null when the member has no such gauge.</summary>
+    /// <summary>Returns the sum of all series of a gauge, or null if the process does not report the gauge.</summary>
     public double? Sum(string name)
     {
         double? sum = null;

@@ -1,6 +1,6 @@
 namespace Millrace.Top;
 
-/// <summary>The metrics that are shown, by the names that Prometheus has for them.</summary>
+/// <summary>The Prometheus names of the metrics that <c>millrace top</c> displays.</summary>
 internal static class MetricNames
 {
     public const string Info = "target_info";
@@ -15,7 +15,7 @@ internal static class MetricNames
     public const string Memory = "dotnet_process_memory_working_set_bytes";
     public const string Processor = "dotnet_process_cpu_time_seconds_total";
 
-    /// <summary>What each of them begins with, so that nothing else is read.</summary>
+    /// <summary>The name prefixes of the metrics to parse. All other metrics are skipped.</summary>
     public static IReadOnlyList<string> Prefixes { get; } =
     [
         Info, Requests, RequestBuckets, InFlight, QueueDepth, QueueAge, Kernels, KernelDeaths, KernelMemory, Memory,

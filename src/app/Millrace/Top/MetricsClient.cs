@@ -2,7 +2,7 @@ using System.Net;
 
 namespace Millrace.Top;
 
-/// <summary>Asks members for their metrics, all at once.</summary>
+/// <summary>Scrapes the metrics of several processes concurrently.</summary>
 internal sealed class MetricsClient : IDisposable
 {
     private const int PageBytesMax = 32 * 1024 * 1024;
@@ -16,10 +16,9 @@ internal sealed class MetricsClient : IDisposable
         MaxResponseContentBufferSize = PageBytesMax,
     };
 
-    /// <summary>Dials nobody yet.</summary>
     public MetricsClient(TimeProvider time) => _time = time;
 
-    /// <summary>What each of them answers, in their order.</summary>
+    /// <summary>Returns one scrape result per process, in the order given.</summary>
     public Task<MemberPage[]> ReadAsync(IReadOnlyList<Uri> members, CancellationToken cancellationToken) =>
         Task.WhenAll(members.Select(member => ReadAsync(member, cancellationToken)));
 
@@ -32,20 +31,20 @@ internal sealed class MetricsClient : IDisposable
             using var answer = await _client.GetAsync(new Uri(member, "/metrics"), cancellationToken);
             var text = await answer.Content.ReadAsStringAsync(cancellationToken);
             if (answer.StatusCode == HttpStatusCode.NotFound)
-                return Failed(member, "has no metrics there: name the address that its --metrics-urls has");
-            if (!answer.IsSuccessStatusCode) return Failed(member, $"answers {(int)answer.StatusCode}");
+                return Failed(member, "does not serve /metrics. Use the URL from the process's --metrics-urls option");
+            if (!answer.IsSuccessStatusCode) return Failed(member, $"returned status {(int)answer.StatusCode}");
             return MetricsText.IsMetrics(text)
                 ? new MemberPage(
                     member, _time.GetTimestamp(), MetricsText.Read(text, MetricNames.Prefixes), Failure: null)
-                : Failed(member, "answers with something else than metrics: is it a member of Millrace?");
+                : Failed(member, "did not return Prometheus metrics. Check that it is a Millrace process");
         }
         catch (HttpRequestException exception)
         {
-            return Failed(member, $"does not answer: {exception.Message}");
+            return Failed(member, $"is unreachable: {exception.Message}");
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return Failed(member, $"does not answer within {TimeLimit.TotalSeconds:0} s");
+            return Failed(member, $"did not respond within {TimeLimit.TotalSeconds:0} s");
         }
     }
 

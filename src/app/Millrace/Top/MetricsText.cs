@@ -3,10 +3,10 @@ using System.Text;
 
 namespace Millrace.Top;
 
-/// <summary>Reads Prometheus' text form. What is no sample is skipped. Pure.</summary>
+/// <summary>Parses the Prometheus text format. Lines that are not valid samples are skipped.</summary>
 internal static class MetricsText
 {
-    /// <summary>Samples of the metrics whose names begin with one of the given ones.</summary>
+    /// <summary>Returns the samples of the metrics whose names start with one of the prefixes.</summary>
     public static List<Sample> Read(string text, IReadOnlyList<string> prefixes)
     {
         var samples = new List<Sample>();
@@ -18,7 +18,10 @@ internal static class MetricsText
         return samples;
     }
 
-    /// <summary>Whether a text is in that form at all: a page of something else is not a server without load.</summary>
+    /// <summary>
+    /// Determines whether text is in the Prometheus format, so that an unrelated page is not mistaken for an idle
+    /// server.
+    /// </summary>
     public static bool IsMetrics(string text) => text.Contains("# TYPE ", StringComparison.Ordinal);
 
     private static bool IsWanted(ReadOnlySpan<char> line, IReadOnlyList<string> prefixes)
@@ -39,7 +42,7 @@ internal static class MetricsText
         var rest = line[nameEnd..];
         if (rest[0] == '{' && !TryReadLabels(ref rest, labels)) return false;
         rest = rest.TrimStart(' ');
-        // A time may follow.
+        // An optional timestamp can follow the value.
         var valueEnd = rest.IndexOf(' ');
         if (!TryReadValue(valueEnd < 0 ? rest : rest[..valueEnd], out var value)) return false;
         sample = new Sample(line[..nameEnd].ToString(), labels, value);
@@ -82,7 +85,7 @@ internal static class MetricsText
         return false;
     }
 
-    // What is no number, or endless, cannot be added up.
+    // Reject NaN and infinity, which cannot be summed.
     private static bool TryReadValue(ReadOnlySpan<char> text, out double value) =>
         double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out value) && double.IsFinite(value);
 }

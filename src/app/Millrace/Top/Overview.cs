@@ -2,28 +2,28 @@ using Millrace.Core.Tickets;
 
 namespace Millrace.Top;
 
-/// <summary>What all members do at one time, and each of them. Pure.</summary>
+/// <summary>A snapshot of the activity of all monitored processes, in total and per process.</summary>
 internal sealed record Overview
 {
-    /// <summary>When it was.</summary>
+    /// <summary>The time of the snapshot.</summary>
     public required DateTimeOffset At { get; init; }
 
-    /// <summary>Requests a second by status, of clients alone; null until two pages of a member are there.</summary>
+    /// <summary>Client requests per second by status code. Null until a process has been scraped twice.</summary>
     public required IReadOnlyDictionary<string, double>? Requests { get; init; }
 
-    /// <summary>Half of the requests were answered within so many seconds; null when there were none.</summary>
+    /// <summary>The median response time in seconds, or null if there were no requests.</summary>
     public required double? P50 { get; init; }
 
-    /// <summary>As the other, 99 of 100.</summary>
+    /// <summary>The 99th percentile response time in seconds, or null if there were no requests.</summary>
     public required double? P99 { get; init; }
 
-    /// <summary>What waits in the queue; empty when no member tells of one.</summary>
+    /// <summary>The backlog of each queue lane. Empty if no process reports queue metrics.</summary>
     public required IReadOnlyList<LaneState> Queue { get; init; }
 
-    /// <summary>Deaths of kernels by cause, since their processes began; without those replaced as usual.</summary>
+    /// <summary>Kernel crashes by cause since each process started. Routine kernel replacements are excluded.</summary>
     public required IReadOnlyDictionary<string, double> Deaths { get; init; }
 
-    /// <summary>Each of them, in the order in which they were named.</summary>
+    /// <summary>The state of each process, in the order given on the command line.</summary>
     public required IReadOnlyList<MemberState> Members { get; init; }
 
     private const string NamePrefix = "millrace-";
@@ -31,10 +31,12 @@ internal sealed record Overview
     private const string Cause = "cause";
     private const string Retired = "retired";
 
-    /// <summary>Made of what members answered now, and of what they had answered before.</summary>
-    /// <param name="before">Empty at the first time; otherwise of the same members, in the same order.</param>
-    /// <param name="now">A page of each member.</param>
-    /// <param name="time">By which both were read.</param>
+    /// <summary>Computes an overview from two consecutive scrapes.</summary>
+    /// <param name="before">
+    /// The previous scrapes, in the same order as <paramref name="now"/>. Empty on the first call.
+    /// </param>
+    /// <param name="now">The current scrape of each process.</param>
+    /// <param name="time">The time provider that produced the scrape timestamps.</param>
     public static Overview Of(IReadOnlyList<MemberPage> before, IReadOnlyList<MemberPage> now, TimeProvider time)
     {
         var rises = now.Select((page, member) => CounterDeltas.Between(before.ElementAtOrDefault(member), page, time))
@@ -78,7 +80,7 @@ internal sealed record Overview
             : name;
     }
 
-    // Members ask one another too, and supervisors ask them all.
+    // Excludes internal traffic between processes and health checks.
     private static IEnumerable<(Sample Series, double Amount)> ForClients(CounterDeltas rise, string name) =>
         from each in rise.Of(name)
         let route = each.Series["http_route"]
@@ -91,7 +93,7 @@ internal sealed record Overview
         where sample.Name == MetricNames.KernelDeaths && sample[Cause] != Retired && sample.Value > 0
         select (sample, sample.Value);
 
-    // All members look at one queue, each at another moment.
+    // All processes report the same queue at slightly different times, so use the maximum rather than the sum.
     private static LaneState? LaneOf(string lane, IReadOnlyList<MemberPage> pages)
     {
         double? Longest(string name) => pages.SelectMany(page => page.Samples)
@@ -112,39 +114,40 @@ internal sealed record Overview
     }
 }
 
-/// <summary>What waits in a lane of the queue.</summary>
-/// <param name="Lane">Its name.</param>
-/// <param name="Waiting">Tickets.</param>
-/// <param name="OldestSeconds">How long the oldest of them has waited.</param>
+/// <summary>The backlog of a queue lane.</summary>
+/// <param name="Waiting">The number of waiting tickets.</param>
+/// <param name="OldestSeconds">The age of the oldest waiting ticket.</param>
 internal sealed record LaneState(string Lane, double Waiting, double OldestSeconds);
 
-/// <summary>What one member does; null where it does nothing of the kind, or has been asked only once.</summary>
+/// <summary>
+/// The state of one process. A value is null if it does not apply to the role or requires a second scrape.
+/// </summary>
 internal sealed record MemberState
 {
-    /// <summary>Where it was asked.</summary>
+    /// <summary>The URL that was scraped.</summary>
     public required Uri Address { get; init; }
 
-    /// <summary>As <c>edge</c>.</summary>
+    /// <summary>The role name, for example <c>edge</c>.</summary>
     public string? Role { get; init; }
 
-    /// <summary>Why it told nothing, after its address; null when it did.</summary>
+    /// <summary>The error text, which is displayed after the URL, or null if the scrape succeeded.</summary>
     public string? Failure { get; init; }
 
-    /// <summary>Of clients, a second.</summary>
+    /// <summary>Client requests per second.</summary>
     public double? Requests { get; init; }
 
-    /// <summary>Images that were let in and are not answered.</summary>
+    /// <summary>The number of admitted requests that are awaiting a response.</summary>
     public double? InFlight { get; init; }
 
-    /// <summary>Alive.</summary>
+    /// <summary>The number of running kernels.</summary>
     public double? Kernels { get; init; }
 
-    /// <summary>Kernels that died since it began.</summary>
+    /// <summary>The number of kernel crashes since the process started.</summary>
     public double? Deaths { get; init; }
 
-    /// <summary>Processors that it keeps busy, without its kernels.</summary>
+    /// <summary>CPU usage in cores, excluding kernels.</summary>
     public double? Processors { get; init; }
 
-    /// <summary>Resident, with its kernels.</summary>
+    /// <summary>Resident memory, including kernels.</summary>
     public double? MemoryBytes { get; init; }
 }

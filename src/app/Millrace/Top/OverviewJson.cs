@@ -3,10 +3,9 @@ using System.Text.Json.Nodes;
 
 namespace Millrace.Top;
 
-/// <summary>Shows an overview to programs: one line, null where nothing is known.</summary>
+/// <summary>Formats an overview as a single line of JSON. Unknown values are null.</summary>
 internal static class OverviewJson
 {
-    /// <summary>Writes it.</summary>
     public static string Write(Overview overview) => new JsonObject
     {
         ["at"] = overview.At,

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Millrace.Top;
 
-/// <summary>Shows an overview to people. What servers say has no control characters left in it.</summary>
+/// <summary>Formats an overview as text. Control characters in server-provided text are replaced.</summary>
 internal static class OverviewText
 {
     private const int LabelWidth = 13;
@@ -14,16 +14,16 @@ internal static class OverviewText
     private const int SaidMax = 200;
     private const double Megabyte = 1e6;
 
-    /// <summary>Lines, without an end of line.</summary>
+    /// <summary>Returns the lines of the overview, without line terminators.</summary>
     public static IReadOnlyList<string> Lines(Overview overview)
     {
         var away = overview.Members.Count(member => member.Failure is not null);
         var lines = new List<string>
         {
             Invariant($"millrace top, {overview.At.UtcDateTime:HH:mm:ss} UTC: {overview.Members.Count} members, ")
-                + (away == 0 ? "all answer" : Invariant($"{away} of them do not answer")),
+                + (away == 0 ? "all responding" : Invariant($"{away} not responding")),
             "",
-            Row("requests/s", overview.Requests is { } requests ? PerStatus(requests) : "- (from the second look on)"),
+            Row("requests/s", overview.Requests is { } requests ? PerStatus(requests) : "- (after the next refresh)"),
             Row("answered in", Invariant($"p50 {Time(overview.P50)}, p99 {Time(overview.P99)}")),
             Row("kernels died", overview.Deaths.Count == 0 ? "0" : Counts(overview.Deaths, "0")),
         };
@@ -36,7 +36,7 @@ internal static class OverviewText
         return [.. lines, "", .. MemberTable(overview.Members)];
     }
 
-    /// <summary>Somebody else's text as it may stand on a terminal: a short line, without what steers it.</summary>
+    /// <summary>Makes untrusted text safe for a terminal by truncating it and replacing control characters.</summary>
     public static string Plain(string text, int lengthMax = SaidMax)
     {
         var plain = new StringBuilder();

@@ -2,13 +2,17 @@ using System.Globalization;
 
 namespace Millrace.Top;
 
-/// <summary>Reads quantiles off a histogram's buckets, as Prometheus' <c>histogram_quantile</c> does. Pure.</summary>
+/// <summary>
+/// Estimates quantiles from histogram buckets in the same way as the Prometheus <c>histogram_quantile</c> function.
+/// </summary>
 internal static class Quantile
 {
-    /// <summary>The value that a share of all is below.</summary>
-    /// <param name="share">0 to 1.</param>
-    /// <param name="buckets">How many are at most as long as each bound: what its label <c>le</c> says.</param>
-    /// <returns>Null when there is nothing in them; the last finite bound when it is beyond that.</returns>
+    /// <summary>Estimates a quantile.</summary>
+    /// <param name="share">The quantile, from 0 to 1.</param>
+    /// <param name="buckets">Cumulative counts, keyed by the value of the <c>le</c> label.</param>
+    /// <returns>
+    /// Null if the histogram is empty, or the highest finite bound if the quantile exceeds that bound.
+    /// </returns>
     public static double? Of(double share, IReadOnlyDictionary<string, double> buckets)
     {
         var ordered = buckets.Select(bucket => (Bound: BoundOf(bucket.Key), Count: bucket.Value))

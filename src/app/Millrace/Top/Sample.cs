@@ -1,11 +1,10 @@
 namespace Millrace.Top;
 
-/// <summary>One value of a page of metrics.</summary>
-/// <param name="Name">As <c>millrace_queue_depth</c>.</param>
-/// <param name="Labels">By name; what they say comes from the server, and is not fit for a terminal.</param>
-/// <param name="Value">Of a counter, a gauge or a bucket.</param>
+/// <summary>A single sample of a counter, gauge or histogram bucket.</summary>
+/// <param name="Name">The metric name, for example <c>millrace_queue_depth</c>.</param>
+/// <param name="Labels">The label values by name. They are untrusted and must be sanitized before display.</param>
 internal readonly record struct Sample(string Name, IReadOnlyDictionary<string, string> Labels, double Value)
 {
-    /// <summary>What a label says; empty when there is none of the name.</summary>
+    /// <summary>Gets the value of a label, or an empty string if the label is absent.</summary>
     public string this[string label] => Labels.GetValueOrDefault(label, "");
 }

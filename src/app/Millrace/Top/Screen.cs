@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Millrace.Top;
 
-/// <summary>A terminal on which one text replaces the other. Disposed, it is as it was before.</summary>
+/// <summary>A full-screen terminal view. Disposing it restores the previous terminal contents.</summary>
 internal sealed class Screen : IDisposable
 {
     private const string Enter = "\e[?1049h\e[?25l";
@@ -13,10 +13,10 @@ internal sealed class Screen : IDisposable
 
     private readonly TextWriter _terminal = Console.Out;
 
-    /// <summary>Takes the whole of it.</summary>
+    /// <summary>Switches to the alternate screen and hides the cursor.</summary>
     public Screen() => _terminal.Write(Enter);
 
-    /// <summary>Shows as many lines, and as much of each, as there is room for.</summary>
+    /// <summary>Replaces the screen contents with the lines, clipped to the terminal size.</summary>
     public void Show(IEnumerable<string> lines)
     {
         var (width, height) = (Size(Console.WindowWidth), Size(Console.WindowHeight));
@@ -31,6 +31,6 @@ internal sealed class Screen : IDisposable
 
     public void Dispose() => _terminal.Write(Leave);
 
-    // Some terminals do not say how large they are.
+    // Some terminals do not report their size.
     private static int Size(int told) => told > 0 ? told : int.MaxValue;
 }

@@ -5,29 +5,31 @@ using Millrace.Roles;
 
 namespace Millrace.Top;
 
-/// <summary><c>millrace top</c>: what a server, or the members of a region, do at this moment.</summary>
+/// <summary>
+/// The <c>millrace top</c> command, which shows the live activity of a server or of a region's processes.
+/// </summary>
 internal static class TopCommand
 {
     private static readonly Option<Uri[]> Servers = RoleOptions.Addresses(
-        "--server", "Where members answer their metrics: --metrics-urls, where that is set, otherwise --urls.",
+        "--server", "URLs of the processes to monitor: each one's --metrics-urls if set, otherwise its --urls.",
         "http://127.0.0.1:8080");
 
     private static readonly Option<int> Interval = RoleOptions.Whole(
-        "--interval", "Seconds from one look to the next, 1 to 60.", otherwise: 2, least: 1, most: 60);
+        "--interval", "Refresh interval in seconds, from 1 to 60.", otherwise: 2, least: 1, most: 60);
 
     private static readonly Option<bool> Once = new("--once")
     {
-        Description = "Prints what two looks tell, one interval apart, and ends.",
+        Description = "Measure over one interval, print the result and exit.",
     };
 
     private static readonly Option<bool> Json = new("--json")
     {
-        Description = "A line of JSON for each look in place of the screen.",
+        Description = "Print one line of JSON per refresh instead of the full-screen view.",
     };
 
     public static Command Create()
     {
-        var command = new Command("top", "Shows live what members do: requests, queue, kernels, memory.")
+        var command = new Command("top", "Shows live request, queue, kernel and memory statistics.")
         {
             Servers, Interval, Once, Json,
         };
@@ -39,7 +41,7 @@ internal static class TopCommand
     {
         var (once, json) = (parsed.GetValue(Once), parsed.GetValue(Json));
         if (!once && !json && Console.IsOutputRedirected)
-            return RoleHost.Refuse("The output is no terminal: add --once for one look as text, or --json.");
+            return RoleHost.Refuse("The output is not a terminal. Use --once for a text snapshot, or use --json.");
         using var watch = new Watch(
             parsed.GetRequiredValue(Servers), TimeSpan.FromSeconds(parsed.GetValue(Interval)), TimeProvider.System);
         try
@@ -51,7 +53,7 @@ internal static class TopCommand
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            // Ctrl-C is how it ends.
+            // Ctrl+C is the normal way to exit.
         }
         return ExitCode.Done;
     }

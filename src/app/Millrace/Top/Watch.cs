@@ -1,13 +1,14 @@
 namespace Millrace.Top;
 
-/// <summary>Looks at members again and again; each look is compared with the one before.</summary>
+/// <summary>Scrapes processes repeatedly and compares each scrape with the previous one.</summary>
 internal sealed class Watch(IReadOnlyList<Uri> members, TimeSpan interval, TimeProvider time) : IDisposable
 {
     private readonly MetricsClient _client = new(time);
     private MemberPage[] _last = [];
 
-    /// <summary>The next look: at once the first time, then after the interval.</summary>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <summary>
+    /// Returns the next overview. The first call scrapes immediately; later calls wait for the interval first.
+    /// </summary>
     public async Task<Overview> NextAsync(CancellationToken cancellationToken)
     {
         if (_last.Length > 0) await Task.Delay(interval, time, cancellationToken);

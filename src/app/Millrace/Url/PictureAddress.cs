@@ -4,14 +4,17 @@ using Millrace.Urls.Signing;
 
 namespace Millrace.Url;
 
-/// <summary>A picture's URL as somebody has typed it, in its parts.</summary>
-/// <param name="Origin">Scheme, host and port; empty: a path was typed.</param>
-/// <param name="Info"><c>/info</c> where the URL asks about the picture; else empty.</param>
-/// <param name="Signature">Null: none was typed.</param>
-/// <param name="Path">What is signed.</param>
+/// <summary>The parts of an image URL entered on the command line.</summary>
+/// <param name="Origin">The scheme, host and port. Empty if only a path was entered.</param>
+/// <param name="Info"><c>/info</c> if the URL requests image metadata; otherwise, empty.</param>
+/// <param name="Signature">The signature, or null if the URL has none.</param>
+/// <param name="Path">The part of the path that is signed.</param>
 internal sealed record PictureAddress(string Origin, string Info, string? Signature, string Path)
 {
-    /// <summary>Cuts a URL. Whether its first part is a signature is told by what makes sense.</summary>
+    /// <summary>
+    /// Splits a URL into its parts. The first segment is treated as a signature unless the URL is valid only without
+    /// one.
+    /// </summary>
     public static PictureAddress Split(string text, PictureUrlRules rules)
     {
         var (origin, target) = Cut(text);
@@ -25,7 +28,7 @@ internal sealed record PictureAddress(string Origin, string Info, string? Signat
         return whole.Refusal(rules) is not null && unsigned.Refusal(rules) is null ? unsigned : whole;
     }
 
-    // Scheme, host and port, and the rest from its slash on.
+    // Splits the text into the origin (scheme, host and port) and the path.
     private static (string Origin, string Target) Cut(string text)
     {
         if (text.StartsWith('/')) return ("", text);
@@ -35,7 +38,9 @@ internal sealed record PictureAddress(string Origin, string Info, string? Signat
         return slash < 0 ? (text, "/") : (text[..slash], text[slash..]);
     }
 
-    /// <summary>Why nothing is served for it, whatever its signature is; null: something is.</summary>
+    /// <summary>
+    /// Returns the error that the server would report for the URL, ignoring the signature, or null if the URL is valid.
+    /// </summary>
     public PictureUrlRefusal? Refusal(PictureUrlRules rules)
     {
         var path = new SignedPath(Signature ?? "-", Path);
@@ -44,7 +49,7 @@ internal sealed record PictureAddress(string Origin, string Info, string? Signat
             : PictureUrlReader.Read(path, rules).Refusal;
     }
 
-    // No signature holds a colon or is called like this.
+    // A signature never contains a colon and is never "plain" or "enc".
     private static bool IsBare(string target)
     {
         var first = target[1..].Split('/')[0];

@@ -9,48 +9,48 @@ using Millrace.Urls.Signing;
 
 namespace Millrace.Url;
 
-/// <summary><c>millrace url sign|check</c>: makes signed picture URLs, and says what one asks for.</summary>
+/// <summary>The <c>millrace url</c> command, which signs and explains image URLs.</summary>
 internal static class UrlCommand
 {
-    private const string NoKey = "There is no key: name one with --key and --salt, IMGPROXY_KEY and IMGPROXY_SALT, or "
-        + "the settings with --data or --settings.";
+    private const string NoKey = "No signing key is configured. Use --key and --salt, set IMGPROXY_KEY and "
+        + "IMGPROXY_SALT, or load the key from the settings with --data or --settings.";
 
     private static readonly Argument<string> Url = new("url")
     {
-        Description = "The URL of a picture, or its path: /rs:fill:300:200/plain/local:///photo.jpg.",
+        Description = "Image URL or path, for example /rs:fill:300:200/plain/local:///photo.jpg.",
     };
 
     private static readonly Option<DirectoryInfo?> Data = new("--data")
     {
-        Description = "Folder of a server of this machine (serve --data), whose settings hold.",
+        Description = "Data directory of a server on this machine (serve --data). Its settings are used.",
         Recursive = true,
     };
 
     private static readonly Option<FileInfo?> SettingsFile = new("--settings")
     {
-        Description = "JSON file with settings, as an edge has it.",
+        Description = "JSON settings file, as used by an edge. Ignored if --data is given.",
         Recursive = true,
     };
 
     private static readonly Option<string?> Key = new("--key")
     {
-        Description = "Key that signs, in hexadecimal digits. Default: that of the settings, or IMGPROXY_KEY.",
+        Description = "Signing key in hexadecimal. Default: the key in the settings, or IMGPROXY_KEY.",
         Recursive = true,
     };
 
     private static readonly Option<string?> Salt = new("--salt")
     {
-        Description = "Salt of the signature, in hexadecimal digits. Default: that of the settings, or IMGPROXY_SALT.",
+        Description = "Signing salt in hexadecimal. Default: the salt in the settings, or IMGPROXY_SALT.",
         Recursive = true,
     };
 
     public static Command Create()
     {
-        var sign = new Command("sign", "Signs the URL of a picture.") { Url };
+        var sign = new Command("sign", "Signs an image URL and prints the signed URL.") { Url };
         sign.SetAction(parsed => RunAsync(parsed, Sign));
-        var check = new Command("check", "Says what the URL of a picture asks for, and what would be refused.") { Url };
+        var check = new Command("check", "Explains each part of an image URL and reports errors.") { Url };
         check.SetAction(parsed => RunAsync(parsed, Check));
-        return new Command("url", "URLs of pictures, as imgproxy has them.")
+        return new Command("url", "Signs and checks imgproxy-compatible image URLs.")
         {
             Data, SettingsFile, Key, Salt, sign, check,
         };
@@ -96,7 +96,7 @@ internal static class UrlCommand
     private static string? SettingsOf(ParseResult parsed)
     {
         if (parsed.GetValue(Data) is not { } data) return parsed.GetValue(SettingsFile)?.FullName;
-        if (!data.Exists) throw new InvalidDataException($"There is no folder '{data.FullName}'.");
+        if (!data.Exists) throw new InvalidDataException($"--data: The directory '{data.FullName}' does not exist.");
         var file = DataFolder.SettingsOf(data.FullName);
         return File.Exists(file) ? file : null;
     }
@@ -109,14 +109,14 @@ internal static class UrlCommand
             : [new UrlSigningPair("--key", key ?? "", salt ?? "")];
         return pairs.All(pair => IsHexadecimal(pair.Key) && IsHexadecimal(pair.Salt))
             ? pairs
-            : throw new InvalidDataException("Key and salt must both be there, in pairs of hexadecimal digits.");
+            : throw new InvalidDataException("The key and salt must each be an even number of hexadecimal digits.");
     }
 
     private static bool IsHexadecimal(string text) =>
         text.Length > 0 && text.Length % 2 == 0 && text.All(char.IsAsciiHexDigit);
 }
 
-/// <summary>By what URLs are read and signed.</summary>
+/// <summary>The rules and signing keys used to parse and sign URLs.</summary>
 internal sealed record UrlTerms(PictureUrlRules Rules, IReadOnlyList<UrlSigningPair> Pairs)
 {
     public int SignatureSize { get; init; } = UrlSignature.BytesMax;

@@ -5,18 +5,18 @@ using Millrace.Urls.Signing;
 
 namespace Millrace.Url;
 
-/// <summary>One part of a URL in words.</summary>
-/// <param name="Part">The part, or its name.</param>
-/// <param name="Meaning">What it means, or why it is refused.</param>
-/// <param name="IsRefused">Whether the URL would be refused for it.</param>
+/// <summary>The explanation of one part of a URL.</summary>
+/// <param name="Part">The text of the part, or a label for it.</param>
+/// <param name="Meaning">The meaning of the part, or the reason that it is invalid.</param>
+/// <param name="IsRefused">Whether the server would reject the URL because of this part.</param>
 internal sealed record UrlPart(string Part, string Meaning, bool IsRefused = false);
 
-/// <summary>Says part by part what the URL of a picture asks for.</summary>
+/// <summary>Explains each part of an image URL.</summary>
 internal static class UrlExplanation
 {
     private const string Example = "/plain/https://example.com/a";
 
-    /// <summary>The parts in their order, and what they come to.</summary>
+    /// <summary>Returns an explanation of each part in order, followed by the resulting request.</summary>
     public static IEnumerable<UrlPart> Of(PictureAddress address, UrlTerms terms, TimeProvider time)
     {
         yield return Signature(address, terms);
@@ -27,20 +27,20 @@ internal static class UrlExplanation
         var outcome = address.Info.Length > 0 ? OfInfo(address, terms, time) : OfPicture(address, terms, time);
         foreach (var part in outcome)
         {
-            // What is wrong with an option was said beside it.
+            // Skip the overall error if it was already reported for an option.
             if (!part.IsRefused || !parts.Exists(option => option.IsRefused)) yield return part;
         }
     }
 
     private static UrlPart Signature(PictureAddress address, UrlTerms terms)
     {
-        if (address.Signature is not { } signature) return new("signature", "none; millrace url sign makes one");
+        if (address.Signature is not { } signature) return new("signature", "none; add one with 'millrace url sign'");
         if (terms.Pairs.Count == 0 && terms.Trusted.Count == 0)
-            return new(signature, "signature, not checked: no key is known; name one with --key and --salt");
+            return new(signature, "signature, not checked: no key is configured; use --key and --salt");
         var path = new SignedPath(signature, address.Path);
         return UrlSignature.IsValid(path, terms.Pairs, terms.SignatureSize, terms.Trusted)
-            ? new(signature, "signature, right")
-            : new(signature, "signature, wrong: no pair of key and salt makes it for this path", IsRefused: true);
+            ? new(signature, "signature, valid")
+            : new(signature, "signature, invalid: it does not match any configured key and salt", IsRefused: true);
     }
 
     private static UrlPart Option(string text, PictureAddress address, PictureUrlRules rules)
@@ -63,15 +63,15 @@ internal static class UrlExplanation
         var reading = PictureUrlReader.Read(new SignedPath("-", address.Path), terms.Rules);
         if (reading.Url is not { } url) return [Refused(reading.Refusal!)];
         var format = url.Negotiable.Count > 0
-            ? $"{Names(url.Negotiable)} if the browser takes it, else {url.Format?.Name() ?? "that of the source"}"
-            : url.Format?.Name() ?? "that of the source";
-        // What holds for one format alone is known with it.
+            ? $"{Names(url.Negotiable)} if the browser accepts it, else {url.Format?.Name() ?? "the source format"}"
+            : url.Format?.Name() ?? "the source format";
+        // Format-specific options can be applied only if the output format is fixed.
         var transform = url is { Negotiable.Count: 0, Format: { } one } ? url.For(one) : url.Transform;
         return
         [
             new("source", url.Source),
             .. Expiry(url.ExpiresAt, time),
-            new("format", url.IsRaw ? "the source as it is" : format),
+            new("format", url.IsRaw ? "the unprocessed source" : format),
             .. url.IsRaw ? Array.Empty<UrlPart>() : [new("by POST", $"/v1/images:convert?{transform}")],
         ];
     }
@@ -90,7 +90,7 @@ internal static class UrlExplanation
     {
         if (expires is not { } end) yield break;
         var isOver = end <= time.GetUtcNow();
-        yield return new("expires", $"{end:u}{(isOver ? ", which is over: refused" : "")}", isOver);
+        yield return new("expires", $"{end:u}{(isOver ? ", which is in the past: refused" : "")}", isOver);
     }
 
     private static string Names(IEnumerable<ImageFormat> formats) =>

@@ -15,16 +15,16 @@ using Millrace.Jobs;
 
 namespace Millrace.Usage;
 
-/// <summary>Tells a ledger's rows to whoever bills elsewhere.</summary>
+/// <summary>Exports usage to an external billing system.</summary>
 internal static class Export
 {
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RangeMax = TimeSpan.FromDays(400);
 
-    /// <summary>Epochs that ended before have delivered all they had.</summary>
+    /// <summary>Epochs that ended longer ago than this have delivered all their records.</summary>
     private static readonly TimeSpan EndedFor = TimeSpan.FromDays(1);
 
-    /// <summary>Exports; what keeps it from that is said on stderr.</summary>
+    /// <summary>Runs the export and prints any errors to stderr.</summary>
     /// <returns>An <see cref="ExitCode"/>.</returns>
     public static Task<int> RunAsync(ExportArguments arguments, CancellationToken cancellationToken) =>
         RoleHost.GuardAsync(async () =>
@@ -43,7 +43,7 @@ internal static class Export
             }
             catch (Exception exception) when (exception is TimeoutException or RefusedException)
             {
-                // What was told before stays told; again it is known by its ids.
+                // Events that were already sent remain valid. On a rerun, the receiver deduplicates them by ID.
                 RoleHost.Refuse(exception.Message);
                 return ExitCode.Failed;
             }
@@ -70,7 +70,7 @@ internal static class Export
     {
         if (Ledgers.Add(builder)) return;
         throw Settings.Missing(
-            builder.Configuration, "The settings name no usage ledger; see Ledger:Kind in docs/operations.md.");
+            builder.Configuration, "No usage ledger is configured. See Ledger:Kind in docs/reference/settings.md.");
     }
 
     private static void AddSeals(WebApplicationBuilder builder)
@@ -78,7 +78,8 @@ internal static class Export
         if (!ObjectStores.Add(builder))
         {
             throw Settings.Missing(
-                builder.Configuration, "The settings name no object store, where sealed hours stand (Storage).");
+                builder.Configuration,
+                "No object store is configured. Sealed hours are read from it. Set the Storage section.");
         }
         builder.Services.AddSealedHours();
     }
@@ -91,19 +92,19 @@ internal static class Export
             : services.GetRequiredService<IUsageRows>();
         var rows = source.RowsAsync(arguments.Tenant, arguments.From, arguments.To, cancellationToken);
 
-        // Stripe's events have neither lane nor class.
+        // Stripe events have no lane or class, so combine each tenant's rows.
         return arguments is { IsByHour: true, Form: "stripe" } ? SealedHours.TogetherAsync(rows) : rows;
     }
 
-    // Late rows of a time that was exported would never be told, so a time is told once it is complete.
+    // Rows that arrive after a period was exported would never be sent, so only complete periods can be exported.
     private static async Task<string?> RefusalAsync(
         ExportArguments arguments, IServiceProvider services, CancellationToken cancellationToken)
     {
         var now = services.GetRequiredService<TimeProvider>().GetUtcNow();
-        if (arguments.From >= arguments.To) return "--from: it is not before --to.";
-        if (arguments.To - arguments.From > RangeMax) return "--from: it is more than 400 days before --to.";
+        if (arguments.From >= arguments.To) return "--from must be earlier than --to.";
+        if (arguments.To - arguments.From > RangeMax) return "--from must be at most 400 days before --to.";
         if (FormOf(arguments, []).AgeMax is { } age && now - arguments.From > age)
-            return $"--from: {arguments.Form} takes nothing older than {age.TotalDays:0} days.";
+            return $"--from: {arguments.Form} does not accept events older than {age.TotalDays:0} days.";
         if (arguments.IsByHour)
             return await UnsealedAsync(arguments, services.GetRequiredService<SealedHours>(), cancellationToken);
         return arguments.EvenIfIncomplete
@@ -118,7 +119,7 @@ internal static class Export
         var epochs = await ledger.EpochsAsync(since, cancellationToken).ToListAsync(cancellationToken);
         var freshness = UsageFreshness.Of(epochs, now);
 
-        // Where all recorders have ended, as those of a server that was stopped, nothing more comes of the past.
+        // If all recorders have ended, for example because the server was stopped, no more rows can arrive.
         var haveEnded = epochs.Count > 0 && freshness.Recorders == 0 && arguments.To <= now - UsageFreshness.Usual;
         return haveEnded || freshness.CompleteUntil >= arguments.To ? null : Incomplete(freshness);
     }
@@ -128,22 +129,24 @@ internal static class Export
     {
         var hour = UsageGranularity.Hour.Length();
         if (Array.Exists([arguments.From, arguments.To], time => UsagePeriods.Floor(time, hour) != time))
-            return "--by hour: --from and --to must be beginnings of hours, UTC.";
+            return "--by hour requires --from and --to to be on the hour in UTC.";
         if (arguments.EvenIfIncomplete) return null;
         var until = await hours.CompleteUntilAsync(arguments.From, cancellationToken);
         if (until >= arguments.To) return null;
-        var sealedUntil = until is { } time ? $"until {time.UtcDateTime:u} only" : "not at all";
-        return $"Hours are sealed {sealedUntil}; export less, have them sealed (millrace bill seal; bill status says "
-            + "what waits), or say --even-if-incomplete.";
+        var sealedUntil = until is { } time
+            ? $"Hours are sealed only until {time.UtcDateTime:u}"
+            : "No hours are sealed";
+        return $"{sealedUntil}. Use an earlier --to, run 'millrace bill seal' ('millrace bill status' shows what is "
+            + "pending), or use --even-if-incomplete.";
     }
 
     private static string Incomplete(UsageFreshness freshness)
     {
-        var until = freshness.CompleteUntil is { } time ? $"until {time.UtcDateTime:u}" : "for no time";
+        var until = freshness.CompleteUntil is { } time ? $"complete only until {time.UtcDateTime:u}" : "incomplete";
         var behind = freshness.Behind.Count == 0
             ? ""
-            : $" Behind are {string.Join(", ", freshness.Behind.Select(one => one.Recorder))}.";
-        return $"The ledger is complete {until} only; export less, wait, or say --even-if-incomplete.{behind}";
+            : $" Lagging recorders: {string.Join(", ", freshness.Behind.Select(one => one.Recorder))}.";
+        return $"The usage ledger is {until}. Use an earlier --to, wait, or use --even-if-incomplete.{behind}";
     }
 
     private static async Task<int> TellAsync(
@@ -167,10 +170,10 @@ internal static class Export
         }
         if (target is not null) await target.FlushAsync(cancellationToken);
         await Console.Error.WriteLineAsync(
-            string.Create(CultureInfo.InvariantCulture, $"millrace: {told} events were told.").AsMemory(),
+            string.Create(CultureInfo.InvariantCulture, $"millrace: {told} events were exported.").AsMemory(),
             cancellationToken);
         if (unknown.Count == 0) return ExitCode.Done;
-        RoleHost.Refuse([.. unknown.Select(tenant => $"--customers: tenant '{tenant}' is not in it and left out.")]);
+        RoleHost.Refuse([.. unknown.Select(tenant => $"--customers: Skipped tenant '{tenant}', which is not listed.")]);
         return ExitCode.Failed;
     }
 
@@ -208,7 +211,8 @@ internal static class Export
         catch (JsonException exception)
         {
             throw new InvalidDataException(
-                $"--customers: '{file.FullName}' is no JSON object of tenants and their customers: {exception.Message}",
+                $"--customers: '{file.FullName}' must be a JSON object that maps tenants to customer IDs: "
+                + exception.Message,
                 exception);
         }
     }
@@ -227,7 +231,7 @@ internal static class Export
         {
             var parts = header.Split(':', 2, StringSplitOptions.TrimEntries);
             if (parts.Length != 2 || !client.DefaultRequestHeaders.TryAddWithoutValidation(parts[0], parts[1]))
-                throw new InvalidDataException($"--header: '{header}' is not name: value.");
+                throw new InvalidDataException($"--header: '{header}' is not in the format 'name: value'.");
         }
         return client;
     }

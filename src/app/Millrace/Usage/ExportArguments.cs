@@ -1,39 +1,39 @@
 namespace Millrace.Usage;
 
-/// <summary>What the command line of <c>usage export</c> says.</summary>
+/// <summary>The command-line arguments of <c>millrace usage export</c>.</summary>
 internal sealed record ExportArguments
 {
     public required DateTimeOffset From { get; init; }
 
     public required DateTimeOffset To { get; init; }
 
-    /// <summary>openmeter or stripe.</summary>
+    /// <summary>The export format: <c>openmeter</c> or <c>stripe</c>.</summary>
     public required string Form { get; init; }
 
-    /// <summary>Whether sealed hours are told, and not the ledger's rows.</summary>
+    /// <summary>Whether to export sealed hours instead of ledger rows.</summary>
     public bool IsByHour { get; init; }
 
-    /// <summary>Null for everybody's.</summary>
+    /// <summary>The tenant to export, or null for all tenants.</summary>
     public string? Tenant { get; init; }
 
     public DirectoryInfo? Data { get; init; }
 
     public FileInfo? SettingsFile { get; init; }
 
-    /// <summary>Where events are posted; null: they are lines on stdout.</summary>
+    /// <summary>The URL to post events to, or null to write them to stdout.</summary>
     public Uri? Post { get; init; }
 
     public FileInfo? TokenFile { get; init; }
 
-    /// <summary>Further headers, each <c>name: value</c>.</summary>
+    /// <summary>Additional request headers, each in the format <c>name: value</c>.</summary>
     public IReadOnlyList<string> Headers { get; init; } = [];
 
-    /// <summary>Null for the form's own.</summary>
+    /// <summary>The event name, or null for the format's default.</summary>
     public string? EventName { get; init; }
 
     public required string Source { get; init; }
 
-    /// <summary>What of a row Stripe's meter counts.</summary>
+    /// <summary>The quantity that the Stripe meter counts.</summary>
     public required string Value { get; init; }
 
     public FileInfo? Customers { get; init; }

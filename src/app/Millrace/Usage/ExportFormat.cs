@@ -6,24 +6,26 @@ using Millrace.Core.Usage;
 
 namespace Millrace.Usage;
 
-/// <summary>How an outside billing service takes usage.</summary>
+/// <summary>The event format and request limits of an external billing service.</summary>
 internal abstract class ExportFormat
 {
     public abstract string MediaType { get; }
 
-    /// <summary>Events in one post; with more than one they are a JSON array.</summary>
+    /// <summary>Maximum number of events per request. If greater than 1, the request body is a JSON array.</summary>
     public virtual int BatchSize => 1;
 
-    /// <summary>Posts in flight.</summary>
+    /// <summary>Maximum number of concurrent requests.</summary>
     public virtual int Concurrency => 1;
 
-    /// <summary>How old an event may be; null: any age.</summary>
+    /// <summary>Maximum age of an event that the service accepts, or null if there is no limit.</summary>
     public virtual TimeSpan? AgeMax => null;
 
-    /// <summary>Whether a refusal says that the event was taken before.</summary>
+    /// <summary>Determines whether an error response indicates that the service already has the event.</summary>
     public virtual bool IsDuplicate(string refusal) => false;
 
-    /// <summary>The event of a row as a line of JSON without its end; null when there is none.</summary>
+    /// <summary>
+    /// Serializes a row as one line of JSON without a line terminator. Returns null if the row produces no event.
+    /// </summary>
     public string? Line(UsageRow row)
     {
         var line = new ArrayBufferWriter<byte>(512);
@@ -34,7 +36,7 @@ internal abstract class ExportFormat
         return Encoding.UTF8.GetString(line.WrittenSpan);
     }
 
-    /// <returns>False when the row has no event.</returns>
+    /// <returns>False if the row produces no event.</returns>
     protected abstract bool Write(Utf8JsonWriter json, UsageRow row);
 
     protected static string Text(DateTimeOffset time) =>

@@ -7,14 +7,11 @@ using Millrace.Jobs;
 namespace Millrace.Usage;
 
 /// <summary>
-/// Where events go, in posts of several, some at once; the one layer that tries again. Posts that are under way when it
-/// is disposed are given up.
+/// Posts events in concurrent batches. This is the only layer of the export that retries. Disposing the instance
+/// cancels requests in flight.
 /// </summary>
-/// <param name="client">Has the address, and the headers of every post.</param>
-/// <param name="form">Of the events.</param>
-/// <param name="retryTimeout">From the first failure of a post to its last try.</param>
-/// <param name="time">Of all waits.</param>
-/// <param name="jitter">Spreads the waits.</param>
+/// <param name="client">A client configured with the target URL and the request headers.</param>
+/// <param name="retryTimeout">Maximum time from the first attempt of a request to its last retry.</param>
 internal sealed class ExportTarget(
     HttpClient client, ExportFormat form, TimeSpan retryTimeout, TimeProvider time, Jitter jitter) : IAsyncDisposable
 {
@@ -26,16 +23,16 @@ internal sealed class ExportTarget(
     private readonly List<Task> _posts = new(form.Concurrency);
     private readonly CancellationTokenSource _stop = new();
 
-    /// <summary>Adds an event; posts when enough are together.</summary>
-    /// <exception cref="RefusedException">An earlier one is refused; the message is the receiver's.</exception>
-    /// <exception cref="TimeoutException">An earlier one was not taken within the retry timeout.</exception>
+    /// <summary>Adds an event and sends the batch if it is full.</summary>
+    /// <exception cref="RefusedException">The receiver rejected an earlier batch.</exception>
+    /// <exception cref="TimeoutException">An earlier batch was not accepted within the retry timeout.</exception>
     public async Task AddAsync(string line, CancellationToken cancellationToken)
     {
         _waiting.Add(line);
         if (_waiting.Count == form.BatchSize) await BeginAsync(cancellationToken);
     }
 
-    /// <summary>Posts what waits; returns when all is taken.</summary>
+    /// <summary>Sends the remaining events and waits until all batches have been accepted.</summary>
     /// <inheritdoc cref="AddAsync"/>
     public async Task FlushAsync(CancellationToken cancellationToken)
     {
@@ -84,14 +81,14 @@ internal sealed class ExportTarget(
             if (time.GetElapsedTime(start) + pause > retryTimeout)
             {
                 throw new TimeoutException(
-                    $"{client.BaseAddress} does not take events, "
-                    + $"tried for {retryTimeout.TotalSeconds:0} s: {trouble}.");
+                    $"Posting events to {client.BaseAddress} kept failing "
+                    + $"for {retryTimeout.TotalSeconds:0} s: {trouble}.");
             }
             await Task.Delay(pause, time, cancellationToken);
         }
     }
 
-    /// <returns>Why it must be tried again, and when at the earliest; null when it need not be.</returns>
+    /// <returns>The transient error and the requested retry delay, or nulls if the request succeeded.</returns>
     private async Task<(string? Trouble, TimeSpan? Asked)> TryAsync(byte[] body, CancellationToken cancellationToken)
     {
         try
@@ -101,11 +98,11 @@ internal sealed class ExportTarget(
             using var answer = await client.PostAsync((Uri?)null, content, cancellationToken);
             if (answer.IsSuccessStatusCode) return (null, null);
             var asked = answer.Headers.RetryAfter?.Delta;
-            if (IsPassing(answer.StatusCode)) return ($"it answers {(int)answer.StatusCode}", asked);
+            if (IsPassing(answer.StatusCode)) return ($"the server returned status {(int)answer.StatusCode}", asked);
             var refusal = await answer.Content.ReadAsStringAsync(cancellationToken);
             if (form.IsDuplicate(refusal)) return (null, null);
             throw new RefusedException(
-                $"{client.BaseAddress} refuses events with {(int)answer.StatusCode}: "
+                $"{client.BaseAddress} rejected the events with status {(int)answer.StatusCode}: "
                 + refusal[..Math.Min(refusal.Length, RefusalCharactersMax)]);
         }
         catch (HttpRequestException exception)
@@ -114,11 +111,11 @@ internal sealed class ExportTarget(
         }
         catch (TaskCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return ($"it did not answer within {client.Timeout.TotalSeconds:0} s", null);
+            return ($"the server did not respond within {client.Timeout.TotalSeconds:0} s", null);
         }
     }
 
-    // 409 is Stripe's word for another change of the same customer just now.
+    // Stripe returns 409 when another request is modifying the same customer.
     private static bool IsPassing(HttpStatusCode status) => status is HttpStatusCode.RequestTimeout
         or HttpStatusCode.Conflict or HttpStatusCode.TooManyRequests or >= HttpStatusCode.InternalServerError;
 }

@@ -5,11 +5,11 @@ using Millrace.Core.Usage;
 namespace Millrace.Usage;
 
 /// <summary>
-/// CloudEvents 1.0 as OpenMeter takes them: the tenant is the subject, the row's id the event's, so that it counts
-/// a row once.
+/// Formats usage as CloudEvents 1.0 for OpenMeter. The subject is the tenant. The event ID is the row ID, so OpenMeter
+/// counts each row only once.
 /// </summary>
-/// <param name="type">Of the events; a meter names it.</param>
-/// <param name="source">Whose events they are; a URI or a part of one.</param>
+/// <param name="type">The event type that the OpenMeter meter selects.</param>
+/// <param name="source">The CloudEvents source, a URI reference.</param>
 internal sealed class OpenMeterFormat(string type, string source) : ExportFormat
 {
     public override string MediaType => "application/cloudevents-batch+json";

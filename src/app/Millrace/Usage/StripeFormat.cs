@@ -5,23 +5,25 @@ using Millrace.Core.Usage;
 namespace Millrace.Usage;
 
 /// <summary>
-/// Stripe's meter events (API v2): the row's id is the identifier, so that one that is sent again within a day is
-/// refused as known.
+/// Formats usage as Stripe meter events (API v2). The identifier is the row ID, so Stripe rejects an event that is
+/// resent within a day as a duplicate.
 /// </summary>
-/// <param name="name">Of the events; a meter has it.</param>
+/// <param name="name">The event name of the Stripe meter.</param>
 /// <param name="value">
-/// What is counted; nothing is sent for 0, nor for less, as the correction of an hour may have it.
+/// Selects the quantity to report. No event is sent for zero, or for a negative value, which a correction to an hour
+/// can produce.
 /// </param>
-/// <param name="customerOf">The customer of a tenant; null when there is none.</param>
+/// <param name="customerOf">Returns a tenant's Stripe customer ID, or null if the tenant has none.</param>
 internal sealed class StripeFormat(string name, Func<UsageSum, long> value, Func<string, string?> customerOf)
     : ExportFormat
 {
-    /// <summary>Stripe's longest name of an event.</summary>
+    /// <summary>Maximum length of an event name in Stripe.</summary>
     public const int NameMax = 100;
 
     public override string MediaType => "application/json";
 
-    // With one event a post, an hour of 100,000 tenants takes about ten minutes; one post at a time takes hours.
+    // Each request carries one event. With this concurrency, exporting one hour for 100,000 tenants takes about ten
+    // minutes instead of hours.
     public override int Concurrency => 16;
 
     public override TimeSpan? AgeMax => TimeSpan.FromDays(35);

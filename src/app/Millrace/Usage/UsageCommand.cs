@@ -5,90 +5,99 @@ using Millrace.Roles;
 
 namespace Millrace.Usage;
 
-/// <summary><c>millrace usage export</c>: usage for whoever bills elsewhere.</summary>
+/// <summary>The <c>millrace usage export</c> command, which exports usage to an external billing system.</summary>
 internal static class UsageCommand
 {
-    private static readonly Option<DateTimeOffset> From = Time("--from", "First time, such as 2026-11-25.");
+    private static readonly Option<DateTimeOffset> From =
+        Time("--from", "Start of the period, inclusive, for example 2026-11-25. UTC unless an offset is given.");
+
     private static readonly Option<DateTimeOffset> To =
-        Time("--to", "First time that is not wanted, such as 2026-11-25T12:00:00Z.");
+        Time("--to", "End of the period, exclusive, for example 2026-11-25T12:00:00Z. UTC unless an offset is given.");
 
     private static readonly Option<string> Form = OneOf(
-        "--form", "openmeter: CloudEvents 1.0 as OpenMeter takes them. stripe: meter events of Stripe's API v2.",
+        "--form", "Export format: openmeter (CloudEvents 1.0 for OpenMeter) or stripe (Stripe API v2 meter events).",
         null, "openmeter", "stripe");
 
     private static readonly Option<string> By = OneOf(
         "--by",
-        "row: each row of the ledger, some for each minute. hour: sums of hours that are sealed (millrace bill), which "
-        + "never change; of stripe one event for each tenant.",
+        "Granularity: row exports each usage ledger row (several per minute); hour exports the final totals of hours "
+        + "sealed by 'millrace bill'. With --form stripe, hour produces one event per tenant and hour.",
         "row", "row", "hour");
 
-    private static readonly Option<string?> Tenant = new("--tenant") { Description = "Whose. Default: everybody's." };
+    private static readonly Option<string?> Tenant = new("--tenant")
+    {
+        Description = "ID of the tenant to export. Default: all tenants.",
+    };
 
     private static readonly Option<DirectoryInfo?> Data = new("--data")
     {
-        Description = "Folder of a server on this machine, whose ledger is read. Either this or --settings.",
+        Description = "Data directory of a server on this machine. Specify either --data or --settings.",
     };
 
     private static readonly Option<FileInfo?> SettingsFile = new("--settings")
     {
-        Description = "JSON file with settings that name the ledger; the environment goes before it.",
+        Description = "JSON settings file that configures the usage ledger or, with --by hour, the object store. "
+            + "Environment variables take precedence over it.",
     };
 
     private static readonly Option<Uri> Post = RoleOptions.Address(
-        "--post", "Where the events are posted. Without it they are lines of JSON on stdout.");
+        "--post", "URL to post the events to. By default, events are written to stdout as JSON lines.");
 
     private static readonly Option<FileInfo?> TokenFile = new("--token-file")
     {
-        Description = "File with the token that posts carry as Authorization: Bearer.",
+        Description = "File that contains the bearer token for --post requests on its first line.",
     };
 
     private static readonly Option<string[]> Headers = new("--header")
     {
-        Description = "Further header of posts, 'name: value'; may be given more than once.",
+        Description = "Additional header for --post requests, in the format 'name: value'. Can be repeated.",
     };
 
     private static readonly Option<string?> EventName = new("--event-name")
     {
-        Description = "What the events are called. Default: millrace.usage, of stripe millrace_billable.",
+        Description = "Event name. Default: millrace.usage for openmeter, millrace_billable for stripe.",
     };
 
     private static readonly Option<string> Source = new("--source")
     {
-        Description = "Source of CloudEvents: a URI or a part of one. Keep it: with the id it tells events apart.",
+        Description = "CloudEvents source, as a URI reference. Use the same value for every export, because events "
+            + "are deduplicated by source and ID.",
         DefaultValueFactory = _ => "/millrace",
     };
 
     private static readonly Option<string> Value = OneOf(
-        "--value", "What a meter of stripe counts.", "billable", "billable", "answers", "bytes-in", "bytes-out",
-        "pixels");
+        "--value", "Quantity to report to the Stripe meter. 'answers' is the number of responses.", "billable",
+        "billable", "answers", "bytes-in", "bytes-out", "pixels");
 
     private static readonly Option<FileInfo?> Customers = new("--customers")
     {
-        Description = "JSON object from tenants to Stripe's customers. Default: tenants are named as they are here.",
+        Description = "JSON file that maps tenant IDs to Stripe customer IDs. Default: the tenant ID is used as the "
+            + "customer ID.",
     };
 
     private static readonly Option<bool> EvenIfIncomplete = new("--even-if-incomplete")
     {
-        Description = "Also a time of which the ledger does not have everything yet.",
+        Description = "Export the period even if some of its usage has not been recorded or sealed yet.",
     };
 
     private static readonly Option<int> RetryTimeout = RoleOptions.Whole(
-        "--patience", "Seconds for which a post is tried again, 1 to 86400.", otherwise: 300, least: 1, most: 86_400);
+        "--patience", "Seconds to keep retrying a failed --post request, from 1 to 86400.", otherwise: 300, least: 1,
+        most: 86_400);
 
     public static Command Create()
     {
         EventName.Validators.Add(result =>
         {
             if (result.GetValueOrDefault<string?>() is { } name && name.Length is 0 or > StripeFormat.NameMax)
-                result.AddError("--event-name: use 1 to 100 characters.");
+                result.AddError("--event-name must be 1 to 100 characters long.");
         });
-        var export = new Command("export", "Tells usage, row by row, to whoever bills elsewhere.")
+        var export = new Command("export", "Exports usage as events for OpenMeter or Stripe.")
         {
             From, To, Form, By, Tenant, Data, SettingsFile, Post, TokenFile, Headers, EventName, Source, Value,
             Customers, EvenIfIncomplete, RetryTimeout,
         };
         export.SetAction((parsed, cancellationToken) => Export.RunAsync(Read(parsed), cancellationToken));
-        return new Command("usage", "What tenants have used.") { export };
+        return new Command("usage", "Exports tenants' usage to external billing systems.") { export };
     }
 
     private static ExportArguments Read(ParseResult parsed) => new()
@@ -119,7 +128,7 @@ internal static class UsageCommand
         return option;
     }
 
-    // Without an offset it is of UTC, wherever it is typed.
+    // A time without an offset is interpreted as UTC, regardless of the local time zone.
     private static Option<DateTimeOffset> Time(string name, string description) => new(name)
     {
         Description = description,
@@ -132,7 +141,7 @@ internal static class UsageCommand
         var text = result.Tokens.Single().Value;
         const DateTimeStyles utc = DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal;
         if (DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, utc, out var time)) return time;
-        result.AddError($"{name}: '{text}' is no time; use one such as 2026-11-25 or 2026-11-25T12:00:00Z.");
+        result.AddError($"{name}: '{text}' is not a valid time. Examples: 2026-11-25, 2026-11-25T12:00:00Z.");
         return default;
     }
 }
