@@ -4,36 +4,36 @@ using Millrace.Urls.Signing;
 namespace Millrace.Urls;
 
 /// <summary>
-/// What a URL asks to be told of a picture: <c>/info/signature/options/source</c>. Its signature is not checked yet.
+/// A parsed info URL of the form <c>/info/signature/options/source</c>. Parsing does not verify the signature.
 /// </summary>
 public sealed record PictureInfoUrl
 {
-    /// <summary>The path, as it was signed.</summary>
+    /// <summary>The signature and the signed part of the path.</summary>
     public required SignedPath Path { get; init; }
 
-    /// <summary>As <see cref="PictureUrl.Source"/>.</summary>
+    /// <inheritdoc cref="PictureUrl.Source"/>
     public required string Source { get; init; }
 
-    /// <summary>As <see cref="PictureUrl.ExpiresAt"/>.</summary>
+    /// <inheritdoc cref="PictureUrl.ExpiresAt"/>
     public DateTimeOffset? ExpiresAt { get; init; }
 
-    /// <summary>What is told.</summary>
+    /// <summary>The metadata items to return.</summary>
     public InfoParts Parts { get; init; }
 
-    /// <summary>Most colours of a palette, 2 to 256; 0: none.</summary>
+    /// <summary>The maximum number of palette colors, from 2 to 256, or 0 to omit the palette.</summary>
     public int PaletteMax { get; init; }
 
-    /// <summary>Components of a BlurHash across and down, each 1 to 9; 0: none.</summary>
+    /// <summary>
+    /// The number of horizontal and vertical BlurHash components, each from 1 to 9, or 0 to omit the BlurHash.
+    /// </summary>
     public (int X, int Y) Blurhash { get; init; }
 
-    /// <summary>Hashes of the source: md5, sha1, sha256, sha512.</summary>
+    /// <summary>The checksums to compute for the source file: md5, sha1, sha256 or sha512.</summary>
     public IReadOnlyList<string> Hashes { get; init; } = [];
 
     /// <summary>Returns the part of the request that a kernel handles.</summary>
     public InfoRequest ToRequest() => new(Parts, PaletteMax, Blurhash.X, Blurhash.Y);
 }
 
-/// <summary>The outcome of reading such a URL: exactly one of the two is not null.</summary>
-/// <param name="Url">What it asks for.</param>
-/// <param name="Refusal">The first thing in it that is not allowed.</param>
+/// <summary>The result of parsing an info URL: either the parsed URL or the first error.</summary>
 public readonly record struct PictureInfoReading(PictureInfoUrl? Url, PictureUrlRefusal? Refusal);

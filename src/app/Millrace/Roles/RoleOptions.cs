@@ -14,9 +14,6 @@ internal static class RoleOptions
         DefaultValueFactory = _ => address,
     };
 
-    /// <summary>The setting that the <see cref="MetricsUrls"/> option maps to.</summary>
-    public const string MetricsSetting = "Telemetry:MetricsUrls";
-
     public static Option<string?> MetricsUrls() => new("--metrics-urls")
     {
         Description = "Listen URLs for metrics, separate from client traffic. By default, metrics are served at "

@@ -16,9 +16,6 @@ public readonly record struct InfoRequest(InfoParts Parts, int PaletteMax, int B
     public bool NeedsPixels => PaletteMax > 0 || BlurhashX > 0
         || (Parts & (InfoParts.Average | InfoParts.DominantColors | InfoParts.Thumbhash)) != 0;
 
-    /// <summary>Creates a request from a parsed URL or query string.</summary>
-    public static InfoRequest Of(PictureInfoUrl url) => new(url.Parts, url.PaletteMax, url.Blurhash.X, url.Blurhash.Y);
-
     /// <summary>Parses the output of <see cref="ToString"/>. Returns null if the text is invalid.</summary>
     public static InfoRequest? Read(string text)
     {

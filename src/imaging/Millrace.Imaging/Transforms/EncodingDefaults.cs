@@ -126,9 +126,9 @@ public static class EncodingDefaults
     /// </summary>
     public static JpegCoding JpegCoding(int effort) => effort switch
     {
-        <= 2 => Imaging.Transforms.JpegCoding.Plain,
-        <= 6 => Imaging.Transforms.JpegCoding.Optimised,
-        _ => Imaging.Transforms.JpegCoding.Trellis,
+        <= 2 => Transforms.JpegCoding.Plain,
+        <= 6 => Transforms.JpegCoding.Optimised,
+        _ => Transforms.JpegCoding.Trellis,
     };
 
     private static int Clamped(int effort) => Math.Clamp(effort, EffortMin, EffortMax);

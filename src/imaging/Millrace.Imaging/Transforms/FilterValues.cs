@@ -98,7 +98,7 @@ internal static class FilterValues
         value = null!;
         var parts = text.Split(',');
         var count = parts.Length / 4;
-        if (parts.Length % 4 != 1 || count is 0 or > Imaging.Transforms.BlurAreas.AreasMax) return false;
+        if (parts.Length % 4 != 1 || count is 0 or > Transforms.BlurAreas.AreasMax) return false;
         if (!Sigmas.Read(parts[0], out var sigma)) return false;
         var areas = new SourceArea[count];
         for (var at = 0; at < count; at++)

@@ -87,7 +87,7 @@ public static class TransformText
     internal static string? Gravity(Gravity? gravity) => gravity switch
     {
         null => null,
-        { } g when g == Imaging.Transforms.Gravity.Center => null,
+        { } g when g == Transforms.Gravity.Center => null,
         { } g => OwnGravity(g),
     };
 

@@ -103,7 +103,7 @@ internal static class TransformValues
 
     private static bool ReadGravity(string text, out Gravity value)
     {
-        value = Imaging.Transforms.Gravity.Smart;
+        value = Transforms.Gravity.Smart;
         return text == "smart" || ReadPlaced(text, out value);
     }
 
@@ -136,7 +136,7 @@ internal static class TransformValues
             value = named;
             return true;
         }
-        value = Imaging.Transforms.Gravity.Center;
+        value = Transforms.Gravity.Center;
         var parts = text.Split(',');
         if (parts.Length != 2 || !TryShare(parts[0], out var x) || !TryShare(parts[1], out var y)) return false;
         value = new Gravity(GravityKind.Point, x, y, Focus: true);

@@ -32,14 +32,6 @@ public sealed record TenantExtras
     public IReadOnlyList<TenantEndpoint> Endpoints { get; init; } = [];
 }
 
-/// <summary>A key and salt for signing URLs. <see cref="ToString"/> omits both secrets.</summary>
-/// <param name="Key">16 to 64 bytes, in hexadecimal.</param>
-/// <param name="Salt">16 to 64 bytes, in hexadecimal.</param>
-public sealed record UrlSigningPair(string Id, string Key, string Salt)
-{
-    public override string ToString() => Id;
-}
-
 /// <summary>A tenant's settings for serving images by URL.</summary>
 /// <param name="AllowsUnsigned">
 /// Whether unsigned URLs are accepted. If so, anyone who knows the tenant's URL can request any size of any image from

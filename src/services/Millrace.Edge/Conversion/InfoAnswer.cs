@@ -12,7 +12,7 @@ internal static class InfoAnswer
     public const string MediaType = "application/json";
 
     /// <summary>Creates the transform that makes a kernel return the requested metadata.</summary>
-    public static Transform TransformOf(PictureInfoUrl info) => Transform.Telling(InfoRequest.Of(info).ToString());
+    public static Transform TransformOf(PictureInfoUrl info) => Transform.Telling(info.ToRequest().ToString());
 
     /// <summary>
     /// Computes the requested checksums of a source file, in hexadecimal, by algorithm name. Returns an empty
