@@ -7,7 +7,7 @@ internal sealed record Places(string Root)
 {
     public string Service => Published("millrace", "millrace");
 
-    public string NativeKernel => KernelProgram.Fastest(Published("millrace", "kernel", "Millrace.Kernel"));
+    public string NativeKernel => KernelProgram.SelectBuildForCpu(Published("millrace", "kernel", "Millrace.Kernel"));
 
     public string BareServer => Published("bare", "BareServer");
 

@@ -21,6 +21,7 @@ internal sealed class ForgetfulLedger(IUsageLedger ledger) : IUsageLedger
     public Task PutEpochAsync(UsageEpoch epoch, CancellationToken cancellationToken) =>
         ledger.PutEpochAsync(epoch, cancellationToken);
 
-    public IAsyncEnumerable<UsageEpoch> EpochsAsync(DateTimeOffset endedAfter, CancellationToken cancellationToken) =>
-        ledger.EpochsAsync(endedAfter, cancellationToken);
+    public IAsyncEnumerable<UsageEpoch> ListEpochsAsync(
+        DateTimeOffset endedAfter, CancellationToken cancellationToken) =>
+        ledger.ListEpochsAsync(endedAfter, cancellationToken);
 }

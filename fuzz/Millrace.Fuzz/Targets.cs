@@ -21,7 +21,7 @@ internal static class Targets
     };
 
     // Made by the first run: instrumented code crashes before the fuzzer has given it memory to write to.
-    private static readonly Lazy<PictureUrlRules> Rules = new(() => new()
+    private static readonly Lazy<ImageUrlRules> Rules = new(() => new()
     {
         Presets = new Dictionary<string, string> { ["a"] = "w:300/pr:b:a", ["b"] = "width=200&fit=cover&height=100" },
         SourceKey = SourceKey.Parse(new string('a', 64)),
@@ -32,11 +32,11 @@ internal static class Targets
     private static void Jpeg(byte[] bytes)
     {
         Resize(bytes);
-        if (SequentialJpeg.Rewrite(bytes) is not { } rewritten) return;
+        if (SequentialTranscoder.Rewrite(bytes) is not { } rewritten) return;
         var (before, after) = (HeaderProbe.Read(bytes).Header, HeaderProbe.Read(rewritten).Header);
         Hold(before is { Progressive: true }, "rewrote what is not progressive");
         Hold(after == before! with { Progressive = false, Scans = 1 }, "another header than before");
-        Hold(SequentialJpeg.Rewrite(rewritten) is null, "rewrote what it wrote");
+        Hold(SequentialTranscoder.Rewrite(rewritten) is null, "rewrote what it wrote");
         Resize(rewritten);
     }
 
@@ -44,21 +44,21 @@ internal static class Targets
     {
         const int pixelsMax = 1_000_000;
         if (HeaderProbe.Read(bytes).Header is not { PixelsPerFrame: < pixelsMax }) return;
-        if (JpegPicture.Open(bytes) is not { } picture) return;
-        var plan = Geometry.Scale(new Transform { Width = 9, Enlarge = true }, picture.Width, picture.Height);
+        if (JpegResizer.Open(bytes) is not { } picture) return;
+        var plan = Geometry.PlanScale(new Transform { Width = 9, Enlarge = true }, picture.Width, picture.Height);
         if (picture.ToJpeg(plan, (0, 0), quality: 80, optimised: true) is not { } resized) return;
         Hold(HeaderProbe.Read(resized).Header is { Width: 9, Progressive: false }, "no JPEG of 9 pixels");
-        Hold(JpegPicture.Open(resized) is not null, "cannot read what it wrote");
+        Hold(JpegResizer.Open(resized) is not null, "cannot read what it wrote");
     }
 
     private static void PictureUrl(byte[] bytes)
     {
         var target = Encoding.UTF8.GetString(bytes);
-        var reading = PictureUrlReader.Read(target, Rules.Value);
+        var reading = ImageUrlReader.Read(target, Rules.Value);
         Hold(reading.Url is null != reading.Refusal is null, "not exactly one of URL and refusal");
         if (SignedPath.Read(target) is { } path)
         {
-            var info = PictureInfoReader.Read(path, Rules.Value);
+            var info = InfoUrlReader.Read(path, Rules.Value);
             Hold(info.Url is null != info.Refusal is null, "not exactly one of info URL and refusal");
         }
         if (reading.Url is not { } url) return;

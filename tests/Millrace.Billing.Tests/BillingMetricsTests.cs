@@ -44,13 +44,13 @@ public sealed class BillingMetricsTests : IDisposable
         edge.ShipAndTell(_office.Store, Eight.AddMinutes(40));
 
         _office.Time.SetUtcNow(Eight.AddMinutes(75 + 20));
-        metrics.Told(await billing.SealAsync(null, TestContext.Current.CancellationToken));
+        metrics.RecordReport(await billing.SealAsync(null, TestContext.Current.CancellationToken));
         Assert.Equal((20 * 60, 1, 0), (this["unsealed.age"], this["complaints"], this["hours"]));
         _office.Time.Advance(TimeSpan.FromMinutes(10));
         Assert.Equal(30 * 60, this["unsealed.age"]);
 
         edge.ShipAndTell(_office.Store, Eight.AddMinutes(75), ended: true);
-        metrics.Told(await billing.SealAsync(null, TestContext.Current.CancellationToken));
+        metrics.RecordReport(await billing.SealAsync(null, TestContext.Current.CancellationToken));
 
         Assert.Equal((0, 0), (this["unsealed.age"], this["complaints"]));
         Assert.Equal((1, 1), (this["hours"], this["answers"]));

@@ -54,11 +54,11 @@ internal sealed class Office : IDisposable
         return await sealer.RunAsync(null, Cancel);
     }
 
-    public async Task<(BillOutcome Outcome, List<MadeInvoice> Invoices)> BillAsync(string period)
+    public async Task<(BillOutcome Outcome, List<RenderedInvoice> Invoices)> BillAsync(string period)
     {
         Assert.True(Period.TryParse(period, out var month));
         var log = new SealLog(Store, Options);
-        var made = new List<MadeInvoice>();
+        var made = new List<RenderedInvoice>();
         var outcome = await new Biller(Store, log, Plan(), Options, Time).RunAsync(
             month,
             invoice =>
@@ -80,7 +80,7 @@ internal sealed class Office : IDisposable
     /// <summary>All invoices that are stored, by key.</summary>
     public SortedDictionary<string, string> StoredInvoices() => new(
         Store.Keys.Where(key => key.StartsWith("billing/invoices/", StringComparison.Ordinal))
-            .ToDictionary(key => key, key => Convert.ToBase64String(Store.Bytes(ObjectKey.Of(key))!)),
+            .ToDictionary(key => key, key => Convert.ToBase64String(Store.Bytes(ObjectKey.Parse(key))!)),
         StringComparer.Ordinal);
 
     public void Dispose() => _folder.Dispose();

@@ -92,7 +92,7 @@ internal sealed class TestRecorder(string name, DateTimeOffset began, string reg
     }
 
     public void Tell(MemoryObjectStore store, DateTimeOffset reaches, bool ended = false) =>
-        store.Set(UsageKeys.Epoch(name, Epoch), UsageText.Write(Word(reaches, ended)));
+        store.Set(UsageKeys.Epoch(name, Epoch), UsageSerializer.Write(Word(reaches, ended)));
 
     public UsageEpoch Word(DateTimeOffset reaches, bool ended) =>
         new(name, Epoch, DateTimeOffset.FromUnixTimeMilliseconds(Epoch), _next - 1, reaches, ended);
@@ -116,7 +116,7 @@ internal sealed class TestRecorder(string name, DateTimeOffset began, string reg
         var key = UsageKeys.Segment(region, hour, name, Epoch, records[0].Mark.Sequence, records[^1].Mark.Sequence);
         var bytes = SegmentFile.Write(records, Columns);
         store.Set(key, bytes);
-        store.Set(UsageKeys.Manifest(key), UsageText.Write(new UsageManifest
+        store.Set(UsageKeys.Manifest(key), UsageSerializer.Write(new UsageManifest
         {
             Recorder = name,
             Epoch = Epoch,

@@ -17,16 +17,16 @@ internal static class Converters
 
     /// <summary>Always fails in one way.</summary>
     public static ConvertImage Failing(ConversionFailure failure, string reason = "The reason.") =>
-        (_, _) => Task.FromResult(ConversionOutcome.Of(failure, reason, Timing));
+        (_, _) => Task.FromResult(ConversionOutcome.From(failure, reason, Timing));
 
     public static ConversionOutcome Success(ConversionRequest request, Action? released = null)
     {
-        var format = CanonicalTransform.Explicit(request.Transform.Format) ?? ImageFormat.Png;
-        var bytes = request.Transform.Told is null
+        var format = CanonicalTransform.GetExplicitFormat(request.Transform.Format) ?? ImageFormat.Png;
+        var bytes = request.Transform.InfoQuery is null
             ? System.Text.Encoding.UTF8.GetBytes(request.Transform.ToString())
-            : new ImageFacts().ToBytes();
+            : new ImageMetadata().ToBytes();
         var header = new ImageHeader(ImageFormat.Png, 40, 30);
-        return ConversionOutcome.Of(new ConvertedImage(bytes, format, 40, 30, 1, header, released), Timing);
+        return ConversionOutcome.From(new ConvertedImage(bytes, format, 40, 30, 1, header, released), Timing);
     }
 }
 

@@ -9,7 +9,7 @@ using Millrace.Metering.Victim;
 // started it it ends too.
 var time = new SteppedTime();
 using var logs = LoggerFactory.Create(logging => logging.AddProvider(new Told()));
-using var pictures = new SomePictures(SomePictures.In(args[1]), time, logs.CreateLogger<PictureCache>());
+using var pictures = new SomePictures(SomePictures.In(args[1]), time, logs.CreateLogger<ImageCache>());
 var life = args[0] == "full" ? FillAsync() : KeepAsync(int.Parse(args[2], CultureInfo.InvariantCulture));
 await await Task.WhenAny(life, Console.OpenStandardInput().CopyToAsync(Stream.Null));
 
@@ -38,7 +38,7 @@ async Task FillAsync()
     {
         time.Step(DiskBackoff.Length);
         pictures.Offer(5);
-        await pictures.Cache.SettleAsync();
+        await pictures.Cache.FlushAsync();
     }
     Console.Out.WriteLine($"lifted {await pictures.HasAsync(0)} {await pictures.HasAsync(5)}");
     Console.Out.WriteLine("done");

@@ -13,19 +13,19 @@ namespace Millrace.Edge.Victim;
 
 /// <summary>A cache of pictures that are known by their number.</summary>
 internal sealed class SomePictures(
-    PictureCacheOptions options, TimeProvider? time = null, ILogger<PictureCache>? log = null,
-    SharedPictures? shared = null) : IDisposable
+    ImageCacheOptions options, TimeProvider? time = null, ILogger<ImageCache>? log = null,
+    SharedImageCache? shared = null) : IDisposable
 {
     public const string Tenant = "anna";
     private static readonly TimeSpan Longest = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan Blink = TimeSpan.FromMilliseconds(2);
 
-    public PictureCache Cache { get; } = new(
-        Options.Create(options), new NoMeters(), time ?? TimeProvider.System, log ?? NullLogger<PictureCache>.Instance,
+    public ImageCache Cache { get; } = new(
+        Options.Create(options), new NoMeters(), time ?? TimeProvider.System, log ?? NullLogger<ImageCache>.Instance,
         shared);
 
     /// <summary>Each is read from the disk; reads wait as long as a loaded machine may take.</summary>
-    public static PictureCacheOptions In(string folder) => new()
+    public static ImageCacheOptions In(string folder) => new()
     {
         Folder = folder,
         MemoryBytesMax = 0,
@@ -36,7 +36,7 @@ internal sealed class SomePictures(
     public static string SourceOf(int number) =>
         string.Create(CultureInfo.InvariantCulture, $"https://example.com/{number}.png");
 
-    public static PictureKey KeyOf(int number) => new(Tenant, SourceOf(number), "width=20", "");
+    public static ImageKey KeyOf(int number) => new(Tenant, SourceOf(number), "width=20", "");
 
     /// <summary>10,000 to 70,000 bytes.</summary>
     public static byte[] BytesOf(int number)
@@ -47,7 +47,7 @@ internal sealed class SomePictures(
     }
 
     /// <summary>One in memory; dispose it.</summary>
-    public static KeptPicture Of(int number, string? cacheControl = null, params string[] tags)
+    public static CacheEntry Of(int number, string? cacheControl = null, params string[] tags)
     {
         var header = new ImageHeader(ImageFormat.Png, 40, 30);
         var source = new KnownSource(new SourceVersion { Tag = "\"1\"", CacheControl = cacheControl }, [1, 2], header);
@@ -55,9 +55,9 @@ internal sealed class SomePictures(
         {
             IsDamaged = IsDamaged(number),
         };
-        return new KeptPicture(image, TagOf(number), 1_000, source)
+        return new CacheEntry(image, TagOf(number), 1_000, source)
         {
-            Tags = [.. tags.Select(tag => StoredPicture.TagOf(Tenant, tag))],
+            Tags = [.. tags.Select(tag => CacheFileInfo.HashTag(Tenant, tag))],
         };
     }
 
@@ -71,7 +71,7 @@ internal sealed class SomePictures(
     public async Task KeepAsync(int number, params string[] tags)
     {
         Offer(number, null, tags);
-        await Cache.SettleAsync();
+        await Cache.FlushAsync();
         var start = TimeProvider.System.GetTimestamp();
         while (!await HasAsync(number))
         {

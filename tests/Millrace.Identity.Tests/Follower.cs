@@ -17,7 +17,7 @@ internal sealed class Follower : IAsyncDisposable
 
     public MemoryFeed Feed { get; }
 
-    public KnownTenants Known => _host.Services.GetRequiredService<KnownTenants>();
+    public IdentityCache Known => _host.Services.GetRequiredService<IdentityCache>();
 
     public KeyLookup Inquiry => _host.Services.GetRequiredService<KeyLookup>();
 
@@ -44,10 +44,10 @@ internal sealed class Follower : IAsyncDisposable
         return new Follower(host, feed);
     }
 
-    public KeyStanding Standing(int key) =>
-        Known.Table?.Find(Accounts.Hash(key), TimeProvider.System.GetUtcNow()).Standing ?? KeyStanding.Absent;
+    public KeyStatus Standing(int key) =>
+        Known.Table?.Find(Accounts.Hash(key), TimeProvider.System.GetUtcNow()).Standing ?? KeyStatus.Absent;
 
-    public Task UntilAsync(int key, KeyStanding standing) =>
+    public Task UntilAsync(int key, KeyStatus standing) =>
         Wait.UntilAsync(() => Standing(key) == standing, $"key {key} is {standing}");
 
     public async ValueTask DisposeAsync()

@@ -19,8 +19,9 @@ internal static class Repetition
     public static int Run(string times, string path, string text)
     {
         var limits = new ImageLimits();
-        var converter = new Converter(limits, new PlanePath(limits).Convert);
-        var transform = TransformText.Read(text).Transform ?? throw new ArgumentException($"'{text}' is no transform.");
+        var converter = new Converter(limits, new JpegFastPath(limits).Convert);
+        var transform = TransformSerializer.Read(text).Transform
+            ?? throw new ArgumentException($"'{text}' is no transform.");
         var source = File.ReadAllBytes(path);
         for (var left = int.Parse(times, CultureInfo.InvariantCulture); left > 0; left--)
         {

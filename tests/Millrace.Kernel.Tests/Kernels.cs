@@ -44,7 +44,7 @@ public sealed class Kernels : IAsyncLifetime
 
     /// <summary>Tells of an image instead.</summary>
     internal Task<ConversionOutcome> ToldAsync(byte[] source, string what) => _running.Pool.ConvertAsync(
-        new ConversionRequest(source, Transform.Telling(what)), TestContext.Current.CancellationToken);
+        new ConversionRequest(source, Transform.ForInfo(what)), TestContext.Current.CancellationToken);
 
     internal Task<ConversionOutcome> TryAsync(byte[] source, string transform, byte[]? watermark = null) =>
         _running.Pool.ConvertAsync(

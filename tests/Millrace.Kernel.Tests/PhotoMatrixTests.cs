@@ -35,7 +35,7 @@ public sealed class PhotoMatrixTests(Kernels kernels)
         {
             using var expected = Reference(upright, fit);
             var looks = Enumerable.Range(0, 8).Select(turn => Turned(expected, turn)).Select(Look).ToList();
-            foreach (var format in ImageFormats.Written)
+            foreach (var format in ImageFormats.OutputFormats)
             {
                 using var decoded = await ConvertAsync(source, fit, format);
                 Assert.Equal((expected.Width, expected.Height), (decoded.Width, decoded.Height));

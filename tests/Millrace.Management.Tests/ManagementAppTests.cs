@@ -23,17 +23,17 @@ public sealed class ManagementAppTests : IDisposable
         var tenant = (await app.Tenants.CreateAsync(TestApp.Actor, new NewTenant("Acme", "free"), Token)).Value!;
         var requested = new KeyRequest("", KeyScopes.All, null);
         var key = (await app.Keys.CreateAsync(TestApp.Actor, tenant.Id, requested, Token)).Value!;
-        var found = await app.Feed.FindKeyAsync(Edge, KeyHash.Of(key.Text), Token);
-        var before = await app.Feed.ChangesAsync(Edge, 0, TimeSpan.Zero, Token);
+        var found = await app.Feed.FindKeyAsync(Edge, KeyHash.Compute(key.Text), Token);
+        var before = await app.Feed.GetChangesAsync(Edge, 0, TimeSpan.Zero, Token);
         await app.Keys.RevokeAsync(TestApp.Actor, tenant.Id, key.Key.Id, Token);
-        var after = await app.Feed.ChangesAsync(Edge, before.Reaches, TimeSpan.Zero, Token);
-        var digest = await app.Feed.DigestAsync(Edge, Token);
+        var after = await app.Feed.GetChangesAsync(Edge, before.Reaches, TimeSpan.Zero, Token);
+        var digest = await app.Feed.GetDigestAsync(Edge, Token);
 
         Assert.Equal(3, found.Count);
         Assert.Equal(3, before.Entries.Count);
         Assert.True(Assert.IsType<KeyEntry>(Assert.Single(after.Entries)).IsRemoved);
         Assert.Equal(before.Entries.Where(entry => entry is not KeyEntry)
-            .Aggregate(0UL, (sum, entry) => unchecked(sum + IdentityDigest.Of(entry))), digest.Sum);
+            .Aggregate(0UL, (sum, entry) => unchecked(sum + IdentityDigest.ComputeHash(entry))), digest.Sum);
         Assert.Equal(2, digest.Entries);
         var audit = await app.Audit.ListAsync(null, null, 100, Token);
         Assert.Equal(["key.revoke", "key.create", "tenant.create", "plan.create"], audit.Select(entry => entry.Action));

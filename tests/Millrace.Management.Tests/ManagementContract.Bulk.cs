@@ -33,7 +33,7 @@ public abstract partial class ManagementContract
 
         Assert.Equal(Many, listed.Distinct(StringComparer.Ordinal).Count());
         Assert.Equal(Many, listed.Count);
-        var digest = await app.Feed.DigestAsync(Edge, Token);
+        var digest = await app.Feed.GetDigestAsync(Edge, Token);
         Assert.Equal(Many + 1, digest.Entries);
         Assert.Equal(digest, changes.Digest);
         Assert.Equal(digest, snapshot.Digest);

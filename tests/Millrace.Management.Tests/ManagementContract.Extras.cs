@@ -17,7 +17,7 @@ public abstract partial class ManagementContract
     {
         var app = await OpenWithPlanAsync();
         var tenant = await TenantAsync(app);
-        Done(await app.Extras.ChangeAsync(TestApp.Actor, tenant.Id, extras => extras with
+        Done(await app.Extras.UpdateAsync(TestApp.Actor, tenant.Id, extras => extras with
         {
             Endpoints = [Endpoint],
             SigningPairs = [new UrlSigningPair("one", PairKey, PairKey)],
@@ -38,7 +38,7 @@ public abstract partial class ManagementContract
     {
         var app = await OpenWithPlanAsync();
         var tenant = await TenantAsync(app);
-        Done(await app.Extras.ChangeAsync(
+        Done(await app.Extras.UpdateAsync(
             TestApp.Actor, tenant.Id, extras => extras with { Endpoints = [Endpoint] }, null, Token));
 
         await using var db = app.Proxy.Open();
@@ -53,7 +53,7 @@ public abstract partial class ManagementContract
     {
         var app = await OpenWithPlanAsync();
         var (tenant, thief) = (await TenantAsync(app), await TenantAsync(app, "Thief"));
-        Done(await app.Extras.ChangeAsync(
+        Done(await app.Extras.UpdateAsync(
             TestApp.Actor, tenant.Id, extras => extras with { Endpoints = [Endpoint] }, null, Token));
         await using (var db = app.Proxy.Open())
         {
@@ -74,7 +74,7 @@ public abstract partial class ManagementContract
         var app = await OpenWithPlanAsync();
         var tenant = await TenantAsync(app);
 
-        Done(await app.Extras.ChangeAsync(TestApp.Actor, tenant.Id, extras => extras with
+        Done(await app.Extras.UpdateAsync(TestApp.Actor, tenant.Id, extras => extras with
         {
             Presets = new Dictionary<string, string> { ["card"] = "?format=webp&width=0300" },
         }, null, Token));
@@ -88,13 +88,13 @@ public abstract partial class ManagementContract
     {
         var app = await OpenWithPlanAsync();
         var (one, two) = (await TenantAsync(app), await TenantAsync(app, "Two"));
-        Done(await app.Extras.ChangeAsync(TestApp.Actor, one.Id, WithHost("img.example.com"), null, Token));
+        Done(await app.Extras.UpdateAsync(TestApp.Actor, one.Id, WithHost("img.example.com"), null, Token));
 
-        var taken = await app.Extras.ChangeAsync(TestApp.Actor, two.Id, WithHost("img.example.com"), null, Token);
-        Done(await app.Extras.ChangeAsync(TestApp.Actor, one.Id, extras => extras with { Hosts = [] }, null, Token));
-        var free = await app.Extras.ChangeAsync(TestApp.Actor, two.Id, WithHost("img.example.com"), null, Token);
+        var taken = await app.Extras.UpdateAsync(TestApp.Actor, two.Id, WithHost("img.example.com"), null, Token);
+        Done(await app.Extras.UpdateAsync(TestApp.Actor, one.Id, extras => extras with { Hosts = [] }, null, Token));
+        var free = await app.Extras.UpdateAsync(TestApp.Actor, two.Id, WithHost("img.example.com"), null, Token);
 
-        Refused(RefusalCode.Conflict, taken);
+        Refused(ManagementErrorCode.Conflict, taken);
         Done(free);
     }
 
@@ -112,7 +112,7 @@ public abstract partial class ManagementContract
         { "fallback", new TenantExtras
         {
             Originals = ["local:///anna/"],
-            Pictures = new PictureTerms(false, "local:///bert/none.png"),
+            Pictures = new ImageUrlSettings(false, "local:///bert/none.png"),
         } },
         { "pair", new TenantExtras { SigningPairs = [new UrlSigningPair("a", "zz", PairKey)] } },
         { "odd URL", new TenantExtras { Endpoints = [Endpoint with { Url = "https://0x7f.1/" }] } },
@@ -132,9 +132,9 @@ public abstract partial class ManagementContract
         var app = await OpenWithPlanAsync();
         var tenant = await TenantAsync(app);
 
-        var outcome = await app.Extras.ChangeAsync(TestApp.Actor, tenant.Id, _ => extras, null, Token);
+        var outcome = await app.Extras.UpdateAsync(TestApp.Actor, tenant.Id, _ => extras, null, Token);
 
-        Refused(RefusalCode.Invalid, outcome);
+        Refused(ManagementErrorCode.Invalid, outcome);
         Assert.Equal(tenant, Done(await app.Tenants.FindAsync(tenant.Id, Token)));
     }
 
@@ -147,11 +147,11 @@ public abstract partial class ManagementContract
         var endpoints = Enumerable.Range(0, 20).Select(n => Endpoint with { Name = $"e{n}", Url = far });
         var sources = Enumerable.Range(0, 100).Select(n => new AllowedSource("https", Label(n), null));
 
-        var outcome = await app.Extras.ChangeAsync(
+        var outcome = await app.Extras.UpdateAsync(
             TestApp.Actor, tenant.Id, extras => extras with { Endpoints = [.. endpoints], Sources = [.. sources] },
             null, Token);
 
-        Refused(RefusalCode.Limit, outcome);
+        Refused(ManagementErrorCode.Limit, outcome);
     }
 
     // A host of 247 characters.
@@ -160,7 +160,7 @@ public abstract partial class ManagementContract
 
     private static async Task<TenantExtras> ExtrasOfAsync(TestApp app, IdentityReader reader)
     {
-        var page = await app.Feed.ChangesAsync(reader, 0, TimeSpan.Zero, Token);
+        var page = await app.Feed.GetChangesAsync(reader, 0, TimeSpan.Zero, Token);
         return Assert.Single(page.Entries.OfType<TenantEntry>()).Extras!;
     }
 }

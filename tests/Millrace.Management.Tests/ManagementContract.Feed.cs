@@ -9,9 +9,9 @@ public abstract partial class ManagementContract
     public async Task Changes_WhileWaiting_ComeWithOwnCommits()
     {
         var app = await OpenWithPlanAsync(settings: ("PollInterval", "00:00:10"));
-        var head = (await FollowAsync(app)).Reaches;
+        var head = (await FollowAsync(app)).AppliedRevision;
 
-        var waiting = app.Feed.ChangesAsync(Edge, head, TimeSpan.FromSeconds(30), Token).AsTask();
+        var waiting = app.Feed.GetChangesAsync(Edge, head, TimeSpan.FromSeconds(30), Token).AsTask();
         await Task.Yield();
         var tenant = await TenantAsync(app);
         var page = await waiting.WaitAsync(TimeSpan.FromSeconds(9), Token);
@@ -24,9 +24,9 @@ public abstract partial class ManagementContract
     public async Task Changes_WhenNothingChanges_AreAnEmptyPageAfterTheWait()
     {
         var app = await OpenWithPlanAsync();
-        var head = (await FollowAsync(app)).Reaches;
+        var head = (await FollowAsync(app)).AppliedRevision;
 
-        var page = await app.Feed.ChangesAsync(Edge, head, TimeSpan.FromMilliseconds(50), Token);
+        var page = await app.Feed.GetChangesAsync(Edge, head, TimeSpan.FromMilliseconds(50), Token);
 
         Assert.Empty(page.Entries);
         Assert.Equal((head, head, false), (page.Reaches, page.Head, page.NeedsSnapshot));
@@ -37,7 +37,7 @@ public abstract partial class ManagementContract
     {
         var app = await OpenWithPlanAsync();
 
-        var page = await app.Feed.ChangesAsync(Edge, 1_000_000, TimeSpan.Zero, Token);
+        var page = await app.Feed.GetChangesAsync(Edge, 1_000_000, TimeSpan.Zero, Token);
 
         Assert.True(page.NeedsSnapshot);
         Assert.Empty(page.Entries);
@@ -51,11 +51,11 @@ public abstract partial class ManagementContract
         var own = (await FollowAsync(app)).Position;
         var other = own with { History = own.History![..^1] + (own.History[^1] == '0' ? '1' : '0') };
 
-        var stranger = await app.Feed.ChangesAsync(Edge, other, TimeSpan.FromSeconds(30), Token);
-        var missing = await app.Feed.ChangesAsync(
+        var stranger = await app.Feed.GetChangesAsync(Edge, other, TimeSpan.FromSeconds(30), Token);
+        var missing = await app.Feed.GetChangesAsync(
             Edge, own with { History = "1000-0a" }, TimeSpan.FromSeconds(30), Token);
         await KeyAsync(app, tenant.Id);
-        var followed = await app.Feed.ChangesAsync(Edge, own, TimeSpan.Zero, Token);
+        var followed = await app.Feed.GetChangesAsync(Edge, own, TimeSpan.Zero, Token);
 
         Assert.True(stranger.NeedsSnapshot);
         Assert.True(missing.NeedsSnapshot);
@@ -76,14 +76,14 @@ public abstract partial class ManagementContract
 
         Time.Advance(TimeSpan.FromHours(2));
         await app.Housekeeping.RunOnceAsync(Token);
-        var oldPage = await app.Feed.ChangesAsync(Edge, old.Reaches, TimeSpan.Zero, Token);
-        var recentPage = await app.Feed.ChangesAsync(Edge, recent.Reaches, TimeSpan.Zero, Token);
+        var oldPage = await app.Feed.GetChangesAsync(Edge, old.AppliedRevision, TimeSpan.Zero, Token);
+        var recentPage = await app.Feed.GetChangesAsync(Edge, recent.AppliedRevision, TimeSpan.Zero, Token);
 
         Assert.True(oldPage.NeedsSnapshot);
         Assert.False(recentPage.NeedsSnapshot);
         Assert.Empty(await app.Keys.ListAsync(tenant.Id, Token));
         var fresh = await SnapshotAsync(app);
-        Assert.Equal(await app.Feed.DigestAsync(Edge, Token), fresh.Digest);
+        Assert.Equal(await app.Feed.GetDigestAsync(Edge, Token), fresh.Digest);
     }
 
     [Fact]
@@ -96,7 +96,7 @@ public abstract partial class ManagementContract
                 TestApp.Actor, [.. Enumerable.Repeat(new NewTenant("Acme", Plan), 999)], Token));
         }
 
-        var first = await app.Feed.ChangesAsync(Edge, 0, TimeSpan.Zero, Token);
+        var first = await app.Feed.GetChangesAsync(Edge, 0, TimeSpan.Zero, Token);
         var changes = await FollowAsync(app);
         var snapshot = await SnapshotAsync(app);
 
@@ -104,7 +104,7 @@ public abstract partial class ManagementContract
         Assert.True(first.Reaches < first.Head);
         Assert.Equal(first.Entries[^1].Revision, first.Reaches);
         Assert.Equal(2_998, changes.Count);
-        Assert.Equal(await app.Feed.DigestAsync(Edge, Token), changes.Digest);
+        Assert.Equal(await app.Feed.GetDigestAsync(Edge, Token), changes.Digest);
         Assert.Equal(changes.Digest, snapshot.Digest);
     }
 
@@ -126,29 +126,29 @@ public abstract partial class ManagementContract
         var table = await FollowAsync(app);
 
         Done(await app.Plans.PutAsync(TestApp.Actor, Plan, TestApp.Terms(requestsPerSecond: 99), null, Token));
-        var reaches = table.Reaches;
+        var reaches = table.AppliedRevision;
         for (var rounds = 0; rounds < 3; rounds++)
         {
-            var page = IdentityPages.Cut(await app.Feed.ChangesAsync(Edge, reaches, TimeSpan.Zero, Token)).First();
+            var page = IdentityPages.Split(await app.Feed.GetChangesAsync(Edge, reaches, TimeSpan.Zero, Token)).First();
             table.Apply(page);
             Assert.True(page.Reaches > reaches || page.Reaches == page.Head);
             reaches = page.Reaches;
         }
 
-        Assert.Equal(await app.Feed.DigestAsync(Edge, Token), table.Digest);
+        Assert.Equal(await app.Feed.GetDigestAsync(Edge, Token), table.Digest);
     }
 
     [Fact]
     public async Task LiveEdges_AreCountedWhateverReplicaTheyAsk()
     {
         var (one, two) = (await OpenWithPlanAsync(Time), await OpenAsync(Time));
-        async Task<int> AskAsync(TestApp app, string edge) => (await app.Feed.ChangesAsync(
+        async Task<int> AskAsync(TestApp app, string edge) => (await app.Feed.GetChangesAsync(
             new IdentityReader(edge, IdentityRole.Edge), 0, TimeSpan.Zero, Token)).LiveEdges;
 
         var alone = await AskAsync(one, "edge-a");
         await AskAsync(two, "edge-b");
         await AskAsync(two, "edge-c");
-        await one.Feed.ChangesAsync(Sender, 0, TimeSpan.Zero, Token);
+        await one.Feed.GetChangesAsync(Sender, 0, TimeSpan.Zero, Token);
         Time.Advance(TimeSpan.FromSeconds(20));
         var three = await AskAsync(one, "edge-a");
         Time.Advance(TimeSpan.FromSeconds(50));
@@ -164,7 +164,7 @@ public abstract partial class ManagementContract
         var stays = new IdentityReader("edge-a", IdentityRole.Edge);
         var leaves = stays with { Id = "edge-b" };
         async Task<int> AskAsync(TestApp app, IdentityReader edge) =>
-            (await app.Feed.ChangesAsync(edge, 0, TimeSpan.Zero, Token)).LiveEdges;
+            (await app.Feed.GetChangesAsync(edge, 0, TimeSpan.Zero, Token)).LiveEdges;
 
         await AskAsync(one, stays);
         var both = await AskAsync(two, leaves);
@@ -181,7 +181,7 @@ public abstract partial class ManagementContract
     private static async Task<IdentityTable> SnapshotAsync(TestApp app)
     {
         var table = new IdentityTable();
-        await foreach (var page in app.Feed.SnapshotAsync(Edge, Token)) table.Apply(page);
+        await foreach (var page in app.Feed.ReadSnapshotAsync(Edge, Token)) table.Apply(page);
         return table;
     }
 }

@@ -12,9 +12,9 @@ public abstract partial class ManagementContract
         var tenant = await TenantAsync(app);
 
         var key = await KeyAsync(app, tenant.Id);
-        var found = await app.Feed.FindKeyAsync(Edge, KeyHash.Of(key.Text), Token);
+        var found = await app.Feed.FindKeyAsync(Edge, KeyHash.Compute(key.Text), Token);
 
-        Assert.True(ApiKeyText.IsWellFormed(key.Text));
+        Assert.True(ApiKeyFormat.IsWellFormed(key.Text));
         Assert.Equal([typeof(KeyEntry), typeof(TenantEntry), typeof(PlanEntry)], found.Select(each => each.GetType()));
         Assert.DoesNotContain(key.Text, key.ToString(), StringComparison.Ordinal);
         Assert.Equal([key.Key], await app.Keys.ListAsync(tenant.Id, Token));
@@ -37,9 +37,9 @@ public abstract partial class ManagementContract
         Time.Advance(TimeSpan.FromHours(2));
         var afterEnd = await app.Keys.CreateAsync(TestApp.Actor, tenant.Id, request, Token);
 
-        Refused(RefusalCode.Limit, third);
+        Refused(ManagementErrorCode.Limit, third);
         Done(afterRevocation);
-        Refused(RefusalCode.Limit, full);
+        Refused(ManagementErrorCode.Limit, full);
         Done(afterEnd);
     }
 
@@ -54,11 +54,11 @@ public abstract partial class ManagementContract
             TestApp.Actor, tenant.Id, old.Key.Id, TimeSpan.FromDays(1), Token));
 
         var table = await FollowAsync(app);
-        KeyStanding At(NewKey key, TimeSpan after) =>
-            table.Find(KeyHash.Of(key.Text), Time.GetUtcNow() + after).Standing;
-        Assert.Equal(KeyStanding.Live, At(old, TimeSpan.FromHours(23)));
-        Assert.Equal(KeyStanding.Void, At(old, TimeSpan.FromDays(1)));
-        Assert.Equal(KeyStanding.Live, At(fresh, TimeSpan.FromDays(999)));
+        KeyStatus At(NewKey key, TimeSpan after) =>
+            table.Find(KeyHash.Compute(key.Text), Time.GetUtcNow() + after).Standing;
+        Assert.Equal(KeyStatus.Live, At(old, TimeSpan.FromHours(23)));
+        Assert.Equal(KeyStatus.Void, At(old, TimeSpan.FromDays(1)));
+        Assert.Equal(KeyStatus.Live, At(fresh, TimeSpan.FromDays(999)));
         Assert.NotEqual(old.Text, fresh.Text);
     }
 
@@ -77,7 +77,7 @@ public abstract partial class ManagementContract
         Assert.Equal(end, listed.Single(key => key.Id == old.Key.Id).ExpiresAt);
         Assert.Equal(end, fresh.Key.ExpiresAt);
         var table = await FollowAsync(app);
-        Assert.Equal(KeyStanding.Void, table.Find(KeyHash.Of(old.Text), end).Standing);
+        Assert.Equal(KeyStatus.Void, table.Find(KeyHash.Compute(old.Text), end).Standing);
     }
 
     [Fact]
@@ -89,13 +89,13 @@ public abstract partial class ManagementContract
         var table = await FollowAsync(app);
 
         Done(await app.Keys.RevokeAsync(TestApp.Actor, tenant.Id, key.Key.Id, Token));
-        var page = await app.Feed.ChangesAsync(Edge, table.Reaches, TimeSpan.Zero, Token);
-        var before = await app.Feed.DigestAsync(Edge, Token);
+        var page = await app.Feed.GetChangesAsync(Edge, table.AppliedRevision, TimeSpan.Zero, Token);
+        var before = await app.Feed.GetDigestAsync(Edge, Token);
         Done(await app.Keys.RevokeAsync(TestApp.Actor, tenant.Id, key.Key.Id, Token));
 
         Assert.True(Assert.IsType<KeyEntry>(Assert.Single(page.Entries)).IsRemoved);
-        Assert.Equal(before, await app.Feed.DigestAsync(Edge, Token));
-        Assert.Empty(await app.Feed.FindKeyAsync(Edge, KeyHash.Of(key.Text), Token));
+        Assert.Equal(before, await app.Feed.GetDigestAsync(Edge, Token));
+        Assert.Empty(await app.Feed.FindKeyAsync(Edge, KeyHash.Compute(key.Text), Token));
         await AssertSoundAsync(app);
     }
 
@@ -107,8 +107,9 @@ public abstract partial class ManagementContract
         var stranger = await TenantAsync(app, "Stranger");
         var key = await KeyAsync(app, tenant.Id);
 
-        Refused(RefusalCode.NotFound, await app.Keys.RevokeAsync(TestApp.Actor, stranger.Id, key.Key.Id, Token));
-        Refused(RefusalCode.NotFound, await app.Keys.RotateAsync(
+        Refused(
+            ManagementErrorCode.NotFound, await app.Keys.RevokeAsync(TestApp.Actor, stranger.Id, key.Key.Id, Token));
+        Refused(ManagementErrorCode.NotFound, await app.Keys.RotateAsync(
             TestApp.Actor, stranger.Id, key.Key.Id, TimeSpan.Zero, Token));
         Assert.Empty(await app.Keys.ListAsync(stranger.Id, Token));
     }
@@ -121,11 +122,11 @@ public abstract partial class ManagementContract
         async Task<Outcome<NewKey>> Try(KeyRequest request) =>
             await app.Keys.CreateAsync(TestApp.Actor, tenant.Id, request, Token);
 
-        Refused(RefusalCode.Invalid, await Try(new("", KeyScopes.None, null)));
-        Refused(RefusalCode.Invalid, await Try(new("", (KeyScopes)64, null)));
-        Refused(RefusalCode.Invalid, await Try(new("", KeyScopes.All, Time.GetUtcNow())));
-        Refused(RefusalCode.Invalid, await Try(new("a\0", KeyScopes.All, null)));
+        Refused(ManagementErrorCode.Invalid, await Try(new("", KeyScopes.None, null)));
+        Refused(ManagementErrorCode.Invalid, await Try(new("", (KeyScopes)64, null)));
+        Refused(ManagementErrorCode.Invalid, await Try(new("", KeyScopes.All, Time.GetUtcNow())));
+        Refused(ManagementErrorCode.Invalid, await Try(new("a\0", KeyScopes.All, null)));
         Done(await app.Tenants.DeleteAsync(TestApp.Actor, tenant.Id, null, Token));
-        Refused(RefusalCode.Conflict, await Try(new("", KeyScopes.All, null)));
+        Refused(ManagementErrorCode.Conflict, await Try(new("", KeyScopes.All, null)));
     }
 }

@@ -23,7 +23,7 @@ public abstract partial class ManagementContract
     {
         var apps = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => Task.Run(() => OpenAsync(), Token)));
 
-        foreach (var app in apps) await app.Feed.DigestAsync(Edge, Token);
+        foreach (var app in apps) await app.Feed.GetDigestAsync(Edge, Token);
         Done(await apps[7].Plans.PutAsync(TestApp.Actor, Plan, TestApp.Terms(), null, Token));
         Assert.NotNull((await apps[0].Plans.FindAsync(Plan, Token)).Value);
     }
@@ -67,10 +67,10 @@ public abstract partial class ManagementContract
             {
                 var seen = Done(await app.Tenants.FindAsync(tenant.Id, Token));
                 var next = int.TryParse(seen.Name, out var number) ? number + 1 : 1;
-                var outcome = await app.Tenants.ChangeAsync(
+                var outcome = await app.Tenants.UpdateAsync(
                     TestApp.Actor, tenant.Id, new TenantChange { Name = $"{next}" }, seen.Revision, Token);
-                if (outcome.Refusal is null) won++;
-                else Refused(RefusalCode.Outdated, outcome);
+                if (outcome.Error is null) won++;
+                else Refused(ManagementErrorCode.Outdated, outcome);
             }
             return won;
         }, Token))));
@@ -102,7 +102,7 @@ public abstract partial class ManagementContract
 
         // Had a revision appeared behind a reader, the reader would lack it for good.
         Assert.Equal(101, table.Count);
-        Assert.Equal(await apps[0].Feed.DigestAsync(Edge, Token), table.Digest);
+        Assert.Equal(await apps[0].Feed.GetDigestAsync(Edge, Token), table.Digest);
     }
 
     [Fact]
@@ -113,11 +113,12 @@ public abstract partial class ManagementContract
         for (var number = 0; number < 8; number++) tenants.Add(await TenantAsync(apps[0]));
 
         var outcomes = await Task.WhenAll(tenants.Select((tenant, index) => Task.Run(
-            () => apps[index % 2].Extras.ChangeAsync(
+            () => apps[index % 2].Extras.UpdateAsync(
                 TestApp.Actor, tenant.Id, WithHost("img.example.com"), null, Token), Token)));
 
-        Assert.Single(outcomes, outcome => outcome.Refusal is null);
-        Assert.All(outcomes.Where(outcome => outcome.Refusal is not null), lost => Refused(RefusalCode.Conflict, lost));
+        Assert.Single(outcomes, outcome => outcome.Error is null);
+        Assert.All(
+            outcomes.Where(outcome => outcome.Error is not null), lost => Refused(ManagementErrorCode.Conflict, lost));
     }
 
     [Fact]

@@ -28,7 +28,7 @@ public abstract partial class ManagementContract
         var tenants = new List<TenantView>();
         for (var number = 0; number < 5; number++) tenants.Add(await TenantAsync(app));
         Time.Advance(TimeSpan.FromHours(1));
-        Done(await app.Tenants.ChangeAsync(
+        Done(await app.Tenants.UpdateAsync(
             TestApp.Actor, tenants[1].Id, new TenantChange { Plan = "other" }, null, Token));
         Time.Advance(TimeSpan.FromHours(1));
         Done(await app.Tenants.DeleteAsync(TestApp.Actor, tenants[2].Id, null, Token));
@@ -60,7 +60,7 @@ public abstract partial class ManagementContract
         var given = name == "half a pair" ? "a\uD800b" : name;
         var outcome = await app.Tenants.CreateAsync(TestApp.Actor, new NewTenant(given, Plan), Token);
 
-        Refused(RefusalCode.Invalid, outcome);
+        Refused(ManagementErrorCode.Invalid, outcome);
         Assert.Empty(await app.Tenants.ListAsync(null, 10, null, Token));
     }
 
@@ -68,14 +68,14 @@ public abstract partial class ManagementContract
     public async Task Create_WhenOneOfManyIsWrong_MakesNone()
     {
         var app = await OpenWithPlanAsync();
-        var before = await app.Feed.DigestAsync(Edge, Token);
+        var before = await app.Feed.GetDigestAsync(Edge, Token);
 
         var outcome = await app.Tenants.CreateAsync(
             TestApp.Actor, [new NewTenant("Acme", Plan), new NewTenant("Other", "no-such-plan")], Token);
 
-        Refused(RefusalCode.Invalid, outcome);
+        Refused(ManagementErrorCode.Invalid, outcome);
         Assert.Empty(await app.Tenants.ListAsync(null, 10, null, Token));
-        Assert.Equal(before, await app.Feed.DigestAsync(Edge, Token));
+        Assert.Equal(before, await app.Feed.GetDigestAsync(Edge, Token));
     }
 
     [Fact]
@@ -85,11 +85,11 @@ public abstract partial class ManagementContract
         var tenant = await TenantAsync(app);
         var change = new TenantChange { Name = "Ähm & Söhne 株式会社 🦉" };
 
-        var first = Done(await app.Tenants.ChangeAsync(TestApp.Actor, tenant.Id, change, tenant.Revision, Token));
-        var second = await app.Tenants.ChangeAsync(
+        var first = Done(await app.Tenants.UpdateAsync(TestApp.Actor, tenant.Id, change, tenant.Revision, Token));
+        var second = await app.Tenants.UpdateAsync(
             TestApp.Actor, tenant.Id, new TenantChange { Name = "Late" }, tenant.Revision, Token);
 
-        Refused(RefusalCode.Outdated, second);
+        Refused(ManagementErrorCode.Outdated, second);
         Assert.True(first.Revision > tenant.Revision);
         Assert.Equal(first, Done(await app.Tenants.FindAsync(tenant.Id, Token)));
         Assert.Equal(change.Name, first.Name);
@@ -101,8 +101,8 @@ public abstract partial class ManagementContract
         var app = await OpenWithPlanAsync(Time);
         var tenant = await TenantAsync(app);
         var key = await KeyAsync(app, tenant.Id);
-        async Task<KeyStanding> StandingAsync() =>
-            (await FollowAsync(app)).Find(KeyHash.Of(key.Text), Time.GetUtcNow()).Standing;
+        async Task<KeyStatus> StandingAsync() =>
+            (await FollowAsync(app)).Find(KeyHash.Compute(key.Text), Time.GetUtcNow()).Standing;
 
         var live = await StandingAsync();
         Done(await app.Tenants.SuspendAsync(TestApp.Actor, tenant.Id, null, Token));
@@ -113,7 +113,7 @@ public abstract partial class ManagementContract
         Done(await app.Tenants.ResumeAsync(TestApp.Actor, tenant.Id, null, Token));
 
         Assert.Equal(
-            (KeyStanding.Live, KeyStanding.Suspended, KeyStanding.Void, KeyStanding.Live),
+            (KeyStatus.Live, KeyStatus.Suspended, KeyStatus.Void, KeyStatus.Live),
             (live, suspended, deleted, await StandingAsync()));
         await AssertSoundAsync(app);
     }
@@ -139,7 +139,7 @@ public abstract partial class ManagementContract
         var tenant = await TenantAsync(app);
         var key = await KeyAsync(app, tenant.Id);
         var other = await TenantAsync(app, "Other");
-        Done(await app.Extras.ChangeAsync(TestApp.Actor, tenant.Id, WithHost("img.example.com"), null, Token));
+        Done(await app.Extras.UpdateAsync(TestApp.Actor, tenant.Id, WithHost("img.example.com"), null, Token));
         Done(await app.Tenants.DeleteAsync(TestApp.Actor, tenant.Id, null, Token));
 
         Time.Advance(TimeSpan.FromDays(29));
@@ -149,10 +149,10 @@ public abstract partial class ManagementContract
         await app.Housekeeping.RunOnceAsync(Token);
 
         Assert.NotNull(within.Value);
-        Refused(RefusalCode.NotFound, await app.Tenants.FindAsync(tenant.Id, Token));
-        Refused(RefusalCode.NotFound, await app.Tenants.ResumeAsync(TestApp.Actor, tenant.Id, null, Token));
-        Assert.Empty(await app.Feed.FindKeyAsync(Edge, KeyHash.Of(key.Text), Token));
-        Done(await app.Extras.ChangeAsync(TestApp.Actor, other.Id, WithHost("img.example.com"), null, Token));
+        Refused(ManagementErrorCode.NotFound, await app.Tenants.FindAsync(tenant.Id, Token));
+        Refused(ManagementErrorCode.NotFound, await app.Tenants.ResumeAsync(TestApp.Actor, tenant.Id, null, Token));
+        Assert.Empty(await app.Feed.FindKeyAsync(Edge, KeyHash.Compute(key.Text), Token));
+        Done(await app.Extras.UpdateAsync(TestApp.Actor, other.Id, WithHost("img.example.com"), null, Token));
         await AssertSoundAsync(app);
     }
 
@@ -185,12 +185,12 @@ public abstract partial class ManagementContract
         var app = await OpenWithPlanAsync();
         var own = await TenantAsync(app);
         var plain = await TenantAsync(app, "Plain");
-        Done(await app.Tenants.ChangeAsync(
+        Done(await app.Tenants.UpdateAsync(
             TestApp.Actor, own.Id, new TenantChange { Overrides = new LimitOverrides { Burst = 7 } }, null, Token));
         var before = await FollowAsync(app);
 
         Done(await app.Plans.PutAsync(TestApp.Actor, Plan, TestApp.Terms(requestsPerSecond: 99), null, Token));
-        var told = await app.Feed.ChangesAsync(Edge, before.Reaches, TimeSpan.Zero, Token);
+        var told = await app.Feed.GetChangesAsync(Edge, before.AppliedRevision, TimeSpan.Zero, Token);
 
         var limits = Assert.Single(told.Entries.OfType<TenantEntry>()).Limits!;
         Assert.Equal((99.0, 7), (limits.RequestsPerSecond, limits.Burst));

@@ -65,16 +65,16 @@ public abstract partial class ManagementContract : IAsyncLifetime
     /// <summary>The value of what must not be refused.</summary>
     protected static T Done<T>(Outcome<T> outcome)
     {
-        Assert.Null(outcome.Refusal);
+        Assert.Null(outcome.Error);
         return outcome.Value!;
     }
 
     /// <summary>That it was refused, and why.</summary>
-    protected static void Refused<T>(RefusalCode code, Outcome<T> outcome)
+    protected static void Refused<T>(ManagementErrorCode code, Outcome<T> outcome)
     {
-        Assert.NotNull(outcome.Refusal);
-        Assert.Equal(code, outcome.Refusal.Code);
-        Assert.EndsWith(".", outcome.Refusal.Sentence, StringComparison.Ordinal);
+        Assert.NotNull(outcome.Error);
+        Assert.Equal(code, outcome.Error.Code);
+        Assert.EndsWith(".", outcome.Error.Message, StringComparison.Ordinal);
     }
 
     /// <summary>A reader that knows all that management tells now.</summary>
@@ -83,7 +83,7 @@ public abstract partial class ManagementContract : IAsyncLifetime
         table ??= new IdentityTable();
         while (true)
         {
-            var page = await app.Feed.ChangesAsync(Edge, table.Reaches, TimeSpan.Zero, Token);
+            var page = await app.Feed.GetChangesAsync(Edge, table.AppliedRevision, TimeSpan.Zero, Token);
             Assert.False(page.NeedsSnapshot);
             table.Apply(page);
             if (page.Reaches == page.Head) return table;
@@ -94,7 +94,7 @@ public abstract partial class ManagementContract : IAsyncLifetime
     protected static async Task AssertSoundAsync(TestApp app)
     {
         var table = await FollowAsync(app);
-        var digest = await app.Feed.DigestAsync(Edge, Token);
+        var digest = await app.Feed.GetDigestAsync(Edge, Token);
         Assert.Equal(digest, table.Digest);
         var audit = await AuditAsync(app);
         Assert.All(audit, entry => Assert.True(entry.Mark.Revision <= digest.Revision));

@@ -25,7 +25,7 @@ public sealed class TestApp : IAsyncDisposable
 
     public TenantRepository Tenants => _services.GetRequiredService<TenantRepository>();
 
-    public PlanChoices Choices => _services.GetRequiredService<PlanChoices>();
+    public PlanHistoryReader Choices => _services.GetRequiredService<PlanHistoryReader>();
 
     public KeyRepository Keys => _services.GetRequiredService<KeyRepository>();
 
@@ -54,7 +54,7 @@ public sealed class TestApp : IAsyncDisposable
         if (time is not null) services.AddSingleton(time);
         foreach (var watcher in watchers) services.AddSingleton(watcher);
         var app = new TestApp(services.BuildServiceProvider());
-        await app._services.GetRequiredService<StoreOpening>().RunAsync(TestContext.Current.CancellationToken);
+        await app._services.GetRequiredService<DatabaseMigrator>().RunAsync(TestContext.Current.CancellationToken);
         return app;
     }
 

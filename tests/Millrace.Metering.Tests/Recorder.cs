@@ -24,14 +24,14 @@ internal sealed class Recorder : IDisposable
     {
         Time = time ?? new FakeTimeProvider(Noon);
         var options = new MeteringOptions { Folder = folder, Recorder = Name, FileBytes = 16 * 1024 };
-        Recording = new Recording(
+        Recording = new MeteringPipeline(
             Options.Create((set ?? (same => same))(options)), ledger, store, new MeteringMetrics(new Meters()),
             new Random(1), Time, log is null ? NullLoggerFactory.Instance : new LoggerFactory([log]));
     }
 
     public TimeProvider Time { get; }
 
-    public Recording Recording { get; }
+    public MeteringPipeline Recording { get; }
 
     public static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
@@ -70,7 +70,7 @@ internal sealed class Recorder : IDisposable
     /// <summary>One round of every loop, each after the other.</summary>
     public async Task ShipAsync()
     {
-        foreach (var loop in Recording.Loops) await loop.TryAsync(Cancel);
+        foreach (var loop in Recording.Loops) await loop.TryRunOnceAsync(Cancel);
     }
 
     public void Dispose() => Recording.Dispose();

@@ -14,7 +14,7 @@ internal sealed class RecordingLife : IDisposable
 {
     private const int Threads = 4;
     private const int HeldMax = 200;
-    private readonly Recording _recording;
+    private readonly MeteringPipeline _recording;
 
     public RecordingLife(string folder)
     {
@@ -26,7 +26,7 @@ internal sealed class RecordingLife : IDisposable
             HeldMax = HeldMax,
             FlushInterval = TimeSpan.FromMilliseconds(10),
         };
-        _recording = new Recording(
+        _recording = new MeteringPipeline(
             Options.Create(options), null, null, new MeteringMetrics(new NoMeters()), new Random(1),
             TimeProvider.System, NullLoggerFactory.Instance);
         Say("ready");
@@ -46,14 +46,14 @@ internal sealed class RecordingLife : IDisposable
         for (var count = 0; count < 10; count++) Record(0, count);
         FileLimit.Set(bytes: 100);
         var kept = 0;
-        while (_recording.Journal.Refusing is null) kept += Record(1, kept) ? 1 : 0;
+        while (_recording.Journal.RejectionReason is null) kept += Record(1, kept) ? 1 : 0;
         Say($"kept {kept}");
         while (Record(1, kept)) kept++;
         Say($"full {kept}");
         FileLimit.Lift();
-        while (_recording.Journal.Trouble is not null)
+        while (_recording.Journal.DiskError is not null)
             await Task.Delay(TimeSpan.FromMilliseconds(5), TimeProvider.System);
-        Say($"written {_recording.Journal.Written} {_recording.Journal.Refusing ?? "taking"}");
+        Say($"written {_recording.Journal.Written} {_recording.Journal.RejectionReason ?? "taking"}");
         Record(2, kept);
         Say("done");
         await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System);

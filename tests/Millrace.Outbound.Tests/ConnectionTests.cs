@@ -84,11 +84,11 @@ public sealed class ConnectionTests
     private static GuardedClient Client(OutboundOptions options, ResolveHost resolve) =>
         new(Options.Create(options), resolve, TimeProvider.System, NullLogger<GuardedClient>.Instance);
 
-    private static Task<OutboundAnswer> SendAsync(GuardedClient client, string url) => client.SendAsync(
+    private static Task<OutboundResult> SendAsync(GuardedClient client, string url) => client.SendAsync(
         new OutboundCall
         {
             Url = url,
-            Write = checkedUrl => new HttpRequestMessage(HttpMethod.Get, checkedUrl),
+            CreateRequest = checkedUrl => new HttpRequestMessage(HttpMethod.Get, checkedUrl),
             Timeout = TimeSpan.FromSeconds(20),
         },
         TestContext.Current.CancellationToken);

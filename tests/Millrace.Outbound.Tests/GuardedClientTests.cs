@@ -313,18 +313,18 @@ public sealed class GuardedClientTests
     private static OutboundCall Call(string url, TimeSpan timeout, int redirectsMax, long bodyBytesMax) => new()
     {
         Url = url,
-        Write = checkedUrl => new HttpRequestMessage(HttpMethod.Get, checkedUrl),
+        CreateRequest = checkedUrl => new HttpRequestMessage(HttpMethod.Get, checkedUrl),
         Timeout = timeout,
         RedirectsMax = redirectsMax,
         BodyBytesMax = bodyBytesMax,
     };
 
-    private static Task<OutboundAnswer> SendAsync(
+    private static Task<OutboundResult> SendAsync(
         GuardedClient client, string url, TimeSpan? timeout = null, int redirectsMax = 0, long bodyBytesMax = 0) =>
         client.SendAsync(
             Call(url, timeout ?? Long, redirectsMax, bodyBytesMax), TestContext.Current.CancellationToken);
 
-    private static async Task<string> ReadAsync(OutboundAnswer answer)
+    private static async Task<string> ReadAsync(OutboundResult answer)
     {
         using var reader = new StreamReader(answer.Response!.Content, Encoding.UTF8);
         return await reader.ReadToEndAsync(TestContext.Current.CancellationToken);

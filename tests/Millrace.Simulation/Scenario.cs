@@ -172,7 +172,7 @@ internal sealed class Scenario : IDisposable
 
     private void JudgeJob(Guid id, SimRequest request)
     {
-        var reading = JobText.ReadOutcome(_region.Bucket.Read(JobKeys.Outcome(request.Tenant, id))!);
+        var reading = JobSerializer.ReadOutcome(_region.Bucket.Read(JobKeys.Outcome(request.Tenant, id))!);
         if (reading.Value is not { } outcome)
         {
             _region.Judge.Broken("outcome", $"that of {id:N} cannot be read: {reading.Reason}");

@@ -38,7 +38,7 @@ internal sealed class Servant(IObjectStore store)
 
     private async Task DeleteAsync(string key)
     {
-        await store.DeleteAsync(ObjectKey.Of(key), CancellationToken.None);
+        await store.DeleteAsync(ObjectKey.Parse(key), CancellationToken.None);
         Say("Deleted");
     }
 
@@ -55,13 +55,13 @@ internal sealed class Servant(IObjectStore store)
             Say($"+ {number}");
             if (number % 3 != 0) continue;
             Say($"b {number}");
-            await store.DeleteAsync(ObjectKey.Of(key), CancellationToken.None);
+            await store.DeleteAsync(ObjectKey.Parse(key), CancellationToken.None);
             Say($"- {number}");
         }
     }
 
     private Task<PutOutcome> PutAsync(string key, byte[] content) => store.PutAsync(
-        ObjectKey.Of(key), new MemoryStream(content), content.Length, PutMode.Create, CancellationToken.None);
+        ObjectKey.Parse(key), new MemoryStream(content), content.Length, PutMode.Create, CancellationToken.None);
 
     private static void Say(string line) => Console.Out.WriteLine(line);
 }

@@ -26,10 +26,10 @@ internal static class Accounts
     public static string KeyText(int number)
     {
         var digits = number.ToString(CultureInfo.InvariantCulture);
-        return ApiKeyText.Of(digits.PadLeft(ApiKeyText.RandomLetters, 'k'));
+        return ApiKeyFormat.Create(digits.PadLeft(ApiKeyFormat.RandomLength, 'k'));
     }
 
-    public static KeyHash Hash(int number) => KeyHash.Of(KeyText(number));
+    public static KeyHash Hash(int number) => KeyHash.Compute(KeyText(number));
 
     public static TenantEntry Tenant(string name, TenantState state = TenantState.Active) =>
         new() { Revision = 1, Tenant = name, Plan = Plan.Plan, State = state };

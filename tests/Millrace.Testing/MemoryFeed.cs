@@ -79,7 +79,7 @@ internal sealed class MemoryFeed : IIdentityFeed
         _entries.Clear();
     }
 
-    public async IAsyncEnumerable<IdentityPage> SnapshotAsync(
+    public async IAsyncEnumerable<IdentityPage> ReadSnapshotAsync(
         IdentityReader reader, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         ThrowIfDown();
@@ -97,7 +97,7 @@ internal sealed class MemoryFeed : IIdentityFeed
         }
     }
 
-    public async ValueTask<IdentityPage> ChangesAsync(
+    public async ValueTask<IdentityPage> GetChangesAsync(
         IdentityReader reader, FeedPosition after, TimeSpan wait, CancellationToken cancellationToken)
     {
         Interlocked.Increment(ref _changes);
@@ -138,11 +138,11 @@ internal sealed class MemoryFeed : IIdentityFeed
         }
     }
 
-    public ValueTask<IdentityDigest> DigestAsync(IdentityReader reader, CancellationToken cancellationToken)
+    public ValueTask<IdentityDigest> GetDigestAsync(IdentityReader reader, CancellationToken cancellationToken)
     {
         ThrowIfDown();
         var (entries, head) = Live();
-        var sum = entries.Aggregate(0UL, (sum, entry) => sum + IdentityDigest.Of(entry));
+        var sum = entries.Aggregate(0UL, (sum, entry) => sum + IdentityDigest.ComputeHash(entry));
         return new(new IdentityDigest(head, entries.Length, sum));
     }
 

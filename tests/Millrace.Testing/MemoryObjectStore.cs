@@ -97,7 +97,7 @@ internal sealed class MemoryObjectStore(TimeProvider? time = null) : IObjectStor
             [
                 .. _objects.Where(one => one.Key.StartsWith(prefix, StringComparison.Ordinal)
                         && (after is not { } last || string.CompareOrdinal(one.Key, last.ToString()) > 0))
-                    .Select(one => new ObjectHead(ObjectKey.Of(one.Key), one.Value.Bytes.Length, one.Value.At)),
+                    .Select(one => new ObjectHead(ObjectKey.Parse(one.Key), one.Value.Bytes.Length, one.Value.At)),
             ];
         }
         foreach (var head in found)

@@ -74,7 +74,7 @@ internal sealed class MemoryUsageLedger : IUsageLedger
         return Task.CompletedTask;
     }
 
-    public async IAsyncEnumerable<UsageEpoch> EpochsAsync(
+    public async IAsyncEnumerable<UsageEpoch> ListEpochsAsync(
         DateTimeOffset endedAfter, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         await Task.CompletedTask;

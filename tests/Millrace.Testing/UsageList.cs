@@ -12,7 +12,7 @@ internal sealed class UsageList : IUsageRecorder
     public IReadOnlyList<UsageRecord> Records => [.. _records];
 
     /// <inheritdoc/>
-    public string? Refusing { get; set; }
+    public string? RejectionReason { get; set; }
 
     /// <summary>Whether records are taken.</summary>
     public bool IsTaking { get; set; } = true;

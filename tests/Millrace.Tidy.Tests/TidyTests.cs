@@ -8,7 +8,8 @@ public sealed class TidyTests
     [Fact]
     public void Repository_IsFoundWithItsProjectsCodeAndDocuments()
     {
-        Assert.Contains(Repository.Projects, project => project.Path == "src/platform/Millrace.Core/Millrace.Core.csproj");
+        Assert.Contains(
+            Repository.Projects, project => project.Path == "src/platform/Millrace.Core/Millrace.Core.csproj");
         Assert.Contains(Repository.Code, file => file.Name == "TidyTests.cs");
         Assert.NotEmpty(Repository.Documents);
     }

@@ -73,7 +73,7 @@ public sealed class CrashTests
             {
                 await HandleAllAsync(sender);
                 sender.Time.Advance(Later);
-                await sender.Get<DueScan>().LookAsync(CancellationToken.None);
+                await sender.Get<DueAttemptScanner>().ScanAsync(CancellationToken.None);
                 if (await IsOverAsync(sender, record)) return true;
             }
             throw new InvalidOperationException("It is not delivered.");
@@ -99,7 +99,8 @@ public sealed class CrashTests
     {
         var store = sender.Get<FileObjectStore>();
         await foreach (var _ in store.ListAsync(WebhookKeys.Due, null, CancellationToken.None)) return false;
-        var delivery = await new WebhookObjects(store).DeliveryAsync(record.Tenant, record.Id, CancellationToken.None);
+        var delivery = await new WebhookObjects(store).GetDeliveryAsync(
+            record.Tenant, record.Id, CancellationToken.None);
         var lane = sender.Get<SqliteJobQueue>().Health[0].Lanes.Single(lane => lane.Lane == Lane.Webhook);
         return delivery?.State == DeliveryState.Delivered && lane.Depth == 0;
     }

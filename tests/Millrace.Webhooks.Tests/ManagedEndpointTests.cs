@@ -26,7 +26,7 @@ public sealed class ManagedEndpointTests : IDisposable
         var heard = await receiver.NextAsync();
 
         var at = DateTimeOffset.FromUnixTimeSeconds(long.Parse(heard.Headers["webhook-timestamp"], null));
-        var signature = WebhookSignature.Of([WebhookSecret.Read(Sender.Secret)!], heard.Id, at, heard.Body);
+        var signature = WebhookSignature.Compute([WebhookSecret.Parse(Sender.Secret)!], heard.Id, at, heard.Body);
         Assert.Equal(signature, heard.Headers["webhook-signature"]);
     }
 
@@ -44,7 +44,7 @@ public sealed class ManagedEndpointTests : IDisposable
 
         var at = DateTimeOffset.FromUnixTimeSeconds(long.Parse(heard.Headers["webhook-timestamp"], null));
         string SignedBy(string secret) =>
-            WebhookSignature.Of([WebhookSecret.Read(secret)!], heard.Id, at, heard.Body);
+            WebhookSignature.Compute([WebhookSecret.Parse(secret)!], heard.Id, at, heard.Body);
         Assert.Equal([SignedBy(Sender.Secret), SignedBy(Other)], heard.Headers["webhook-signature"].Split(' '));
     }
 
@@ -72,7 +72,7 @@ public sealed class ManagedEndpointTests : IDisposable
     public async Task Send_WhenTheEndpointMayNotBeToldOfYet_IsPutOffAndNotGivenUp(int? ageSeconds)
     {
         await using var receiver = await Receiver.StartAsync(204);
-        _tenants.WholeAge = ageSeconds is { } age ? TimeSpan.FromSeconds(age) : null;
+        _tenants.TimeSinceSync = ageSeconds is { } age ? TimeSpan.FromSeconds(age) : null;
         await using var sender = Make();
         await sender.OpenAsync();
         var record = await sender.EndJobAsync();
@@ -106,7 +106,7 @@ public sealed class ManagedEndpointTests : IDisposable
     [Fact]
     public async Task Send_WhileManagementWasNeverHeardAgain_IsGivenUpAtTheMessagesAge()
     {
-        _tenants.WholeAge = null;
+        _tenants.TimeSinceSync = null;
         await using var sender = Make();
         await sender.OpenAsync();
         var record = await sender.EndJobAsync();

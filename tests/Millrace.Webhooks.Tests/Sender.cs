@@ -108,13 +108,13 @@ internal sealed class Sender : IAsyncDisposable
             Transforms = [new("result", "width=300"), new("card", "width=30")],
             Webhook = webhook,
         };
-        var objects = Get<JobObjects>();
+        var objects = Get<JobRepository>();
         await objects.CreateAsync(record, CancellationToken.None);
         await objects.FinishAsync(Outcome(record, failed, cancelled), CancellationToken.None);
         return record;
     }
 
-    public Ticket TicketOf(JobRecord record) => JobTickets.Webhook(record, cell: 0, Time.GetUtcNow());
+    public Ticket TicketOf(JobRecord record) => JobTickets.CreateWebhook(record, cell: 0, Time.GetUtcNow());
 
     /// <summary>A job that has ended, with its ticket in the queue.</summary>
     public async Task<JobRecord> TellAsync(string webhook = "main", string tenant = Tenant)
@@ -126,7 +126,7 @@ internal sealed class Sender : IAsyncDisposable
     }
 
     public Task<WebhookDelivery?> DeliveryAsync(JobRecord record) =>
-        Objects.DeliveryAsync(record.Tenant, record.Id, CancellationToken.None);
+        Objects.GetDeliveryAsync(record.Tenant, record.Id, CancellationToken.None);
 
     /// <summary>Waits until a delivery is as it should be.</summary>
     /// <param name="record">Of the job.</param>
@@ -167,7 +167,7 @@ internal sealed class Sender : IAsyncDisposable
     // Nothing under way would notice that the clock leaps, and one try is to come.
     private async Task<bool> IsAtRestAsync() =>
         _started.OfType<SendLoop>().Single().InFlight == 0 && await DueAsync() is [var due]
-        && WebhookKeys.TimeOf(due) > Time.GetUtcNow();
+        && WebhookKeys.ParseDueTime(due) > Time.GetUtcNow();
 
     public async ValueTask DisposeAsync()
     {

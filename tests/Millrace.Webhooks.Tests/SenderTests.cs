@@ -32,9 +32,9 @@ public sealed class SenderTests : IDisposable
 
         Assert.Equal(("POST", "/hook"), (heard.Method, heard.Path));
         Assert.Equal("application/json; charset=utf-8", heard.Headers["content-type"]);
-        Assert.Equal(WebhookEvents.MessageId(record.Id, WebhookEvent.Succeeded), heard.Id);
+        Assert.Equal(WebhookEvents.GetMessageId(record.Id, WebhookEvent.Succeeded), heard.Id);
         var at = DateTimeOffset.FromUnixTimeSeconds(long.Parse(heard.Headers["webhook-timestamp"], null));
-        var signature = WebhookSignature.Of([WebhookSecret.Read(Sender.Secret)!], heard.Id, at, heard.Body);
+        var signature = WebhookSignature.Compute([WebhookSecret.Parse(Sender.Secret)!], heard.Id, at, heard.Body);
         Assert.Equal(signature, heard.Headers["webhook-signature"]);
         Assert.False(heard.Headers.ContainsKey("traceparent"));
         using var body = JsonDocument.Parse(heard.Body);
@@ -276,11 +276,11 @@ public sealed class SenderTests : IDisposable
         await sender.Queue.EnqueueAsync(sender.TicketOf(broken), CancellationToken.None);
 
         await sender.UntilDueAsync(1);
-        var tally = sender.Get<LiveAnswers>().Of(ServiceDefinition.Webhooks);
-        await Deadline.Until(() => tally.Read()[^1].Counts.Judged == 2, "both are counted");
+        var tally = sender.Get<ResponseCounters>().GetCounter(ServiceDefinition.Webhooks);
+        await Deadline.Until(() => tally.Read()[^1].Counts.Eligible == 2, "both are counted");
 
         // A receiver's failure is no fault of ours: the try to come is stored.
-        Assert.Equal(new AnswerCounts(1, 1, 0, 0), tally.Read()[^1].Counts);
+        Assert.Equal(new ResponseCounts(1, 1, 0, 0), tally.Read()[^1].Counts);
     }
 
     [Fact]
@@ -311,7 +311,7 @@ public sealed class SenderTests : IDisposable
         await sender.OpenAsync();
         var record = await sender.EndJobAsync();
         await sender.Get<DeliveryHandler>().HandleAsync(sender.TicketOf(record), CancellationToken.None);
-        var sweep = sender.Get<Webhooks.Retries.LogSweep>();
+        var sweep = sender.Get<Webhooks.Retries.DeliveryLogSweeper>();
 
         sender.Time.Advance(TimeSpan.FromDays(29));
         await sweep.SweepAsync(CancellationToken.None);
@@ -332,13 +332,14 @@ public sealed class SenderTests : IDisposable
         var (store, now) = (sender.Get<IObjectStore>(), sender.Time.GetUtcNow());
         for (var i = 0; i < 5; i++)
         {
-            var key = WebhookKeys.Delivery("tenant-" + (i % 2), Guid.CreateVersion7(now.AddDays(-31)));
+            var key = WebhookKeys.GetDeliveryKey("tenant-" + (i % 2), Guid.CreateVersion7(now.AddDays(-31)));
             await store.PutAsync(key, "{}"u8.ToArray(), PutMode.Create, CancellationToken.None);
         }
         sender.Time.Advance(TimeSpan.FromDays(31));
 
         var sweeps = 1;
-        while (await sender.Get<Webhooks.Retries.LogSweep>().SweepAsync(CancellationToken.None)) Assert.True(++sweeps < 9);
+        while (await sender.Get<Webhooks.Retries.DeliveryLogSweeper>().SweepAsync(CancellationToken.None)) Assert.True(
+            ++sweeps < 9);
 
         Assert.Empty(await store.ListAsync(WebhookKeys.Deliveries, null, cancel).ToListAsync(cancel));
     }

@@ -8,9 +8,9 @@ internal sealed class ToldTenants : ITenantDirectory
 {
     private readonly ConcurrentDictionary<string, TenantExtras> _extras = new(StringComparer.Ordinal);
 
-    public TimeSpan? WholeAge { get; set; } = TimeSpan.Zero;
+    public TimeSpan? TimeSinceSync { get; set; } = TimeSpan.Zero;
 
-    public TenantExtras? ExtrasOf(string tenant) => _extras.GetValueOrDefault(tenant);
+    public TenantExtras? GetExtras(string tenant) => _extras.GetValueOrDefault(tenant);
 
     public void Tell(string tenant, params TenantEndpoint[] endpoints) =>
         _extras[tenant] = new TenantExtras { Endpoints = endpoints };

@@ -45,7 +45,7 @@ internal static class GeneratedDay
             var word = new UsageEpoch(
                 recorder, Day.ToUnixTimeMilliseconds(), Day, sequence - 1, Day.AddDays(1), HasEnded: true);
             await store.PutAsync(
-                UsageKeys.Epoch(recorder, word.Epoch), UsageText.Write(word), PutMode.Replace, cancellationToken);
+                UsageKeys.Epoch(recorder, word.Epoch), UsageSerializer.Write(word), PutMode.Replace, cancellationToken);
         }
         return bytes;
     }
@@ -97,6 +97,7 @@ internal static class GeneratedDay
             LatestAt = begin.AddHours(1).AddMilliseconds(-1),
             Schema = UsageColumns.Version,
         };
-        await store.PutAsync(UsageKeys.Manifest(key), UsageText.Write(manifest), PutMode.Create, cancellationToken);
+        await store.PutAsync(
+            UsageKeys.Manifest(key), UsageSerializer.Write(manifest), PutMode.Create, cancellationToken);
     }
 }

@@ -90,7 +90,7 @@ internal static class DecodesCommand
         for (var number = 0; number < job.Length; number++)
         {
             if (job[number] is not { } transform) continue;
-            var with = SharedDecode.With(header, job, number);
+            var with = SharedDecode.FindCompatible(header, job, number);
             requests.Add(new(source, transform) { Further = [.. with.Select(other => job[other]!)] });
             foreach (var other in with) job[other] = null;
         }

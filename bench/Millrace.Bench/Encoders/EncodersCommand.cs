@@ -66,7 +66,7 @@ internal static class EncodersCommand
             var cpu = ProcessFigures.Read(kernel.ProcessId)!.Own;
             var results = await ConvertAllAsync(kernel, photos, width, Query(format, quality, effort));
             cpu = ProcessFigures.Read(kernel.ProcessId)!.Own - cpu;
-            var abilities = EncodingDefaults.Abilities(format);
+            var abilities = EncodingDefaults.GetCapabilities(format);
             var mark = quality == abilities.Quality && effort == abilities.Effort ? "**" : "";
             table.Add(
                 mark + format.Name() + mark, $"{quality}", $"{effort}", cpu.TotalMilliseconds / photos.Count,
@@ -80,7 +80,7 @@ internal static class EncodersCommand
     [
         .. trial.Efforts.Select(effort => (trial.Format, trial.Qualities[0], effort)),
         .. trial.Qualities.Skip(1)
-            .Select(quality => (trial.Format, quality, EncodingDefaults.Abilities(trial.Format).Effort)),
+            .Select(quality => (trial.Format, quality, EncodingDefaults.GetCapabilities(trial.Format).Effort)),
     ];
 
     private static string Query(ImageFormat format, int? quality, int? effort) =>

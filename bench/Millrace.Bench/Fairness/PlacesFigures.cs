@@ -11,20 +11,20 @@ internal static class PlacesFigures
     private const int Places = 20_000;
     private const double Megabyte = 1e6;
     private static readonly AdmissionLimits Limits = new(Places, long.MaxValue, 8);
-    private static readonly TenantShare Share = new(10, 100, 100, 100);
+    private static readonly TenantQuota Share = new(10, 100, 100, 100);
 
     public static void Print()
     {
         string[] names = [.. Enumerable.Range(0, Tenants).Select(
             number => "t-" + number.ToString("D20", CultureInfo.InvariantCulture))];
         var before = GC.GetTotalMemory(forceFullCollection: true);
-        var places = new TenantPlaces(Limits);
-        foreach (var name in names) places.Ask(name, Share, TimeSpan.Zero);
+        var places = new TenantSlots(Limits);
+        foreach (var name in names) places.TakeToken(name, Share, TimeSpan.Zero);
         var held = (GC.GetTotalMemory(forceFullCollection: true) - before) / Megabyte;
         var figures = new Table("100,000 active tenants", "found");
         figures.Add("memory MB", held);
         figures.Add("a request counted against a rate, ns", Nanoseconds(Tenants, index =>
-            places.Ask(names[index], Share, TimeSpan.FromMilliseconds(1))));
+            places.TakeToken(names[index], Share, TimeSpan.FromMilliseconds(1))));
         figures.Add("a place taken and given back, ns", Nanoseconds(Tenants, index =>
         {
             var place = places.Arrive(Requested(names[index]), TimeSpan.FromMilliseconds(2)).Place!;
@@ -40,7 +40,7 @@ internal static class PlacesFigures
     }
 
     // Half as many tenants as places, with two each.
-    private static void Fill(TenantPlaces places, string[] names)
+    private static void Fill(TenantSlots places, string[] names)
     {
         for (var i = 0; i < Places; i++) places.Arrive(Requested(names[i / 2]), TimeSpan.FromMilliseconds(3));
     }

@@ -74,7 +74,7 @@ internal sealed class BenchEdge : IAsyncDisposable
         if (refusals is not null) app.Use(next => context => WatchAsync(context, next, refusals));
         app.MapEdge();
         await app.StartAsync(cancellationToken);
-        while (app.Services.GetService<KnownTenants>() is { Table: null })
+        while (app.Services.GetService<IdentityCache>() is { Table: null })
             await Task.Delay(Look, TimeProvider.System, cancellationToken);
         return new BenchEdge(name, app);
     }
@@ -93,7 +93,7 @@ internal sealed class BenchEdge : IAsyncDisposable
     public ValueTask DisposeAsync() => _app.DisposeAsync();
 
     /// <summary>A result of one kilobyte.</summary>
-    public static ConversionOutcome Answer() => ConversionOutcome.Of(
+    public static ConversionOutcome Answer() => ConversionOutcome.From(
         new ConvertedImage(Result, ImageFormat.Jpeg, 40, 30, 1, new ImageHeader(ImageFormat.Png, 40, 30), null),
         new ConversionTiming(TimeSpan.Zero, TimeSpan.FromMilliseconds(1), 1));
 

@@ -24,7 +24,7 @@ internal sealed class BenchTenants : IIdentityFeed
     {
         Keys = [.. Enumerable.Range(0, tenants * KeysEach).Select(KeyText)];
         _entries = Make(tenants, limitsOf ?? (_ => null));
-        var sum = _entries.Aggregate(0UL, (sum, entry) => sum + IdentityDigest.Of(entry));
+        var sum = _entries.Aggregate(0UL, (sum, entry) => sum + IdentityDigest.ComputeHash(entry));
         _digest = new IdentityDigest(_entries.Length, _entries.Length, sum);
     }
 
@@ -33,20 +33,21 @@ internal sealed class BenchTenants : IIdentityFeed
 
     public IReadOnlyList<IdentityEntry> Entries => _entries;
 
-    public async IAsyncEnumerable<IdentityPage> SnapshotAsync(
+    public async IAsyncEnumerable<IdentityPage> ReadSnapshotAsync(
         IdentityReader reader, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var pages = _entries.Chunk(IdentityPages.EntriesMax).ToList();
         foreach (var (index, page) in pages.Index())
         {
             // Through its text, as over the wire.
-            var text = IdentityText.Write(PageOf(page, page[^1].Revision) with { IsLast = index == pages.Count - 1 });
-            yield return IdentityText.ReadPage(text).Value!;
+            var text = IdentitySerializer.Write(
+                PageOf(page, page[^1].Revision) with { IsLast = index == pages.Count - 1 });
+            yield return IdentitySerializer.ReadPage(text).Value!;
         }
         await Task.CompletedTask;
     }
 
-    public async ValueTask<IdentityPage> ChangesAsync(
+    public async ValueTask<IdentityPage> GetChangesAsync(
         IdentityReader reader, FeedPosition after, TimeSpan wait, CancellationToken cancellationToken)
     {
         await Task.Delay(wait, TimeProvider.System, cancellationToken);
@@ -56,7 +57,7 @@ internal sealed class BenchTenants : IIdentityFeed
     public ValueTask<IReadOnlyList<IdentityEntry>> FindKeyAsync(
         IdentityReader reader, KeyHash hash, CancellationToken cancellationToken) => new([]);
 
-    public ValueTask<IdentityDigest> DigestAsync(IdentityReader reader, CancellationToken cancellationToken) =>
+    public ValueTask<IdentityDigest> GetDigestAsync(IdentityReader reader, CancellationToken cancellationToken) =>
         new(_digest);
 
     private static IdentityEntry[] Make(int tenants, Func<int, TenantLimits?> limitsOf)
@@ -80,7 +81,7 @@ internal sealed class BenchTenants : IIdentityFeed
             entries.Add(new KeyEntry
             {
                 Revision = entries.Count + 1,
-                Hash = KeyHash.Of(KeyText(key)),
+                Hash = KeyHash.Compute(KeyText(key)),
                 Id = "key_" + Digits(key).PadLeft(16, 'k'),
                 Tenant = NameOf(key / KeysEach),
                 Scopes = KeyScopes.All,
@@ -103,7 +104,7 @@ internal sealed class BenchTenants : IIdentityFeed
 
     private static string PlanOf(int number) => "plan-" + Digits(number % Plans);
 
-    private static string KeyText(int key) => ApiKeyText.Of(Digits(key).PadLeft(ApiKeyText.RandomLetters, 'k'));
+    private static string KeyText(int key) => ApiKeyFormat.Create(Digits(key).PadLeft(ApiKeyFormat.RandomLength, 'k'));
 
     private static string Digits(int number) => number.ToString(CultureInfo.InvariantCulture);
 

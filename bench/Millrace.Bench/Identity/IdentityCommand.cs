@@ -51,7 +51,7 @@ internal static class IdentityCommand
         var folder = Directory.CreateTempSubdirectory("millrace-bench-");
         try
         {
-            var copy = new IdentityCopy(folder.FullName);
+            var copy = new IdentitySnapshotFile(folder.FullName);
             var began = time.GetTimestamp();
             await copy.WriteAsync(TableOf(tenants), time.GetUtcNow(), cancellationToken);
             var written = time.GetElapsedTime(began).TotalSeconds;
@@ -84,12 +84,12 @@ internal static class IdentityCommand
         var now = TimeProvider.System.GetUtcNow();
         var order = keys.ToArray();
         new Random(1).Shuffle(order);
-        var hashes = order.Select(key => KeyHash.Of(key)).ToArray();
+        var hashes = order.Select(key => KeyHash.Compute(key)).ToArray();
         var figures = new Table("step", "ns", "million/s, one thread", "bytes allocated");
         Add("key found by its hash", hashes.Length, index => table.Find(hashes[index], now));
         Add("form, hash and find of a key's text", order.Length, index =>
         {
-            if (ApiKeyText.IsWellFormed(order[index])) table.Find(KeyHash.Of(order[index]), now);
+            if (ApiKeyFormat.IsWellFormed(order[index])) table.Find(KeyHash.Compute(order[index]), now);
         });
         figures.Print();
 

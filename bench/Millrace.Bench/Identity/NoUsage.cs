@@ -6,7 +6,7 @@ namespace Millrace.Bench.Identity;
 internal sealed class NoUsage : IUsageRecorder
 {
     /// <inheritdoc/>
-    public string? Refusing => null;
+    public string? RejectionReason => null;
 
     /// <inheritdoc/>
     public bool Record(UsageRecord record) => true;

@@ -50,8 +50,8 @@ internal sealed class Lane(string name, Func<Photo, Task<byte[]>> convert, int? 
     public static Task<KernelProcess> StartKernelAsync(
         string path, TimeProvider time, CancellationToken cancellationToken) =>
         KernelProcess.StartAsync(
-            KernelProgram.Find(path), new KernelSettings(), KernelEnvironment.Variables(null),
-            imageBytesMax: 256 << 20, TimeSpan.FromSeconds(60), MemoryGroup.Own, time, cancellationToken);
+            KernelProgram.Find(path), new KernelSettings(), KernelEnvironment.GetVariables(null),
+            imageBytesMax: 256 << 20, TimeSpan.FromSeconds(60), MemoryCgroup.Current, time, cancellationToken);
 
     /// <summary>The result's bytes, copied out of their rented array.</summary>
     public static async Task<byte[]> ConvertAsync(KernelProcess kernel, Photo photo, Transform transform)

@@ -48,7 +48,7 @@ internal sealed class CountingStores : IUsageLedger, IObjectStore
         string tenant, DateTimeOffset from, DateTimeOffset until, CancellationToken cancellationToken) =>
         Nothing<UsageSum>(cancellationToken);
 
-    public IAsyncEnumerable<UsageEpoch> EpochsAsync(
+    public IAsyncEnumerable<UsageEpoch> ListEpochsAsync(
         DateTimeOffset endedAfter, CancellationToken cancellationToken) => Nothing<UsageEpoch>(cancellationToken);
 
     private static async IAsyncEnumerable<T> Nothing<T>(

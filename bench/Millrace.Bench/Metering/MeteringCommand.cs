@@ -73,12 +73,12 @@ internal static class MeteringCommand
         }
         figures.Print();
         var (spent, written) = (Cpu(), recording.Journal.Written);
-        await recording.EndAsync(cancellationToken);
+        await recording.StopAsync(cancellationToken);
         PrintShipping(Cpu() - spent, written, stores);
         recording.Dispose();
     }
 
-    private static (double Seconds, long[] Ticks) Write(Recording recording, UsageRecord[] made, int threads)
+    private static (double Seconds, long[] Ticks) Write(MeteringPipeline recording, UsageRecord[] made, int threads)
     {
         var ticks = new long[made.Length];
         var began = TimeProvider.System.GetTimestamp();
@@ -120,7 +120,7 @@ internal static class MeteringCommand
         await shipping;
     }
 
-    private static Recording Start(string folder, string recorder, CountingStores stores)
+    private static MeteringPipeline Start(string folder, string recorder, CountingStores stores)
     {
         var options = new MeteringOptions
         {
@@ -128,7 +128,7 @@ internal static class MeteringCommand
             Recorder = recorder,
             StopTimeout = TimeSpan.FromMinutes(5),
         };
-        return new Recording(
+        return new MeteringPipeline(
             Options.Create(options), stores, stores, new MeteringMetrics(new BenchMeters()), new Random(1),
             TimeProvider.System, NullLoggerFactory.Instance);
     }

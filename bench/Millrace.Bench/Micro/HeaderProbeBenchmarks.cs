@@ -24,5 +24,5 @@ public class HeaderProbeBenchmarks
     public ProbeOutcome Probe() => HeaderProbe.Read(_bytes);
 
     [Benchmark]
-    public SourceVerdict Check() => SourceCheck.Check(_bytes, Narrow, Limits);
+    public SourceCheckResult Check() => SourceCheck.Check(_bytes, Narrow, Limits);
 }

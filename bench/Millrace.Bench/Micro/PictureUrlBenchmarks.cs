@@ -32,5 +32,5 @@ public class PictureUrlBenchmarks
 
     [Benchmark]
     public bool CheckAndRead() => SignedPath.Read(_target) is { } path && UrlSignature.IsValid(path, Pairs)
-        && PictureUrlReader.Read(path, PictureUrlRules.Default).Url is not null;
+        && ImageUrlReader.Read(path, ImageUrlRules.Default).Url is not null;
 }

@@ -95,7 +95,7 @@ internal static class StoreCommand
     private static async Task PutAsync(FileObjectStore store, string key, byte[] content)
     {
         using var stream = new MemoryStream(content);
-        await store.PutAsync(ObjectKey.Of(key), stream, content.Length, PutMode.Create, CancellationToken.None);
+        await store.PutAsync(ObjectKey.Parse(key), stream, content.Length, PutMode.Create, CancellationToken.None);
     }
 
     private static async Task WriteAsync(string path, byte[] content)

@@ -49,7 +49,7 @@ internal sealed class SweptStore : IAsyncDisposable
     public async Task FillAsync(int jobs, CancellationToken cancellationToken)
     {
         var (objects, source, result) =
-            (new JobObjects(Store), RandomNumberGenerator.GetBytes(100_000), RandomNumberGenerator.GetBytes(20_000));
+            (new JobRepository(Store), RandomNumberGenerator.GetBytes(100_000), RandomNumberGenerator.GetBytes(20_000));
         var options = new ParallelOptions
         {
             MaxDegreeOfParallelism = PutsAtOnce,

@@ -51,7 +51,7 @@ internal sealed class PortLoop : ITicketLoop
             Id = new Guid(number, 0, 0, new byte[8]),
             Tenant = tenant,
             Lane = lane,
-            Cell = CellChoice.Of(tenant, cells).Primary,
+            Cell = CellSelector.GetCells(tenant, cells).Primary,
             Transform = "width=300&format=jpeg&quality=80",
             Source = "http://127.0.0.1:9000",
             ContentHash = new string('0', 64),

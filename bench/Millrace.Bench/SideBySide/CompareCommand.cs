@@ -138,7 +138,7 @@ internal static class CompareCommand
     private static double MeasureFloor(Photo photo, Image small, CompareJob job)
     {
         var header = HeaderProbe.Read(photo.Bytes).Header!;
-        var shrink = DecodeSize.Shrink(header, new Transform { Width = job.Width });
+        var shrink = DecodeSize.GetShrinkFactor(header, new Transform { Width = job.Width });
         var before = Environment.CpuUsage.TotalTime;
         using var opened = Image.NewFromBuffer(photo.Bytes, shrink == 1 ? "" : $"shrink={shrink}");
         using var decoded = opened.CopyMemory();

@@ -7,11 +7,11 @@ namespace Millrace;
 /// </summary>
 internal static class ConsoleTable
 {
-    private const int Unbroken = 10_000;
+    private const int RedirectedWidth = 10_000;
 
     public static void Write(Table table)
     {
-        if (Console.IsOutputRedirected) AnsiConsole.Profile.Width = Unbroken;
+        if (Console.IsOutputRedirected) AnsiConsole.Profile.Width = RedirectedWidth;
         AnsiConsole.Write(table);
     }
 }

@@ -40,17 +40,18 @@ public static class KernelHost
     {
         var settings = KernelSettings.Parse(arguments);
         if (settings is null)
-            return Refuse("invalid arguments. This program is started by millrace and cannot be run directly.");
+            return ReportUsageError(
+                "invalid arguments. This program is started by millrace and cannot be run directly.");
         if (onImage is null && Environment.GetEnvironmentVariable(FaultSwitch) is not null)
-            return Refuse($"fault injection is not available in a production kernel. Unset {FaultSwitch}.");
+            return ReportUsageError($"fault injection is not available in a production kernel. Unset {FaultSwitch}.");
 
-        var missing = KernelSandbox.Limit(settings);
+        var missing = KernelSandbox.ApplyLimits(settings);
         var channel = new FrameChannel();
         ParentWatch.Start();
-        var converter = new Converter(settings.Limits, new PlanePath(settings.Limits).Convert);
+        var converter = new Converter(settings.Limits, new JpegFastPath(settings.Limits).Convert);
         WarmUp.Run(converter);
-        missing.AddRange(KernelSandbox.Close());
-        channel.SendHello(new KernelHello(Build(), missing));
+        missing.AddRange(KernelSandbox.Enable());
+        channel.SendHello(new KernelHello(DescribeBuild(), missing));
         return Serve(channel, converter, settings, onImage);
     }
 
@@ -62,37 +63,38 @@ public static class KernelHost
             var received = channel.Receive(settings.Limits.BytesMax);
             if (received.Request is null) return received.Closed ? 0 : ExitProtocol;
             var (request, isLarge) = (received.Request, false);
-            using (var pixels = request.Further.Count > 0 ? new SharedPixels() : null)
+            using (var pixels = request.Further.Count > 0 ? new DecodeCache() : null)
             {
                 foreach (var transform in request.Further.Prepend(request.Transform))
                 {
                     ResourceLimits.AllowCpuSeconds(settings.CpuSecondsMax);
                     onImage?.Invoke(request.Source);
                     var outcome = converter.Convert(request with { Transform = transform }, pixels);
-                    Answer(channel, received.Sequence, outcome);
+                    SendOutcome(channel, received.Sequence, outcome);
                     isLarge |= ConverterMemory.IsLarge(request, outcome.Image);
                 }
             }
             if (isLarge) ConverterMemory.Trim();
             // Retain memory while requests keep arriving, because faulting the pages back in takes as long as decoding
             // an AVIF.
-            if (!StandardInput.HasMore(IdleBeforeTrim)) ConverterMemory.Release();
+            if (!StandardInput.WaitForInput(IdleBeforeTrim)) ConverterMemory.Release();
         }
     }
 
-    private static void Answer(FrameChannel channel, ulong sequence, ConversionOutcome outcome)
+    private static void SendOutcome(FrameChannel channel, ulong sequence, ConversionOutcome outcome)
     {
         if (outcome.Image is { } image) channel.SendImage(sequence, image);
         else channel.SendFailure(sequence, outcome.Failure!.Value, outcome.Reason);
     }
 
-    private static string Build()
+    private static string DescribeBuild()
     {
         var version = typeof(KernelHost).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>();
-        return $"kernel {version?.InformationalVersion ?? "0"}; libvips {Vips.Version()}{ForeignFormats.Build()}";
+        return $"kernel {version?.InformationalVersion ?? "0"}; libvips "
+            + $"{Vips.GetVersion()}{ExternalCodecs.DescribeBuild()}";
     }
 
-    private static int Refuse(string reason)
+    private static int ReportUsageError(string reason)
     {
         Console.Error.WriteLine("millrace kernel: " + reason);
         return ExitUsage;

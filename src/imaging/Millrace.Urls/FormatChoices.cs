@@ -36,10 +36,10 @@ public readonly record struct FormatChoices(
         ImageFormat.Jpeg => transform with
         {
             Progressive = transform.Progressive || ProgressiveJpeg,
-            Subsampling = Or(transform.Subsampling, JpegSubsampling),
+            Subsampling = Override(transform.Subsampling, JpegSubsampling),
         },
         ImageFormat.Png => transform with { Progressive = transform.Progressive || InterlacedPng },
-        ImageFormat.Avif => transform with { Subsampling = Or(transform.Subsampling, AvifSubsampling) },
+        ImageFormat.Avif => transform with { Subsampling = Override(transform.Subsampling, AvifSubsampling) },
         ImageFormat.Webp => transform with
         {
             Lossless = transform.Lossless || Webp == WebpCompression.Lossless,
@@ -48,5 +48,5 @@ public readonly record struct FormatChoices(
         _ => transform,
     };
 
-    private static Subsampling Or(Subsampling preset, Subsampling own) => own == Subsampling.Auto ? preset : own;
+    private static Subsampling Override(Subsampling preset, Subsampling own) => own == Subsampling.Auto ? preset : own;
 }

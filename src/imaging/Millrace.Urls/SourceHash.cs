@@ -25,7 +25,7 @@ public readonly record struct SourceHash(string Name, string Digits)
     }
 
     /// <summary>Returns whether the bytes have this checksum.</summary>
-    public bool IsOf(ReadOnlySpan<byte> bytes)
+    public bool Matches(ReadOnlySpan<byte> bytes)
     {
         var name = new HashAlgorithmName(Name.ToUpperInvariant());
         return Convert.ToHexStringLower(CryptographicOperations.HashData(name, bytes)) == Digits;

@@ -43,7 +43,7 @@ public sealed class SourceKey
         aes.Key = _key;
         try
         {
-            return SourceText.FromUtf8(aes.DecryptCbc(bytes[VectorBytes..], bytes[..VectorBytes]));
+            return SourceDecoder.FromUtf8(aes.DecryptCbc(bytes[VectorBytes..], bytes[..VectorBytes]));
         }
         catch (CryptographicException)
         {

@@ -13,20 +13,20 @@ public readonly record struct SourceLimits(int BytesMax, long PixelsMax, long Fr
     /// <summary>
     /// Returns the server limits, lowered to the URL's file size limit. Used before the source image is probed.
     /// </summary>
-    public ImageLimits Within(ImageLimits limits) =>
+    public ImageLimits Restrict(ImageLimits limits) =>
         BytesMax == 0 ? limits : limits with { BytesMax = Math.Min(BytesMax, limits.BytesMax) };
 
     /// <summary>Returns the lower of the URL's limits and the server limits for a probed source image.</summary>
-    public ImageLimits Within(ImageLimits limits, ImageHeader source)
+    public ImageLimits Restrict(ImageLimits limits, ImageHeader source)
     {
         var isByFrame = source.Frames > 1 && FramePixelsMax > 0;
         var frame = isByFrame ? FramePixelsMax : PixelsMax;
-        return this == default ? limits : Within(limits) with
+        return this == default ? limits : Restrict(limits) with
         {
-            PixelsMax = Smaller(frame, limits.PixelsMax),
-            PixelsAllFramesMax = Smaller(isByFrame ? 0 : PixelsMax, limits.PixelsAllFramesMax),
+            PixelsMax = GetLowerLimit(frame, limits.PixelsMax),
+            PixelsAllFramesMax = GetLowerLimit(isByFrame ? 0 : PixelsMax, limits.PixelsAllFramesMax),
         };
     }
 
-    private static long Smaller(long own, long server) => own == 0 ? server : Math.Min(own, server);
+    private static long GetLowerLimit(long own, long server) => own == 0 ? server : Math.Min(own, server);
 }

@@ -23,7 +23,7 @@ public sealed class SourcePattern
     public string Text { get; }
 
     /// <summary>Returns whether a source URL starts with this pattern.</summary>
-    public bool Covers(string source) => _regex.IsMatch(source);
+    public bool Matches(string source) => _regex.IsMatch(source);
 
     public override string ToString() => Text;
 

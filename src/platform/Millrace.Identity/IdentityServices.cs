@@ -12,7 +12,7 @@ namespace Millrace.Identity;
 public static class IdentityServices
 {
     /// <summary>
-    /// Adds <see cref="KnownTenants"/> (also as <see cref="ITenantDirectory"/>), <see cref="KeyLookup"/> and the
+    /// Adds <see cref="IdentityCache"/> (also as <see cref="ITenantDirectory"/>), <see cref="KeyLookup"/> and the
     /// replication services, configured from the <c>Identity</c> section. Requires an <see cref="IIdentityFeed"/>:
     /// either the in-process management feed or the one from <see cref="AddHttpIdentityFeed"/>. Call this before adding
     /// the HTTP server, so that the snapshot file is loaded before requests arrive.
@@ -23,10 +23,10 @@ public static class IdentityServices
         services.TryAddSingleton(TimeProvider.System);
         services.AddOptions<IdentityOptions>().BindConfiguration("Identity").ValidateOnStart();
         services.AddSingleton<IValidateOptions<IdentityOptions>, IdentityOptionsValidator>();
-        services.AddSingleton<KnownTenants>();
-        services.AddSingleton<ITenantDirectory>(provider => provider.GetRequiredService<KnownTenants>());
+        services.AddSingleton<IdentityCache>();
+        services.AddSingleton<ITenantDirectory>(provider => provider.GetRequiredService<IdentityCache>());
         services.AddSingleton<IdentityMetrics>();
-        services.AddSingleton<SnapshotReading>();
+        services.AddSingleton<SnapshotLoader>();
         services.AddSingleton(provider => new IdentityReader(
             Guid.CreateVersion7(provider.GetRequiredService<TimeProvider>().GetUtcNow()).ToString("N"), role));
         services.AddSingleton(provider => new FeedBackoff(
@@ -34,10 +34,10 @@ public static class IdentityServices
             provider.GetRequiredService<TimeProvider>()));
         services.AddSingleton(provider => new KeyLookup(
             provider.GetRequiredService<IIdentityFeed>(), provider.GetRequiredService<IdentityReader>(),
-            provider.GetRequiredService<KnownTenants>(), provider.GetRequiredService<IdentityMetrics>(),
+            provider.GetRequiredService<IdentityCache>(), provider.GetRequiredService<IdentityMetrics>(),
             provider.GetRequiredService<IOptions<IdentityOptions>>(), provider.GetRequiredService<TimeProvider>()));
         services.AddHostedService<EdgeDeregistration>();
-        services.AddHostedService<CopyPersistence>();
+        services.AddHostedService<SnapshotFileService>();
         services.AddHostedService<IdentityFollower>();
         return services;
     }
@@ -51,7 +51,7 @@ public static class IdentityServices
         services.TryAddSingleton(TimeProvider.System);
         services.AddOptions<HttpFeedOptions>().BindConfiguration("Identity:Feed").ValidateOnStart();
         services.AddSingleton<IValidateOptions<HttpFeedOptions>, HttpFeedOptionsValidator>();
-        services.AddSingleton<IValidateOptions<HttpFeedOptions>, HttpFeedAddresses>();
+        services.AddSingleton<IValidateOptions<HttpFeedOptions>, HttpFeedConnectionValidator>();
         services.AddSingleton<IIdentityFeed, HttpIdentityFeed>();
         return services;
     }

@@ -16,21 +16,21 @@ public sealed class LedgerMetrics
         _duration = meter.CreateHistogram<double>(
             "millrace.ledger.duration", "s", "Duration of ledger writes including retries, by operation and outcome.");
         _rows = meter.CreateCounter<long>("millrace.ledger.rows", "{row}", "Rows stored, by operation.")
-            .FromZero("operation", "batch", "epoch");
+            .InitializeToZero("operation", "batch", "epoch");
         _retries = meter.CreateCounter<long>("millrace.ledger.retries", "{try}", "Number of retried ledger requests.")
-            .FromZero();
+            .InitializeToZero();
     }
 
     /// <summary>Records a finished write.</summary>
     /// <param name="operation">Either <c>batch</c> or <c>epoch</c>.</param>
     /// <param name="outcome">One of <c>done</c>, <c>failed</c> or <c>abandoned</c>.</param>
     /// <param name="rows">Number of rows in the write. Counted only if the write succeeded.</param>
-    internal void Ended(string operation, string outcome, int rows, TimeSpan elapsed)
+    internal void RecordWrite(string operation, string outcome, int rows, TimeSpan elapsed)
     {
         var tag = new KeyValuePair<string, object?>("operation", operation);
         _duration.Record(elapsed.TotalSeconds, tag, new KeyValuePair<string, object?>("outcome", outcome));
         if (outcome == "done") _rows.Add(rows, tag);
     }
 
-    internal void Retried() => _retries.Add(1);
+    internal void RecordRetry() => _retries.Add(1);
 }

@@ -21,7 +21,7 @@ internal readonly record struct LedgerRow(string Key, UsageSum Sum)
     public ResultCounts? Counts { get; init; }
 
     /// <summary>Splits the row into one row per result class, as returned to readers.</summary>
-    public IEnumerable<LedgerRow> Parts()
+    public IEnumerable<LedgerRow> SplitByClass()
     {
         if (Counts is not { } counts) return [this];
         var (key, own) = (Key, Sum.Class);
@@ -33,7 +33,7 @@ internal readonly record struct LedgerRow(string Key, UsageSum Sum)
     public UsageRow ToRow()
     {
         var name = string.Create(
-            CultureInfo.InvariantCulture, $"{Sum.Tenant}\n{LedgerMinutes.Of(Sum.Minute)}\n{Key}");
+            CultureInfo.InvariantCulture, $"{Sum.Tenant}\n{MinuteRange.ToMinuteNumber(Sum.Minute)}\n{Key}");
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes(name));
         return new UsageRow(Convert.ToHexStringLower(hash.AsSpan(0, IdBytes)), Sum);
     }
@@ -49,32 +49,32 @@ internal static class LedgerRows
     /// <exception cref="ArgumentException">
     /// The batch has two totals for the same tenant, minute, lane and class.
     /// </exception>
-    public static IReadOnlyCollection<LedgerRow> Of(UsageBatch batch) =>
-        [.. OfSums(batch, batch.Sums), .. batch.Jobs.DistinctBy(job => job.Id).Select(Of)];
+    public static IReadOnlyCollection<LedgerRow> Create(UsageBatch batch) =>
+        [.. CreateFromSums(batch, batch.Sums), .. batch.Jobs.DistinctBy(job => job.Id).Select(Create)];
 
     /// <summary>
     /// Returns the rows for a batch's totals. The key, <c>s#recorder#epoch#first sequence#lane#class</c>, is unique to
     /// the batch.
     /// </summary>
     /// <exception cref="ArgumentException">Two totals have the same tenant, minute, lane and class.</exception>
-    public static IReadOnlyCollection<LedgerRow> OfSums(UsageBatch batch, IEnumerable<UsageSum> sums)
+    public static IReadOnlyCollection<LedgerRow> CreateFromSums(UsageBatch batch, IEnumerable<UsageSum> sums)
     {
         var rows = new Dictionary<(string, long, string), LedgerRow>();
         foreach (var sum in sums)
         {
-            var row = new LedgerRow(KeyOf(batch, sum), sum with { Minute = LedgerMinutes.At(sum.Minute) });
-            if (!rows.TryAdd((sum.Tenant, LedgerMinutes.Of(sum.Minute), row.Key), row))
+            var row = new LedgerRow(GetKey(batch, sum), sum with { Minute = MinuteRange.GetMinuteStart(sum.Minute) });
+            if (!rows.TryAdd((sum.Tenant, MinuteRange.ToMinuteNumber(sum.Minute), row.Key), row))
                 throw new ArgumentException($"Duplicate total for tenant {sum.Tenant}, key {row.Key}.", nameof(batch));
         }
         return rows.Values;
     }
 
     /// <summary>Returns the row key of a durable job.</summary>
-    public static string KeyOf(UsageRecord job) => $"j#{job.Id:N}";
+    public static string GetKey(UsageRecord job) => $"j#{job.Id:N}";
 
-    private static string KeyOf(UsageBatch batch, UsageSum sum) => string.Create(
+    private static string GetKey(UsageBatch batch, UsageSum sum) => string.Create(
         CultureInfo.InvariantCulture,
         $"s#{batch.Recorder}#{batch.Epoch}#{batch.First:D12}#{(int)sum.Lane}#{(int)sum.Class}");
 
-    private static LedgerRow Of(UsageRecord job) => new(KeyOf(job), job.ToSum()) { Counts = job.Counts };
+    private static LedgerRow Create(UsageRecord job) => new(GetKey(job), job.ToSum()) { Counts = job.Counts };
 }

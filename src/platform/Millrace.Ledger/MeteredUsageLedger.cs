@@ -5,7 +5,7 @@ namespace Millrace.Ledger;
 /// <summary>A ledger decorator that records the duration and outcome of writes.</summary>
 internal sealed class MeteredUsageLedger(IUsageLedger ledger, LedgerMetrics metrics, TimeProvider time) : IUsageLedger
 {
-    public Task PutAsync(UsageBatch batch, CancellationToken cancellationToken) => TimedAsync(
+    public Task PutAsync(UsageBatch batch, CancellationToken cancellationToken) => MeasureAsync(
         "batch", batch.Sums.Count + batch.Jobs.Count, () => ledger.PutAsync(batch, cancellationToken));
 
     public IAsyncEnumerable<UsageSum> ReadAsync(
@@ -13,12 +13,13 @@ internal sealed class MeteredUsageLedger(IUsageLedger ledger, LedgerMetrics metr
         ledger.ReadAsync(tenant, from, until, cancellationToken);
 
     public Task PutEpochAsync(UsageEpoch epoch, CancellationToken cancellationToken) =>
-        TimedAsync("epoch", 1, () => ledger.PutEpochAsync(epoch, cancellationToken));
+        MeasureAsync("epoch", 1, () => ledger.PutEpochAsync(epoch, cancellationToken));
 
-    public IAsyncEnumerable<UsageEpoch> EpochsAsync(DateTimeOffset endedAfter, CancellationToken cancellationToken) =>
-        ledger.EpochsAsync(endedAfter, cancellationToken);
+    public IAsyncEnumerable<UsageEpoch> ListEpochsAsync(
+        DateTimeOffset endedAfter, CancellationToken cancellationToken) =>
+        ledger.ListEpochsAsync(endedAfter, cancellationToken);
 
-    private async Task TimedAsync(string operation, int rows, Func<Task> put)
+    private async Task MeasureAsync(string operation, int rows, Func<Task> put)
     {
         var began = time.GetTimestamp();
         var outcome = "failed";
@@ -34,7 +35,7 @@ internal sealed class MeteredUsageLedger(IUsageLedger ledger, LedgerMetrics metr
         }
         finally
         {
-            metrics.Ended(operation, outcome, rows, time.GetElapsedTime(began));
+            metrics.RecordWrite(operation, outcome, rows, time.GetElapsedTime(began));
         }
     }
 }

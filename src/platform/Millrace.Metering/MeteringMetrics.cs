@@ -14,7 +14,7 @@ public sealed class MeteringMetrics
     private readonly Counter<long> _failures;
     private readonly Counter<long> _shipped;
     private readonly Counter<long> _lost;
-    private readonly Counter<long> _spared;
+    private readonly Counter<long> _dropped;
     private readonly Histogram<double> _shipments;
     private double _clockOffset;
 
@@ -23,16 +23,17 @@ public sealed class MeteringMetrics
         _meter = factory.Create("Millrace.Metering");
         _failures = _meter.CreateCounter<long>(
             "millrace.metering.failures", "{failure}", "Failed disk and store operations, by operation.")
-            .FromZero("act", "make room", "flush", "take a record", "ledger", "raw");
+            .InitializeToZero("act", "make room", "flush", "take a record", "ledger", "raw");
         _shipped = _meter.CreateCounter<long>(
             "millrace.metering.shipped", "{record}", "Usage records acknowledged by a store, by store.")
-            .FromZero("store", "ledger", "raw");
+            .InitializeToZero("store", "ledger", "raw");
         _lost = _meter.CreateCounter<long>(
-            "millrace.metering.lost", "{record}", "Usage records that could not be read from the journal.").FromZero();
-        _spared = _meter.CreateCounter<long>(
+            "millrace.metering.lost", "{record}",
+            "Usage records that could not be read from the journal.").InitializeToZero();
+        _dropped = _meter.CreateCounter<long>(
             "millrace.metering.spared", "{record}",
             "Usage records dropped for a store that was unavailable for too long, by store.")
-            .FromZero("store", "ledger");
+            .InitializeToZero("store", "ledger");
         _shipments = _meter.CreateHistogram<double>(
             "millrace.metering.shipment.duration", "s", "Duration of usage shipments, by store.");
         _meter.CreateObservableGauge("millrace.metering.clock.offset", () => Volatile.Read(ref _clockOffset), "s",
@@ -46,7 +47,7 @@ public sealed class MeteringMetrics
         _meter.CreateObservableGauge(
             "millrace.metering.journal.bytes", () => journal.Bytes, "By", "Total size of the usage journal files.");
         _meter.CreateObservableGauge(
-            "millrace.metering.held", () => journal.Held, "{record}",
+            "millrace.metering.held", () => journal.BufferedCount, "{record}",
             "Usage records buffered in memory because the disk is failing.");
     }
 
@@ -55,19 +56,19 @@ public sealed class MeteringMetrics
         () => new Measurement<double>(age().TotalSeconds, new KeyValuePair<string, object?>("store", store)), "s",
         "Age of the oldest usage record that a store has not acknowledged, by store.");
 
-    internal void Failed(string act) => _failures.Add(1, new KeyValuePair<string, object?>("act", act));
+    internal void RecordFailure(string act) => _failures.Add(1, new KeyValuePair<string, object?>("act", act));
 
-    internal void Lost(long records) => _lost.Add(records);
+    internal void RecordLost(long records) => _lost.Add(records);
 
-    internal void Spared(string store, long records) =>
-        _spared.Add(records, new KeyValuePair<string, object?>("store", store));
+    internal void RecordDropped(string store, long records) =>
+        _dropped.Add(records, new KeyValuePair<string, object?>("store", store));
 
-    internal void Shipped(string store, long records, TimeSpan time)
+    internal void RecordShipment(string store, long records, TimeSpan time)
     {
         var tag = new KeyValuePair<string, object?>("store", store);
         _shipped.Add(records, tag);
         _shipments.Record(time.TotalSeconds, tag);
     }
 
-    internal void ClockOffset(TimeSpan offset) => Volatile.Write(ref _clockOffset, offset.TotalSeconds);
+    internal void SetClockOffset(TimeSpan offset) => Volatile.Write(ref _clockOffset, offset.TotalSeconds);
 }

@@ -24,33 +24,33 @@ public static class MeteringServices
         services.AddOptions<MeteringOptions>().BindConfiguration("Metering").ValidateOnStart();
         services.AddSingleton<IValidateOptions<MeteringOptions>, MeteringOptionsValidator>();
         services.AddSingleton<MeteringMetrics>();
-        services.AddSingleton(provider => new Recording(
+        services.AddSingleton(provider => new MeteringPipeline(
             provider.GetRequiredService<IOptions<MeteringOptions>>(), provider.GetService<IUsageLedger>(),
             provider.GetService<IObjectStore>(), provider.GetRequiredService<MeteringMetrics>(), new Random(seed),
             provider.GetRequiredService<TimeProvider>(), provider.GetRequiredService<ILoggerFactory>()));
-        services.AddSingleton<IUsageRecorder>(provider => provider.GetRequiredService<Recording>().Journal);
-        services.AddHostedService<RecordingHost>();
+        services.AddSingleton<IUsageRecorder>(provider => provider.GetRequiredService<MeteringPipeline>().Journal);
+        services.AddHostedService<MeteringHostedService>();
         return services;
     }
 }
 
 /// <summary>Ships usage while the host is running, and once more at shutdown.</summary>
-internal sealed class RecordingHost(Recording recording, TimeProvider time) : BackgroundService
+internal sealed class MeteringHostedService(MeteringPipeline recording, TimeProvider time) : BackgroundService
 {
     // If registration takes longer than this, startup continues and the readiness check reports the reason.
-    private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RegistrationTimeout = TimeSpan.FromSeconds(2);
 
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
         await base.StartAsync(cancellationToken);
         // Usage cannot be recorded until the epoch is registered in a store, so wait for that before serving requests.
-        await Task.WhenAny(recording.Journal.Known, Task.Delay(TimeLimit, time, cancellationToken));
+        await Task.WhenAny(recording.Journal.Registered, Task.Delay(RegistrationTimeout, time, cancellationToken));
     }
 
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
         await base.StopAsync(cancellationToken);
-        await recording.EndAsync(cancellationToken);
+        await recording.StopAsync(cancellationToken);
     }
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => recording.RunAsync(stoppingToken);

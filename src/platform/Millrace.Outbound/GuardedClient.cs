@@ -22,8 +22,8 @@ public sealed partial class GuardedClient : IDisposable
         IOptions<OutboundOptions> options, ResolveHost resolve, TimeProvider time, ILogger<GuardedClient> logger)
     {
         _time = time;
-        Rules = options.Value.Rules();
-        _http = new HttpMessageInvoker(Handler(options.Value, Rules, resolve, time));
+        Rules = options.Value.ToRules();
+        _http = new HttpMessageInvoker(CreateHandler(options.Value, Rules, resolve, time));
         if (Rules.Networks.Count > 0) LogNetworks(logger, string.Join(", ", Rules.Networks));
         if (Rules.AllowsHttp) LogHttp(logger);
         if (options.Value.Proxy is { } proxy) LogProxy(logger, proxy);
@@ -37,7 +37,7 @@ public sealed partial class GuardedClient : IDisposable
     /// <exception cref="OperationCanceledException">
     /// The caller canceled the request. A timeout is returned as a fault instead.
     /// </exception>
-    public async Task<OutboundAnswer> SendAsync(OutboundCall call, CancellationToken cancellationToken)
+    public async Task<OutboundResult> SendAsync(OutboundCall call, CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(call.Timeout, _time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
@@ -48,34 +48,34 @@ public sealed partial class GuardedClient : IDisposable
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             var reason = $"The server did not respond within {call.Timeout.TotalSeconds:0.###} s.";
-            return OutboundAnswer.Of(OutboundFaultKind.TimedOut, reason);
+            return OutboundResult.Failure(OutboundFaultKind.TimedOut, reason);
         }
         catch (HttpRequestException exception)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            return Explain(exception);
+            return ToFaultResult(exception);
         }
     }
 
     public void Dispose() => _http.Dispose();
 
-    private async Task<OutboundAnswer> FollowAsync(OutboundCall call, CancellationToken cancellationToken)
+    private async Task<OutboundResult> FollowAsync(OutboundCall call, CancellationToken cancellationToken)
     {
         var rules = call.Rules ?? Rules;
         var text = call.Url;
         for (var redirects = 0; ; redirects++)
         {
             var verdict = OutboundUrl.Check(text, rules);
-            if (verdict.Url is not { } url) return OutboundAnswer.Of(verdict.Refusal!.Value);
-            if (call.Allows?.Invoke(url) == false) return OutboundAnswer.Of(OutboundRefusal.HostNotListed);
-            using var request = call.Write(url);
+            if (verdict.Url is not { } url) return OutboundResult.Failure(verdict.Refusal!.Value);
+            if (call.Allows?.Invoke(url) == false) return OutboundResult.Failure(OutboundUrlError.HostNotListed);
+            using var request = call.CreateRequest(url);
             var response = await _http.SendAsync(request, cancellationToken);
-            var next = call.RedirectsMax > 0 ? RedirectOf(response, url) : null;
+            var next = call.RedirectsMax > 0 ? GetRedirectUrl(response, url) : null;
             if (next is null) return await OpenAsync(response, call, cancellationToken);
             response.Dispose();
             if (redirects >= call.RedirectsMax)
             {
-                return OutboundAnswer.Of(
+                return OutboundResult.Failure(
                     OutboundFaultKind.TooManyRedirects,
                     $"The request was redirected more than {call.RedirectsMax} times.");
             }
@@ -83,47 +83,47 @@ public sealed partial class GuardedClient : IDisposable
         }
     }
 
-    private static async Task<OutboundAnswer> OpenAsync(
+    private static async Task<OutboundResult> OpenAsync(
         HttpResponseMessage response, OutboundCall call, CancellationToken cancellationToken)
     {
         var content = await response.Content.ReadAsStreamAsync(cancellationToken);
         return new(new OutboundResponse(response, new LimitedStream(content, call.BodyBytesMax)), null);
     }
 
-    private static string? RedirectOf(HttpResponseMessage response, Uri from) =>
+    private static string? GetRedirectUrl(HttpResponseMessage response, Uri from) =>
         response.StatusCode is HttpStatusCode.MovedPermanently or HttpStatusCode.Found or HttpStatusCode.SeeOther
             or HttpStatusCode.TemporaryRedirect or HttpStatusCode.PermanentRedirect
         && response.Headers.Location is { } location
             ? (location.IsAbsoluteUri ? location.OriginalString : new Uri(from, location).AbsoluteUri)
             : null;
 
-    private static OutboundAnswer Explain(HttpRequestException exception)
+    private static OutboundResult ToFaultResult(HttpRequestException exception)
     {
         for (Exception? cause = exception; cause is not null; cause = cause.InnerException)
         {
             if (cause is ForbiddenAddressException)
-                return OutboundAnswer.Of(OutboundFaultKind.Refused, "The host has no public IP address.");
+                return OutboundResult.Failure(OutboundFaultKind.Refused, "The host has no public IP address.");
             if (cause is AuthenticationException)
-                return OutboundAnswer.Of(OutboundFaultKind.Tls, "The TLS handshake or certificate check failed.");
+                return OutboundResult.Failure(OutboundFaultKind.Tls, "The TLS handshake or certificate check failed.");
             if (cause is SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData })
-                return OutboundAnswer.Of(OutboundFaultKind.Unreachable, "The host name could not be resolved.");
+                return OutboundResult.Failure(OutboundFaultKind.Unreachable, "The host name could not be resolved.");
         }
         return exception.HttpRequestError is HttpRequestError.ConnectionError or HttpRequestError.ProxyTunnelError
-            ? OutboundAnswer.Of(OutboundFaultKind.Unreachable, "Could not connect to the server.")
-            : OutboundAnswer.Of(OutboundFaultKind.Broken,
+            ? OutboundResult.Failure(OutboundFaultKind.Unreachable, "Could not connect to the server.")
+            : OutboundResult.Failure(OutboundFaultKind.Broken,
                 "The connection was interrupted, or the response was not valid HTTP.");
     }
 
-    private static SocketsHttpHandler Handler(
+    private static SocketsHttpHandler CreateHandler(
         OutboundOptions options, OutboundRules rules, ResolveHost resolve, TimeProvider time)
     {
         // With a proxy, the client connects only to the proxy, which may have a private address.
         var allows = options.Proxy is null ? rules.Allows : (Func<IPAddress, bool>)(_ => true);
-        var dialler = new GuardedDialler(allows, options.AddressesMax, resolve, time);
+        var dialler = new GuardedConnector(allows, options.AddressesMax, resolve, time);
         return new SocketsHttpHandler
         {
             ConnectCallback = async (context, cancellationToken) =>
-                await dialler.DialAsync(context.DnsEndPoint, cancellationToken),
+                await dialler.ConnectToHostAsync(context.DnsEndPoint, cancellationToken),
             UseProxy = options.Proxy is not null,
             Proxy = options.Proxy is { } proxy ? new EgressProxy(new Uri(proxy)) : null,
             UseCookies = false,

@@ -27,14 +27,14 @@ internal sealed class LimitedStream(Stream inner, long bytesMax) : Stream
     {
         // Request one byte beyond the limit, to distinguish a body of exactly the limit from a longer one.
         var wanted = (int)Math.Min(buffer.Length, bytesMax - _read + 1);
-        return Counted(await inner.ReadAsync(buffer[..wanted], cancellationToken));
+        return CountBytes(await inner.ReadAsync(buffer[..wanted], cancellationToken));
     }
 
     public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
         ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
 
     public override int Read(byte[] buffer, int offset, int count) =>
-        Counted(inner.Read(buffer, offset, (int)Math.Min(count, bytesMax - _read + 1)));
+        CountBytes(inner.Read(buffer, offset, (int)Math.Min(count, bytesMax - _read + 1)));
 
     public override void Flush()
     {
@@ -52,7 +52,7 @@ internal sealed class LimitedStream(Stream inner, long bytesMax) : Stream
         base.Dispose(disposing);
     }
 
-    private int Counted(int read)
+    private int CountBytes(int read)
     {
         if (read > bytesMax - _read) throw new TooManyBytesException(bytesMax);
         _read += read;

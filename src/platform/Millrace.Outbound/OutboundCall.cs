@@ -16,7 +16,7 @@ public sealed record OutboundCall
     /// <summary>
     /// Creates the request message for a validated URL. Called for the original URL and for each redirect.
     /// </summary>
-    public required Func<Uri, HttpRequestMessage> Write { get; init; }
+    public required Func<Uri, HttpRequestMessage> CreateRequest { get; init; }
 
     /// <summary>The maximum time until the response headers are received, including redirects.</summary>
     public required TimeSpan Timeout { get; init; }

@@ -68,11 +68,12 @@ public sealed record OutboundOptions
     /// <exception cref="FormatException">
     /// A network is invalid. Startup validation normally detects this first.
     /// </exception>
-    public OutboundRules Rules() => new()
+    public OutboundRules ToRules() => new()
     {
         AllowsHttp = AllowHttp,
         Networks = [.. AllowedNetworks.Select(network => IPNetwork.Parse(network))],
-        Nat64Prefixes = [OutboundRules.Nat64Usual, .. Nat64Prefixes.Select(prefix => IPNetwork.Parse(prefix))],
+        Nat64Prefixes =
+            [OutboundRules.Nat64WellKnownPrefix, .. Nat64Prefixes.Select(prefix => IPNetwork.Parse(prefix))],
     };
 }
 

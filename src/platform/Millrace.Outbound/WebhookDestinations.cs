@@ -14,21 +14,21 @@ namespace Millrace.Outbound;
 public sealed class WebhookDestinations(
     IOptions<WebhookSettings> settings, IOptions<OutboundOptions> outbound, ITenantDirectory? tenants = null)
 {
-    private readonly OutboundRules _rules = outbound.Value.Rules();
-    private readonly WebhookDirectory _settled = WebhookDirectory.Of(settings.Value, outbound.Value.Rules());
+    private readonly OutboundRules _rules = outbound.Value.ToRules();
+    private readonly WebhookDirectory _configured = WebhookDirectory.Create(settings.Value, outbound.Value.ToRules());
 
     // Caches each tenant's parsed endpoints until the management service replaces the tenant's data.
-    private readonly ConditionalWeakTable<TenantExtras, WebhookDirectory> _told = [];
+    private readonly ConditionalWeakTable<TenantExtras, WebhookDirectory> _byTenant = [];
 
     /// <summary>Resolves a job's webhook to a destination. See <see cref="WebhookDirectory.Find"/>.</summary>
-    public WebhookChoice Find(string tenant, string webhook) =>
-        DirectoryOf(tenant).Find(tenant, webhook, _rules);
+    public WebhookResolution Find(string tenant, string webhook) =>
+        GetDirectory(tenant).Find(tenant, webhook, _rules);
 
-    private WebhookDirectory DirectoryOf(string tenant)
+    private WebhookDirectory GetDirectory(string tenant)
     {
-        if (tenants is null) return _settled;
-        return tenants.ExtrasOf(tenant) is { } extras
-            ? _told.GetValue(extras, each => WebhookDirectory.Of(tenant, each.Endpoints, _rules))
+        if (tenants is null) return _configured;
+        return tenants.GetExtras(tenant) is { } extras
+            ? _byTenant.GetValue(extras, each => WebhookDirectory.Create(tenant, each.Endpoints, _rules))
             : WebhookDirectory.Empty;
     }
 }
@@ -38,13 +38,14 @@ public sealed class WebhookDestinations(
 internal sealed class WebhookSettingsValidator(IOptions<OutboundOptions> outbound, ITenantDirectory? tenants = null)
     : IValidateOptions<WebhookSettings>
 {
-    private const string Twice = "Webhooks:Endpoints can be used only with --open. When API keys are required, "
+    private const string OpenModeOnlyMessage =
+        "Webhooks:Endpoints can be used only with --open. When API keys are required, "
         + "configure endpoints with PUT /v1/account/endpoints/NAME or PUT /admin/v1/tenants/TENANT/endpoints/NAME.";
 
     public ValidateOptionsResult Validate(string? name, WebhookSettings options)
     {
-        if (tenants is not null && options.Endpoints.Count > 0) return ValidateOptionsResult.Fail(Twice);
-        var failures = WebhookDirectory.Failures(options, outbound.Value.Rules());
+        if (tenants is not null && options.Endpoints.Count > 0) return ValidateOptionsResult.Fail(OpenModeOnlyMessage);
+        var failures = WebhookDirectory.Validate(options, outbound.Value.ToRules());
         return failures.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(failures);
     }
 }

@@ -20,11 +20,11 @@ public sealed class QueueMetrics
     public QueueMetrics(IMeterFactory factory)
     {
         _meter = factory.Create("Millrace.Queue");
-        _enqueued = Counter("enqueued", "Number of tickets enqueued.");
-        _refused = Counter("refused", "Number of tickets rejected because their lane was full.");
-        _leased = Counter("leased", "Number of tickets delivered to consumers.");
-        _completed = Counter("completed", "Number of tickets completed and removed from the queue.");
-        _released = Counter("released", "Number of tickets returned to the queue for redelivery.");
+        _enqueued = CreateCounter("enqueued", "Number of tickets enqueued.");
+        _refused = CreateCounter("refused", "Number of tickets rejected because their lane was full.");
+        _leased = CreateCounter("leased", "Number of tickets delivered to consumers.");
+        _completed = CreateCounter("completed", "Number of tickets completed and removed from the queue.");
+        _released = CreateCounter("released", "Number of tickets returned to the queue for redelivery.");
     }
 
     /// <summary>Registers the gauges for queue depth and for the age of the oldest ticket.</summary>
@@ -32,30 +32,30 @@ public sealed class QueueMetrics
     public void Observe(Func<IReadOnlyList<CellHealth>> health)
     {
         _meter.CreateObservableGauge(
-            "millrace.queue.depth", () => ByLane(health(), lanes => (double)lanes.Sum(lane => lane.Depth)),
+            "millrace.queue.depth", () => MeasureByLane(health(), lanes => (double)lanes.Sum(lane => lane.Depth)),
             "{ticket}", "Number of tickets waiting in the queue.");
         _meter.CreateObservableGauge(
             "millrace.queue.oldest.age",
-            () => ByLane(health(), lanes => lanes.Max(lane => lane.OldestAge).TotalSeconds),
+            () => MeasureByLane(health(), lanes => lanes.Max(lane => lane.OldestAge).TotalSeconds),
             "s", "Age of the oldest waiting ticket.");
     }
 
-    public void Enqueued(Lane lane) => _enqueued.Add(1, LaneTags[(int)lane]);
+    public void RecordEnqueued(Lane lane) => _enqueued.Add(1, LaneTags[(int)lane]);
 
     /// <summary>Counts a ticket that was rejected because its lane was full.</summary>
-    public void Refused(Lane lane) => _refused.Add(1, LaneTags[(int)lane]);
+    public void RecordRejected(Lane lane) => _refused.Add(1, LaneTags[(int)lane]);
 
-    public void Leased(Lane lane) => _leased.Add(1, LaneTags[(int)lane]);
+    public void RecordLeased(Lane lane) => _leased.Add(1, LaneTags[(int)lane]);
 
-    public void Completed(Lane lane) => _completed.Add(1, LaneTags[(int)lane]);
+    public void RecordCompleted(Lane lane) => _completed.Add(1, LaneTags[(int)lane]);
 
-    public void Released(Lane lane) => _released.Add(1, LaneTags[(int)lane]);
+    public void RecordReleased(Lane lane) => _released.Add(1, LaneTags[(int)lane]);
 
-    private Counter<long> Counter(string name, string description) =>
+    private Counter<long> CreateCounter(string name, string description) =>
         _meter.CreateCounter<long>($"millrace.queue.{name}", "{ticket}", description)
-            .FromZero("lane", Lanes.All.Select(lane => lane.Name()));
+            .InitializeToZero("lane", Lanes.All.Select(lane => lane.Name()));
 
-    private static IEnumerable<Measurement<double>> ByLane(
+    private static IEnumerable<Measurement<double>> MeasureByLane(
         IReadOnlyList<CellHealth> health, Func<IEnumerable<LaneHealth>, double> measure) =>
         from lane in health.SelectMany(cell => cell.Lanes)
         group lane by lane.Lane into lanes

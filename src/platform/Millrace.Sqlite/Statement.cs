@@ -24,23 +24,23 @@ public sealed class Statement : IDisposable
     /// <summary>Executes the statement and returns the number of changed rows.</summary>
     public int Run(params ReadOnlySpan<object?> values)
     {
-        Take(values);
+        Bind(values);
         return _command.ExecuteNonQuery();
     }
 
     /// <summary>Executes the query and returns its integer result, or null if there is none.</summary>
-    public long? Number(params ReadOnlySpan<object?> values)
+    public long? QueryInt64(params ReadOnlySpan<object?> values)
     {
-        Take(values);
+        Bind(values);
         return _command.ExecuteScalar() is { } found and not DBNull
             ? Convert.ToInt64(found, CultureInfo.InvariantCulture)
             : null;
     }
 
     /// <summary>Executes the query and maps each row.</summary>
-    public List<T> Rows<T>(Func<SqliteDataReader, T> read, params ReadOnlySpan<object?> values)
+    public List<T> Query<T>(Func<SqliteDataReader, T> read, params ReadOnlySpan<object?> values)
     {
-        Take(values);
+        Bind(values);
         using var reader = _command.ExecuteReader();
         var rows = new List<T>();
         while (reader.Read()) rows.Add(read(reader));
@@ -49,7 +49,7 @@ public sealed class Statement : IDisposable
 
     public void Dispose() => _command.Dispose();
 
-    private void Take(ReadOnlySpan<object?> values)
+    private void Bind(ReadOnlySpan<object?> values)
     {
         for (var i = 0; i < values.Length; i++) _command.Parameters[i].Value = values[i] ?? DBNull.Value;
     }

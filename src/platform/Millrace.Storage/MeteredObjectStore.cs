@@ -12,27 +12,27 @@ internal sealed class MeteredObjectStore(IObjectStore store, StorageMetrics metr
         var outcome = await MeterAsync(
             "put", () => store.PutAsync(key, content, length, mode, cancellationToken),
             put => put == PutOutcome.Exists ? StorageOutcome.Exists : StorageOutcome.Done);
-        if (outcome == PutOutcome.Stored) metrics.Written(length);
+        if (outcome == PutOutcome.Stored) metrics.RecordBytesWritten(length);
         return outcome;
     }
 
     public async Task<StoredObject?> GetAsync(ObjectKey key, ByteRange? range, CancellationToken cancellationToken)
     {
         var found = await MeterAsync(
-            "get", () => store.GetAsync(key, range, cancellationToken), found => Presence(found is not null));
-        if (found is not null) metrics.Read(found.Head.Clamp(range).Length);
+            "get", () => store.GetAsync(key, range, cancellationToken), found => GetOutcome(found is not null));
+        if (found is not null) metrics.RecordBytesRead(found.Head.Clamp(range).Length);
         return found;
     }
 
     public Task<ObjectHead?> HeadAsync(ObjectKey key, CancellationToken cancellationToken) => MeterAsync(
-        "head", () => store.HeadAsync(key, cancellationToken), head => Presence(head is not null));
+        "head", () => store.HeadAsync(key, cancellationToken), head => GetOutcome(head is not null));
 
     public async IAsyncEnumerable<ObjectHead> ListAsync(
         string prefix, ObjectKey? after, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         await using var objects =
             store.ListAsync(prefix, after, cancellationToken).GetAsyncEnumerator(cancellationToken);
-        var more = await MeterAsync("list", () => objects.MoveNextAsync().AsTask(), Presence);
+        var more = await MeterAsync("list", () => objects.MoveNextAsync().AsTask(), GetOutcome);
         for (; more; more = await objects.MoveNextAsync()) yield return objects.Current;
     }
 
@@ -45,7 +45,7 @@ internal sealed class MeteredObjectStore(IObjectStore store, StorageMetrics metr
         },
         _ => StorageOutcome.Done);
 
-    private static string Presence(bool isThere) => isThere ? StorageOutcome.Done : StorageOutcome.Absent;
+    private static string GetOutcome(bool isThere) => isThere ? StorageOutcome.Done : StorageOutcome.Absent;
 
     private async Task<T> MeterAsync<T>(string operation, Func<Task<T>> call, Func<T, string> outcomeOf)
     {
@@ -59,12 +59,12 @@ internal sealed class MeteredObjectStore(IObjectStore store, StorageMetrics metr
         }
         catch (ObjectStoreException exception)
         {
-            outcome = StorageOutcome.Of(exception.Fault);
+            outcome = StorageOutcome.FromFault(exception.Fault);
             throw;
         }
         finally
         {
-            metrics.Ended(operation, outcome, time.GetElapsedTime(start));
+            metrics.RecordOperation(operation, outcome, time.GetElapsedTime(start));
         }
     }
 }

@@ -18,23 +18,25 @@ public sealed class StorageMetrics
             "millrace.storage.duration", "s",
             "Duration of object store operations. For get and list, the time to the first result.");
         _bytes = meter.CreateCounter<long>("millrace.storage.bytes", "By", "Object bytes transferred, by direction.")
-            .FromZero("direction", "write", "read");
+            .InitializeToZero("direction", "write", "read");
         _retries = meter.CreateCounter<long>("millrace.storage.retries", "{try}", "Retries of object store operations.")
-            .FromZero();
+            .InitializeToZero();
     }
 
     /// <summary>Records a finished operation.</summary>
     /// <param name="operation">One of put, get, head, list or delete.</param>
     /// <param name="outcome">A <see cref="StorageOutcome"/> value.</param>
-    public void Ended(string operation, string outcome, TimeSpan elapsed) => _duration.Record(
+    public void RecordOperation(string operation, string outcome, TimeSpan elapsed) => _duration.Record(
         elapsed.TotalSeconds, new("operation", operation), new KeyValuePair<string, object?>("outcome", outcome));
 
-    public void Written(long bytes) => _bytes.Add(bytes, new KeyValuePair<string, object?>("direction", "write"));
+    public void RecordBytesWritten(long bytes) =>
+        _bytes.Add(bytes, new KeyValuePair<string, object?>("direction", "write"));
 
-    public void Retried() => _retries.Add(1);
+    public void RecordRetry() => _retries.Add(1);
 
     /// <summary>Records the number of bytes requested by a read.</summary>
-    public void Read(long bytes) => _bytes.Add(bytes, new KeyValuePair<string, object?>("direction", "read"));
+    public void RecordBytesRead(long bytes) =>
+        _bytes.Add(bytes, new KeyValuePair<string, object?>("direction", "read"));
 }
 
 /// <summary>The values of the <c>outcome</c> metric tag.</summary>
@@ -52,7 +54,7 @@ public static class StorageOutcome
     public const string Abandoned = "abandoned";
 
     /// <summary>Returns the tag value for a store failure.</summary>
-    public static string Of(ObjectStoreFault fault) => fault switch
+    public static string FromFault(ObjectStoreFault fault) => fault switch
     {
         ObjectStoreFault.Full => "full",
         ObjectStoreFault.Refused => "refused",

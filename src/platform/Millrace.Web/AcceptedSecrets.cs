@@ -14,7 +14,7 @@ public sealed class AcceptedSecrets
 
     private readonly IReadOnlyList<byte[]> _hashes;
 
-    private AcceptedSecrets(IEnumerable<string> secrets) => _hashes = [.. secrets.Select(HashOf)];
+    private AcceptedSecrets(IEnumerable<string> secrets) => _hashes = [.. secrets.Select(ComputeHash)];
 
     /// <summary>Reads the secrets from a file.</summary>
     /// <remarks>
@@ -32,14 +32,14 @@ public sealed class AcceptedSecrets
                 $"The first line of '{path}' must contain a secret of at least {LengthMin} characters. "
                 + "Generate one with: openssl rand -hex 32");
         }
-        return new AcceptedSecrets([lines[0], .. lines.Skip(1).Where(CanBeOne)]);
+        return new AcceptedSecrets([lines[0], .. lines.Skip(1).Where(IsValidSecret)]);
     }
 
     /// <summary>Returns whether a token matches one of the secrets.</summary>
-    public bool Have(string token)
+    public bool Contains(string token)
     {
         // Comparing fixed-length hashes against every secret makes the running time independent of the token.
-        var hash = HashOf(token);
+        var hash = ComputeHash(token);
         var isOne = false;
         foreach (var each in _hashes) isOne |= CryptographicOperations.FixedTimeEquals(each, hash);
         return isOne;
@@ -48,8 +48,8 @@ public sealed class AcceptedSecrets
     /// <summary>Returns a placeholder, so that secrets never appear in logs.</summary>
     public override string ToString() => "***";
 
-    private static bool CanBeOne(string line) =>
+    private static bool IsValidSecret(string line) =>
         line.Length >= LengthMin && line.All(letter => letter is > ' ' and < '\x7f');
 
-    private static byte[] HashOf(string text) => SHA256.HashData(Encoding.UTF8.GetBytes(text));
+    private static byte[] ComputeHash(string text) => SHA256.HashData(Encoding.UTF8.GetBytes(text));
 }

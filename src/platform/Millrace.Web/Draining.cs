@@ -35,7 +35,7 @@ public sealed partial class Draining : IHostedLifecycleService, IDisposable
     /// <summary>
     /// Whether the process is draining. A draining process should receive no new traffic but still serves requests.
     /// </summary>
-    public bool IsLeaving => Volatile.Read(ref _begun) != 0;
+    public bool IsDraining => Volatile.Read(ref _begun) != 0;
 
     /// <summary>
     /// A token that is canceled when the listener closes. Long-polling requests should then respond immediately.
@@ -47,7 +47,7 @@ public sealed partial class Draining : IHostedLifecycleService, IDisposable
     /// </summary>
     public Task HandleAsync(HttpContext context, RequestDelegate next)
     {
-        if (IsLeaving) context.Response.Headers.Connection = "close";
+        if (IsDraining) context.Response.Headers.Connection = "close";
         return next(context);
     }
 

@@ -20,17 +20,17 @@ public sealed record Problem(ProblemKind Kind, string Detail)
     /// Whether to close the connection after the response, because the request body is unread or the server is shutting
     /// down.
     /// </summary>
-    public bool Closes { get; init; }
+    public bool ClosesConnection { get; init; }
 
     /// <summary>
     /// Whether the client has probably disconnected, so that the request counts as a disconnect. The response is still
     /// written, because the client may only have half-closed the connection.
     /// </summary>
-    public bool IsUnheard { get; init; }
+    public bool IsClientDisconnected { get; init; }
 
     /// <summary>
     /// Creates a problem whose detail is the optional <paramref name="found"/> text followed by the kind's advice.
     /// </summary>
-    public static Problem Of(ProblemKind kind, string found = "") =>
+    public static Problem Create(ProblemKind kind, string found = "") =>
         new(kind, found.Length == 0 ? kind.Advice : found + " " + kind.Advice);
 }

@@ -20,7 +20,8 @@ public sealed class ProblemWriter(Func<int, ProblemKind?> kindOf) : IProblemDeta
     public const string JobHeader = "Millrace-Job";
 
     // Relaxed escaping keeps quotes readable. This is safe because the JSON is never embedded in HTML.
-    private static readonly JsonWriterOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    private static readonly JsonWriterOptions WriterOptions =
+        new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>
     /// The maximum number of unread body bytes to drain after the response, so that a TCP reset does not discard the
@@ -36,19 +37,19 @@ public sealed class ProblemWriter(Func<int, ProblemKind?> kindOf) : IProblemDeta
         var status = context.ProblemDetails.Status ?? context.HttpContext.Response.StatusCode;
         var title = ReasonPhrases.GetReasonPhrase(status);
         var kind = kindOf(status) ?? new ProblemKind(status, $"status-{status}", title, title + ".");
-        return new(WriteAsync(context.HttpContext, Problem.Of(kind)));
+        return new(WriteAsync(context.HttpContext, Problem.Create(kind)));
     }
 
     /// <summary>Writes a problem as the response.</summary>
     public static Task WriteAsync(HttpContext context, Problem problem)
     {
         var json = new ArrayBufferWriter<byte>(512);
-        using (var writer = new Utf8JsonWriter(json, Plain)) Write(writer, problem, context.TraceIdentifier);
+        using (var writer = new Utf8JsonWriter(json, WriterOptions)) Write(writer, problem, context.TraceIdentifier);
         // The response classifier needs the problem, because the status alone does not distinguish overload from
         // failure.
         context.Features.Set(problem);
         SetHeaders(context, problem, json.WrittenCount);
-        if (problem.Closes) LimitDrain(context);
+        if (problem.ClosesConnection) LimitDrain(context);
         // The write is not canceled on disconnect. It ends on its own, which ensures that the problem is counted once.
         return context.Response.Body.WriteAsync(json.WrittenMemory, CancellationToken.None).AsTask();
     }
@@ -76,8 +77,8 @@ public sealed class ProblemWriter(Func<int, ProblemKind?> kindOf) : IProblemDeta
         response.Headers.CacheControl = "no-store";
         // Set these headers again, because the exception handler clears the response headers.
         response.Headers[JobHeader] = context.TraceIdentifier;
-        SafeHeaders.Set(context);
-        if (problem.Closes) response.Headers.Connection = "close";
+        SecurityHeaders.Set(context);
+        if (problem.ClosesConnection) response.Headers.Connection = "close";
         if (problem.Challenge is not null) response.Headers.WWWAuthenticate = problem.Challenge;
         if (problem.RetryAfter is { } wait) RateHeaders.SetRetryAfter(response.Headers, wait);
     }

@@ -12,17 +12,17 @@ public static class RateHeaders
     public const string Policy = "RateLimit-Policy";
 
     /// <summary>The name of the header that reports the remaining quota.</summary>
-    public const string Left = "RateLimit";
+    public const string Remaining = "RateLimit";
 
     private const string Name = "tenant";
 
     /// <summary>Formats a policy of <paramref name="quota"/> requests per <paramref name="window"/> seconds.</summary>
-    public static string WritePolicy(long quota, long window) =>
+    public static string FormatPolicy(long quota, long window) =>
         string.Create(CultureInfo.InvariantCulture, $"\"{Name}\";q={quota};w={window}");
 
     /// <summary>Sets the header that reports how many requests remain in the given window.</summary>
-    public static void SetLeft(IHeaderDictionary headers, int requests, TimeSpan window) =>
-        headers[Left] = string.Create(
+    public static void SetRemaining(IHeaderDictionary headers, int requests, TimeSpan window) =>
+        headers[Remaining] = string.Create(
             CultureInfo.InvariantCulture, $"\"{Name}\";r={requests};t={(long)Math.Ceiling(window.TotalSeconds)}");
 
     /// <summary>
@@ -30,7 +30,7 @@ public static class RateHeaders
     /// </summary>
     public static void SetRetryAfter(IHeaderDictionary headers, TimeSpan wait)
     {
-        var told = headers[Left].ToString();
+        var told = headers[Remaining].ToString();
         var window = told.Length == 0 ? "0" : told[(told.LastIndexOf('=') + 1)..];
         headers.RetryAfter = Math.Max((long)wait.TotalSeconds, long.Parse(window, CultureInfo.InvariantCulture))
             .ToString(CultureInfo.InvariantCulture);

@@ -20,14 +20,14 @@ public static class WebComposition
         this IServiceCollection services, ProblemWriter problems, Func<TOptions, DrainTimes> drainTimes)
         where TOptions : class, IServerLimits
     {
-        services.TryAddSingleton<LiveAnswers>();
+        services.TryAddSingleton<ResponseCounters>();
         services.AddSingleton(provider => drainTimes(provider.GetRequiredService<IOptions<TOptions>>().Value));
         services.AddSingleton<Draining>();
         services.AddHostedService(provider => provider.GetRequiredService<Draining>());
         services.AddOptions<HostOptions>()
             .Configure<DrainTimes>((host, drain) => host.ShutdownTimeout = drain.Delay + drain.InFlight);
         services.AddOptions<KestrelServerOptions>()
-            .Configure<IOptions<TOptions>>((server, options) => Limit(server, options.Value));
+            .Configure<IOptions<TOptions>>((server, options) => ConfigureLimits(server, options.Value));
         // This must precede AddProblemDetails, because the first writer that accepts a problem is used.
         services.AddSingleton<IProblemDetailsWriter>(problems);
         services.AddProblemDetails();
@@ -41,9 +41,9 @@ public static class WebComposition
     /// </summary>
     /// <param name="classifier">Classifies the final responses as clients receive them.</param>
     /// <param name="pagePath">The path of the interactive API page, which is allowed to run scripts.</param>
-    public static void UseWebDefaults(this WebApplication app, IAnswerClassifier classifier, PathString pagePath)
+    public static void UseWebDefaults(this WebApplication app, IResponseClassifier classifier, PathString pagePath)
     {
-        var tally = app.Services.GetRequiredService<LiveAnswers>().Of(classifier.Service);
+        var tally = app.Services.GetRequiredService<ResponseCounters>().GetCounter(classifier.Service);
         var time = app.Services.GetRequiredService<TimeProvider>();
         var draining = app.Services.GetRequiredService<Draining>();
         app.Use(next => context => CountAsync(context, next, classifier, tally));
@@ -51,7 +51,7 @@ public static class WebComposition
         {
             context.TraceIdentifier = Guid.CreateVersion7(time.GetUtcNow()).ToString();
             context.Response.Headers[ProblemWriter.JobHeader] = context.TraceIdentifier;
-            SafeHeaders.Set(context, context.Request.Path.StartsWithSegments(pagePath));
+            SecurityHeaders.Set(context, context.Request.Path.StartsWithSegments(pagePath));
             return draining.HandleAsync(context, next);
         });
         app.UseExceptionHandler();
@@ -59,7 +59,7 @@ public static class WebComposition
         app.Use(next => context => DefaultDeny.HandleAsync(context, next));
     }
 
-    private static void Limit(KestrelServerOptions server, IServerLimits options)
+    private static void ConfigureLimits(KestrelServerOptions server, IServerLimits options)
     {
         server.AddServerHeader = false;
         var limits = server.Limits;
@@ -72,7 +72,7 @@ public static class WebComposition
     }
 
     private static async Task CountAsync(
-        HttpContext context, RequestDelegate next, IAnswerClassifier classifier, AnswerTally tally)
+        HttpContext context, RequestDelegate next, IResponseClassifier classifier, ResponseCounter tally)
     {
         var (endpoint, hasEnded) = (context.GetEndpoint(), false);
         try

@@ -11,30 +11,31 @@ internal static class BillingKeys
     public const string Periods = "billing/periods/";
 
     /// <summary>Returns the key of a seal log entry. Entries are numbered from 1.</summary>
-    public static ObjectKey Seal(long number) => Key($"{Seals}{number:D12}.json");
+    public static ObjectKey Seal(long number) => CreateKey($"{Seals}{number:D12}.json");
 
     /// <summary>Returns the key of the object that lists a seal's inputs.</summary>
-    public static ObjectKey Inputs(string hash) => Key($"billing/inputs/{hash}.json");
+    public static ObjectKey Inputs(string hash) => CreateKey($"billing/inputs/{hash}.json");
 
     /// <summary>Returns the key of the Parquet file that contains a seal's usage totals.</summary>
-    public static ObjectKey Sums(string hash) => Key($"billing/sums/{hash}.parquet");
+    public static ObjectKey Sums(string hash) => CreateKey($"billing/sums/{hash}.parquet");
 
     /// <summary>Returns the key of an operator's loss declaration.</summary>
     public static ObjectKey Loss(string recorder, long epoch, long number) =>
-        Key($"{Lost}{recorder}.{epoch}/{number:D4}.json");
+        CreateKey($"{Lost}{recorder}.{epoch}/{number:D4}.json");
 
     /// <summary>Returns the key prefix of an epoch's loss declarations.</summary>
     public static string Losses(string recorder, long epoch) =>
         string.Create(CultureInfo.InvariantCulture, $"{Lost}{recorder}.{epoch}/");
 
     /// <summary>Returns the key of a month's frozen billing inputs.</summary>
-    public static ObjectKey Freeze(Period period) => Key($"{Periods}{period}/inputs.json");
+    public static ObjectKey Freeze(Period period) => CreateKey($"{Periods}{period}/inputs.json");
 
     /// <summary>Returns the key of the record that marks a month as billed and lists its invoices.</summary>
-    public static ObjectKey Close(Period period) => Key($"{Periods}{period}/close.json");
+    public static ObjectKey Close(Period period) => CreateKey($"{Periods}{period}/close.json");
 
     public static ObjectKey Invoice(Period period, string number, string form) =>
-        Key($"billing/invoices/{period}/{number}.{form}");
+        CreateKey($"billing/invoices/{period}/{number}.{form}");
 
-    private static ObjectKey Key(FormattableString text) => ObjectKey.Of(text.ToString(CultureInfo.InvariantCulture));
+    private static ObjectKey CreateKey(FormattableString text) =>
+        ObjectKey.Parse(text.ToString(CultureInfo.InvariantCulture));
 }

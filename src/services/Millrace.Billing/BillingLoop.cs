@@ -26,7 +26,8 @@ internal sealed partial class BillingLoop(
             await Task.Yield();
             while (true)
             {
-                health.Unready = await TryAsync("seal", token => billing.SealAsync(null, token), stoppingToken);
+                health.Unready = await TryRunOperationAsync(
+                    "seal", token => billing.SealAsync(null, token), stoppingToken);
                 if (cold.Any() && time.GetUtcNow() >= _archiveAt) await ArchiveAsync(stoppingToken);
                 await Task.Delay(options.Value.Interval, time, stoppingToken);
             }
@@ -39,27 +40,27 @@ internal sealed partial class BillingLoop(
 
     private async Task ArchiveAsync(CancellationToken cancellationToken)
     {
-        if (await TryAsync("archive", billing.ArchiveAsync, cancellationToken) is null)
+        if (await TryRunOperationAsync("archive", billing.ArchiveAsync, cancellationToken) is null)
             _archiveAt = time.GetUtcNow() + ArchiveInterval;
     }
 
-    private async Task<string?> TryAsync(
+    private async Task<string?> TryRunOperationAsync(
         string act, Func<CancellationToken, Task<BillingReport>> run, CancellationToken cancellationToken)
     {
         var start = time.GetTimestamp();
         try
         {
             var report = await run(cancellationToken);
-            metrics.Told(report);
+            metrics.RecordReport(report);
             foreach (var failure in report.Failures) LogOpen(act, failure);
             LogEnded(act, report.Lines.Count > 0 ? report.Lines[^1] : "");
-            metrics.Ended(act, isGood: true, time.GetElapsedTime(start));
+            metrics.RecordRun(act, isGood: true, time.GetElapsedTime(start));
             return null;
         }
         catch (Exception exception) when (exception is IOException or UsageLedgerException or InvalidDataException)
         {
             LogFailed(act, exception);
-            metrics.Ended(act, isGood: false, time.GetElapsedTime(start));
+            metrics.RecordRun(act, isGood: false, time.GetElapsedTime(start));
             return $"{act}: {exception.Message}";
         }
     }

@@ -26,26 +26,27 @@ public sealed class BillingMetrics
         var meter = factory.Create("Millrace.Billing");
         _rounds = meter.CreateCounter<long>(
             "millrace.billing.rounds", "{round}", "Number of sealing and archiving runs, by operation and outcome.")
-            .FromZero(
+            .InitializeToZero(
                 ("act", "outcome"),
                 [("seal", "done"), ("seal", "failed"), ("archive", "done"), ("archive", "failed")]);
         _duration = meter.CreateHistogram<double>(
             "millrace.billing.round.duration", "s", "Duration of sealing and archiving runs, by operation.");
         _hours = meter.CreateCounter<long>("millrace.billing.hours", "{hour}", "Hours sealed by this process.")
-            .FromZero();
+            .InitializeToZero();
         _answers = meter.CreateCounter<long>(
-            "millrace.billing.answers", "{answer}", "Responses in the hours sealed by this process.").FromZero();
-        Observe(meter);
+            "millrace.billing.answers", "{answer}",
+            "Responses in the hours sealed by this process.").InitializeToZero();
+        RegisterGauges(meter);
     }
 
-    internal void Ended(string act, bool isGood, TimeSpan time)
+    internal void RecordRun(string act, bool isGood, TimeSpan time)
     {
         var tag = new KeyValuePair<string, object?>("act", act);
         _rounds.Add(1, tag, new KeyValuePair<string, object?>("outcome", isGood ? "done" : "failed"));
         _duration.Record(time.TotalSeconds, tag);
     }
 
-    internal void Told(BillingReport report)
+    internal void RecordReport(BillingReport report)
     {
         if (report.Sealing is not { } sealing)
         {
@@ -58,9 +59,9 @@ public sealed class BillingMetrics
         Volatile.Write(ref _complaints, report.Failures.Count);
     }
 
-    private void Observe(Meter meter)
+    private void RegisterGauges(Meter meter)
     {
-        meter.CreateObservableGauge("millrace.billing.unsealed.age", UnsealedAge, "s",
+        meter.CreateObservableGauge("millrace.billing.unsealed.age", GetUnsealedAge, "s",
             "Time since the next unsealed hour became due for sealing, or 0 if no hour is due.");
         meter.CreateObservableGauge("millrace.billing.complaints", () => Volatile.Read(ref _complaints), "{complaint}",
             "Number of distinct problems that prevented hours from being sealed in the last run.");
@@ -69,7 +70,7 @@ public sealed class BillingMetrics
     }
 
     // Computed from the current time so that the age also increases while sealing runs are failing.
-    private double UnsealedAge()
+    private double GetUnsealedAge()
     {
         var due = Volatile.Read(ref _sealing).NextDue;
         return due is { } since ? Math.Max(0, (_time.GetUtcNow() - since).TotalSeconds) : 0;

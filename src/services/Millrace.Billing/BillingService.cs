@@ -31,10 +31,11 @@ public sealed class BillingService(
     {
         var report = await _sealer.RunAsync(progress, cancellationToken);
         var lines = report.Seals.Select(seal =>
-            $"{Hour(seal.Hour)}: {(seal.IsLate ? "late, " : "")}{Number(seal.Answers)} responses, seal {seal.Number}");
-        return new([.. lines, $"{report.Seals.Count} sealed, {report.OpenHours.Count} open"], Failures(report))
+            $"{FormatHour(seal.Hour)}: {(seal.IsLate ? "late, " : "")}{FormatNumber(seal.Answers)} responses, seal "
+                + $"{seal.Number}");
+        return new([.. lines, $"{report.Seals.Count} sealed, {report.OpenHours.Count} open"], FormatFailures(report))
         {
-            Sealing = new(report.Seals.Count, report.Seals.Sum(seal => seal.Answers), NextDue(report)),
+            Sealing = new(report.Seals.Count, report.Seals.Sum(seal => seal.Answers), GetNextDueTime(report)),
         };
     }
 
@@ -42,28 +43,31 @@ public sealed class BillingService(
     /// Reports the sealed hours, billed months, progress of active epochs, declared losses, and anything that blocks
     /// the next hour from being sealed.
     /// </summary>
-    public async Task<BillingReport> StatusAsync(CancellationToken cancellationToken)
+    public async Task<BillingReport> GetStatusAsync(CancellationToken cancellationToken)
     {
         await _sealer.Log.ReadAsync(cancellationToken);
-        var inventory = await _sealer.Inventory.TakeAsync(cancellationToken);
+        var inventory = await _sealer.Inventory.ReadAsync(cancellationToken);
         var log = _sealer.Log;
         var lines = new List<string>
         {
             log.First is { } first
-                ? $"sealed: {log.Seals.Count} entries, all hours from {Hour(first)} to {Hour(log.NextOf(first))}"
+                ? $"sealed: {log.Seals.Count} entries, all hours from {FormatHour(first)} to "
+                    + $"{FormatHour(log.GetNextUnsealedHour(first))}"
                 : "sealed: nothing yet",
         };
-        foreach (var (period, _) in await NewBiller().ClosedAsync(cancellationToken)) lines.Add($"billed: {period}");
+        foreach (var (period, _) in await CreateBiller().ListClosedPeriodsAsync(cancellationToken)) lines.Add(
+            $"billed: {period}");
         lines.AddRange(inventory.Epochs.Where(epoch => !epoch.HasEnded).Select(epoch =>
-            $"epoch {epoch.Id}: {Number(epoch.Delivered)} records, up to {Time(epoch.Reaches)}{Clock(epoch)}"));
-        lines.AddRange(inventory.Lost.Select(Lost));
-        if ((log.First ?? inventory.FirstHour()) is not { } begin) return new(lines, []);
-        var next = log.NextOf(begin);
+            $"epoch {epoch.Id}: {FormatNumber(epoch.Delivered)} records, up to "
+                + $"{FormatTime(epoch.Reaches)}{FormatClockOffset(epoch)}"));
+        lines.AddRange(inventory.Lost.Select(FormatLoss));
+        if ((log.First ?? inventory.GetFirstHour()) is not { } begin) return new(lines, []);
+        var next = log.GetNextUnsealedHour(begin);
         var delay = billing.Value.SealDelay;
-        if (SealStep.IsDue(next, time.GetUtcNow(), delay)) return new(lines, Blocking(next, inventory));
+        if (SealRules.IsDue(next, time.GetUtcNow(), delay)) return new(lines, FormatBlockers(next, inventory));
 
         // The hour is not due yet, so missing usage data is not reported as a problem.
-        lines.Add($"next: {Hour(next)}, due for sealing at {Time(next.AddHours(1) + delay)}");
+        lines.Add($"next: {FormatHour(next)}, due for sealing at {FormatTime(next.AddHours(1) + delay)}");
         return new(lines, []);
     }
 
@@ -78,13 +82,13 @@ public sealed class BillingService(
         SequenceRange? wanted = null;
         if (range is not null)
         {
-            if (!Declaration.TryRange(range, out var read))
+            if (!LossDeclaration.TryParseRange(range, out var read))
                 return new([], [$"'{range}' is not a valid sequence range. Use FROM-TO, for example 101-120."]);
             wanted = read;
         }
         var (lost, refusal) = await new LossDeclarer(store, _sealer, time).RunAsync(
-            new Declaration(recorder, epoch, wanted, reason, operatorName), cancellationToken);
-        return lost is null ? new([], [refusal!]) : new([Lost(lost)], []);
+            new LossDeclaration(recorder, epoch, wanted, reason, operatorName), cancellationToken);
+        return lost is null ? new([], [refusal!]) : new([FormatLoss(lost)], []);
     }
 
     /// <summary>Bills a month. If the operation is cancelled, calling it again resumes the work.</summary>
@@ -99,13 +103,13 @@ public sealed class BillingService(
     {
         if (folder is not null) Directory.CreateDirectory(folder);
         var written = 0;
-        var outcome = await NewBiller().RunAsync(period, WriteAsync, cancellationToken);
-        if (outcome.Close is not { } close) return new([], outcome.Refusals) { IsRefused = true };
-        var report = PeriodReport.Of(outcome.Freeze!, close);
+        var outcome = await CreateBiller().RunAsync(period, WriteAsync, cancellationToken);
+        if (outcome.Close is not { } close) return new([], outcome.Refusals) { IsRejected = true };
+        var report = PeriodReport.Create(outcome.Freeze!, close);
         if (folder is not null)
         {
             await File.WriteAllTextAsync(
-                Path.Combine(folder, $"report-{period}.txt"), report.Text(), new UTF8Encoding(false),
+                Path.Combine(folder, $"report-{period}.txt"), report.Format(), new UTF8Encoding(false),
                 cancellationToken);
         }
         var unfound = tenant is not null && written == 0
@@ -113,12 +117,12 @@ public sealed class BillingService(
             : Array.Empty<string>();
         return new(report.Lines, [.. report.Failures, .. unfound]);
 
-        async Task WriteAsync(MadeInvoice made)
+        async Task WriteAsync(RenderedInvoice made)
         {
             if (tenant is not null && made.Invoice.Tenant != tenant) return;
             written++;
             if (folder is null) return;
-            foreach (var (name, bytes) in made.Forms())
+            foreach (var (name, bytes) in made.GetFiles())
             {
                 await File.WriteAllBytesAsync(
                     Path.Combine(folder, $"{made.Invoice.Number}.{name}"), bytes, cancellationToken);
@@ -130,7 +134,7 @@ public sealed class BillingService(
     public async Task<BillingReport> ReconcileAsync(Period period, CancellationToken cancellationToken)
     {
         if (ledger is null)
-            return new([], ["No usage ledger is configured. Add the Ledger section."]) { IsRefused = true };
+            return new([], ["No usage ledger is configured. Add the Ledger section."]) { IsRejected = true };
         var tenants = new List<string>();
         await foreach (var planPeriod in plans.ReadAsync(period.From, period.Until, cancellationToken))
         {
@@ -140,7 +144,7 @@ public sealed class BillingService(
             .RunAsync(period, tenants, cancellationToken);
         return new(
             [
-                $"{period}: {Number(found.Tenants)} tenants, {Number(found.Answers)} responses, "
+                $"{period}: {FormatNumber(found.Tenants)} tenants, {FormatNumber(found.Answers)} responses, "
                 + $"{found.Differences.Count} differences; {found.HoursOpen} unsealed hours were skipped",
             ],
             [.. found.Differences.Select(difference => difference.ToString())]);
@@ -149,22 +153,22 @@ public sealed class BillingService(
     /// <summary>Archives the days that are due.</summary>
     public async Task<BillingReport> ArchiveAsync(CancellationToken cancellationToken)
     {
-        if (cold is null) return NoColdStore();
+        if (cold is null) return CreateNoColdStoreReport();
         var run = await new Archiver(store, cold, _sealer.Log, billing.Value, archive.Value, time)
             .RunAsync(cancellationToken);
         return new(
             [
-                .. run.Manifests.Select(Line),
+                .. run.Manifests.Select(FormatManifest),
                 $"{run.Manifests.Count} days archived, {run.SegmentsRemoved} segments removed from the hot store",
             ],
-            [.. run.LeftDays.Select(left => $"{left.Day} was not archived: {left.Reason}")]);
+            [.. run.SkippedDays.Select(left => $"{left.Day} was not archived: {left.Reason}")]);
     }
 
     /// <summary>Verifies the hashes of all archive manifests and volumes.</summary>
     public async Task<BillingReport> VerifyAsync(Action<string>? told, CancellationToken cancellationToken)
     {
-        if (cold is null) return NoColdStore();
-        var reading = new ArchiveReading(store, cold);
+        if (cold is null) return CreateNoColdStoreReport();
+        var reading = new ArchiveReader(store, cold);
         var faults = await reading.VerifyAsync(told, cancellationToken);
         return new([$"{faults.Count} errors"], faults);
     }
@@ -172,69 +176,72 @@ public sealed class BillingService(
     /// <summary>Restores a range of archived days to the hot store.</summary>
     public async Task<BillingReport> RestoreAsync(string first, string last, CancellationToken cancellationToken)
     {
-        if (cold is null) return NoColdStore();
-        var (restored, faults) = await new ArchiveReading(store, cold).RestoreAsync(first, last, cancellationToken);
+        if (cold is null) return CreateNoColdStoreReport();
+        var (restored, faults) = await new ArchiveReader(store, cold).RestoreAsync(first, last, cancellationToken);
         return new([$"{restored} objects restored; they will be retained for {archive.Value.RestoredFor}"], faults);
     }
 
     /// <summary>Lists the contents of the archive.</summary>
-    public async Task<BillingReport> ArchiveReportAsync(CancellationToken cancellationToken)
+    public async Task<BillingReport> GetArchiveReportAsync(CancellationToken cancellationToken)
     {
-        if (cold is null) return NoColdStore();
-        var chain = await new ArchiveReading(store, cold).ChainAsync(cancellationToken);
+        if (cold is null) return CreateNoColdStoreReport();
+        var chain = await new ArchiveReader(store, cold).ReadChainAsync(cancellationToken);
         var bytes = chain.Manifests.SelectMany(manifest => manifest.Volumes).Sum(volume => volume.Bytes);
         return new(
-            [.. chain.Manifests.Select(Line), $"{chain.Manifests.Count} manifests, {Number(bytes)} bytes"],
+            [.. chain.Manifests.Select(FormatManifest),
+                $"{chain.Manifests.Count} manifests, {FormatNumber(bytes)} bytes"],
             chain.Faults);
     }
 
     public void Dispose() => _sealer.Dispose();
 
-    private DateTimeOffset? NextDue(SealReport report)
+    private DateTimeOffset? GetNextDueTime(SealReport report)
     {
         var next = _sealer.Log.First is { } first
-            ? _sealer.Log.NextOf(first)
+            ? _sealer.Log.GetNextUnsealedHour(first)
             : report.OpenHours.Keys.Order().Cast<DateTimeOffset?>().FirstOrDefault();
         return next?.AddHours(1) + billing.Value.SealDelay;
     }
 
-    private static BillingReport NoColdStore() =>
-        new([], ["No cold store is configured. Add the Archive:Store section."]) { IsRefused = true };
+    private static BillingReport CreateNoColdStoreReport() =>
+        new([], ["No cold store is configured. Add the Archive:Store section."]) { IsRejected = true };
 
-    private Biller NewBiller() => new(store, _sealer.Log, plans, billing.Value, time);
+    private Biller CreateBiller() => new(store, _sealer.Log, plans, billing.Value, time);
 
-    private static IReadOnlyList<string> Blocking(DateTimeOffset hour, Inventory inventory) =>
-        [.. SealStep.Blockers(hour, inventory.Epochs).Select(blocker => $"{Hour(hour)} is blocked: {blocker}")];
+    private static IReadOnlyList<string> FormatBlockers(DateTimeOffset hour, Inventory inventory) =>
+        [.. SealRules.GetBlockers(hour, inventory.Epochs).Select(
+            blocker => $"{FormatHour(hour)} is blocked: {blocker}")];
 
-    private static IReadOnlyList<string> Failures(SealReport report) =>
+    private static IReadOnlyList<string> FormatFailures(SealReport report) =>
     [
         .. report.OpenHours.SelectMany(open => open.Value.Select(blocker => (Text: blocker.ToString(), Hour: open.Key)))
             .GroupBy(each => each.Text).Select(same => same.Count() == 1
-                ? $"{Hour(same.First().Hour)} cannot be sealed: {same.Key}"
-                : $"{same.Count()} hours starting at {Hour(same.First().Hour)} cannot be sealed: {same.Key}"),
+                ? $"{FormatHour(same.First().Hour)} cannot be sealed: {same.Key}"
+                : $"{same.Count()} hours starting at {FormatHour(same.First().Hour)} cannot be sealed: {same.Key}"),
     ];
 
-    private static string Lost(LostRecords lost) =>
-        $"lost: {lost.Recorder}, epoch {Number(lost.Epoch)}, "
+    private static string FormatLoss(LostRecords lost) =>
+        $"lost: {lost.Recorder}, epoch {FormatNumber(lost.Epoch)}, "
         + (lost.Ranges.Count > 0 ? $"sequences {string.Join(", ", lost.Ranges)}" : "no known missing records")
-        + (lost.IsGivenUp ? ", epoch abandoned" : "") + $"; {lost.Reason} ({lost.Operator}, {Time(lost.At)})";
+        + (lost.IsGivenUp ? ", epoch abandoned" : "") + $"; {lost.Reason} ({lost.Operator}, {FormatTime(lost.At)})";
 
-    private static string Line(ArchiveManifest manifest) =>
+    private static string FormatManifest(ArchiveManifest manifest) =>
         $"{manifest.Day}: {manifest.Volumes.Sum(volume => volume.Files.Count)} files, "
-        + $"{Number(manifest.Volumes.Sum(volume => volume.Bytes))} bytes in {manifest.Volumes.Count} volumes, "
+        + $"{FormatNumber(manifest.Volumes.Sum(volume => volume.Bytes))} bytes in {manifest.Volumes.Count} volumes, "
         + $"retain until {manifest.KeepUntil.UtcDateTime:yyyy-MM-dd}";
 
-    private static string Clock(EpochStatus epoch) => epoch.Raw?.ClockOffset is { } offset && offset != TimeSpan.Zero
+    private static string FormatClockOffset(EpochStatus epoch) =>
+        epoch.Raw?.ClockOffset is { } offset && offset != TimeSpan.Zero
         ? $"; its clock is {(offset < TimeSpan.Zero ? "ahead" : "behind")} by {offset.Duration()}"
         : "";
 
-    private static string Hour(DateTimeOffset hour) =>
+    private static string FormatHour(DateTimeOffset hour) =>
         hour.UtcDateTime.ToString("yyyy-MM-dd'T'HH'Z'", CultureInfo.InvariantCulture);
 
-    private static string Time(DateTimeOffset time) =>
+    private static string FormatTime(DateTimeOffset time) =>
         time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
-    private static string Number(long number) => number.ToString(CultureInfo.InvariantCulture);
+    private static string FormatNumber(long number) => number.ToString(CultureInfo.InvariantCulture);
 }
 
 /// <summary>The result of a billing operation.</summary>
@@ -243,7 +250,7 @@ public sealed class BillingService(
 public sealed record BillingReport(IReadOnlyList<string> Lines, IReadOnlyList<string> Failures)
 {
     /// <summary>Whether the operation was rejected before any work started.</summary>
-    public bool IsRefused { get; init; }
+    public bool IsRejected { get; init; }
 
     /// <summary>The sealing progress. Null for operations other than sealing.</summary>
     public SealingState? Sealing { get; init; }

@@ -13,9 +13,9 @@ public readonly record struct Period(int Year, int Month)
     /// <summary>End of the month (exclusive).</summary>
     public DateTimeOffset Until => From.AddMonths(1);
 
-    public Period Before => Of(From.AddMonths(-1));
+    public Period Previous => FromTime(From.AddMonths(-1));
 
-    public static Period Of(DateTimeOffset time) => new(time.UtcDateTime.Year, time.UtcDateTime.Month);
+    public static Period FromTime(DateTimeOffset time) => new(time.UtcDateTime.Year, time.UtcDateTime.Month);
 
     /// <summary>Parses a month such as <c>2026-11</c>. Returns false if the text is not a valid month.</summary>
     public static bool TryParse(string text, out Period period)
@@ -23,7 +23,7 @@ public readonly record struct Period(int Year, int Month)
         var isMonth = DateTimeOffset.TryParseExact(
             text, "yyyy-MM", CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
             && time.UtcDateTime.Year < 9999;
-        period = isMonth ? Of(time) : default;
+        period = isMonth ? FromTime(time) : default;
         return isMonth;
     }
 

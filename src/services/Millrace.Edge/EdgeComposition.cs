@@ -59,10 +59,10 @@ public static class EdgeComposition
         services.AddSingleton<BodyReader>();
         services.AddSingleton<RequestMetering>();
         services.AddSingleton<ConvertErrorHandler>();
-        services.AddSingleton<WrittenFormats>();
+        services.AddSingleton<OutputFormatCheck>();
         services.AddSingleton<ConversionStage>();
         services.AddSingleton<ConvertEndpoint>();
-        services.AddPictures();
+        services.AddImageUrls();
         AddServing(services);
         AddDescription(services);
         return services;
@@ -73,23 +73,23 @@ public static class EdgeComposition
     {
         var requests = app.Services.GetRequiredService<RequestLog>();
         app.Use(next => context => requests.HandleAsync(context, next));
-        app.UseWebDefaults(new AnswerClassifier(), DescriptionRoutes.PagePath);
-        PicturesComposition.Use(app);
+        app.UseWebDefaults(new EdgeResponseClassifier(), DescriptionRoutes.PagePath);
+        ImageUrlComposition.Use(app);
         IdentityComposition.Use(app);
         var rates = app.Services.GetRequiredService<RateGate>();
         app.Use(next => context => rates.HandleAsync(context, next));
         app.Use(next => context => KnownQuery.HandleAsync(context, next));
-        Map(app.MapGroup("").Reads(), app.Services);
+        Map(app.MapGroup("").AcceptsQuery(), app.Services);
         return app;
     }
 
     // An endpoint accepts no query parameters unless it declares them.
     private static void Map(RouteGroupBuilder routes, IServiceProvider services)
     {
-        routes.MapPost(ConvertEndpoint.Path, JobsComposition.Convert(services))
-            .Requires(KeyScopes.Convert).ReadsItself();
+        routes.MapPost(ConvertEndpoint.Path, JobsComposition.CreateConvertHandler(services))
+            .Requires(KeyScopes.Convert).ValidatesOwnQuery();
         routes.MapPost(ConvertEndpoint.InfoPath, services.GetRequiredService<ConvertEndpoint>().HandleInfoAsync)
-            .Requires(KeyScopes.Convert).ReadsItself();
+            .Requires(KeyScopes.Convert).ValidatesOwnQuery();
         JobsComposition.Map(routes, services);
         WebhooksComposition.Map(routes, services);
         UsageComposition.Map(routes, services);
@@ -103,10 +103,10 @@ public static class EdgeComposition
     {
         // Some load balancers use HEAD. Others append a query string and would treat a 400 response as a failed check.
         string[] methods = [HttpMethods.Get, HttpMethods.Head];
-        routes.MapMethods("/health/live", methods, HealthEndpoints.LiveAsync).DisableHttpMetrics().ReadsItself();
+        routes.MapMethods("/health/live", methods, HealthEndpoints.LiveAsync).DisableHttpMetrics().ValidatesOwnQuery();
         // This is the imgproxy health path, so existing health checks keep working after a migration.
-        routes.MapMethods("/health", methods, HealthEndpoints.LiveAsync).DisableHttpMetrics().ReadsItself();
-        routes.MapMethods("/health/ready", methods, health.ReadyAsync).DisableHttpMetrics().ReadsItself();
+        routes.MapMethods("/health", methods, HealthEndpoints.LiveAsync).DisableHttpMetrics().ValidatesOwnQuery();
+        routes.MapMethods("/health/ready", methods, health.ReadyAsync).DisableHttpMetrics().ValidatesOwnQuery();
     }
 
     private static void AddOptions<TOptions, TValidator>(IServiceCollection services, string section)
@@ -121,7 +121,7 @@ public static class EdgeComposition
     private static void AddAdmission(IServiceCollection services)
     {
         services.TryAddSingleton<LiveEdges>(provider =>
-            provider.GetService<KnownTenants>() is { } known ? () => known.LiveEdges : () => 1);
+            provider.GetService<IdentityCache>() is { } known ? () => known.LiveEdges : () => 1);
         services.AddMetrics();
         services.AddSingleton<AdmissionMetrics>();
         services.AddSingleton<AdmissionGate>();
@@ -131,7 +131,7 @@ public static class EdgeComposition
     private static void AddServing(IServiceCollection services)
     {
         services.AddWebDefaults<ServingOptions>(
-            new ProblemWriter(ProblemKinds.OfStatus), serving => new(serving.DrainDelay, serving.DrainTimeout));
+            new ProblemWriter(ProblemKinds.FromStatus), serving => new(serving.DrainDelay, serving.DrainTimeout));
         services.AddSingleton<IConfigureOptions<KestrelServerOptions>, KestrelLimits>();
         services.AddSingleton<IMemoryPoolFactory<byte>, BlockPool>();
     }

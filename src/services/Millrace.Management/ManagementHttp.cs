@@ -33,14 +33,14 @@ public static class ManagementHttp
         AddOptions<CallerOptions, CallerOptionsValidator>(services, "Callers");
         AddOptions<OidcOptions, OidcOptionsValidator>(services, "Oidc");
         AddOptions<ServingOptions, ServingOptionsValidator>(services, "Serving");
-        services.AddSingleton<IValidateOptions<CallerOptions>, CallerFiles>();
-        services.AddSingleton<IValidateOptions<OidcOptions>, OidcPlaces>();
-        AddCallers(services, seed);
+        services.AddSingleton<IValidateOptions<CallerOptions>, CallerSecretFiles>();
+        services.AddSingleton<IValidateOptions<OidcOptions>, OidcIssuerValidator>();
+        AddAuthenticators(services, seed);
         services.AddSingleton<FeedEndpoints>();
         services.AddWebDefaults<ServingOptions>(
-            new ProblemWriter(ProblemKinds.OfStatus), serving => new(serving.DrainDelay, serving.StopTimeout));
+            new ProblemWriter(ProblemKinds.FromStatus), serving => new(serving.DrainDelay, serving.StopTimeout));
         services.AddSingleton<HealthEndpoints>();
-        services.AddSingleton<Api>();
+        services.AddSingleton<ManagementApi>();
         services.AddSingleton<IConfigureOptions<KestrelServerOptions>, KestrelLimits>();
         return services;
     }
@@ -48,17 +48,17 @@ public static class ManagementHttp
     /// <summary>Maps all management endpoints and adds the authentication and error-handling middleware.</summary>
     public static WebApplication MapManagement(this WebApplication app)
     {
-        var gate = app.Services.GetRequiredService<CallerGate>();
+        var gate = app.Services.GetRequiredService<ManagementAuthMiddleware>();
         app.Use(next => context =>
         {
             context.Response.Headers.CacheControl = "no-store";
             return next(context);
         });
-        app.UseWebDefaults(new AnswerClassifier(), DescriptionRoutes.PagePath);
+        app.UseWebDefaults(new ManagementResponseClassifier(), DescriptionRoutes.PagePath);
         app.Use(next => context => gate.HandleAsync(context, next));
         var routes = new RouteTable(app);
         app.Services.GetRequiredService<FeedEndpoints>().Map(routes);
-        app.Services.GetRequiredService<Api>().Map(routes);
+        app.Services.GetRequiredService<ManagementApi>().Map(routes);
         app.Services.GetRequiredService<HealthEndpoints>().Map(routes);
         DescriptionRoutes.Map(routes);
         return app;
@@ -66,10 +66,10 @@ public static class ManagementHttp
 
     /// <summary>
     /// Adds a startup task that creates the initial owner token if no operator token exists. The token is then
-    /// available in <see cref="FirstOperator.Token"/>. Call this after adding the database services.
+    /// available in <see cref="OwnerBootstrapService.Token"/>. Call this after adding the database services.
     /// </summary>
-    public static IServiceCollection AddFirstOperator(this IServiceCollection services) =>
-        services.AddHostedService(provider => provider.GetRequiredService<FirstOperator>());
+    public static IServiceCollection AddOwnerBootstrap(this IServiceCollection services) =>
+        services.AddHostedService(provider => provider.GetRequiredService<OwnerBootstrapService>());
 
     /// <summary>
     /// Maps the tenant self-service endpoints (<c>/v1/account</c>) on the public host of a server that runs the
@@ -79,10 +79,10 @@ public static class ManagementHttp
     /// <param name="management">The service provider of the management host.</param>
     public static WebApplication MapAccount(this WebApplication app, IServiceProvider management)
     {
-        var gate = management.GetRequiredService<CallerGate>();
+        var gate = management.GetRequiredService<ManagementAuthMiddleware>();
         app.Use(next => context => gate.HandleAsync(context, next));
         var routes = new RouteTable(app);
-        management.GetRequiredService<Api>().MapOwn(routes);
+        management.GetRequiredService<ManagementApi>().MapAccountEndpoints(routes);
         DescriptionRoutes.MapDocument(routes, DescriptionRoutes.AccountPath);
         return app;
     }
@@ -92,25 +92,25 @@ public static class ManagementHttp
     /// </summary>
     /// <exception cref="ManagementStoreException">The database is unreachable or not writable.</exception>
     public static Task OpenManagementStoreAsync(this IServiceProvider services, CancellationToken cancellationToken) =>
-        services.GetRequiredService<StoreOpening>().RunAsync(cancellationToken);
+        services.GetRequiredService<DatabaseMigrator>().RunAsync(cancellationToken);
 
-    private static void AddCallers(IServiceCollection services, int seed)
+    private static void AddAuthenticators(IServiceCollection services, int seed)
     {
         services.AddSingleton(provider =>
         {
             var callers = provider.GetRequiredService<IOptions<CallerOptions>>().Value;
             var time = provider.GetRequiredService<TimeProvider>();
-            return new WrongKeys(callers.WrongPerMinute, callers.WrongAtOnce, seed, time);
+            return new InvalidKeyLimiter(callers.WrongPerMinute, callers.WrongAtOnce, seed, time);
         });
         services.AddSingleton(provider => new OperatorTokens(
             provider.GetRequiredService<ChangeLog>(), provider.GetRequiredService<DatabaseConnector>()));
-        services.AddSingleton<FirstOperator>();
-        services.AddSingleton<OidcOperators>();
-        services.AddSingleton<OperatorCallers>();
-        services.AddSingleton<TenantCallers>();
-        services.AddSingleton<ClusterCallers>();
-        services.AddSingleton<DatabaseUnavailable>();
-        services.AddSingleton<CallerGate>();
+        services.AddSingleton<OwnerBootstrapService>();
+        services.AddSingleton<OidcTokenValidator>();
+        services.AddSingleton<OperatorAuthenticator>();
+        services.AddSingleton<TenantAuthenticator>();
+        services.AddSingleton<ClusterAuthenticator>();
+        services.AddSingleton<DatabaseErrorHandler>();
+        services.AddSingleton<ManagementAuthMiddleware>();
     }
 
     private static void AddOptions<TOptions, TValidator>(IServiceCollection services, string section)

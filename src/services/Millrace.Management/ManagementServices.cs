@@ -26,27 +26,29 @@ public static class ManagementServices
         services.AddSingleton<IValidateOptions<StoreOptions>, StoreKindCheck>();
         services.AddSingleton(TimeProvider.System);
         services.AddSingleton<DatabaseConnector>().AddSingleton<ChangeSignal>().AddSingleton<ChangeLog>();
-        services.AddSingleton<StoreOpening>().AddSingleton<Sealing>().AddSingleton<ReaderList>();
-        services.AddSingleton(provider => new PlanRepository(Log(provider), Database(provider)));
-        services.AddSingleton(provider => new TenantRepository(Log(provider), Database(provider), Options(provider)));
-        services.AddSingleton(provider => new KeyRepository(Log(provider), Database(provider), Options(provider)));
-        services.AddSingleton(provider => new AuditReader(Database(provider)));
-        services.AddSingleton(provider => new PlanChoices(Database(provider)));
+        services.AddSingleton<DatabaseMigrator>().AddSingleton<SecretEncryptor>().AddSingleton<FeedReaderRegistry>();
+        services.AddSingleton(provider => new PlanRepository(GetChangeLog(provider), GetDatabase(provider)));
+        services.AddSingleton(
+            provider => new TenantRepository(GetChangeLog(provider), GetDatabase(provider), GetOptions(provider)));
+        services.AddSingleton(
+            provider => new KeyRepository(GetChangeLog(provider), GetDatabase(provider), GetOptions(provider)));
+        services.AddSingleton(provider => new AuditReader(GetDatabase(provider)));
+        services.AddSingleton(provider => new PlanHistoryReader(GetDatabase(provider)));
         services.AddSingleton(provider => new ExtrasRepository(
-            provider.GetRequiredService<TenantRepository>(), Database(provider),
-            provider.GetRequiredService<Sealing>()));
-        services.AddSingleton<IIdentityFeed, DirectoryFeed>();
+            provider.GetRequiredService<TenantRepository>(), GetDatabase(provider),
+            provider.GetRequiredService<SecretEncryptor>()));
+        services.AddSingleton<IIdentityFeed, DatabaseIdentityFeed>();
         services.AddSingleton<Housekeeping>();
-        services.AddHostedService<StoreStart>();
+        services.AddHostedService<DatabaseStartupService>();
         services.AddHostedService(provider => provider.GetRequiredService<Housekeeping>());
         return services;
     }
 
-    private static ChangeLog Log(IServiceProvider provider) => provider.GetRequiredService<ChangeLog>();
+    private static ChangeLog GetChangeLog(IServiceProvider provider) => provider.GetRequiredService<ChangeLog>();
 
-    private static DatabaseConnector Database(IServiceProvider provider) =>
+    private static DatabaseConnector GetDatabase(IServiceProvider provider) =>
         provider.GetRequiredService<DatabaseConnector>();
 
-    private static IOptions<StoreOptions> Options(IServiceProvider provider) =>
+    private static IOptions<StoreOptions> GetOptions(IServiceProvider provider) =>
         provider.GetRequiredService<IOptions<StoreOptions>>();
 }

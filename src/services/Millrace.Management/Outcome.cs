@@ -2,37 +2,38 @@ namespace Millrace.Management;
 
 /// <summary>The result of a management operation: either a value or an expected error.</summary>
 /// <param name="Value">The value. Undefined if the operation failed.</param>
-/// <param name="Refusal">The error, or null on success.</param>
-public readonly record struct Outcome<T>(T? Value, Refusal? Refusal)
+/// <param name="Error">The error, or null on success.</param>
+public readonly record struct Outcome<T>(T? Value, ManagementError? Error)
 {
     /// <summary>Creates a successful result.</summary>
     public static implicit operator Outcome<T>(T value) => new(value, null);
 
     /// <summary>Creates a failed result.</summary>
-    public static implicit operator Outcome<T>(Refusal refusal) => new(default, refusal);
+    public static implicit operator Outcome<T>(ManagementError refusal) => new(default, refusal);
 }
 
 /// <summary>An expected error from a management operation.</summary>
-/// <param name="Sentence">
+/// <param name="Message">
 /// A message that tells the caller what is wrong and what is allowed. Must not contain secrets.
 /// </param>
-public sealed record Refusal(RefusalCode Code, string Sentence)
+public sealed record ManagementError(ManagementErrorCode Code, string Message)
 {
     /// <summary>Creates an error for a resource that does not exist or is not visible to the caller.</summary>
-    public static Refusal NotFound(string what) => new(RefusalCode.NotFound, $"The {what} was not found.");
+    public static ManagementError NotFound(string what) =>
+        new(ManagementErrorCode.NotFound, $"The {what} was not found.");
 
     /// <summary>Creates an error for an invalid value.</summary>
-    public static Refusal Invalid(string sentence) => new(RefusalCode.Invalid, sentence);
+    public static ManagementError Invalid(string sentence) => new(ManagementErrorCode.Invalid, sentence);
 
     /// <summary>Creates an error for an operation that conflicts with the current state.</summary>
-    public static Refusal Conflict(string sentence) => new(RefusalCode.Conflict, sentence);
+    public static ManagementError Conflict(string sentence) => new(ManagementErrorCode.Conflict, sentence);
 
     /// <summary>Creates an error for a resource limit that has been reached.</summary>
-    public static Refusal Limit(string sentence) => new(RefusalCode.Limit, sentence);
+    public static ManagementError Limit(string sentence) => new(ManagementErrorCode.Limit, sentence);
 }
 
 /// <summary>The category of a management error.</summary>
-public enum RefusalCode
+public enum ManagementErrorCode
 {
     /// <summary>The resource does not exist.</summary>
     NotFound,

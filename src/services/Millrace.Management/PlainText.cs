@@ -6,7 +6,7 @@ internal static class PlainText
     /// <summary>
     /// Checks that the text is within the length limit and contains no control characters or unpaired surrogates.
     /// </summary>
-    public static bool Is(string? text, int lengthMax)
+    public static bool IsValid(string? text, int lengthMax)
     {
         if (text is null || text.Length > lengthMax) return false;
         for (var i = 0; i < text.Length; i++)

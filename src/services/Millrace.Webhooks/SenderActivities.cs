@@ -13,7 +13,7 @@ internal static class SenderActivities
     private static readonly ActivitySource Source = new("Millrace.Webhooks");
 
     /// <summary>Starts the span for a delivery attempt.</summary>
-    public static Activity? Deliver(JobRecord record)
+    public static Activity? StartDelivery(JobRecord record)
     {
         if (!Source.HasListeners()) return null;
         ActivityContext.TryParse(record.Trace, null, isRemote: true, out var request);
@@ -23,7 +23,7 @@ internal static class SenderActivities
     }
 
     /// <summary>Records the result of a delivery attempt on its span.</summary>
-    public static void End(Activity? span, WebhookResult result, int? status)
+    public static void SetResult(Activity? span, WebhookResult result, int? status)
     {
         span?.SetTag("millrace.result", result.ToString().ToLowerInvariant());
         span?.SetTag("http.response.status_code", status);

@@ -20,7 +20,7 @@ public sealed class SenderHealth(IJobQueue queue)
         }
     }
 
-    internal void Streams() => _broken = null;
+    internal void MarkReady() => _broken = null;
 
-    internal void Broken(string reason) => _broken = reason;
+    internal void MarkUnready(string reason) => _broken = reason;
 }

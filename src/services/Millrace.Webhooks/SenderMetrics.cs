@@ -12,52 +12,54 @@ namespace Millrace.Webhooks;
 public sealed class SenderMetrics
 {
     private readonly Meter _meter;
-    private readonly Histogram<double> _tries;
-    private readonly Counter<long> _ends;
-    private readonly Counter<long> _putOff;
-    private readonly Counter<long> _turnedOff;
+    private readonly Histogram<double> _attempts;
+    private readonly Counter<long> _outcomes;
+    private readonly Counter<long> _deferred;
+    private readonly Counter<long> _disabled;
     private readonly Counter<long> _faults;
-    private readonly AnswerTally _answers;
+    private readonly ResponseCounter _answers;
 
-    public SenderMetrics(IMeterFactory factory, LiveAnswers answers)
+    public SenderMetrics(IMeterFactory factory, ResponseCounters answers)
     {
-        _answers = answers.Of(ServiceDefinition.Webhooks);
+        _answers = answers.GetCounter(ServiceDefinition.Webhooks);
         _meter = factory.Create("Millrace.Webhooks");
-        _tries = _meter.CreateHistogram<double>(
+        _attempts = _meter.CreateHistogram<double>(
             "millrace.webhooks.try.duration", "s", "Duration of webhook delivery attempts, by result.");
-        _ends = _meter.CreateCounter<long>(
+        _outcomes = _meter.CreateCounter<long>(
             "millrace.webhooks.ends", "{message}", "Webhook messages processed, by outcome.")
-            .FromZero("end", "delivered", "later", "failed", "unwanted", "nothing");
-        _putOff = _meter.CreateCounter<long>(
+            .InitializeToZero("end", "delivered", "later", "failed", "unwanted", "nothing");
+        _deferred = _meter.CreateCounter<long>(
             "millrace.webhooks.putoff", "{message}", "Webhook messages deferred without a delivery attempt, by reason.")
-            .FromZero("reason", "tenant", "circuit", "endpoint");
-        _turnedOff = _meter.CreateCounter<long>(
-            "millrace.webhooks.endpoints.off", "{endpoint}", "Webhook endpoints disabled automatically.").FromZero();
+            .InitializeToZero("reason", "tenant", "circuit", "endpoint");
+        _disabled = _meter.CreateCounter<long>(
+            "millrace.webhooks.endpoints.off", "{endpoint}",
+            "Webhook endpoints disabled automatically.").InitializeToZero();
         _faults = _meter.CreateCounter<long>(
             "millrace.webhooks.faults", "{message}",
-            "Webhook messages requeued because the object store or the queue failed.").FromZero();
+            "Webhook messages requeued because the object store or the queue failed.").InitializeToZero();
     }
 
     internal void Observe(Func<int> held) =>
         _meter.CreateObservableGauge("millrace.webhooks.held", held, "{message}", "Webhook messages in progress.");
 
-    internal void Tried(WebhookResult result, TimeSpan time) => _tries.Record(
+    internal void RecordAttempt(WebhookResult result, TimeSpan time) => _attempts.Record(
         time.TotalSeconds, new KeyValuePair<string, object?>("result", result.ToString().ToLowerInvariant()));
 
-    internal void Ended(string end) => _ends.Add(1, new KeyValuePair<string, object?>("end", end));
+    internal void RecordOutcome(string end) => _outcomes.Add(1, new KeyValuePair<string, object?>("end", end));
 
     /// <summary>
     /// Records that a message was processed and its result was stored, whether or not delivery succeeded.
     /// </summary>
-    internal void Done() => _answers.Count(AnswerKind.Good);
+    internal void RecordProcessed() => _answers.Count(ResponseKind.Good);
 
-    internal void PutOff(string reason) => _putOff.Add(1, new KeyValuePair<string, object?>("reason", reason));
+    internal void RecordDeferred(string reason) =>
+        _deferred.Add(1, new KeyValuePair<string, object?>("reason", reason));
 
-    internal void TurnedOff() => _turnedOff.Add(1);
+    internal void RecordEndpointDisabled() => _disabled.Add(1);
 
-    internal void Fault()
+    internal void RecordFault()
     {
         _faults.Add(1);
-        _answers.Count(AnswerKind.Bad);
+        _answers.Count(ResponseKind.Bad);
     }
 }

@@ -12,7 +12,7 @@ internal sealed class TicketWriter(IJobQueue queue, IOptions<SenderOptions> opti
     /// <exception cref="IOException">The queue failed. The ticket might have been stored.</exception>
     /// <exception cref="TimeoutException">The operation timed out. The ticket might have been stored.</exception>
     public Task<bool> TryWriteAsync(WebhookDue due, CancellationToken cancellationToken) =>
-        TryWriteAsync(WebhookTickets.Of(due, CellOf(due.Tenant), time.GetUtcNow()), cancellationToken);
+        TryWriteAsync(WebhookTickets.Create(due, GetCell(due.Tenant), time.GetUtcNow()), cancellationToken);
 
     /// <summary>
     /// Enqueues a ticket as a new message at the end of the queue. Returns false if the queue is full.
@@ -24,7 +24,7 @@ internal sealed class TicketWriter(IJobQueue queue, IOptions<SenderOptions> opti
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            var written = ticket with { Cell = CellOf(ticket.Tenant) };
+            var written = ticket with { Cell = GetCell(ticket.Tenant) };
             return await queue.EnqueueAsync(written, linked.Token) == EnqueueOutcome.Stored;
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
@@ -33,5 +33,5 @@ internal sealed class TicketWriter(IJobQueue queue, IOptions<SenderOptions> opti
         }
     }
 
-    private int CellOf(string tenant) => JobTickets.CellOf(tenant, queue.Health);
+    private int GetCell(string tenant) => JobTickets.SelectCell(tenant, queue.Health);
 }

@@ -12,7 +12,7 @@ internal static class WorkerActivities
     private static readonly ActivitySource Source = new("Millrace.Worker");
 
     /// <summary>Starts the span that covers the lease of a ticket.</summary>
-    public static Activity? Work(Ticket ticket)
+    public static Activity? StartLeaseActivity(Ticket ticket)
     {
         if (!Source.HasListeners()) return null;
         ActivityContext.TryParse(ticket.Trace, null, isRemote: true, out var request);
@@ -23,5 +23,5 @@ internal static class WorkerActivities
     }
 
     /// <summary>Starts the span that covers a conversion in a kernel.</summary>
-    public static Activity? Kernel() => Source.StartActivity("kernel");
+    public static Activity? StartKernelActivity() => Source.StartActivity("kernel");
 }

@@ -27,7 +27,7 @@ public sealed class WorkerMetrics
             "millrace.worker.kernel.start", "s", "Time to start and warm up a kernel.");
         _deaths = _meter.CreateCounter<long>(
             "millrace.worker.kernel.deaths", "{kernel}", "Number of kernel terminations, by cause.")
-            .FromZero("cause", Enum.GetValues<KernelDeathCause>().Select(CauseName));
+            .InitializeToZero("cause", Enum.GetValues<KernelTerminationCause>().Select(ToTagValue));
     }
 
     /// <summary>Registers the gauges for waiting images, running kernels and kernel memory.</summary>
@@ -40,28 +40,28 @@ public sealed class WorkerMetrics
             "millrace.worker.kernel.memory", () => kernels().Bytes, "By", "Resident memory of all kernels.");
     }
 
-    internal void Waited(TimeSpan time) => _queueWait.Record(time.TotalSeconds);
+    internal void RecordQueueWait(TimeSpan time) => _queueWait.Record(time.TotalSeconds);
 
-    internal void Started(TimeSpan time) => _start.Record(time.TotalSeconds);
+    internal void RecordKernelStart(TimeSpan time) => _start.Record(time.TotalSeconds);
 
-    internal void Died(KernelDeathCause cause) =>
-        _deaths.Add(1, new KeyValuePair<string, object?>("cause", CauseName(cause)));
+    internal void RecordTermination(KernelTerminationCause cause) =>
+        _deaths.Add(1, new KeyValuePair<string, object?>("cause", ToTagValue(cause)));
 
-    internal void Converted(ConversionOutcome outcome) => _conversion.Record(
+    internal void RecordConversion(ConversionOutcome outcome) => _conversion.Record(
         outcome.Timing.Converted.TotalSeconds,
         new KeyValuePair<string, object?>("source", outcome.Image?.Source.Format.Name() ?? "none"),
         new KeyValuePair<string, object?>("result", outcome.Image?.Format.Name() ?? "none"),
         new KeyValuePair<string, object?>("outcome", outcome.Failure?.ToString() ?? "Converted"));
 
-    private static string CauseName(KernelDeathCause cause) => cause switch
+    private static string ToTagValue(KernelTerminationCause cause) => cause switch
     {
-        KernelDeathCause.Signal => "signal",
-        KernelDeathCause.Exit => "exit",
-        KernelDeathCause.Deadline => "deadline",
-        KernelDeathCause.Memory => "memory",
-        KernelDeathCause.Protocol => "protocol",
-        KernelDeathCause.Starved => "starved",
-        KernelDeathCause.MemoryPressure => "memory_pressure",
+        KernelTerminationCause.Signal => "signal",
+        KernelTerminationCause.Exit => "exit",
+        KernelTerminationCause.Deadline => "deadline",
+        KernelTerminationCause.Memory => "memory",
+        KernelTerminationCause.Protocol => "protocol",
+        KernelTerminationCause.Starved => "starved",
+        KernelTerminationCause.MemoryPressure => "memory_pressure",
         _ => "retired",
     };
 }

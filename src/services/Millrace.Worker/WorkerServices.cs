@@ -67,20 +67,20 @@ public static class WorkerServices
         });
         services.AddSingleton<EdgeClocks>();
         services.AddSingleton<EdgePaces>();
-        services.TryAddSingleton<LiveAnswers>();
+        services.TryAddSingleton<ResponseCounters>();
         services.AddSingleton<LeaseMetrics>();
         services.AddSingleton<LeaseHealth>();
-        services.AddSingleton<KernelPlaces>();
+        services.AddSingleton<KernelSlots>();
         services.AddSingleton<PendingStrikes>();
         services.AddSingleton<PoisonDetector>();
-        services.AddSingleton<IKernels>(provider => provider.GetRequiredService<KernelPool>());
+        services.AddSingleton<IKernelProvider>(provider => provider.GetRequiredService<KernelPool>());
         services.AddSingleton<KernelScheduler>();
-        services.AddSingleton<EdgeRequests>();
+        services.AddSingleton<RetryingEdgeClient>();
         services.AddSingleton<LeaseHandler>();
         services.AddSingleton<LeaseLoop>();
         services.AddHostedService(provider => provider.GetRequiredService<PendingStrikes>());
         services.AddHostedService(provider => provider.GetRequiredService<LeaseLoop>());
-        services.AddOptions<HostOptions>().PostConfigure<IOptions<KernelPoolOptions>>(LetDrain);
+        services.AddOptions<HostOptions>().PostConfigure<IOptions<KernelPoolOptions>>(ExtendShutdownTimeout);
         return services;
     }
 
@@ -92,12 +92,12 @@ public static class WorkerServices
     {
         services.AddOptions<JobOptions>().BindConfiguration("Worker:Jobs").ValidateOnStart();
         services.AddSingleton<IValidateOptions<JobOptions>, JobOptionsValidator>();
-        services.TryAddSingleton<JobObjects>();
-        services.AddSingleton<JobBytes>();
+        services.TryAddSingleton<JobRepository>();
+        services.AddSingleton<JobImageStore>();
         services.AddSingleton<JobConversion>();
-        services.AddSingleton<FollowUps>();
+        services.AddSingleton<JobFollowUps>();
         services.AddSingleton<JobHandler>();
-        services.AddSingleton<IDurableWork>(provider => provider.GetRequiredService<JobHandler>());
+        services.AddSingleton<IDurableJobHandler>(provider => provider.GetRequiredService<JobHandler>());
         return services;
     }
 
@@ -115,7 +115,7 @@ public static class WorkerServices
         return services;
     }
 
-    private static void LetDrain(HostOptions host, IOptions<KernelPoolOptions> pool)
+    private static void ExtendShutdownTimeout(HostOptions host, IOptions<KernelPoolOptions> pool)
     {
         var needed = pool.Value.DrainTimeout + CleanupTimeout;
         if (host.ShutdownTimeout < needed) host.ShutdownTimeout = needed;

@@ -47,7 +47,7 @@ public sealed class ArchiverTests : IDisposable
 
         // All that billing had decided is lost; raw usage and the epochs' words are not.
         foreach (var key in _office.Store.Keys.Where(key => key.StartsWith("billing/", StringComparison.Ordinal)))
-            await _office.Store.DeleteAsync(ObjectKey.Of(key), Cancel);
+            await _office.Store.DeleteAsync(ObjectKey.Parse(key), Cancel);
         await _office.SealAsync();
         await _office.BillAsync("2026-11");
 
@@ -72,7 +72,7 @@ public sealed class ArchiverTests : IDisposable
     {
         await FillAsync();
         await ArchiveAsync();
-        var key = ObjectKey.Of(_cold.Keys.First(key => key.EndsWith(".tar", StringComparison.Ordinal)));
+        var key = ObjectKey.Parse(_cold.Keys.First(key => key.EndsWith(".tar", StringComparison.Ordinal)));
         var bytes = _cold.Bytes(key)!;
 
         for (var place = 0; place < bytes.Length; place += bytes.Length / 23)
@@ -95,7 +95,7 @@ public sealed class ArchiverTests : IDisposable
         await ArchiveAsync();
         foreach (var number in (long[])[1, 2])
         {
-            var key = ArchiveText.Manifest(number);
+            var key = ArchiveSerializer.GetManifestKey(number);
             var bytes = _cold.Bytes(key)!;
             _cold.Set(key, [.. bytes.Select(b => b == (byte)'6' ? (byte)'7' : b)]);
             Assert.Contains((await NewOffice().VerifyAsync(null, Cancel)).Failures, fault =>
@@ -187,13 +187,13 @@ public sealed class ArchiverTests : IDisposable
 
     private SortedDictionary<string, string> Raw() => new(
         _office.Store.Keys.Where(key => key.StartsWith("usage/raw/", StringComparison.Ordinal))
-            .ToDictionary(key => key, key => Convert.ToBase64String(_office.Store.Bytes(ObjectKey.Of(key))!)),
+            .ToDictionary(key => key, key => Convert.ToBase64String(_office.Store.Bytes(ObjectKey.Parse(key))!)),
         StringComparer.Ordinal);
 
     private MemoryObjectStore Copy(MemoryObjectStore from)
     {
         var copy = new MemoryObjectStore(_old);
-        foreach (var key in from.Keys) copy.Set(ObjectKey.Of(key), from.Bytes(ObjectKey.Of(key))!);
+        foreach (var key in from.Keys) copy.Set(ObjectKey.Parse(key), from.Bytes(ObjectKey.Parse(key))!);
         return copy;
     }
 

@@ -37,7 +37,7 @@ public sealed class SealedHoursTests : IDisposable
         Assert.Equal(("acme", 10, 2L), (added.Sum.Tenant, added.Sum.Minute.Hour, added.Sum.Billable));
         Assert.Equal(after.Count, after.DistinctBy(row => row.Id).Count());
         Assert.Equal(
-            [12L, 3, 11, 2], (await SealedHours.TogetherAsync(after.ToAsyncEnumerable()).ToListAsync(Cancel))
+            [12L, 3, 11, 2], (await SealedHours.MergeByHourAsync(after.ToAsyncEnumerable()).ToListAsync(Cancel))
                 .Select(row => row.Sum.Billable));
     }
 
@@ -45,14 +45,14 @@ public sealed class SealedHoursTests : IDisposable
     public async Task Complete_IsUntilTheFirstHourThatIsNotSealed()
     {
         var hours = Open();
-        Assert.Null(await hours.CompleteUntilAsync(Ten, Cancel));
+        Assert.Null(await hours.GetCompleteUntilAsync(Ten, Cancel));
         Make("edge-1").Records("acme", Ten, TimeSpan.FromMinutes(50), 2)
             .ShipAndTell(_office.Store, Ten.AddHours(1), ended: true);
 
         await SealAsync();
 
-        Assert.Equal(Ten.AddHours(2), await hours.CompleteUntilAsync(Ten.AddDays(-1), Cancel));
-        Assert.Equal(Ten.AddHours(5), await hours.CompleteUntilAsync(Ten.AddHours(5), Cancel));
+        Assert.Equal(Ten.AddHours(2), await hours.GetCompleteUntilAsync(Ten.AddDays(-1), Cancel));
+        Assert.Equal(Ten.AddHours(5), await hours.GetCompleteUntilAsync(Ten.AddHours(5), Cancel));
     }
 
     private static TestRecorder Make(string name) => new(name, Ten);
@@ -60,7 +60,7 @@ public sealed class SealedHoursTests : IDisposable
     private SealedHours Open() => new(_office.Store, Options.Create(_office.Options));
 
     private async Task<List<UsageRow>> RowsAsync() =>
-        await Open().RowsAsync(null, Ten, Ten.AddDays(1), Cancel).ToListAsync(Cancel);
+        await Open().ReadRowsAsync(null, Ten, Ten.AddDays(1), Cancel).ToListAsync(Cancel);
 
     private async Task SealAsync()
     {

@@ -290,7 +290,7 @@ public sealed class BillerTests : IDisposable
         await SealMonthAsync("2026-11-01", "2026-12-01", edge =>
             edge.Record("acme", Office.At("2026-11-03T10:00:00Z")));
         await _office.BillAsync("2026-11");
-        _office.Store.Set(ObjectKey.Of("billing/invoices/2026-11/M00000001.csv"), "0.00"u8.ToArray());
+        _office.Store.Set(ObjectKey.Parse("billing/invoices/2026-11/M00000001.csv"), "0.00"u8.ToArray());
 
         var found = await Assert.ThrowsAsync<InvalidDataException>(() => _office.BillAsync("2026-11"));
 

@@ -28,13 +28,13 @@ public sealed class ManagedPlansTests : IDisposable
         await services.OpenManagementStoreAsync(Cancel);
         var (plans, tenants) = (
             services.GetRequiredService<PlanRepository>(), services.GetRequiredService<TenantRepository>());
-        Assert.Null((await plans.PutAsync(Actor, "basic", Terms(), null, Cancel)).Refusal);
+        Assert.Null((await plans.PutAsync(Actor, "basic", Terms(), null, Cancel)).Error);
         var gone = (await tenants.CreateAsync(Actor, new NewTenant("Gone", "basic"), Cancel)).Value!;
         var here = (await tenants.CreateAsync(Actor, new NewTenant("Here", "basic"), Cancel)).Value!;
         _time.Advance(TimeSpan.FromDays(10));
-        Assert.Null((await tenants.DeleteAsync(Actor, gone.Id, null, Cancel)).Refusal);
+        Assert.Null((await tenants.DeleteAsync(Actor, gone.Id, null, Cancel)).Error);
 
-        var history = new ManagedPlans(services.GetRequiredService<PlanChoices>(), plans);
+        var history = new ManagedPlans(services.GetRequiredService<PlanHistoryReader>(), plans);
         var stretches = await history.ReadAsync(_time.Start, _time.Start.AddMonths(1), Cancel).ToListAsync(Cancel);
         var later = await history.ReadAsync(_time.Start.AddMonths(1), _time.Start.AddMonths(2), Cancel)
             .ToListAsync(Cancel);

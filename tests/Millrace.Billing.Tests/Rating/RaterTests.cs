@@ -11,7 +11,7 @@ namespace Millrace.Billing.Tests.Rating;
 public sealed class RaterTests
 {
     private const long November = 30L * 24 * 3_600_000;
-    private static readonly Share Whole = new(November, November);
+    private static readonly MonthFraction Whole = new(November, November);
 
     private static readonly Gen<PlanCharge> Charges =
         from included in Gen.Long[0, 5_000]
@@ -20,15 +20,16 @@ public sealed class RaterTests
         from prices in Gen.Long[0, 10_000_000].Array[5]
         select new PlanCharge(UsageUnit.StandardResults, included, per, Tiers(borders, prices));
 
-    private static readonly Gen<Share> Shares = Gen.Long[0, November].Select(part => new Share(part, November));
+    private static readonly Gen<MonthFraction> Shares = Gen.Long[0, November].Select(
+        part => new MonthFraction(part, November));
 
     [Fact]
     public void Cost_WhenMoreIsUsed_IsNeverLessAndNeverNegative()
     {
         Gen.Select(Charges, Shares, Gen.Long[0, 200_000], Gen.Long[0, 200_000]).Sample((charge, share, units, more) =>
         {
-            var (less, all) = (Rater.Cost(charge, share, units), Rater.Cost(charge, share, units + more));
-            return less.Above.Sign >= 0 && (all - less).Above.Sign >= 0;
+            var (less, all) = (Rater.ComputeCost(charge, share, units), Rater.ComputeCost(charge, share, units + more));
+            return less.Numerator.Sign >= 0 && (all - less).Numerator.Sign >= 0;
         });
     }
 
@@ -48,8 +49,8 @@ public sealed class RaterTests
                 var prices = new PlanPrices("EUR", 0, [charge]);
                 var late = Rater.RateLate(prices, share, Used(one), Used(one + two))
                     .Concat(Rater.RateLate(prices, share, Used(one + two), Used(one + two + three)))
-                    .Aggregate(Rater.Cost(charge, share, one), (sum, line) => sum + line.Amount);
-                return IsEqual(late, Rater.Cost(charge, share, one + two + three));
+                    .Aggregate(Rater.ComputeCost(charge, share, one), (sum, line) => sum + line.Amount);
+                return IsEqual(late, Rater.ComputeCost(charge, share, one + two + three));
             });
     }
 
@@ -62,7 +63,7 @@ public sealed class RaterTests
         {
             var invoice = Invoice(currency, amounts);
             var exact = amounts.Aggregate(Fraction.Zero, (sum, each) => sum + new Fraction(each.Item1, each.Item2));
-            var smallest = Currency.MicrosOfSmallest(currency);
+            var smallest = Currency.GetMinorUnitMicros(currency);
             var sum = invoice.Lines.Aggregate(BigInteger.Zero, (all, line) => all + line.AmountMicros);
             return sum + invoice.RoundingMicros == invoice.TotalMicros
                 && invoice.Lines.All(line => line.AmountMicros >= 0)
@@ -90,7 +91,7 @@ public sealed class RaterTests
     {
         var charge = new PlanCharge(UsageUnit.StandardResults, 101, 1, [new(200, 1_000_000), new(null, 0)]);
 
-        var lines = Rater.Rate(new PlanPrices("EUR", 3_000_000, [charge]), new Share(1, 2), Used(500)).ToList();
+        var lines = Rater.Rate(new PlanPrices("EUR", 3_000_000, [charge]), new MonthFraction(1, 2), Used(500)).ToList();
 
         Assert.Equal([1L, 50, 50, 400], lines.Select(line => line.Units));
         Assert.Equal([1_500_000, 0, 50_000_000, 0], lines.Select(line => line.Amount.Floor()));
@@ -118,9 +119,10 @@ public sealed class RaterTests
         Assert.Equal("10.00", invoice.Total);
     }
 
-    private static bool IsEqual(Fraction one, Fraction other) => one.Above * other.Below == other.Above * one.Below;
+    private static bool IsEqual(Fraction one, Fraction other) =>
+        one.Numerator * other.Denominator == other.Numerator * one.Denominator;
 
-    private static UsedUnits Used(long units) => UsedUnits.None.With(UsageClass.Standard, units, units, 0, 0, 0);
+    private static UsedUnits Used(long units) => UsedUnits.None.Add(UsageClass.Standard, units, units, 0, 0, 0);
 
     private static PriceTier[] Tiers(long[] borders, long[] prices) =>
     [
@@ -128,7 +130,7 @@ public sealed class RaterTests
         new(null, prices[4]),
     ];
 
-    private static Invoice Invoice(string currency, (long Above, long Below)[] amounts) => InvoiceBuilder.Make(
+    private static Invoice Invoice(string currency, (long Above, long Below)[] amounts) => InvoiceBuilder.Build(
         "M1", new Period(2026, 11), "us", "acme", currency, amounts.Select(amount => (
             new RatedLine(LineKind.Use, UsageUnit.Pixels, 1, 1, 1, new Fraction(amount.Above, amount.Below)),
             new InvoiceLine

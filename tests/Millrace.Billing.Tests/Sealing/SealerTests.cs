@@ -171,9 +171,9 @@ public sealed class SealerTests : IDisposable
             Options.Create(new ArchiveOptions()), _office.Time);
 
         _office.Time.SetUtcNow(Eight.AddMinutes(74));
-        var healthy = await office.StatusAsync(TestContext.Current.CancellationToken);
+        var healthy = await office.GetStatusAsync(TestContext.Current.CancellationToken);
         _office.Time.SetUtcNow(Eight.AddMinutes(75));
-        var behind = await office.StatusAsync(TestContext.Current.CancellationToken);
+        var behind = await office.GetStatusAsync(TestContext.Current.CancellationToken);
 
         Assert.Empty(healthy.Failures);
         Assert.Contains("next: 2026-11-25T08Z, which can be sealed from 2026-11-25T09:15:00Z on", healthy.Lines);
@@ -186,7 +186,7 @@ public sealed class SealerTests : IDisposable
         _office.Time.SetUtcNow(Eight.AddHours(2));
         var edge = new TestRecorder("edge-1", Eight).Records("acme", Eight, TimeSpan.FromMinutes(10), 4);
         edge.ShipAndTell(_office.Store, Eight.AddMinutes(30), ended: true);
-        var end = UsageText.Write(edge.Word(Eight.AddMinutes(30), ended: true));
+        var end = UsageSerializer.Write(edge.Word(Eight.AddMinutes(30), ended: true));
         _office.Store.Set(UsageKeys.EpochEnd("edge-1", edge.Epoch), end);
         edge.Tell(_office.Store, Eight.AddMinutes(20));
 
@@ -333,9 +333,9 @@ public sealed class SealerTests : IDisposable
     // By class, over all seals.
     private async Task<List<(int Class, long Billable)>> BillableAsync(IReadOnlyList<Seal> seals)
     {
-        using var engine = new DuckEngine(_office.Options);
-        var reading = new UseReading(_office.Store, engine, _office.Options);
-        engine.SeeSums("sums", await reading.BringAsync(
+        using var engine = new DuckDbEngine(_office.Options);
+        var reading = new SealedUsageReader(_office.Store, engine, _office.Options);
+        engine.CreateSumsView("sums", await reading.DownloadAsync(
             seals.Select(seal => seal.Sums), TestContext.Current.CancellationToken));
         return [.. engine.Query(
             "SELECT class, CAST(sum(billable) AS BIGINT) FROM sums GROUP BY class ORDER BY class",
@@ -346,7 +346,7 @@ public sealed class SealerTests : IDisposable
     {
         using var sealer = _office.NewSealer();
         return await new LossDeclarer(_office.Store, sealer, _office.Time).RunAsync(
-            new Declaration(edge.Name, edge.Epoch, range, "its disk burned", "ada"),
+            new LossDeclaration(edge.Name, edge.Epoch, range, "its disk burned", "ada"),
                 TestContext.Current.CancellationToken);
     }
 

@@ -27,9 +27,9 @@ public abstract partial class ObjectStoreContract : IAsyncLifetime
 
         Assert.Equal(PutOutcome.Stored, await store.PutAsync("jobs/a/outcome", "text"));
 
-        await using var found = await store.GetAsync(ObjectKey.Of("jobs/a/outcome"), null, CancellationToken.None);
+        await using var found = await store.GetAsync(ObjectKey.Parse("jobs/a/outcome"), null, CancellationToken.None);
         Assert.Equal("text", await new StreamReader(found!.Content).ReadToEndAsync());
-        Assert.Equal((ObjectKey.Of("jobs/a/outcome"), 4), (found.Head.Key, found.Head.Length));
+        Assert.Equal((ObjectKey.Parse("jobs/a/outcome"), 4), (found.Head.Key, found.Head.Length));
         Assert.InRange(Age(found.Head), TimeSpan.FromMinutes(-2), TimeSpan.FromMinutes(2));
     }
 
@@ -39,9 +39,9 @@ public abstract partial class ObjectStoreContract : IAsyncLifetime
         var store = await CreateAsync();
         await store.PutAsync("a/b", "text");
 
-        var head = await store.HeadAsync(ObjectKey.Of("a/b"), CancellationToken.None);
+        var head = await store.HeadAsync(ObjectKey.Parse("a/b"), CancellationToken.None);
 
-        Assert.Equal((ObjectKey.Of("a/b"), 4), (head!.Value.Key, head.Value.Length));
+        Assert.Equal((ObjectKey.Parse("a/b"), 4), (head!.Value.Key, head.Value.Length));
         await foreach (var listed in store.ListAsync("", null, CancellationToken.None))
         {
             Assert.Equal((head.Value.Key, head.Value.Length), (listed.Key, listed.Length));
@@ -58,7 +58,7 @@ public abstract partial class ObjectStoreContract : IAsyncLifetime
         foreach (var key in new[] { "a", "a/b", "a/b/c/d", "b", "a/b/C" })
         {
             Assert.Null(await store.GetAsync(key));
-            Assert.Null(await store.HeadAsync(ObjectKey.Of(key), CancellationToken.None));
+            Assert.Null(await store.HeadAsync(ObjectKey.Parse(key), CancellationToken.None));
             await store.DeleteAsync(key);
         }
 
@@ -146,7 +146,7 @@ public abstract partial class ObjectStoreContract : IAsyncLifetime
         var range = new ByteRange(offset, length);
 
         Assert.Equal(expected, await store.GetAsync("a", range));
-        await using var found = await store.GetAsync(ObjectKey.Of("a"), range, CancellationToken.None);
+        await using var found = await store.GetAsync(ObjectKey.Parse("a"), range, CancellationToken.None);
         Assert.Equal(10, found!.Head.Length);
     }
 
@@ -169,7 +169,7 @@ public abstract partial class ObjectStoreContract : IAsyncLifetime
     public async Task Put_OfContentThatIsNotAsLongAsSaid_StoresNothing()
     {
         var store = await CreateAsync();
-        var key = ObjectKey.Of("a/b");
+        var key = ObjectKey.Parse("a/b");
 
         await Assert.ThrowsAsync<EndOfStreamException>(() => PutAsync(400_000, 500_000));
         await Assert.ThrowsAsync<EndOfStreamException>(() => PutAsync(0, 1));
@@ -190,7 +190,7 @@ public abstract partial class ObjectStoreContract : IAsyncLifetime
         var content = new MadeStream(300_000, () => new InvalidDataException("The sender is gone."));
 
         await Assert.ThrowsAsync<InvalidDataException>(() => store.PutAsync(
-            ObjectKey.Of("a"), content, 500_000, PutMode.Create, CancellationToken.None).Within());
+            ObjectKey.Parse("a"), content, 500_000, PutMode.Create, CancellationToken.None).Within());
 
         Assert.Empty(await store.KeysAsync());
     }
@@ -207,7 +207,7 @@ public abstract partial class ObjectStoreContract : IAsyncLifetime
         });
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => store.PutAsync(
-            ObjectKey.Of("a"), content, 500_000, PutMode.Create, cancel.Token).Within());
+            ObjectKey.Parse("a"), content, 500_000, PutMode.Create, cancel.Token).Within());
 
         Assert.Empty(await store.KeysAsync());
     }
@@ -221,9 +221,9 @@ public abstract partial class ObjectStoreContract : IAsyncLifetime
         var held = new HeldBytes(every: BigBytes / 16);
 
         await store.PutAsync(
-            ObjectKey.Of("big"), held.Watch(new MadeStream(BigBytes)), BigBytes, PutMode.Create,
+            ObjectKey.Parse("big"), held.Watch(new MadeStream(BigBytes)), BigBytes, PutMode.Create,
             CancellationToken.None).Within();
-        await using var found = await store.GetAsync(ObjectKey.Of("big"), null, CancellationToken.None).Within();
+        await using var found = await store.GetAsync(ObjectKey.Parse("big"), null, CancellationToken.None).Within();
         var read = await MadeStream.CheckAsync(held.Watch(found!.Content), CancellationToken.None).Within();
 
         // Far less than one copy of the object: whatever takes all of it into memory shows.

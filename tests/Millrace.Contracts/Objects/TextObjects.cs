@@ -14,7 +14,8 @@ public static class TextObjects
     /// <summary>Puts bytes.</summary>
     public static Task<PutOutcome> PutAsync(
         this IObjectStore store, string key, byte[] bytes, PutMode mode = PutMode.Create) =>
-        store.PutAsync(ObjectKey.Of(key), new MemoryStream(bytes), bytes.Length, mode, CancellationToken.None).Within();
+        store.PutAsync(
+            ObjectKey.Parse(key), new MemoryStream(bytes), bytes.Length, mode, CancellationToken.None).Within();
 
     /// <summary>Reads a text; null when there is none.</summary>
     public static async Task<string?> GetAsync(this IObjectStore store, string key, ByteRange? range = null)
@@ -26,7 +27,7 @@ public static class TextObjects
     /// <summary>Reads bytes; null when there are none.</summary>
     public static async Task<byte[]?> GetBytesAsync(this IObjectStore store, string key, ByteRange? range = null)
     {
-        await using var found = await store.GetAsync(ObjectKey.Of(key), range, CancellationToken.None).Within();
+        await using var found = await store.GetAsync(ObjectKey.Parse(key), range, CancellationToken.None).Within();
         if (found is null) return null;
         using var copy = new MemoryStream();
         await found.Content.CopyToAsync(copy, CancellationToken.None);
@@ -37,12 +38,12 @@ public static class TextObjects
     public static async Task<List<string>> KeysAsync(this IObjectStore store, string prefix = "", string? after = null)
     {
         var keys = new List<string>();
-        var from = after is null ? (ObjectKey?)null : ObjectKey.Of(after);
+        var from = after is null ? (ObjectKey?)null : ObjectKey.Parse(after);
         await foreach (var head in store.ListAsync(prefix, from, CancellationToken.None)) keys.Add(head.Key.ToString());
         return keys;
     }
 
     /// <summary>Deletes.</summary>
     public static Task DeleteAsync(this IObjectStore store, string key) =>
-        store.DeleteAsync(ObjectKey.Of(key), CancellationToken.None).WaitAsync(Deadline.Limit, TimeProvider.System);
+        store.DeleteAsync(ObjectKey.Parse(key), CancellationToken.None).WaitAsync(Deadline.Limit, TimeProvider.System);
 }

@@ -43,15 +43,15 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
     public async Task Strike_AgainstARequest_IsNotHeldAgainstOtherTransforms()
     {
         var ledger = await CreateAsync();
-        var request = Fingerprint.OfRequest(Hash(1), "build", "width=1");
+        var request = Fingerprint.ForRequest(Hash(1), "build", "width=1");
 
         await StrikeAsync(ledger, request);
         await StrikeAsync(ledger, request);
 
-        Assert.Equal(PoisonVerdict.Quarantined, ledger.Judge(Image(1), request, "bystander", Work));
+        Assert.Equal(PoisonVerdict.Quarantined, ledger.GetVerdict(Image(1), request, "bystander", Work));
         Assert.Equal(
             PoisonVerdict.Clear,
-            ledger.Judge(Image(1), Fingerprint.OfRequest(Hash(1), "build", "width=2"), "bystander", Work));
+            ledger.GetVerdict(Image(1), Fingerprint.ForRequest(Hash(1), "build", "width=2"), "bystander", Work));
     }
 
     [Fact]
@@ -88,7 +88,8 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
         await StrikeAsync(ledger, Image(6), "culprit");
 
         Assert.Equal(PoisonVerdict.Suspect, Judge(ledger, Image(99), "culprit"));
-        Assert.Equal(PoisonVerdict.Clear, ledger.Judge(Image(99), Image(99), "culprit", new WorkKind("jpeg/avif")));
+        Assert.Equal(
+            PoisonVerdict.Clear, ledger.GetVerdict(Image(99), Image(99), "culprit", new WorkKind("jpeg/avif")));
         Assert.Equal(PoisonVerdict.Clear, Judge(ledger, Image(99)));
     }
 
@@ -104,7 +105,7 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
 
         Assert.Equal([Image(2), Image(1)], list.Select(entry => entry.Fingerprint));
         Assert.Equal((2, true, "last"), (list[1].Strikes, list[1].IsQuarantined, list[1].Tenant));
-        Assert.Equal((DeathCause.Signal, "witness"), (list[1].Cause, list[1].Witness));
+        Assert.Equal((CrashCause.Signal, "witness"), (list[1].Cause, list[1].Witness));
         Assert.True(list[1].ExpiresAt > list[1].LastAt);
     }
 
@@ -136,7 +137,7 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
         var list = ledger.List();
 
         ledger = await ReopenAsync(ledger);
-        await Deadline.Until(() => ledger.Behind is null, "all that is stored has been read");
+        await Deadline.Until(() => ledger.LagReason is null, "all that is stored has been read");
 
         Assert.Equal(list, ledger.List());
         Assert.Equal(PoisonVerdict.Quarantined, Judge(ledger, Image(2)));
@@ -150,13 +151,13 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
         var ledger = await CreateAsync();
         var loss = NextLoss(Image(1));
         await TellAsync(ledger, loss);
-        Assert.Equal([loss.Id], ledger.Losses(Image(1), loss.Request!.Value).Select(strike => strike.Id));
+        Assert.Equal([loss.Id], ledger.GetLiftableStrikes(Image(1), loss.Request!.Value).Select(strike => strike.Id));
 
         Assert.Equal(PoisonVerdict.Clear, await AcquitAsync(ledger, loss));
         Assert.Equal(PoisonVerdict.Clear, await AcquitAsync(ledger, loss));
 
         Assert.Empty(ledger.List());
-        Assert.Empty(ledger.Losses(Image(1), loss.Request!.Value));
+        Assert.Empty(ledger.GetLiftableStrikes(Image(1), loss.Request!.Value));
         Assert.Equal(PoisonVerdict.Suspect, await StrikeAsync(ledger, Image(1)));
     }
 
@@ -182,7 +183,7 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
         await StrikeAsync(ledger, Image(2));
 
         ledger = await ReopenAsync(ledger);
-        await Deadline.Until(() => ledger.Behind is null, "all that is stored has been read");
+        await Deadline.Until(() => ledger.LagReason is null, "all that is stored has been read");
 
         Assert.Equal(PoisonVerdict.Clear, Judge(ledger, Image(1)));
         Assert.Equal(PoisonVerdict.Clear, await TellAsync(ledger, loss));
@@ -196,15 +197,15 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
 
         await StrikeAsync(ledger, Image(1));
 
-        Assert.Null(ledger.Behind);
+        Assert.Null(ledger.LagReason);
     }
 
     /// <summary>A fingerprint of a made-up image.</summary>
-    protected static Fingerprint Image(int number) => Fingerprint.OfImage(Hash(number), "build");
+    protected static Fingerprint Image(int number) => Fingerprint.ForImage(Hash(number), "build");
 
     /// <summary>What a ledger thinks of an image, whatever the transform.</summary>
     protected static PoisonVerdict Judge(IPoisonLedger ledger, Fingerprint image, string tenant = "bystander") =>
-        ledger.Judge(image, Fingerprint.OfRequest(image.ContentHash, "build", "width=300"), tenant, Work);
+        ledger.GetVerdict(image, Fingerprint.ForRequest(image.ContentHash, "build", "width=300"), tenant, Work);
 
     /// <summary>Counts one more death.</summary>
     protected Task<PoisonVerdict> StrikeAsync(IPoisonLedger ledger, Fingerprint fingerprint, string? tenant = null)
@@ -220,17 +221,18 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
     /// <summary>A worker that is lost while it makes a thumbnail of an image.</summary>
     protected Strike NextLoss(Fingerprint image) => NextStrike(image, "tenant") with
     {
-        Cause = DeathCause.Worker,
-        Request = Fingerprint.OfRequest(image.ContentHash, "build", "width=300"),
+        Cause = CrashCause.Worker,
+        Request = Fingerprint.ForRequest(image.ContentHash, "build", "width=300"),
     };
 
     /// <summary>Tells that what was lost has succeeded alone.</summary>
     protected static Task<PoisonVerdict> AcquitAsync(IPoisonLedger ledger, Strike loss) => ledger.AddAsync(
-        PoisonEvent.Acquitted.Of(loss, "witness", TimeProvider.System.GetUtcNow()), CancellationToken.None).Within();
+        PoisonEvent.Acquitted.Create(loss, "witness", TimeProvider.System.GetUtcNow()),
+        CancellationToken.None).Within();
 
     /// <summary>Counts a death.</summary>
     protected static Task<PoisonVerdict> TellAsync(IPoisonLedger ledger, Strike strike) =>
-        ledger.StrikeAsync(strike, CancellationToken.None).Within();
+        ledger.AddStrikeAsync(strike, CancellationToken.None).Within();
 
     // A second apart, so that which is the latest does not hang on the clock's fineness.
     private Strike NextStrike(Fingerprint fingerprint, string tenant)
@@ -238,7 +240,7 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
         var number = Interlocked.Increment(ref _strikes);
         var at = TimeProvider.System.GetUtcNow().AddSeconds(number - 60);
         return new(
-            new Guid(number, 0, 0, new byte[8]), fingerprint, tenant, DeathCause.Signal, "witness", at, Work: Work);
+            new Guid(number, 0, 0, new byte[8]), fingerprint, tenant, CrashCause.Signal, "witness", at, Work: Work);
     }
 
     private static string Hash(int number) => number.ToString("x64", null);

@@ -29,7 +29,7 @@ public abstract class SharedPoisonLedgerContract : PoisonLedgerContract
         await StrikeAsync(one, Image(1));
 
         var other = await JoinAsync(one);
-        await Deadline.Until(() => other.Behind is null, "all that is stored has been read");
+        await Deadline.Until(() => other.LagReason is null, "all that is stored has been read");
 
         Assert.Equal(PoisonVerdict.Suspect, Judge(other, Image(1)));
     }
@@ -56,7 +56,7 @@ public abstract class SharedPoisonLedgerContract : PoisonLedgerContract
         await TellAsync(one, loss);
         await Deadline.Until(() => Judge(other, Image(1)) == PoisonVerdict.Suspect, "the other has heard of it");
 
-        await AcquitAsync(other, Assert.Single(other.Losses(Image(1), loss.Request!.Value)));
+        await AcquitAsync(other, Assert.Single(other.GetLiftableStrikes(Image(1), loss.Request!.Value)));
 
         await Deadline.Until(() => Judge(one, Image(1)) == PoisonVerdict.Clear, "the first has heard of it");
     }

@@ -16,7 +16,7 @@ public static class NumberedTicket
         Lane = lane,
         Cell = 0,
         Transform = "width=300&format=webp",
-        Source = Ticket.Here,
+        Source = Ticket.InProcessSource,
         ContentHash = new string('a', 64),
         SourceBytes = number,
         Pixels = 12_000_000,

@@ -224,8 +224,8 @@ public sealed record OpenLedger(IUsageLedger Ledger, IUsageRows Rows)
         Ledger.ReadAsync(tenant, from, until, CancellationToken.None).ToListAsync().AsTask().Within();
 
     public Task<List<UsageRow>> RowsAsync(string? tenant, DateTimeOffset from, DateTimeOffset until) =>
-        Rows.RowsAsync(tenant, from, until, CancellationToken.None).ToListAsync().AsTask().Within();
+        Rows.ReadRowsAsync(tenant, from, until, CancellationToken.None).ToListAsync().AsTask().Within();
 
     public Task<List<UsageEpoch>> EpochsAsync(DateTimeOffset endedAfter = default) =>
-        Ledger.EpochsAsync(endedAfter, CancellationToken.None).ToListAsync().AsTask().Within();
+        Ledger.ListEpochsAsync(endedAfter, CancellationToken.None).ToListAsync().AsTask().Within();
 }

@@ -6,27 +6,27 @@ namespace Millrace.Core.Tests.Identity;
 public sealed class ApiKeyCheckTests
 {
     private static readonly Gen<string> Random =
-        Gen.Char[ApiKeyText.Letters].Array[ApiKeyText.RandomLetters].Select(letters => new string(letters));
+        Gen.Char[ApiKeyFormat.Alphabet].Array[ApiKeyFormat.RandomLength].Select(letters => new string(letters));
 
     [Fact]
     public void Of_AnyLetters_EndsWithTheirCrc32() => Random.Sample(random =>
     {
-        var key = ApiKeyText.Of(random);
+        var key = ApiKeyFormat.Create(random);
 
-        var check = key[^6..].Aggregate(0L, (sum, letter) => (sum * 62) + ApiKeyText.Letters.IndexOf(letter));
+        var check = key[^6..].Aggregate(0L, (sum, letter) => (sum * 62) + ApiKeyFormat.Alphabet.IndexOf(letter));
         Assert.Equal(Crc32(random), check);
-        Assert.True(ApiKeyText.IsWellFormed(key));
+        Assert.True(ApiKeyFormat.IsWellFormed(key));
     }, iter: 300);
 
     [Fact]
     public void IsWellFormed_WithOneLetterMistyped_IsFalse() =>
-        Gen.Select(Random, Gen.Int[0, ApiKeyText.Length - 1], Gen.Char).Sample((random, at, letter) =>
+        Gen.Select(Random, Gen.Int[0, ApiKeyFormat.Length - 1], Gen.Char).Sample((random, at, letter) =>
         {
-            var key = ApiKeyText.Of(random);
+            var key = ApiKeyFormat.Create(random);
 
             var mistyped = key[..at] + letter + key[(at + 1)..];
 
-            Assert.Equal(mistyped == key, ApiKeyText.IsWellFormed(mistyped));
+            Assert.Equal(mistyped == key, ApiKeyFormat.IsWellFormed(mistyped));
         }, iter: 1_000);
 
     // As the standard has it, bit by bit; its check value is 0xCBF43926 for "123456789".

@@ -19,6 +19,6 @@ public sealed class FreshnessRulesTests
         TimeSpan? most = maxSeconds is { } seconds ? TimeSpan.FromSeconds(seconds) : null;
         var rules = new FreshnessRules(TimeSpan.FromSeconds(30), most);
 
-        Assert.Equal(expected, rules.Judge(ageSeconds is { } age ? TimeSpan.FromSeconds(age) : null));
+        Assert.Equal(expected, rules.Classify(ageSeconds is { } age ? TimeSpan.FromSeconds(age) : null));
     }
 }

@@ -13,7 +13,7 @@ public sealed class HashedRateLimiterTests
         Assert.All(Enumerable.Range(0, 3), _ => Assert.Equal(TimeSpan.Zero, budget.Take(1, TimeSpan.Zero)));
 
         Assert.Equal(TimeSpan.FromSeconds(0.5), budget.Take(1, TimeSpan.Zero));
-        Assert.Equal(TimeSpan.FromSeconds(0.5), budget.Left(1, TimeSpan.Zero));
+        Assert.Equal(TimeSpan.FromSeconds(0.5), budget.GetRetryDelay(1, TimeSpan.Zero));
         Assert.Equal(TimeSpan.Zero, budget.Take(1, TimeSpan.FromSeconds(0.5)));
         Assert.NotEqual(TimeSpan.Zero, budget.Take(1, TimeSpan.FromSeconds(0.5)));
     }
@@ -24,7 +24,8 @@ public sealed class HashedRateLimiterTests
         var budget = new HashedRateLimiter(places: 8192, perSecond: 1, burst: 1, seed: 5);
         for (var i = 0; i < 100; i++) budget.Take(1, TimeSpan.Zero);
 
-        var spent = Enumerable.Range(2, 1_000).Count(name => budget.Left((ulong)name, TimeSpan.Zero) > TimeSpan.Zero);
+        var spent = Enumerable.Range(2, 1_000).Count(
+            name => budget.GetRetryDelay((ulong)name, TimeSpan.Zero) > TimeSpan.Zero);
 
         Assert.InRange(spent, 0, 3);
     }

@@ -55,7 +55,7 @@ internal static class IdentityGen
         from presets in Gen.Dictionary(Gen.String, Gen.String)[0, 3]
         from hosts in Gen.String[1, 20].Array[0, 2]
         from endpoints in Endpoint.Array[0, 2]
-        from pictures in Gen.Select(Gen.Bool, Gen.String.Null(), (open, url) => new PictureTerms(open, url)).Null()
+        from pictures in Gen.Select(Gen.Bool, Gen.String.Null(), (open, url) => new ImageUrlSettings(open, url)).Null()
         select new TenantExtras
         {
             SigningPairs = [.. pairs.Select((pair, index) => new UrlSigningPair("p" + index, pair, pair))],

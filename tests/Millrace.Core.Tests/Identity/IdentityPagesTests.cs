@@ -7,14 +7,14 @@ public sealed class IdentityPagesTests
 {
     [Fact]
     public void Cut_WhenItIsShort_IsThePageItself() => IdentityGen.Page.Sample(page =>
-        Assert.Same(page, Assert.Single(IdentityPages.Cut(page))), iter: 100);
+        Assert.Same(page, Assert.Single(IdentityPages.Split(page))), iter: 100);
 
     [Fact]
     public void Cut_WhenThereAreManyEntries_EachPieceSaysHowFarItIsWhole()
     {
         var page = PageOf([.. Enumerable.Range(1, 2_500).Select(revision => Tenant(revision, extras: null))]);
 
-        var pieces = IdentityPages.Cut(page).ToList();
+        var pieces = IdentityPages.Split(page).ToList();
 
         Assert.Equal([1_000, 1_000, 500], pieces.Select(piece => piece.Entries.Count));
         Assert.Equal([1_000L, 2_000L, 2_500L], pieces.Select(piece => piece.Reaches));
@@ -27,7 +27,7 @@ public sealed class IdentityPagesTests
     {
         var page = PageOf([.. Enumerable.Repeat(Tenant(5, extras: null), 1_200)]);
 
-        var pieces = IdentityPages.Cut(page).ToList();
+        var pieces = IdentityPages.Split(page).ToList();
 
         Assert.Equal([4L, 5L], pieces.Select(piece => piece.Reaches));
     }
@@ -39,10 +39,11 @@ public sealed class IdentityPagesTests
         var extras = new TenantExtras { Presets = presets };
         var page = PageOf([.. Enumerable.Range(1, 5).Select(revision => Tenant(revision, extras))]);
 
-        var pieces = IdentityPages.Cut(page).ToList();
+        var pieces = IdentityPages.Split(page).ToList();
 
         Assert.Equal([2, 2, 1], pieces.Select(piece => piece.Entries.Count));
-        Assert.All(pieces, piece => Assert.Equal("", IdentityText.ReadPage(IdentityText.Write(piece)).Reason));
+        Assert.All(
+            pieces, piece => Assert.Equal("", IdentitySerializer.ReadPage(IdentitySerializer.Write(piece)).Reason));
     }
 
     private static TenantEntry Tenant(long revision, TenantExtras? extras) =>

@@ -29,7 +29,7 @@ public sealed class IdentityTableTests
 
             Assert.Equal(inOrder.Digest, other.Digest);
             Assert.Equal(Text(inOrder), Text(other));
-            Assert.Equal(inOrder.Gone, other.Gone);
+            Assert.Equal(inOrder.TombstoneCount, other.TombstoneCount);
         }, iter: 300);
 
     [Fact]
@@ -40,11 +40,12 @@ public sealed class IdentityTableTests
         table.Apply(history, history.Length);
 
         var left = Left(history);
-        var sum = left.Aggregate(0UL, (sum, entry) => sum + IdentityDigest.Of(entry));
+        var sum = left.Aggregate(0UL, (sum, entry) => sum + IdentityDigest.ComputeHash(entry));
         Assert.Equal(new IdentityDigest(history.Length, left.Count, sum), table.Digest);
         Assert.Equal(left.Count, table.Count);
         Assert.Equal(
-            left.Select(IdentityDigest.Of).Order(), table.Entries().Select(IdentityDigest.Of).Order());
+            left.Select(IdentityDigest.ComputeHash).Order(),
+            table.GetEntries().Select(IdentityDigest.ComputeHash).Order());
     }, iter: 300);
 
     [Fact]
@@ -54,10 +55,10 @@ public sealed class IdentityTableTests
         table.Apply(history, history.Length);
 
         var copy = new IdentityTable();
-        copy.Apply([.. table.Entries()], table.Reaches);
+        copy.Apply([.. table.GetEntries()], table.AppliedRevision);
 
         Assert.Equal(table.Digest, copy.Digest);
-        Assert.Equal(0, copy.Gone);
+        Assert.Equal(0, copy.TombstoneCount);
     }, iter: 200);
 
     [Fact]
@@ -69,13 +70,13 @@ public sealed class IdentityTableTests
             var table = new IdentityTable();
             for (var i = 0; i < order.Length; i++)
             {
-                Assert.Equal(KeyStanding.Absent, table.Find(Hash(1), Now).Standing);
+                Assert.Equal(KeyStatus.Absent, table.Find(Hash(1), Now).Standing);
                 table.Apply([entries[order[i]]], 0);
             }
 
             var found = table.Find(Hash(1), Now);
 
-            Assert.Equal(KeyStanding.Live, found.Standing);
+            Assert.Equal(KeyStatus.Live, found.Standing);
             var caller = found.Caller;
             Assert.Equal(("t-1", "key_1", KeyScopes.Convert), (caller.Tenant, caller.Key, caller.Scopes));
             Assert.Equal(5, caller.Limits!.Burst);
@@ -88,18 +89,18 @@ public sealed class IdentityTableTests
         var table = Table();
 
         table.Apply([Tenant(4) with { State = TenantState.Suspended }], 4);
-        Assert.Equal(KeyStanding.Suspended, table.Find(Hash(1), Now).Standing);
+        Assert.Equal(KeyStatus.Suspended, table.Find(Hash(1), Now).Standing);
         table.Apply([Tenant(5) with { State = TenantState.Deleted }], 5);
-        Assert.Equal(KeyStanding.Void, table.Find(Hash(1), Now).Standing);
+        Assert.Equal(KeyStatus.Void, table.Find(Hash(1), Now).Standing);
         table.Apply([Tenant(6)], 6);
-        Assert.Equal(KeyStanding.Live, table.Find(Hash(1), Now).Standing);
+        Assert.Equal(KeyStatus.Live, table.Find(Hash(1), Now).Standing);
         table.Apply([Key(7) with { IsRemoved = true }], 7);
-        Assert.Equal(KeyStanding.Void, table.Find(Hash(1), Now).Standing);
+        Assert.Equal(KeyStatus.Void, table.Find(Hash(1), Now).Standing);
         table.Apply([Key(3)], 3);
-        Assert.Equal(KeyStanding.Void, table.Find(Hash(1), Now).Standing);
+        Assert.Equal(KeyStatus.Void, table.Find(Hash(1), Now).Standing);
         table.Apply([Key(8)], 8);
         table.Apply([Tenant(9) with { IsRemoved = true }], 9);
-        Assert.Equal(KeyStanding.Void, table.Find(Hash(1), Now).Standing);
+        Assert.Equal(KeyStatus.Void, table.Find(Hash(1), Now).Standing);
     }
 
     [Fact]
@@ -108,8 +109,8 @@ public sealed class IdentityTableTests
         var table = Table();
         table.Apply([Key(4) with { ExpiresAt = Now }], 4);
 
-        Assert.Equal(KeyStanding.Live, table.Find(Hash(1), Now.AddTicks(-1)).Standing);
-        Assert.Equal(KeyStanding.Void, table.Find(Hash(1), Now).Standing);
+        Assert.Equal(KeyStatus.Live, table.Find(Hash(1), Now.AddTicks(-1)).Standing);
+        Assert.Equal(KeyStatus.Void, table.Find(Hash(1), Now).Standing);
     }
 
     [Fact]
@@ -128,9 +129,9 @@ public sealed class IdentityTableTests
     {
         var table = Table();
 
-        table.Learn([Key(9) with { Hash = Hash(2) }, Tenant(2), Plan(1)]);
+        table.ApplyLookupResult([Key(9) with { Hash = Hash(2) }, Tenant(2), Plan(1)]);
 
-        Assert.Equal(KeyStanding.Live, table.Find(Hash(2), Now).Standing);
+        Assert.Equal(KeyStatus.Live, table.Find(Hash(2), Now).Standing);
         Assert.Null(table.Digest);
         table.Apply([], 9);
         Assert.Equal(4, table.Digest!.Value.Entries);
@@ -142,9 +143,9 @@ public sealed class IdentityTableTests
         var table = Table();
         table.Apply([], 10);
 
-        table.Learn([Key(9) with { Hash = Hash(2) }]);
+        table.ApplyLookupResult([Key(9) with { Hash = Hash(2) }]);
 
-        Assert.Equal(KeyStanding.Absent, table.Find(Hash(2), Now).Standing);
+        Assert.Equal(KeyStatus.Absent, table.Find(Hash(2), Now).Standing);
     }
 
     [Fact]
@@ -178,7 +179,7 @@ public sealed class IdentityTableTests
         while (!Volatile.Read(ref isOver))
         {
             var found = table.Find(Hash(1), Now);
-            Assert.True(found.Standing is KeyStanding.Live or KeyStanding.Suspended);
+            Assert.True(found.Standing is KeyStatus.Live or KeyStatus.Suspended);
             Assert.Equal("t-1", found.Caller.Tenant);
         }
 
@@ -210,7 +211,8 @@ public sealed class IdentityTableTests
     };
 
     private static string[] Text(IdentityTable table) =>
-        [.. table.Entries().Select(entry => System.Text.Encoding.UTF8.GetString(IdentityText.Write([entry]))).Order()];
+        [.. table.GetEntries().Select(
+            entry => System.Text.Encoding.UTF8.GetString(IdentitySerializer.Write([entry]))).Order()];
 
     private static List<IdentityEntry> Left(IEnumerable<IdentityEntry> history) =>
         [.. history.GroupBy(entry => entry switch

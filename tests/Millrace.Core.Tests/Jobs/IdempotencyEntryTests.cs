@@ -20,13 +20,13 @@ public sealed class IdempotencyEntryTests
     {
         var entry = new IdempotencyEntry(default, Payload, Began, stage);
 
-        Assert.Equal(verdict, entry.Judge(Payload, Began.AddSeconds(seconds)));
+        Assert.Equal(verdict, entry.Evaluate(Payload, Began.AddSeconds(seconds)));
     }
 
     [Fact]
     public void Judge_AnotherPayloadWithinADay_IsAMismatch() => Gen.Select(
         JobGen.Entries, Gen.Int[0, 86_399]).Sample((entry, seconds) => Assert.Equal(
-            IdempotencyVerdict.Mismatch, entry.Judge("other", entry.At.AddSeconds(seconds))));
+            IdempotencyVerdict.Mismatch, entry.Evaluate("other", entry.At.AddSeconds(seconds))));
 
     [Fact]
     public void Hash_OfTwoPayloads_IsEqualOnlyWhenTheyAre()

@@ -10,8 +10,8 @@ public sealed class JobKeysTests
     public void Tenant_WhateverTheName_IsASegmentOfItsOwn() => Gen.Select(JobGen.Tenant, JobGen.Tenant).Sample(
         (one, other) =>
         {
-            Assert.True(ObjectKey.TryParse(JobKeys.JobsOf(one) + "x", out _));
-            Assert.Equal(one == other, JobKeys.Tenant(one) == JobKeys.Tenant(other));
+            Assert.True(ObjectKey.TryParse(JobKeys.GetJobsPrefix(one) + "x", out _));
+            Assert.Equal(one == other, JobKeys.EncodeTenant(one) == JobKeys.EncodeTenant(other));
         });
 
     [Theory]
@@ -21,7 +21,7 @@ public sealed class JobKeysTests
     [InlineData("../x", "=2e=2e=2fx")]
     [InlineData("ü", "=c3=bc")]
     public void Tenant_OfAName_IsReadable(string tenant, string segment) =>
-        Assert.Equal(segment, JobKeys.Tenant(tenant));
+        Assert.Equal(segment, JobKeys.EncodeTenant(tenant));
 
     [Fact]
     public void Id_OfTwo_SortsTheNewerBeforeTheOlder() => Gen.Select(JobGen.Time, JobGen.Time).Sample((one, other) =>
@@ -29,24 +29,25 @@ public sealed class JobKeysTests
         if (one == other) return;
         var (first, second) = (Guid.CreateVersion7(one), Guid.CreateVersion7(other));
 
-        var order = string.CompareOrdinal(JobKeys.Id(first), JobKeys.Id(second));
+        var order = string.CompareOrdinal(JobKeys.EncodeId(first), JobKeys.EncodeId(second));
 
         Assert.Equal(one > other, order < 0);
     });
 
     [Fact]
-    public void ReadId_OfAnId_GivesItBack() => Gen.Guid.Sample(id => Assert.Equal(id, JobKeys.ReadId(JobKeys.Id(id))));
+    public void ReadId_OfAnId_GivesItBack() =>
+        Gen.Guid.Sample(id => Assert.Equal(id, JobKeys.ParseId(JobKeys.EncodeId(id))));
 
     [Theory]
     [InlineData("")]
     [InlineData("0000000000000000000000000000000G")]
     [InlineData("00000000000000000000000000000000f")]
-    public void ReadId_OfSomethingElse_IsNull(string segment) => Assert.Null(JobKeys.ReadId(segment));
+    public void ReadId_OfSomethingElse_IsNull(string segment) => Assert.Null(JobKeys.ParseId(segment));
 
     [Fact]
     public void IdAt_OfATime_DividesTheNewerFromTheOlder() => Gen.Select(JobGen.Time, JobGen.Time).Sample((at, made) =>
     {
-        var order = string.CompareOrdinal(JobKeys.Id(Guid.CreateVersion7(made)), JobKeys.IdAt(at));
+        var order = string.CompareOrdinal(JobKeys.EncodeId(Guid.CreateVersion7(made)), JobKeys.GetIdBoundary(at));
 
         Assert.Equal(made <= at, order > 0);
     });
@@ -62,7 +63,7 @@ public sealed class JobKeysTests
         ];
 
         Assert.All(parts, part => Assert.Equal(
-            new JobObject(JobKeys.Tenant(tenant), id, part.Part, part.Key), JobObject.Read(part.Key)));
+            new JobObject(JobKeys.EncodeTenant(tenant), id, part.Part, part.Key), JobObject.Parse(part.Key)));
         Assert.Equal(parts.Select(part => part.Key), parts.Select(part => part.Key).Order(Comparer<ObjectKey>.Create(
             (one, other) => one.CompareTo(other))));
     });
@@ -73,5 +74,5 @@ public sealed class JobKeysTests
     [InlineData("jobs/t/00000000000000000000000000000000/other")]
     [InlineData("jobs/t/00000000000000000000000000000000/job/more")]
     [InlineData("uploads/t/00000000000000000000000000000000/job")]
-    public void Read_OfAnotherKey_IsNull(string key) => Assert.Null(JobObject.Read(ObjectKey.Of(key)));
+    public void Read_OfAnotherKey_IsNull(string key) => Assert.Null(JobObject.Parse(ObjectKey.Parse(key)));
 }

@@ -18,27 +18,27 @@ public sealed class JobStateTests
 
     [Fact]
     public void Of_WhenThereIsNothingElse_IsAccepted() =>
-        Assert.Equal(JobState.Accepted, JobStates.Of(Record, null, null, Early));
+        Assert.Equal(JobState.Accepted, JobStates.From(Record, null, null, Early));
 
     [Theory]
     [InlineData(JobClaimant.Worker, JobState.Working)]
     [InlineData(JobClaimant.Caller, JobState.Cancelled)]
     public void Of_WhenItIsClaimed_FollowsTheClaimant(JobClaimant by, JobState state) => Assert.Equal(
-        state, JobStates.Of(Record, new JobClaim(Record.Id, by, "w", Early, 1), null, Early));
+        state, JobStates.From(Record, new JobClaim(Record.Id, by, "w", Early, 1), null, Early));
 
     [Theory]
     [InlineData(2, 0, JobState.Succeeded)]
     [InlineData(1, 1, JobState.Partial)]
     [InlineData(0, 2, JobState.Failed)]
     public void Of_WhenThereIsAnOutcome_CountsItsResults(int results, int failures, JobState state) =>
-        Assert.Equal(state, JobStates.Of(Record, null, Outcome(results, failures), Early));
+        Assert.Equal(state, JobStates.From(Record, null, Outcome(results, failures), Early));
 
     [Theory]
     [InlineData(1, 0, JobState.Expired)]
     [InlineData(1, 1, JobState.Expired)]
     [InlineData(0, 1, JobState.Failed)]
     public void Of_WhenItsTimeIsOver_ExpiresWhatHadResults(int results, int failures, JobState state) =>
-        Assert.Equal(state, JobStates.Of(Record, null, Outcome(results, failures), Record.ExpiresAt));
+        Assert.Equal(state, JobStates.From(Record, null, Outcome(results, failures), Record.ExpiresAt));
 
     [Theory]
     [InlineData(ConversionFailure.NotWorkedOn, 0, JobState.Expired)]
@@ -49,15 +49,15 @@ public sealed class JobStateTests
     {
         var ended = Record.ExpiresAt.AddSeconds(secondsLate);
         var outcome = JobOutcome.Failed(Record, new JobFailure(failure, ""), Record.Id, 0, ended);
-        var read = JobText.ReadOutcome(JobText.Write(outcome)).Value!;
+        var read = JobSerializer.ReadOutcome(JobSerializer.Write(outcome)).Value!;
 
-        Assert.Equal(state, JobStates.Of(Record, null, read, ended));
+        Assert.Equal(state, JobStates.From(Record, null, read, ended));
     }
 
     [Fact]
     public void Of_WithAnOutcome_NeverDependsOnTheClaim() => Gen.Select(JobGen.Outcomes, JobGen.Claims.Null()).Sample(
         (outcome, claim) => Assert.Equal(
-            JobStates.Of(Record, null, outcome, Early), JobStates.Of(Record, claim, outcome, Early)));
+            JobStates.From(Record, null, outcome, Early), JobStates.From(Record, claim, outcome, Early)));
 
     [Fact]
     public void Of_WhateverItIs_HasANameOfItsOwn() => Assert.Equal(

@@ -10,10 +10,10 @@ public sealed class JobTicketsTests
     public void Bulk_OfAnyRecord_CanBeWrittenAndRead() => Gen.Select(JobGen.Records, JobGen.Time).Sample(
         (record, now) =>
         {
-            var ticket = JobTickets.Bulk(record, 2, now);
+            var ticket = JobTickets.CreateBulk(record, 2, now);
 
-            Assert.Equal(ticket, TicketText.Read(TicketText.Write(ticket)).Ticket);
-            Assert.Equal((Lane.Bulk, Ticket.Store), (ticket.Lane, ticket.Source));
+            Assert.Equal(ticket, TicketSerializer.Read(TicketSerializer.Write(ticket)).Ticket);
+            Assert.Equal((Lane.Bulk, Ticket.ObjectStoreSource), (ticket.Lane, ticket.Source));
             Assert.Equal(record.Transforms[0].Transform, ticket.Transform);
         });
 
@@ -21,9 +21,9 @@ public sealed class JobTicketsTests
     public void Webhook_OfAnyRecord_CanBeWrittenAndRead() => Gen.Select(JobGen.Records, JobGen.Time).Sample(
         (record, now) =>
         {
-            var ticket = JobTickets.Webhook(record, 2, now);
+            var ticket = JobTickets.CreateWebhook(record, 2, now);
 
-            Assert.Equal(ticket, TicketText.Read(TicketText.Write(ticket)).Ticket);
+            Assert.Equal(ticket, TicketSerializer.Read(TicketSerializer.Write(ticket)).Ticket);
             Assert.Equal((Lane.Webhook, record.Id), (ticket.Lane, ticket.Id));
         });
 
@@ -31,9 +31,9 @@ public sealed class JobTicketsTests
     public void CellOf_WhenTheFirstIsNotHealthy_IsTheSecond()
     {
         CellHealth[] healthy = [new(0, true, "", []), new(1, true, "", [])];
-        var first = JobTickets.CellOf("tenant", healthy);
+        var first = JobTickets.SelectCell("tenant", healthy);
         healthy[first] = new(first, false, "away", []);
 
-        Assert.Equal(1 - first, JobTickets.CellOf("tenant", healthy));
+        Assert.Equal(1 - first, JobTickets.SelectCell("tenant", healthy));
     }
 }

@@ -4,7 +4,7 @@ namespace Millrace.Core.Tests.Objects;
 
 public sealed class ObjectHeadTests
 {
-    private readonly ObjectHead _head = new(ObjectKey.Of("a"), 10, default);
+    private readonly ObjectHead _head = new(ObjectKey.Parse("a"), 10, default);
 
     [Fact]
     public void Clamp_OfNoRange_IsAll() => Assert.Equal((0, 10), _head.Clamp(null));

@@ -42,7 +42,7 @@ public sealed class ObjectKeyTests
     {
         Assert.False(ObjectKey.TryParse(text, out var key));
         Assert.Equal("", key.ToString());
-        if (text is not null) Assert.Throws<ArgumentException>(() => ObjectKey.Of(text));
+        if (text is not null) Assert.Throws<ArgumentException>(() => ObjectKey.Parse(text));
     }
 
     [Theory]
@@ -81,7 +81,7 @@ public sealed class ObjectKeyTests
 
         Gen.Select(text, text).Sample((one, other) =>
         {
-            var (key, another) = (ObjectKey.Of(one), ObjectKey.Of(other));
+            var (key, another) = (ObjectKey.Parse(one), ObjectKey.Parse(other));
             Assert.Equal(one, key.ToString());
             Assert.Equal(one == other, key == another);
             Assert.Equal(Math.Sign(string.CompareOrdinal(one, other)), Math.Sign(key.CompareTo(another)));

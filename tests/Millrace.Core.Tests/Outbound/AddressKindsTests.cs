@@ -75,12 +75,12 @@ public sealed class AddressKindsTests
     [InlineData("ff02::1", AddressKind.Multicast)]
     [InlineData("2606:4700::1111%1", AddressKind.LinkLocal)]
     public void Of_ByTheRegistries_TellsTheKind(string address, AddressKind kind) =>
-        Assert.Equal(kind, AddressKinds.Of(IPAddress.Parse(address)));
+        Assert.Equal(kind, AddressKinds.Classify(IPAddress.Parse(address)));
 
     [Fact]
     public void Of_EveryIpv4_AgreesWithTheBoundsInNumbers() =>
         Gen.OneOf(Four, Special).Sample(
-            address => IsPublic(address) == (AddressKinds.Of(address) == AddressKind.Public));
+            address => IsPublic(address) == (AddressKinds.Classify(address) == AddressKind.Public));
 
     [Fact]
     public void Of_AnIpv4WithinAnIpv6_IsNeverPublic() => Gen.OneOf(Four, Special).Sample(address =>
@@ -95,13 +95,13 @@ public sealed class AddressKindsTests
             [0x20, 0x01, 0, 0, .. four, .. new byte[8]],
             [0x2A, 0, 1, 2, 3, 4, 5, 6, 0, 0, 0x5E, 0xFE, .. four],
         ];
-        return forms.All(form => AddressKinds.Of(new IPAddress(form)) != AddressKind.Public);
+        return forms.All(form => AddressKinds.Classify(new IPAddress(form)) != AddressKind.Public);
     });
 
     [Fact]
     public void Of_AnIpv6OutsideTheAssignedEighth_IsNeverPublic() =>
         Gen.Byte.Array[16].Where(bytes => bytes[0] >> 5 != 1)
-            .Sample(bytes => AddressKinds.Of(new IPAddress(bytes)) != AddressKind.Public);
+            .Sample(bytes => AddressKinds.Classify(new IPAddress(bytes)) != AddressKind.Public);
 
     // Written apart from the code: a second opinion.
     private static bool IsPublic(IPAddress address)

@@ -23,81 +23,81 @@ public sealed class OutboundUrlTests
         Assert.NotNull(OutboundUrl.Check(text, Strict).Url);
 
     [Theory]
-    [InlineData(null, OutboundRefusal.NotAUrl)]
-    [InlineData("", OutboundRefusal.NotAUrl)]
-    [InlineData("example.com", OutboundRefusal.Scheme)]
-    [InlineData("http://example.com/", OutboundRefusal.Scheme)]
-    [InlineData("ftp://example.com/", OutboundRefusal.Scheme)]
-    [InlineData("file:///etc/passwd", OutboundRefusal.Scheme)]
-    [InlineData("gopher://example.com/", OutboundRefusal.Scheme)]
-    [InlineData("https:example.com", OutboundRefusal.Scheme)]
-    [InlineData("https:///example.com", OutboundRefusal.NotAUrl)]
-    [InlineData("https://", OutboundRefusal.NotAUrl)]
-    [InlineData("https://user:secret@example.com/", OutboundRefusal.UserInfo)]
-    [InlineData("https://example.com@127.0.0.1/", OutboundRefusal.UserInfo)]
-    [InlineData("https://@example.com/", OutboundRefusal.UserInfo)]
-    [InlineData("https://example.com\\@127.0.0.1/", OutboundRefusal.NotAUrl)]
-    [InlineData("https://exa mple.com/", OutboundRefusal.NotAUrl)]
-    [InlineData("https://example.com/\r\nHost: x", OutboundRefusal.NotAUrl)]
-    [InlineData("https://bücher.example/", OutboundRefusal.NotAUrl)]
-    [InlineData("https://127。0。0。1/", OutboundRefusal.NotAUrl)]
-    [InlineData("https://①②⑦.0.0.1/", OutboundRefusal.NotAUrl)]
-    [InlineData("https://example.com%2f@evil/", OutboundRefusal.UserInfo)]
-    [InlineData("https://%31%32%37.0.0.1/", OutboundRefusal.Host)]
-    [InlineData("https://example.com./", OutboundRefusal.Host)]
-    [InlineData("https://-example.com/", OutboundRefusal.Host)]
-    [InlineData("https://exa$mple.com/", OutboundRefusal.Host)]
-    [InlineData("https://127.0.0.1/", OutboundRefusal.AddressForbidden)]
-    [InlineData("https://169.254.169.254/latest/meta-data/", OutboundRefusal.AddressForbidden)]
-    [InlineData("https://[::1]/", OutboundRefusal.AddressForbidden)]
-    [InlineData("https://[::ffff:127.0.0.1]/", OutboundRefusal.AddressForbidden)]
-    [InlineData("https://[::ffff:7f00:1]/", OutboundRefusal.OddAddress)]
-    [InlineData("https://[0:0:0:0:0:0:0:1]/", OutboundRefusal.OddAddress)]
-    [InlineData("https://[fe80::1%25eth0]/", OutboundRefusal.OddAddress)]
-    [InlineData("https://[::1/", OutboundRefusal.NotAUrl)]
-    [InlineData("https://[::1]x/", OutboundRefusal.OddAddress)]
-    [InlineData("https://2130706433/", OutboundRefusal.OddAddress)]
-    [InlineData("https://0x7f000001/", OutboundRefusal.OddAddress)]
-    [InlineData("https://0x7f.1/", OutboundRefusal.OddAddress)]
-    [InlineData("https://0177.0.0.1/", OutboundRefusal.OddAddress)]
-    [InlineData("https://127.1/", OutboundRefusal.OddAddress)]
-    [InlineData("https://8.8.8.008/", OutboundRefusal.OddAddress)]
-    [InlineData("https://1.2.3.4.5/", OutboundRefusal.OddAddress)]
-    [InlineData("https://example.0x/", OutboundRefusal.OddAddress)]
-    [InlineData("https://256.1.1.1/", OutboundRefusal.OddAddress)]
-    [InlineData("https://example.com:22/", OutboundRefusal.Port)]
-    [InlineData("https://example.com:80/", OutboundRefusal.Port)]
-    [InlineData("https://example.com:0/", OutboundRefusal.NotAUrl)]
-    [InlineData("https://example.com:0443/", OutboundRefusal.NotAUrl)]
-    [InlineData("https://example.com:65536/", OutboundRefusal.NotAUrl)]
-    [InlineData("https://example.com:/", OutboundRefusal.NotAUrl)]
-    [InlineData("https://example.com:443:80/", OutboundRefusal.NotAUrl)]
-    public void Check_WhateverIsAmissOrOdd_IsRefused(string? text, OutboundRefusal refusal) =>
+    [InlineData(null, OutboundUrlError.NotAUrl)]
+    [InlineData("", OutboundUrlError.NotAUrl)]
+    [InlineData("example.com", OutboundUrlError.Scheme)]
+    [InlineData("http://example.com/", OutboundUrlError.Scheme)]
+    [InlineData("ftp://example.com/", OutboundUrlError.Scheme)]
+    [InlineData("file:///etc/passwd", OutboundUrlError.Scheme)]
+    [InlineData("gopher://example.com/", OutboundUrlError.Scheme)]
+    [InlineData("https:example.com", OutboundUrlError.Scheme)]
+    [InlineData("https:///example.com", OutboundUrlError.NotAUrl)]
+    [InlineData("https://", OutboundUrlError.NotAUrl)]
+    [InlineData("https://user:secret@example.com/", OutboundUrlError.UserInfo)]
+    [InlineData("https://example.com@127.0.0.1/", OutboundUrlError.UserInfo)]
+    [InlineData("https://@example.com/", OutboundUrlError.UserInfo)]
+    [InlineData("https://example.com\\@127.0.0.1/", OutboundUrlError.NotAUrl)]
+    [InlineData("https://exa mple.com/", OutboundUrlError.NotAUrl)]
+    [InlineData("https://example.com/\r\nHost: x", OutboundUrlError.NotAUrl)]
+    [InlineData("https://bücher.example/", OutboundUrlError.NotAUrl)]
+    [InlineData("https://127。0。0。1/", OutboundUrlError.NotAUrl)]
+    [InlineData("https://①②⑦.0.0.1/", OutboundUrlError.NotAUrl)]
+    [InlineData("https://example.com%2f@evil/", OutboundUrlError.UserInfo)]
+    [InlineData("https://%31%32%37.0.0.1/", OutboundUrlError.Host)]
+    [InlineData("https://example.com./", OutboundUrlError.Host)]
+    [InlineData("https://-example.com/", OutboundUrlError.Host)]
+    [InlineData("https://exa$mple.com/", OutboundUrlError.Host)]
+    [InlineData("https://127.0.0.1/", OutboundUrlError.AddressForbidden)]
+    [InlineData("https://169.254.169.254/latest/meta-data/", OutboundUrlError.AddressForbidden)]
+    [InlineData("https://[::1]/", OutboundUrlError.AddressForbidden)]
+    [InlineData("https://[::ffff:127.0.0.1]/", OutboundUrlError.AddressForbidden)]
+    [InlineData("https://[::ffff:7f00:1]/", OutboundUrlError.OddAddress)]
+    [InlineData("https://[0:0:0:0:0:0:0:1]/", OutboundUrlError.OddAddress)]
+    [InlineData("https://[fe80::1%25eth0]/", OutboundUrlError.OddAddress)]
+    [InlineData("https://[::1/", OutboundUrlError.NotAUrl)]
+    [InlineData("https://[::1]x/", OutboundUrlError.OddAddress)]
+    [InlineData("https://2130706433/", OutboundUrlError.OddAddress)]
+    [InlineData("https://0x7f000001/", OutboundUrlError.OddAddress)]
+    [InlineData("https://0x7f.1/", OutboundUrlError.OddAddress)]
+    [InlineData("https://0177.0.0.1/", OutboundUrlError.OddAddress)]
+    [InlineData("https://127.1/", OutboundUrlError.OddAddress)]
+    [InlineData("https://8.8.8.008/", OutboundUrlError.OddAddress)]
+    [InlineData("https://1.2.3.4.5/", OutboundUrlError.OddAddress)]
+    [InlineData("https://example.0x/", OutboundUrlError.OddAddress)]
+    [InlineData("https://256.1.1.1/", OutboundUrlError.OddAddress)]
+    [InlineData("https://example.com:22/", OutboundUrlError.Port)]
+    [InlineData("https://example.com:80/", OutboundUrlError.Port)]
+    [InlineData("https://example.com:0/", OutboundUrlError.NotAUrl)]
+    [InlineData("https://example.com:0443/", OutboundUrlError.NotAUrl)]
+    [InlineData("https://example.com:65536/", OutboundUrlError.NotAUrl)]
+    [InlineData("https://example.com:/", OutboundUrlError.NotAUrl)]
+    [InlineData("https://example.com:443:80/", OutboundUrlError.NotAUrl)]
+    public void Check_WhateverIsAmissOrOdd_IsRefused(string? text, OutboundUrlError refusal) =>
         Assert.Equal(refusal, OutboundUrl.Check(text, Strict).Refusal);
 
     [Theory]
     [InlineData("http://example.com/", null)]
     [InlineData("http://a.b.example.com/", null)]
     [InlineData("http://8.8.8.8/", null)]
-    [InlineData("http://notexample.com/", OutboundRefusal.HostNotListed)]
-    [InlineData("http://example.com.evil.org/", OutboundRefusal.HostNotListed)]
-    [InlineData("http://1.8.8.8.8/", OutboundRefusal.OddAddress)]
-    [InlineData("http://8.8.4.4/", OutboundRefusal.HostNotListed)]
-    public void Check_WithAListOfHosts_TakesThemAndThoseBelow(string text, OutboundRefusal? refusal) =>
+    [InlineData("http://notexample.com/", OutboundUrlError.HostNotListed)]
+    [InlineData("http://example.com.evil.org/", OutboundUrlError.HostNotListed)]
+    [InlineData("http://1.8.8.8.8/", OutboundUrlError.OddAddress)]
+    [InlineData("http://8.8.4.4/", OutboundUrlError.HostNotListed)]
+    public void Check_WithAListOfHosts_TakesThemAndThoseBelow(string text, OutboundUrlError? refusal) =>
         Assert.Equal(refusal, OutboundUrl.Check(text, Listed).Refusal);
 
     [Fact]
     public void Check_TooLong_IsRefused() => Assert.Equal(
-        OutboundRefusal.TooLong, OutboundUrl.Check("https://example.com/" + new string('a', 2048), Strict).Refusal);
+        OutboundUrlError.TooLong, OutboundUrl.Check("https://example.com/" + new string('a', 2048), Strict).Refusal);
 
     [Fact]
     public void Check_AnAllowedNetwork_TakesItsAddressesInTheirPlainFormOnly()
     {
         Assert.NotNull(OutboundUrl.Check("http://127.0.0.1:5000/", Local).Url);
-        Assert.Equal(OutboundRefusal.OddAddress, OutboundUrl.Check("http://2130706433:5000/", Local).Refusal);
-        Assert.Equal(OutboundRefusal.AddressForbidden, OutboundUrl.Check("http://10.0.0.1:5000/", Local).Refusal);
+        Assert.Equal(OutboundUrlError.OddAddress, OutboundUrl.Check("http://2130706433:5000/", Local).Refusal);
+        Assert.Equal(OutboundUrlError.AddressForbidden, OutboundUrl.Check("http://10.0.0.1:5000/", Local).Refusal);
         Assert.Equal(
-            OutboundRefusal.AddressForbidden, OutboundUrl.Check("http://[::ffff:127.0.0.1]:5000/", Local).Refusal);
+            OutboundUrlError.AddressForbidden, OutboundUrl.Check("http://[::ffff:127.0.0.1]:5000/", Local).Refusal);
     }
 
     [Fact]
@@ -106,7 +106,7 @@ public sealed class OutboundUrlTests
         var rules = Strict with { Ports = [8443] };
 
         Assert.NotNull(OutboundUrl.Check("https://example.com:8443/", rules).Url);
-        Assert.Equal(OutboundRefusal.Port, OutboundUrl.Check("https://example.com/", rules).Refusal);
+        Assert.Equal(OutboundUrlError.Port, OutboundUrl.Check("https://example.com/", rules).Refusal);
     }
 
     [Fact]
@@ -123,7 +123,7 @@ public sealed class OutboundUrlTests
             var url = OutboundUrl.Check(text, Strict).Url;
             if (url is null) return true;
             return !IPAddress.TryParse(url.IdnHost, out var address)
-                || AddressKinds.Of(address) == AddressKind.Public;
+                || AddressKinds.Classify(address) == AddressKind.Public;
         }, iter: 100_000);
     }
 }

@@ -21,7 +21,7 @@ public sealed class AcquittalTests
 
         Assert.Equal(PoisonVerdict.Clear, Judge(state, 1, Minute * 3));
         Assert.Empty(state.List(Start + Minute * 3));
-        Assert.Empty(state.Losses(Image(1), Request(1, 1)!.Value, Start + Minute * 3));
+        Assert.Empty(state.GetLiftableStrikes(Image(1), Request(1, 1)!.Value, Start + Minute * 3));
     }
 
     [Fact]
@@ -39,8 +39,8 @@ public sealed class AcquittalTests
     {
         var state = Fold([Strike(1, 1, 1, Minute), Loss(2, image: 2, request: 0, Minute)]);
 
-        Assert.Empty(state.Losses(Image(1), Request(1, 1)!.Value, Start + Minute));
-        Assert.Empty(state.Losses(Image(2), Request(2, 1)!.Value, Start + Minute));
+        Assert.Empty(state.GetLiftableStrikes(Image(1), Request(1, 1)!.Value, Start + Minute));
+        Assert.Empty(state.GetLiftableStrikes(Image(2), Request(2, 1)!.Value, Start + Minute));
     }
 
     [Fact]
@@ -49,21 +49,23 @@ public sealed class AcquittalTests
         var state = Fold([Loss(1, 1, 1, Minute), Strike(2, 1, 9, Minute * 2), Acquit(200, 1, 1, 1, Minute * 3)]);
 
         var entry = Assert.Single(state.List(Start + Minute * 4));
-        Assert.Equal((1, DeathCause.Signal), (entry.Strikes, entry.Cause));
+        Assert.Equal((1, CrashCause.Signal), (entry.Strikes, entry.Cause));
     }
 
     [Fact]
     public void Acquittal_OfATry_LeavesWhatWasStruckAfterItBegan()
     {
         var state = Fold([Loss(1, 1, 1, Minute)]);
-        var known = state.Losses(Image(1), Request(1, 1)!.Value, Start + Minute * 2);
+        var known = state.GetLiftableStrikes(Image(1), Request(1, 1)!.Value, Start + Minute * 2);
 
         // By a clock that is behind: the later one has the earlier time.
         state = state.Apply(Loss(2, 1, 1, TimeSpan.Zero));
-        foreach (var loss in known) state = state.Apply(PoisonEvent.Acquitted.Of(loss, "worker", Start + Minute * 3));
+        foreach (var loss in known) state = state.Apply(
+            PoisonEvent.Acquitted.Create(loss, "worker", Start + Minute * 3));
 
-        Assert.Equal(1, state.StrikesOf(Image(1), Start + Minute * 4));
-        Assert.Equal(Id(2), Assert.Single(state.Losses(Image(1), Request(1, 1)!.Value, Start + Minute * 4)).Id);
+        Assert.Equal(1, state.CountStrikes(Image(1), Start + Minute * 4));
+        Assert.Equal(
+            Id(2), Assert.Single(state.GetLiftableStrikes(Image(1), Request(1, 1)!.Value, Start + Minute * 4)).Id);
     }
 
     [Theory]
@@ -94,8 +96,8 @@ public sealed class AcquittalTests
         var spent = Fold([.. log, Loss(30, 1, 1, Minute * 10)]);
         var anew = Fold([.. log, Loss(30, 1, 1, Day + Minute * 10)]);
 
-        Assert.Empty(spent.Losses(Image(1), Request(1, 1)!.Value, Start + Minute * 10));
-        Assert.Single(anew.Losses(Image(1), Request(1, 1)!.Value, Start + Day + Minute * 10));
+        Assert.Empty(spent.GetLiftableStrikes(Image(1), Request(1, 1)!.Value, Start + Minute * 10));
+        Assert.Single(anew.GetLiftableStrikes(Image(1), Request(1, 1)!.Value, Start + Day + Minute * 10));
     }
 
     [Fact]
@@ -103,8 +105,8 @@ public sealed class AcquittalTests
     {
         var loss = ((PoisonEvent.Struck)Loss(1, 1, 1, Minute)).Strike;
 
-        var one = PoisonEvent.Acquitted.Of(loss, "worker 1", Start + Minute * 2);
-        var other = PoisonEvent.Acquitted.Of(loss, "worker 2", Start + Minute * 3);
+        var one = PoisonEvent.Acquitted.Create(loss, "worker 1", Start + Minute * 2);
+        var other = PoisonEvent.Acquitted.Create(loss, "worker 2", Start + Minute * 3);
 
         Assert.Equal(one.Id, other.Id);
         var told = Fold([one]);
@@ -116,7 +118,7 @@ public sealed class AcquittalTests
     {
         var loss = ((PoisonEvent.Struck)Loss(1, 1, 1, Minute)).Strike;
 
-        Assert.Equal(loss.At, PoisonEvent.Acquitted.Of(loss, "worker", Start).At);
+        Assert.Equal(loss.At, PoisonEvent.Acquitted.Create(loss, "worker", Start).At);
     }
 
     // A tenant's budget of deaths goes by the order of the log, as it always did; what is held against images does not.
@@ -149,20 +151,21 @@ public sealed class AcquittalTests
         {
             var told = log.DistinctBy(happened => happened.EventId).ToArray();
             var (with, without) = (Fold(told), Fold(told.Where(happened => happened is not PoisonEvent.Acquitted)));
-            var (left, all) = (with.StrikesOf(Image(image), now), without.StrikesOf(Image(image), now));
+            var (left, all) = (with.CountStrikes(Image(image), now), without.CountStrikes(Image(image), now));
             var losses = all - Fold(told.Where(happened => happened is not PoisonEvent.Acquitted
-                and not PoisonEvent.Struck { Strike.Cause: DeathCause.Worker })).StrikesOf(Image(image), now);
+                and not PoisonEvent.Struck { Strike.Cause: CrashCause.Worker })).CountStrikes(Image(image), now);
 
             Assert.InRange(all - left, 0, Math.Min(losses, Rules.AcquittalsMax));
         });
 
     private static PoisonState Succeed(PoisonState state, int image, int request, TimeSpan after) =>
-        state.Losses(Image(image), Request(image, request)!.Value, Start + after)
-            .Aggregate(state, (known, loss) => known.Apply(PoisonEvent.Acquitted.Of(loss, "worker", Start + after)));
+        state.GetLiftableStrikes(Image(image), Request(image, request)!.Value, Start + after)
+            .Aggregate(
+                state, (known, loss) => known.Apply(PoisonEvent.Acquitted.Create(loss, "worker", Start + after)));
 
     private static PoisonState Fold(IEnumerable<PoisonEvent> log) =>
         log.Aggregate(new PoisonState(Rules), (state, happened) => state.Apply(happened));
 
     private static PoisonVerdict Judge(PoisonState state, int image, TimeSpan after) =>
-        state.Judge(Image(image), Image(image), Tenant(99), Thumbnails, Start + after);
+        state.GetVerdict(Image(image), Image(image), Tenant(99), Thumbnails, Start + after);
 }

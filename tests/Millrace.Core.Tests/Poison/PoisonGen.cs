@@ -19,7 +19,7 @@ internal static class PoisonGen
     private static readonly WorkKind?[] Works = [null, WorkKind.None, Thumbnails, Avifs];
 
     private static Gen<PoisonEvent> Strikes { get; } =
-        Gen.Select(Gen.Int[0, 40], Gen.Int[0, 4], Gen.Int[0, 2], Gen.Enum<DeathCause>(), Gen.Int[0, 2], Times, Struck)
+        Gen.Select(Gen.Int[0, 40], Gen.Int[0, 4], Gen.Int[0, 2], Gen.Enum<CrashCause>(), Gen.Int[0, 2], Times, Struck)
             .Select(Gen.Int[0, 3], (strike, work) => By(strike, Works[work]));
 
     private static Gen<PoisonEvent> Losses { get; } =
@@ -38,16 +38,16 @@ internal static class PoisonGen
 
     /// <summary>What is asked of an image, from 1; 0 is none.</summary>
     public static Fingerprint? Request(int image, int number) =>
-        number == 0 ? null : Fingerprint.OfRequest(Hash(image), "kernel 1", $"width={number}");
+        number == 0 ? null : Fingerprint.ForRequest(Hash(image), "kernel 1", $"width={number}");
 
-    public static Fingerprint Image(int number) => Fingerprint.OfImage(Hash(number), "kernel 1");
+    public static Fingerprint Image(int number) => Fingerprint.ForImage(Hash(number), "kernel 1");
 
     public static string Tenant(int number) => $"tenant-{number}";
 
     public static Guid Id(int number) => new(number, 0, 0, new byte[8]);
 
     public static PoisonEvent Strike(int id, int image, int tenant, TimeSpan after) =>
-        Struck(id, image, tenant, DeathCause.Signal, 0, Start + after);
+        Struck(id, image, tenant, CrashCause.Signal, 0, Start + after);
 
     /// <summary>The same, told by a build that knows what kind of work it was.</summary>
     public static PoisonEvent By(PoisonEvent strike, WorkKind? work) =>
@@ -62,12 +62,12 @@ internal static class PoisonGen
     public static PoisonEvent Release(int id, int image, TimeSpan after) => Released(id, image, Start + after);
 
     private static PoisonEvent Struck(
-        int id, int image, int tenant, DeathCause cause, int request, DateTimeOffset at) =>
+        int id, int image, int tenant, CrashCause cause, int request, DateTimeOffset at) =>
         new PoisonEvent.Struck(
             new(Id(id), Image(image), Tenant(tenant), cause, "worker-1", at, Request(image, request)));
 
     private static PoisonEvent Lost(int id, int image, int tenant, int request, DateTimeOffset at) =>
-        Struck(id, image, tenant, DeathCause.Worker, request, at);
+        Struck(id, image, tenant, CrashCause.Worker, request, at);
 
     private static PoisonEvent Acquitted(int id, int strike, int image, int request, DateTimeOffset at) =>
         new PoisonEvent.Acquitted(

@@ -28,7 +28,7 @@ public sealed class PoisonStateTests
     {
         var state = Fold([Strike(1, 1, 1, Minute), Strike(2, 1, 2, Minute), Strike(3, 2, 3, Minute)]);
 
-        var verdict = state.Judge(image: Image(2), request: Image(1), Tenant(9), Thumbnails, Start + Minute);
+        var verdict = state.GetVerdict(image: Image(2), request: Image(1), Tenant(9), Thumbnails, Start + Minute);
 
         Assert.Equal(PoisonVerdict.Quarantined, verdict);
     }
@@ -130,7 +130,7 @@ public sealed class PoisonStateTests
 
         for (var i = 0; i < 5; i++) state = state.Apply(Strike(i, image: i, tenant: i, Minute));
 
-        Assert.Equal([0, 0, 1, 1, 1], Enumerable.Range(0, 5).Select(i => state.StrikesOf(Image(i), Start + Minute)));
+        Assert.Equal([0, 0, 1, 1, 1], Enumerable.Range(0, 5).Select(i => state.CountStrikes(Image(i), Start + Minute)));
         Assert.Equal(
             [PoisonVerdict.Clear, PoisonVerdict.Suspect, PoisonVerdict.Suspect],
             Enumerable.Range(2, 3).Select(i => Judge(state, image: 99, tenant: i, Minute)));
@@ -146,7 +146,7 @@ public sealed class PoisonStateTests
         foreach (var (id, image) in new[] { (1, 1), (2, 2), (3, 1), (4, 3) })
             state = state.Apply(Strike(id, image, tenant: 1, Minute));
 
-        Assert.Equal([2, 0, 1], Enumerable.Range(1, 3).Select(i => state.StrikesOf(Image(i), Start + Minute)));
+        Assert.Equal([2, 0, 1], Enumerable.Range(1, 3).Select(i => state.CountStrikes(Image(i), Start + Minute)));
     }
 
     [Fact]
@@ -173,11 +173,11 @@ public sealed class PoisonStateTests
                 .Where(struck => struck.Subject == Image(image)).Select(struck => struck.Strike)
                 .OrderBy(strike => strike.At).ThenBy(strike => strike.Id).TakeLast(PoisonRules.StrikesCountedMax)
                 .Where(strike => strike.At > now - Day).ToList();
-            var acquitted = living.Count(strike => strike.Cause == DeathCause.Worker
+            var acquitted = living.Count(strike => strike.Cause == CrashCause.Worker
                 && told.OfType<PoisonEvent.Acquitted>().Any(
                     word => word.StrikeId == strike.Id && word.Request == strike.Request));
 
-            var strikes = Fold(log).StrikesOf(Image(image), now);
+            var strikes = Fold(log).CountStrikes(Image(image), now);
 
             Assert.Equal(living.Count - Math.Min(acquitted, Rules.AcquittalsMax), strikes);
         });
@@ -189,9 +189,9 @@ public sealed class PoisonStateTests
         var other = new PoisonState(Rules);
         foreach (var happened in log)
         {
-            var read = PoisonText.Read(PoisonText.Write(happened)).Event!;
+            var read = PoisonEventSerializer.Read(PoisonEventSerializer.Write(happened)).Event!;
             other = other.Apply(read);
-            other.Judge(Image(0), Image(1), Tenant(0), Thumbnails, now);
+            other.GetVerdict(Image(0), Image(1), Tenant(0), Thumbnails, now);
             other = other.Apply(read);
         }
 
@@ -228,8 +228,8 @@ public sealed class PoisonStateTests
             for (var tenant = 0; tenant <= 2; tenant++)
             {
                 Assert.Equal(
-                    one.Judge(Image(image), Image(0), Tenant(tenant), Thumbnails, now),
-                    other.Judge(Image(image), Image(0), Tenant(tenant), Thumbnails, now));
+                    one.GetVerdict(Image(image), Image(0), Tenant(tenant), Thumbnails, now),
+                    other.GetVerdict(Image(image), Image(0), Tenant(tenant), Thumbnails, now));
             }
         }
     }
@@ -239,5 +239,5 @@ public sealed class PoisonStateTests
 
     private static PoisonVerdict Judge(
         PoisonState state, int image, int tenant, TimeSpan after, WorkKind? work = null) =>
-        state.Judge(Image(image), Image(image), Tenant(tenant), work ?? Thumbnails, Start + after);
+        state.GetVerdict(Image(image), Image(image), Tenant(tenant), work ?? Thumbnails, Start + after);
 }

@@ -24,11 +24,11 @@ public sealed class BackoffTests
     [InlineData(3, 400)]
     [InlineData(int.MaxValue, 1000)]
     public void After_AnyNumberOfFailures_IsWithinBoth(int failures, int milliseconds) =>
-        Assert.Equal(TimeSpan.FromMilliseconds(milliseconds), Backoff.After(First, failures, Longest));
+        Assert.Equal(TimeSpan.FromMilliseconds(milliseconds), Backoff.ComputeDelay(First, failures, Longest));
 
     [Fact]
     public void After_WithNoLongest_DoesNotOverflow() =>
-        Assert.Equal(TimeSpan.MaxValue, Backoff.After(TimeSpan.FromDays(1), int.MaxValue, TimeSpan.MaxValue));
+        Assert.Equal(TimeSpan.MaxValue, Backoff.ComputeDelay(TimeSpan.FromDays(1), int.MaxValue, TimeSpan.MaxValue));
 
     [Fact]
     public void Jitter_OfManyWaits_StaysWithinItsRangeAndUsesIt()

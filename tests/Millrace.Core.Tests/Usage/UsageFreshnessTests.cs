@@ -9,7 +9,7 @@ public sealed class UsageFreshnessTests
     [Fact]
     public void Of_NoEpochs_KnowsNothing()
     {
-        var freshness = UsageFreshness.Of([], Now);
+        var freshness = UsageFreshness.Compute([], Now);
 
         Assert.Null(freshness.CompleteUntil);
         Assert.Equal((0, 0), (freshness.Recorders, freshness.Behind.Count));
@@ -18,7 +18,7 @@ public sealed class UsageFreshnessTests
     [Fact]
     public void Of_SeveralRecorders_IsCompleteUntilTheFurthestBehind()
     {
-        var freshness = UsageFreshness.Of(
+        var freshness = UsageFreshness.Compute(
             [Epoch("a", 1, -10), Epoch("b", 1, -30), Epoch("c", 1, -300, hasEnded: true)], Now);
 
         Assert.Equal(Now.AddSeconds(-30), freshness.CompleteUntil);
@@ -28,7 +28,7 @@ public sealed class UsageFreshnessTests
     [Fact]
     public void Of_ARecorderWithTwoEpochs_GoesByTheOneThatIsBehind()
     {
-        var freshness = UsageFreshness.Of([Epoch("a", 2, -10), Epoch("a", 1, -600), Epoch("b", 1, -900)], Now);
+        var freshness = UsageFreshness.Compute([Epoch("a", 2, -10), Epoch("a", 1, -600), Epoch("b", 1, -900)], Now);
 
         Assert.Equal(
             [new RecorderBehind("b", Now.AddSeconds(-900)), new RecorderBehind("a", Now.AddSeconds(-600))],
@@ -39,7 +39,7 @@ public sealed class UsageFreshnessTests
     [Fact]
     public void Of_EndedEpochsAlone_IsCompleteUntilTheLastOfThem()
     {
-        var freshness = UsageFreshness.Of(
+        var freshness = UsageFreshness.Compute(
             [Epoch("a", 1, -90, hasEnded: true), Epoch("a", 2, -60, hasEnded: true)], Now);
 
         Assert.Equal((Now.AddSeconds(-60), 0), (freshness.CompleteUntil, freshness.Recorders));
@@ -48,7 +48,7 @@ public sealed class UsageFreshnessTests
     [Fact]
     public void Of_VeryManyBehind_NamesSome()
     {
-        var freshness = UsageFreshness.Of(Enumerable.Range(1, 300).Select(i => Epoch($"e{i}", 1, -60 - i)), Now);
+        var freshness = UsageFreshness.Compute(Enumerable.Range(1, 300).Select(i => Epoch($"e{i}", 1, -60 - i)), Now);
 
         Assert.Equal((300, UsageFreshness.NamedMax), (freshness.Recorders, freshness.Behind.Count));
         Assert.Equal("e300", freshness.Behind[0].Recorder);

@@ -28,7 +28,7 @@ public sealed class UsagePeriodsTests
             var sums = minutes.OrderBy(one => one.Item1).Select(
                 one => Sum(one.Item1, (Lane)one.Item2, (UsageClass)one.Item3, one.Item4)).ToArray();
 
-            var periods = await UsagePeriods.FoldAsync(sums.ToAsyncEnumerable(), UsageGranularity.Hour)
+            var periods = await UsagePeriods.AggregateAsync(sums.ToAsyncEnumerable(), UsageGranularity.Hour)
                 .ToListAsync(TestContext.Current.CancellationToken);
 
             var expected = sums.GroupBy(sum => (sum.Minute.UtcTicks / TimeSpan.TicksPerHour, sum.Lane, sum.Class))

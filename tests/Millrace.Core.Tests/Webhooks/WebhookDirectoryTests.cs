@@ -9,7 +9,7 @@ public sealed class WebhookDirectoryTests
     private const string Secret = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw";
     private static readonly OutboundRules Rules = new();
 
-    private static readonly WebhookDirectory Directory = WebhookDirectory.Of(
+    private static readonly WebhookDirectory Directory = WebhookDirectory.Create(
         new WebhookSettings
         {
             Endpoints =
@@ -61,7 +61,7 @@ public sealed class WebhookDirectoryTests
     [Fact]
     public void Find_InWhatManagementTells_GivesItWithItsEvents()
     {
-        var directory = WebhookDirectory.Of(
+        var directory = WebhookDirectory.Create(
             "acme", [new TenantEndpoint("main", "https://hooks.acme.example/", ["job.failed"], [])], Rules);
 
         var choice = directory.Find("acme", "main", Rules);
@@ -73,7 +73,7 @@ public sealed class WebhookDirectoryTests
     [Fact]
     public void Find_AnEndpointOfManagementThatMayNotBeDialled_SaysSo()
     {
-        var directory = WebhookDirectory.Of(
+        var directory = WebhookDirectory.Create(
             "acme", [new TenantEndpoint("main", "https://10.0.0.1/", [], [])], Rules);
 
         var choice = directory.Find("acme", "main", Rules);
@@ -96,12 +96,12 @@ public sealed class WebhookDirectoryTests
             ],
         };
 
-        var failures = WebhookDirectory.Failures(settings, Rules);
+        var failures = WebhookDirectory.Validate(settings, Rules);
 
         Assert.Equal(8, failures.Count);
         Assert.All(failures, failure => Assert.StartsWith("Webhooks:Endpoints:", failure, StringComparison.Ordinal));
         Assert.DoesNotContain(failures, failure => failure.Contains("whsec_x", StringComparison.Ordinal));
-        Assert.Throws<ArgumentException>(() => WebhookDirectory.Of(settings, Rules));
+        Assert.Throws<ArgumentException>(() => WebhookDirectory.Create(settings, Rules));
     }
 
     private static WebhookEndpointSettings Endpoint(string tenant, string name, string url) =>

@@ -11,7 +11,7 @@ public sealed class WebhookRulesTests
 {
     private static readonly DateTimeOffset Now = new(2026, 11, 25, 3, 0, 0, TimeSpan.Zero);
     private static readonly TimeSpan OffAfter = TimeSpan.FromDays(5);
-    private static readonly WebhookVerdict Failed = WebhookVerdict.NoAnswer;
+    private static readonly WebhookVerdict Failed = WebhookVerdict.NoResponse;
 
     [Theory]
     [InlineData(200, WebhookResult.Delivered)]
@@ -25,7 +25,7 @@ public sealed class WebhookRulesTests
     [InlineData(429, WebhookResult.Failed)]
     [InlineData(500, WebhookResult.Failed)]
     public void Verdict_OfAStatus_IsAsStandardWebhooksHasIt(int status, WebhookResult result) =>
-        Assert.Equal(new WebhookVerdict(result, null), WebhookVerdict.Of(status, null));
+        Assert.Equal(new WebhookVerdict(result, null), WebhookVerdict.FromResponse(status, null));
 
     [Theory]
     [InlineData(429, 60, 60)]
@@ -34,14 +34,14 @@ public sealed class WebhookRulesTests
     [InlineData(503, -5, null)]
     [InlineData(500, 60, null)]
     public void Verdict_WithRetryAfter_HearsItWithinBounds(int status, int seconds, int? wait) => Assert.Equal(
-        wait, (int?)WebhookVerdict.Of(status, TimeSpan.FromSeconds(seconds)).Wait?.TotalSeconds);
+        wait, (int?)WebhookVerdict.FromResponse(status, TimeSpan.FromSeconds(seconds)).Wait?.TotalSeconds);
 
     [Fact]
     public void Retries_WithoutChance_AreTheSchedule()
     {
-        var tries = Enumerable.Range(1, WebhookRetries.TriesMax);
+        var tries = Enumerable.Range(1, WebhookRetries.AttemptsMax);
 
-        var waits = tries.Select(count => WebhookRetries.After(count, Failed, 0));
+        var waits = tries.Select(count => WebhookRetries.GetDelay(count, Failed, 0));
 
         Assert.Equal(
             [
@@ -55,35 +55,35 @@ public sealed class WebhookRulesTests
     public void Retries_WhateverTheChance_AreNoEarlierAndAtMostAFifthLater() =>
         Gen.Select(Gen.Int[1, 9], Gen.Double[0, 1]).Sample((tries, chance) =>
         {
-            var least = WebhookRetries.After(tries, Failed, 0)!.Value;
-            var wait = WebhookRetries.After(tries, Failed, chance)!.Value;
+            var least = WebhookRetries.GetDelay(tries, Failed, 0)!.Value;
+            var wait = WebhookRetries.GetDelay(tries, Failed, chance)!.Value;
             return wait >= least && wait <= least * 1.2;
         });
 
     [Fact]
     public void Retries_WhenTheReceiverAsksForMore_WaitThatLong()
     {
-        var busy = WebhookVerdict.Of(503, TimeSpan.FromMinutes(2));
+        var busy = WebhookVerdict.FromResponse(503, TimeSpan.FromMinutes(2));
 
-        Assert.Equal(TimeSpan.FromMinutes(2), WebhookRetries.After(1, busy, 0));
-        Assert.Equal(TimeSpan.FromMinutes(5), WebhookRetries.After(2, busy, 0));
+        Assert.Equal(TimeSpan.FromMinutes(2), WebhookRetries.GetDelay(1, busy, 0));
+        Assert.Equal(TimeSpan.FromMinutes(5), WebhookRetries.GetDelay(2, busy, 0));
     }
 
     [Fact]
     public void Endpoint_AfterGone_IsOffUntilASuccess()
     {
-        var off = EndpointState.New("u").After(WebhookResult.Gone, Now, OffAfter);
+        var off = EndpointState.Create("u").WithResult(WebhookResult.Gone, Now, OffAfter);
 
         Assert.False(off.IsOn);
-        Assert.False(off.After(WebhookResult.Failed, Now, OffAfter).IsOn);
-        Assert.True(off.After(WebhookResult.Delivered, Now, OffAfter).IsOn);
+        Assert.False(off.WithResult(WebhookResult.Failed, Now, OffAfter).IsOn);
+        Assert.True(off.WithResult(WebhookResult.Delivered, Now, OffAfter).IsOn);
     }
 
     [Fact]
     public void Endpoint_WhateverHappens_IsOffOnlyAfterGoneOrDaysOfFailure() =>
         Gen.Select(Gen.Int[0, 2], Gen.Int[0, 50]).Array[0, 40].Sample(history =>
         {
-            var (state, now, failingSince) = (EndpointState.New("u"), Now, (DateTimeOffset?)null);
+            var (state, now, failingSince) = (EndpointState.Create("u"), Now, (DateTimeOffset?)null);
             var isOff = false;
             foreach (var (kind, hours) in history)
             {
@@ -92,7 +92,7 @@ public sealed class WebhookRulesTests
                 isOff = result != WebhookResult.Delivered && (isOff || result == WebhookResult.Gone
                     || (failingSince is { } since && now - since >= OffAfter));
                 failingSince = result == WebhookResult.Delivered ? null : failingSince ?? now;
-                state = state.After(result, now, OffAfter);
+                state = state.WithResult(result, now, OffAfter);
                 if (state.IsOn == isOff) return false;
             }
             return true;
@@ -102,23 +102,23 @@ public sealed class WebhookRulesTests
     public void Circuit_AfterFiveFailures_OpensAndLetsOneProbeThrough()
     {
         var circuit = default(EndpointCircuit);
-        for (var i = 0; i < EndpointCircuit.FailuresMax; i++) circuit = circuit.After(false, Now);
+        for (var i = 0; i < EndpointCircuit.FailuresMax; i++) circuit = circuit.WithResult(false, Now);
 
         Assert.False(circuit.Enter(Now).May);
         var later = Now + EndpointCircuit.OpenFirst;
         var (may, probing) = circuit.Enter(later);
         Assert.True(may);
         Assert.False(probing.Enter(later).May);
-        Assert.Equal(default, probing.After(true, later));
-        Assert.Equal(later + (2 * EndpointCircuit.OpenFirst), probing.After(false, later).OpenUntil);
-        Assert.True(probing.Abandoned().Enter(later).May);
+        Assert.Equal(default, probing.WithResult(true, later));
+        Assert.Equal(later + (2 * EndpointCircuit.OpenFirst), probing.WithResult(false, later).OpenUntil);
+        Assert.True(probing.WithAbortedAttempt().Enter(later).May);
     }
 
     [Fact]
     public void Circuit_WhenOthersFailThatBeganBefore_OpensNoLonger()
     {
         var circuit = default(EndpointCircuit);
-        for (var i = 0; i < 20; i++) circuit = circuit.After(false, Now);
+        for (var i = 0; i < 20; i++) circuit = circuit.WithResult(false, Now);
 
         Assert.Equal(Now + EndpointCircuit.OpenFirst, circuit.OpenUntil);
     }
@@ -132,7 +132,7 @@ public sealed class WebhookRulesTests
             {
                 now += TimeSpan.FromSeconds(seconds);
                 (var may, circuit) = circuit.Enter(now);
-                if (may) circuit = circuit.After(isDelivered, now);
+                if (may) circuit = circuit.WithResult(isDelivered, now);
                 if (circuit.OpenUntil - now > EndpointCircuit.OpenMax || circuit.IsProbing) return false;
             }
             return true;
@@ -144,7 +144,7 @@ public sealed class WebhookRulesTests
     [InlineData(64, true)]
     [InlineData(65, false)]
     public void Secret_OfSoManyBytes_IsReadOrNot(int bytes, bool isSecret) =>
-        Assert.Equal(isSecret, WebhookSecret.Read("whsec_" + Convert.ToBase64String(new byte[bytes])) is not null);
+        Assert.Equal(isSecret, WebhookSecret.Parse("whsec_" + Convert.ToBase64String(new byte[bytes])) is not null);
 
     [Theory]
     [InlineData(null)]
@@ -153,14 +153,14 @@ public sealed class WebhookRulesTests
     [InlineData("MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw")]
     [InlineData("WHSEC_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw")]
     [InlineData("whsec_not base64 at all, not at all!")]
-    public void Secret_OfAnotherForm_IsNone(string? text) => Assert.Null(WebhookSecret.Read(text));
+    public void Secret_OfAnotherForm_IsNone(string? text) => Assert.Null(WebhookSecret.Parse(text));
 
     [Fact]
     public void Secret_AsText_IsNotTheSecret()
     {
         const string text = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw";
 
-        Assert.DoesNotContain("MfKQ", $"{WebhookSecret.Read(text)}", StringComparison.Ordinal);
+        Assert.DoesNotContain("MfKQ", $"{WebhookSecret.Parse(text)}", StringComparison.Ordinal);
         Assert.DoesNotContain("MfKQ",
             new WebhookEndpointSettings { Tenant = "t", Name = "n", Secrets = [text] }.ToString(),
             StringComparison.Ordinal);
@@ -170,11 +170,11 @@ public sealed class WebhookRulesTests
     [Fact]
     public void Signature_OfTheSpecificationsExample_IsTheirs()
     {
-        var secret = WebhookSecret.Read("whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw")!;
+        var secret = WebhookSecret.Parse("whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw")!;
         var at = DateTimeOffset.FromUnixTimeSeconds(1614265330);
 
-        var one = WebhookSignature.Of([secret], "msg_p5jXN8AQM9LWM0D4loKWxJek", at, """{"test": 2432232314}"""u8);
-        var two = WebhookSignature.Of(
+        var one = WebhookSignature.Compute([secret], "msg_p5jXN8AQM9LWM0D4loKWxJek", at, """{"test": 2432232314}"""u8);
+        var two = WebhookSignature.Compute(
             [secret, secret], "msg_p5jXN8AQM9LWM0D4loKWxJek", at, """{"test": 2432232314}"""u8);
 
         Assert.Equal("v1,g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE=", one);
@@ -186,12 +186,12 @@ public sealed class WebhookRulesTests
     {
         var id = Guid.Parse("0192d3b0-6d3f-7c55-a1f4-3c9f4f0a7b11");
 
-        var ids = WebhookEvents.All.Select(told => WebhookEvents.MessageId(id, told)).ToList();
+        var ids = WebhookEvents.All.Select(told => WebhookEvents.GetMessageId(id, told)).ToList();
 
         Assert.Equal("msg_0192d3b06d3f7c55a1f43c9f4f0a7b11_succeeded", ids[0]);
         Assert.Equal(ids.Count, ids.Distinct().Count());
         Assert.All(ids, text => Assert.DoesNotContain('.', text));
-        Assert.All(WebhookEvents.All, told => Assert.Equal(told, WebhookEvents.OfType(told.Type())));
+        Assert.All(WebhookEvents.All, told => Assert.Equal(told, WebhookEvents.FromTypeName(told.ToTypeName())));
     }
 
     [Fact]
@@ -201,7 +201,7 @@ public sealed class WebhookRulesTests
             var body = WebhookBody.Write(record, outcome);
             using var json = System.Text.Json.JsonDocument.Parse(body);
             return body.AsSpan().SequenceEqual(WebhookBody.Write(record, outcome))
-                && json.RootElement.GetProperty("type").GetString() == WebhookEvents.Of(outcome).Type()
+                && json.RootElement.GetProperty("type").GetString() == WebhookEvents.From(outcome).ToTypeName()
                 && json.RootElement.GetProperty("data").GetProperty("id").GetGuid() == outcome.Id;
         });
 
@@ -244,23 +244,23 @@ public sealed class WebhookRulesTests
                 BegunAt = at,
                 NextAt = flag ? at : null,
                 Tries = n,
-                Log = [.. Enumerable.Range(0, n).Select(i => new WebhookTry(at, i, flag ? 500 : null, "why"))],
+                Log = [.. Enumerable.Range(0, n).Select(i => new WebhookAttempt(at, i, flag ? 500 : null, "why"))],
             };
-            var read = WebhookText.ReadDelivery(WebhookText.Write(delivery))!;
-            Assert.Equal(due, WebhookText.ReadDue(WebhookText.Write(due)));
-            Assert.Equal(state, WebhookText.ReadState(WebhookText.Write(state)));
+            var read = WebhookSerializer.ReadDelivery(WebhookSerializer.Write(delivery))!;
+            Assert.Equal(due, WebhookSerializer.ReadDue(WebhookSerializer.Write(due)));
+            Assert.Equal(state, WebhookSerializer.ReadState(WebhookSerializer.Write(state)));
             Assert.Equal(delivery.Log, read.Log);
             Assert.Equal(delivery with { Log = [] }, read with { Log = [] });
-            Assert.Equal(at, WebhookKeys.TimeOf(WebhookKeys.Of(due)));
-            Assert.Equal(id, WebhookKeys.JobOf(WebhookKeys.Delivery(tenant, id)));
+            Assert.Equal(at, WebhookKeys.ParseDueTime(WebhookKeys.GetDueKey(due)));
+            Assert.Equal(id, WebhookKeys.ParseJobId(WebhookKeys.GetDeliveryKey(tenant, id)));
         });
 
     [Fact]
     public void Text_OfAnythingElse_IsNotReadAndNeverThrows() => Gen.String.Sample(text =>
     {
         var bytes = Encoding.UTF8.GetBytes(text);
-        return WebhookText.ReadDue(bytes) is null && WebhookText.ReadDelivery(bytes) is null
-            && WebhookText.ReadState(bytes) is null;
+        return WebhookSerializer.ReadDue(bytes) is null && WebhookSerializer.ReadDelivery(bytes) is null
+            && WebhookSerializer.ReadState(bytes) is null;
     });
 
     [Theory]
@@ -271,13 +271,14 @@ public sealed class WebhookRulesTests
     [InlineData("""{"v":1,"value":{"tenant":"t","job":ID,"isReplay":true}}""")]
     [InlineData("""{"v":1,"value":{"tenant":null}}""")]
     public void Text_OfADueThatLacksSomething_IsNotRead(string text) =>
-        Assert.Null(WebhookText.ReadDue(Encoding.UTF8.GetBytes(
+        Assert.Null(WebhookSerializer.ReadDue(Encoding.UTF8.GetBytes(
             text.Replace("ID", "\"0192d3b0-6d3f-7c55-a1f4-3c9f4f0a7b11\"", StringComparison.Ordinal))));
 
     [Fact]
     public void DueKeys_SortByTime() => Gen.Select(JobGen.Time, JobGen.Time, Gen.Guid, Gen.Guid).Sample((a, b, x, y) =>
     {
-        var (first, second) = (WebhookKeys.Of(new("t", x, a, false)), WebhookKeys.Of(new("u", y, b, true)));
+        var (first, second) =
+            (WebhookKeys.GetDueKey(new("t", x, a, false)), WebhookKeys.GetDueKey(new("u", y, b, true)));
         return a == b || a < b == first.CompareTo(second) < 0;
     });
 
@@ -294,7 +295,7 @@ public sealed class WebhookRulesTests
             State = DeliveryState.Pending,
             BegunAt = Now,
         };
-        for (var i = 0; i < 100; i++) delivery = delivery.With(new WebhookTry(Now, i, 500, ""));
+        for (var i = 0; i < 100; i++) delivery = delivery.WithAttempt(new WebhookAttempt(Now, i, 500, ""));
 
         Assert.Equal(100, delivery.Tries);
         Assert.Equal(WebhookDelivery.LogMax, delivery.Log.Count);

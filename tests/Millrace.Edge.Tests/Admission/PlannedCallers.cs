@@ -26,10 +26,10 @@ internal sealed class PlannedCallers(Func<string, TenantLimits?> limitsOf, int l
         Retention = TimeSpan.FromDays(30),
     };
 
-    public ValueTask<CallerReading> ReadAsync(HttpContext context)
+    public ValueTask<CallerResult> ReadAsync(HttpContext context)
     {
         TenantHeader.Read(context.Request, out var tenant);
-        return new(new CallerReading(new Caller(tenant, "key_1", KeyScopes.All, limitsOf(tenant), null), null));
+        return new(new CallerResult(new Caller(tenant, "key_1", KeyScopes.All, limitsOf(tenant), null), null));
     }
 
     /// <summary>Puts them in place of the edge's own.</summary>

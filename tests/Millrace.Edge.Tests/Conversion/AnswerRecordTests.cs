@@ -112,7 +112,7 @@ public sealed class AnswerRecordTests
             worked++;
             return Task.FromResult(Converters.Success(request));
         });
-        server.Usage.Refusing = "The disk is full.";
+        server.Usage.RejectionReason = "The disk is full.";
 
         using var answer = await server.ConvertAsync("?width=20");
 

@@ -16,7 +16,7 @@ public sealed class PictureGuardTests
     {
         var key = SourceKey.Parse(Key)!;
         await using var server = await PictureServer.StartAsync(
-            Converters.Echo, PictureServer.With(new PictureUrlRules { SourceKey = key }),
+            Converters.Echo, PictureServer.With(new ImageUrlRules { SourceKey = key }),
             ("Pictures:SigningPairs:0:Key", Key), ("Pictures:SigningPairs:0:Salt", Key));
         var whole = key.Encrypt("local:///photo.png", new byte[16]);
         var broken = Base64Url.EncodeToString(new byte[32]);

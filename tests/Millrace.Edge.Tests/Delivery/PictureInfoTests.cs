@@ -18,8 +18,8 @@ public sealed class PictureInfoTests
         var asked = "";
         await using var server = await PictureServer.StartAsync((request, _) =>
         {
-            asked = request.Transform.Told!;
-            return Task.FromResult(Told(request, new ImageFacts { Orientation = 3, Blurhash = "abc" }));
+            asked = request.Transform.InfoQuery!;
+            return Task.FromResult(Told(request, new ImageMetadata { Orientation = 3, Blurhash = "abc" }));
         });
 
         using var answer = await server.GetAsync("/info/unsafe/exif:0/iptc:0/xmp:0/bh:4:3/plain/local:///photo.png");
@@ -72,7 +72,7 @@ public sealed class PictureInfoTests
     public async Task Post_AnImage_TellsTheSameAndItsHashes()
     {
         await using var server = await EdgeServer.StartAsync(
-            (request, _) => Task.FromResult(Told(request, new ImageFacts { Orientation = 1 })));
+            (request, _) => Task.FromResult(Told(request, new ImageMetadata { Orientation = 1 })));
 
         using var answer = await server.Client.PostAsync(
             "/v1/images:info?exif=0&iptc=0&xmp=0&calc_hashsums=md5:sha256", Pictures.Body(),
@@ -88,11 +88,11 @@ public sealed class PictureInfoTests
         await wrong.ProblemAsync(400, "bad-parameter");
     }
 
-    private static ConversionOutcome Told(ConversionRequest request, ImageFacts found)
+    private static ConversionOutcome Told(ConversionRequest request, ImageMetadata found)
     {
-        Assert.NotNull(request.Transform.Told);
+        Assert.NotNull(request.Transform.InfoQuery);
         var header = new ImageHeader(ImageFormat.Png, 40, 30);
-        return ConversionOutcome.Of(
+        return ConversionOutcome.From(
             new ConvertedImage(found.ToBytes(), ImageFormat.Jpeg, 40, 30, 1, header, null), default);
     }
 }

@@ -39,7 +39,7 @@ internal sealed class PictureServer : IAsyncDisposable
     }
 
     /// <summary>Has the rules of URLs stand beside the edge's own services.</summary>
-    public static Action<IServiceCollection> With(PictureUrlRules rules) => services => services.AddSingleton(rules);
+    public static Action<IServiceCollection> With(ImageUrlRules rules) => services => services.AddSingleton(rules);
 
     public Task<HttpResponseMessage> GetAsync(string path, params (string Name, string Value)[] headers) =>
         SendAsync(HttpMethod.Get, path, Cancel, headers);

@@ -60,7 +60,7 @@ public sealed class PictureWatermarkTests
         using var first = await server.GetAsync(path);
         server.Originals["/mark.png"] = Other;
         using var second = await server.GetAsync(path);
-        time.Advance(PictureMarks.Holds);
+        time.Advance(WatermarkCache.Lifetime);
         using var third = await server.GetAsync(path);
 
         Assert.Contains(Hash(Mark), await first.TextAsync(), StringComparison.Ordinal);
@@ -103,7 +103,7 @@ public sealed class PictureWatermarkTests
     [InlineData("msr:0.01/msfs:200", 200, "")]
     public async Task Get_WithLimitsOfItsSource_HoldsThem(string options, int status, string code)
     {
-        var rules = new PictureUrlRules { AllowsLimits = true };
+        var rules = new ImageUrlRules { AllowsLimits = true };
         await using var server = await PictureServer.StartAsync(Converters.Echo, PictureServer.With(rules));
 
         // 40 × 30, in 200 bytes.

@@ -62,7 +62,7 @@ public sealed class DispatcherTests
         var posting = edge.ConvertAsync();
         var ticket = await edge.Queue.TakeAsync();
         await first.ClaimAsync(ticket);
-        await first.SayAsync(SessionText.Left(ticket.Id));
+        await first.SayAsync(SessionMessages.FormatLeft(ticket.Id));
         var again = await edge.Queue.TakeAsync();
         await second.ClaimAsync(again);
         (await second.DeliverAsync(again)).Dispose();
@@ -89,8 +89,8 @@ public sealed class DispatcherTests
         await (await edge.ConvertAsync()).ProblemAsync(422, "quarantined");
         Assert.Equal((2, 1), (again.Attempt, again.Strikes));
         var entry = Assert.Single(edge.Ledger.List());
-        Assert.Equal(Fingerprint.OfImage(ticket.ContentHash, DispatchServer.Build), entry.Fingerprint);
-        Assert.Equal((DeathCause.Worker, 2), (entry.Cause, entry.Strikes));
+        Assert.Equal(Fingerprint.ForImage(ticket.ContentHash, DispatchServer.Build), entry.Fingerprint);
+        Assert.Equal((CrashCause.Worker, 2), (entry.Cause, entry.Strikes));
         Assert.True(edge.Queue.IsEmpty);
     }
 
@@ -106,11 +106,11 @@ public sealed class DispatcherTests
         var again = await edge.Queue.TakeAsync();
         await second.ClaimAsync(again);
         // As its worker does that has converted it alone.
-        var loss = Assert.Single(edge.Ledger.Losses(
-            Fingerprint.OfImage(again.ContentHash, DispatchServer.Build),
-            Fingerprint.OfRequest(again.ContentHash, DispatchServer.Build, again.Transform)));
+        var loss = Assert.Single(edge.Ledger.GetLiftableStrikes(
+            Fingerprint.ForImage(again.ContentHash, DispatchServer.Build),
+            Fingerprint.ForRequest(again.ContentHash, DispatchServer.Build, again.Transform)));
         await edge.Ledger.AddAsync(
-            PoisonEvent.Acquitted.Of(loss, "w", loss.At), TestContext.Current.CancellationToken);
+            PoisonEvent.Acquitted.Create(loss, "w", loss.At), TestContext.Current.CancellationToken);
         (await second.DeliverAsync(again)).Dispose();
         var later = edge.ConvertAsync();
         var next = await edge.Queue.TakeAsync();
@@ -286,7 +286,7 @@ public sealed class DispatcherTests
         await worker.ClaimAsync(ticket);
         await edge.Measured.UntilGaugeAsync("millrace.dispatch.gate_waiting", 99);
         // As its worker would have said while it tried twice.
-        edge.Ledger.Quarantine(Fingerprint.OfImage(ticket.ContentHash, DispatchServer.Build));
+        edge.Ledger.Quarantine(Fingerprint.ForImage(ticket.ContentHash, DispatchServer.Build));
         (await worker.FailAsync(ticket, ConversionFailure.KernelCrashed, attempts: 2)).Dispose();
         var answers = await Task.WhenAll(posting);
 
@@ -325,7 +325,7 @@ public sealed class DispatcherTests
         using var old = await WireWorker.JoinAsync(edge, 1, build: "kernel 1");
         using var newer = await WireWorker.JoinAsync(edge, 2, build: "kernel 2");
         var hash = System.Convert.ToHexStringLower(System.Security.Cryptography.SHA256.HashData(Pictures.Png()));
-        edge.Ledger.Quarantine(Fingerprint.OfImage(hash, "kernel 1"));
+        edge.Ledger.Quarantine(Fingerprint.ForImage(hash, "kernel 1"));
 
         var posting = edge.ConvertAsync();
         var ticket = await edge.Queue.TakeAsync();
@@ -334,7 +334,7 @@ public sealed class DispatcherTests
 
         Assert.Equal(HttpStatusCode.OK, (await posting).StatusCode);
         Assert.Equal(1, ticket.Strikes);
-        edge.Ledger.Quarantine(Fingerprint.OfImage(hash, "kernel 2"));
+        edge.Ledger.Quarantine(Fingerprint.ForImage(hash, "kernel 2"));
         await (await edge.ConvertAsync()).ProblemAsync(422, "quarantined");
     }
 

@@ -19,15 +19,15 @@ public sealed class InProcessLinkTests
         var posting = edge.ConvertAsync();
         var ticket = await edge.Queue.TakeAsync();
         using var fetched = await edge.Link.FetchAsync(ticket, Cancelled);
-        await edge.Link.StartedAsync(ticket);
+        await edge.Link.NotifyStartedAsync(ticket);
         var outcome = Outcome(released.SetResult);
         var isTaken = await edge.Link.DeliverAsync(ticket, outcome, Cancelled);
         outcome.Image!.Dispose();
         using var answer = await posting;
 
         Assert.True(isTaken);
-        Assert.Equal(Ticket.Here, ticket.Source);
-        Assert.Equal(FetchAnswer.Granted, fetched.Answer);
+        Assert.Equal(Ticket.InProcessSource, ticket.Source);
+        Assert.Equal(ClaimStatus.Granted, fetched.Status);
         Assert.Equal("here", await answer.TextAsync());
         await released.Task.WaitAsync(EdgeServer.Patience, Cancelled);
     }
@@ -64,16 +64,16 @@ public sealed class InProcessLinkTests
         var ticket = await edge.Queue.TakeAsync();
 
         (await edge.Link.FetchAsync(ticket, Cancelled)).Dispose();
-        await edge.Link.GiveUpAsync(ticket);
+        await edge.Link.ReleaseClaimAsync(ticket);
         using var again = await edge.Link.FetchAsync(ticket, Cancelled);
-        var damaged = ConversionOutcome.Of(ConversionFailure.Damaged, "It ends early.");
+        var damaged = ConversionOutcome.From(ConversionFailure.Damaged, "It ends early.");
         await edge.Link.DeliverAsync(ticket, damaged, Cancelled);
 
-        Assert.Equal(FetchAnswer.Granted, again.Answer);
+        Assert.Equal(ClaimStatus.Granted, again.Status);
         Assert.Equal(HttpStatusCode.UnprocessableEntity, (await posting).StatusCode);
     }
 
-    private static ConversionOutcome Outcome(Action release) => ConversionOutcome.Of(
+    private static ConversionOutcome Outcome(Action release) => ConversionOutcome.From(
         new ConvertedImage(
             "here"u8.ToArray(), ImageFormat.Webp, 20, 15, 1, new ImageHeader(ImageFormat.Png, 40, 30), release),
         new ConversionTiming(TimeSpan.Zero, TimeSpan.FromMilliseconds(5), 1));

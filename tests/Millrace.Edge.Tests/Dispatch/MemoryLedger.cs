@@ -10,7 +10,7 @@ internal sealed class MemoryLedger : IPoisonLedger
     private int _deaths;
 
     /// <summary>While it is set, what is added counts and is not stored, as on RabbitMQ.</summary>
-    public string? Behind { get; set; }
+    public string? LagReason { get; set; }
 
     /// <summary>Thrown instead of storing a strike.</summary>
     public Exception? Broken { get; set; }
@@ -24,15 +24,15 @@ internal sealed class MemoryLedger : IPoisonLedger
         if (Broken is not null) throw Broken;
         if (happened is PoisonEvent.Released released) ReleasedBy = released.OperatorName;
         lock (_lock) _state = _state.Apply(happened);
-        if (Behind is not null) throw new TimeoutException(Behind);
-        return Task.FromResult(_state.JudgeSubject(happened, Now));
+        if (LagReason is not null) throw new TimeoutException(LagReason);
+        return Task.FromResult(_state.GetVerdictForEvent(happened, Now));
     }
 
-    public PoisonVerdict Judge(Fingerprint image, Fingerprint request, string tenant, WorkKind? work) =>
-        _state.Judge(image, request, tenant, work, Now);
+    public PoisonVerdict GetVerdict(Fingerprint image, Fingerprint request, string tenant, WorkKind? work) =>
+        _state.GetVerdict(image, request, tenant, work, Now);
 
-    public IReadOnlyList<Strike> Losses(Fingerprint image, Fingerprint request) =>
-        _state.Losses(image, request, Now);
+    public IReadOnlyList<Strike> GetLiftableStrikes(Fingerprint image, Fingerprint request) =>
+        _state.GetLiftableStrikes(image, request, Now);
 
     public IReadOnlyList<PoisonEntry> List() => _state.List(Now);
 
@@ -42,7 +42,7 @@ internal sealed class MemoryLedger : IPoisonLedger
         for (var death = 1; death <= 2; death++)
         {
             var strike = new Strike(
-                new Guid(++_deaths, 0, 0, new byte[8]), fingerprint, "open", DeathCause.Signal, "w1",
+                new Guid(++_deaths, 0, 0, new byte[8]), fingerprint, "open", CrashCause.Signal, "w1",
                 Now.AddSeconds(-death));
             lock (_lock) _state = _state.Apply(new PoisonEvent.Struck(strike));
         }

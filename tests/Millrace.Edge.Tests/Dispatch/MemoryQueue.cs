@@ -25,7 +25,7 @@ internal sealed class MemoryQueue : IJobQueue
         if (IsFull) return EnqueueOutcome.Full;
         if (!HasLeader) await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, cancellationToken);
         // As the wire would carry it.
-        Add(TicketText.Read(TicketText.Write(ticket)).Ticket!);
+        Add(TicketSerializer.Read(TicketSerializer.Write(ticket)).Ticket!);
         return EnqueueOutcome.Stored;
     }
 

@@ -69,7 +69,7 @@ internal sealed class MemoryUsage : IUsageLedger, IUsageRows
         if (told <= FailsAfter) throw new UsageLedgerException("As the test wants.");
     }
 
-    public async IAsyncEnumerable<UsageRow> RowsAsync(
+    public async IAsyncEnumerable<UsageRow> ReadRowsAsync(
         string? tenant, DateTimeOffset from, DateTimeOffset until,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -82,7 +82,7 @@ internal sealed class MemoryUsage : IUsageLedger, IUsageRows
         }
     }
 
-    public async IAsyncEnumerable<UsageEpoch> EpochsAsync(
+    public async IAsyncEnumerable<UsageEpoch> ListEpochsAsync(
         DateTimeOffset endedAfter, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         await Task.Yield();

@@ -47,7 +47,7 @@ public sealed class OpenConversionTests
         time.Now = TimeSpan.FromMilliseconds(100).Ticks;
         queue.Cell = cell;
         var later = await RunAsync(all, 2);
-        if (isClaimed) Assert.Equal(FetchAnswer.Granted, later.Fetch(Ann, isHedge: false).Answer);
+        if (isClaimed) Assert.Equal(ClaimStatus.Granted, later.Fetch(Ann, isHedge: false).Status);
 
         time.Now += all.Options.HedgeMin.Ticks;
         ring();
@@ -55,8 +55,8 @@ public sealed class OpenConversionTests
         var tickets = queue.Tickets.Skip(2).Select(ticket => (ticket.Id, ticket.Hedge));
         Assert.Equal(isRepeated ? [(Order(1).Id, true)] : [], tickets);
         if (!isRepeated) return;
-        Assert.Equal(FetchAnswer.Granted, first.Fetch(Ann, isHedge: true).Answer);
-        Assert.Equal(FetchAnswer.Taken, first.Fetch(Bob, isHedge: false).Answer);
+        Assert.Equal(ClaimStatus.Granted, first.Fetch(Ann, isHedge: true).Status);
+        Assert.Equal(ClaimStatus.Taken, first.Fetch(Bob, isHedge: false).Status);
     }
 
     [Fact]
@@ -118,8 +118,8 @@ public sealed class OpenConversionTests
             await MakeAsync(all, number + 1, Bob, animation);
         }
 
-        Assert.Equal(1, all.Fleet.Pace(Ann)!.Value, tolerance: 0.001);
-        Assert.Equal(1, all.Fleet.Pace(Bob)!.Value, tolerance: 0.001);
+        Assert.Equal(1, all.Fleet.GetReportedRatio(Ann)!.Value, tolerance: 0.001);
+        Assert.Equal(1, all.Fleet.GetReportedRatio(Bob)!.Value, tolerance: 0.001);
     }
 
     private static async Task MakeAsync(Dispatcher all, int number, Guid worker, ImageHeader header)
@@ -128,7 +128,7 @@ public sealed class OpenConversionTests
         conversion.Fetch(worker, isHedge: false);
         var image = new ConvertedImage(new byte[1], ImageFormat.Webp, 1, 1, 1, header, null);
         conversion.Deliver(
-            worker, ConversionOutcome.Of(image, new(TimeSpan.Zero, TimeSpan.FromMilliseconds(50), Attempts: 1)));
+            worker, ConversionOutcome.From(image, new(TimeSpan.Zero, TimeSpan.FromMilliseconds(50), Attempts: 1)));
     }
 
     private static async Task<OpenConversion> RunAsync(Dispatcher all, int number, ImageHeader? header = null)

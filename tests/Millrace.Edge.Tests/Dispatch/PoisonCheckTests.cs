@@ -13,10 +13,10 @@ public sealed class PoisonCheckTests
     [Fact]
     public void OfLoss_OfAnImage_CountsAgainstItAndNamesTheRequest()
     {
-        var (subject, request) = PoisonCheck.OfLoss(Order("width=1&format=webp", []), "kernel 1");
+        var (subject, request) = PoisonCheck.GetLossFingerprints(Order("width=1&format=webp", []), "kernel 1");
 
-        Assert.Equal(Fingerprint.OfImage(Hash, "kernel 1"), subject);
-        Assert.Equal(Fingerprint.OfRequest(Hash, "kernel 1", "width=1&format=webp"), request);
+        Assert.Equal(Fingerprint.ForImage(Hash, "kernel 1"), subject);
+        Assert.Equal(Fingerprint.ForRequest(Hash, "kernel 1", "width=1&format=webp"), request);
     }
 
     [Fact]
@@ -24,9 +24,9 @@ public sealed class PoisonCheckTests
     {
         var order = Order("width=1&format=webp&watermark=upload", [1]);
 
-        var (subject, request) = PoisonCheck.OfLoss(order, "kernel 1");
+        var (subject, request) = PoisonCheck.GetLossFingerprints(order, "kernel 1");
 
-        Assert.Equal(Fingerprint.OfRequest(Hash, "kernel 1", order.Request.Transform.ToString()), subject);
+        Assert.Equal(Fingerprint.ForRequest(Hash, "kernel 1", order.Request.Transform.ToString()), subject);
         Assert.Null(request);
     }
 

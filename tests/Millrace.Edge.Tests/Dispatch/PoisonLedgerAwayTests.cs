@@ -13,7 +13,7 @@ public sealed class PoisonLedgerAwayTests
     public async Task Post_ThatKillsTwoWorkers_GetsNoThird(bool isOneLeft)
     {
         await using var edge = await DispatchServer.StartAsync();
-        edge.Ledger.Behind = "away";
+        edge.Ledger.LagReason = "away";
         using var first = await WireWorker.JoinAsync(edge, 1);
         using var second = await WireWorker.JoinAsync(edge, 2);
         using var third = isOneLeft ? await WireWorker.JoinAsync(edge, 3) : null;
@@ -32,7 +32,7 @@ public sealed class PoisonLedgerAwayTests
     public async Task Post_ThatSucceedsAfterALoss_IsAcquittedByTheEdgeOnlyWhileTheLedgerIsAway(string? behind, int left)
     {
         await using var edge = await DispatchServer.StartAsync();
-        edge.Ledger.Behind = behind;
+        edge.Ledger.LagReason = behind;
         using var first = await WireWorker.JoinAsync(edge, 1);
         using var second = await WireWorker.JoinAsync(edge, 2);
         var posting = edge.ConvertAsync();
@@ -49,13 +49,13 @@ public sealed class PoisonLedgerAwayTests
     public void Readiness_WaitsForTheLedgerOnlyAtTheStart()
     {
         var time = new FakeTimeProvider();
-        var readiness = new PoisonLedgerReadiness(new MemoryLedger { Behind = "away" }, time);
+        var readiness = new PoisonLedgerReadiness(new MemoryLedger { LagReason = "away" }, time);
 
         time.Advance(TimeSpan.FromSeconds(14));
-        Assert.Equal("away", readiness.Unready);
+        Assert.Equal("away", readiness.NotReadyReason);
 
         time.Advance(TimeSpan.FromSeconds(1));
-        Assert.Null(readiness.Unready);
+        Assert.Null(readiness.NotReadyReason);
     }
 
     private static async Task KillAsync(DispatchServer edge, WireWorker worker) =>

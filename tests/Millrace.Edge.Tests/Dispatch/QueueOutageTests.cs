@@ -13,14 +13,14 @@ public sealed class QueueOutageTests
     private static readonly WorkerIdentity Worker = new("w1", Guid.Empty, DispatchServer.Build, 1);
 
     [Theory]
-    [InlineData("none", 9, FetchAnswer.Granted)]
-    [InlineData("none", 11, FetchAnswer.Gone)]
-    [InlineData("outage", 14, FetchAnswer.Granted)]
-    [InlineData("outage", 16, FetchAnswer.Gone)]
-    [InlineData("worker lost", 19, FetchAnswer.Granted)]
-    [InlineData("worker lost", 21, FetchAnswer.Gone)]
-    [InlineData("worker signed off", 11, FetchAnswer.Gone)]
-    public async Task Ticket_AfterAFault_WaitsLonger(string fault, int seconds, FetchAnswer expected)
+    [InlineData("none", 9, ClaimStatus.Granted)]
+    [InlineData("none", 11, ClaimStatus.Gone)]
+    [InlineData("outage", 14, ClaimStatus.Granted)]
+    [InlineData("outage", 16, ClaimStatus.Gone)]
+    [InlineData("worker lost", 19, ClaimStatus.Granted)]
+    [InlineData("worker lost", 21, ClaimStatus.Gone)]
+    [InlineData("worker signed off", 11, ClaimStatus.Gone)]
+    public async Task Ticket_AfterAFault_WaitsLonger(string fault, int seconds, ClaimStatus expected)
     {
         var time = new FakeTimeProvider();
         await using var edge = await DispatchServer.StartAsync(services => services.AddSingleton<TimeProvider>(time));
@@ -46,7 +46,7 @@ public sealed class QueueOutageTests
         }
 
         using (var reply = dispatcher.Fetch(order.Id, Guid.AllBitsSet, isHedge: false))
-            Assert.Equal(expected, reply.Answer);
+            Assert.Equal(expected, reply.Status);
         time.Advance(order.Remaining);
         Assert.Equal(ConversionFailure.QueueDeadline, (await converting).Failure);
     }

@@ -21,7 +21,7 @@ internal sealed class WireWorker : IDisposable
         Identity = identity;
         _client = new HttpClient { BaseAddress = edge, Timeout = EdgeServer.Patience };
         _client.DefaultRequestHeaders.Authorization = new("Bearer", secret);
-        _client.DefaultRequestHeaders.Add(HandoverWire.Worker, identity.Instance.ToString("N"));
+        _client.DefaultRequestHeaders.Add(WorkerProtocolHttp.Worker, identity.Instance.ToString("N"));
         _socket.Options.SetRequestHeader("Authorization", "Bearer " + secret);
     }
 
@@ -51,15 +51,16 @@ internal sealed class WireWorker : IDisposable
         string query = "")
     {
         var worker = Make(edge, number, name, build: build, query: query);
-        if (store is not null) worker._socket.Options.SetRequestHeader(HandoverWire.Store, store);
+        if (store is not null) worker._socket.Options.SetRequestHeader(WorkerProtocolHttp.Store, store);
         await worker.ConnectAsync();
-        await worker.SayAsync(SessionText.Hello(worker.Identity));
-        Assert.NotNull(SessionText.ReadWelcome(await worker.HearAsync()));
+        await worker.SayAsync(SessionMessages.FormatHello(worker.Identity));
+        Assert.NotNull(SessionMessages.ParseWelcome(await worker.HearAsync()));
         return worker;
     }
 
     public Task ConnectAsync() => _socket.ConnectAsync(
-        new UriBuilder(_client.BaseAddress!) { Scheme = "ws", Path = HandoverWire.SessionPath, Query = Query }.Uri,
+        new UriBuilder(
+            _client.BaseAddress!) { Scheme = "ws", Path = WorkerProtocolHttp.SessionPath, Query = Query }.Uri,
         Cancelled);
 
     public Task SayAsync(string text) =>
@@ -68,23 +69,24 @@ internal sealed class WireWorker : IDisposable
     /// <summary>The next message; empty at the end.</summary>
     public async Task<string> HearAsync()
     {
-        var buffer = new byte[SessionText.LengthMax];
+        var buffer = new byte[SessionMessages.LengthMax];
         var part = await _socket.ReceiveAsync(buffer, Cancelled).WaitAsync(EdgeServer.Patience, Cancelled);
         return Encoding.UTF8.GetString(buffer, 0, part.Count);
     }
 
     public Task<HttpResponseMessage> FetchAsync(Ticket ticket)
     {
-        var request = new HttpRequestMessage(HttpMethod.Get, HandoverWire.SourcePath + ticket.Id.ToString("N") + Query);
+        var request = new HttpRequestMessage(
+            HttpMethod.Get, WorkerProtocolHttp.SourcePath + ticket.Id.ToString("N") + Query);
         var attempt = ticket.Attempt.ToString(CultureInfo.InvariantCulture) + (ticket.Hedge ? "h" : "");
-        request.Headers.Add(HandoverWire.Attempt, attempt);
+        request.Headers.Add(WorkerProtocolHttp.Attempt, attempt);
         return _client.SendAsync(request, Cancelled);
     }
 
     public Task<HttpResponseMessage> GiveUpAsync(Ticket ticket) =>
-        _client.DeleteAsync(HandoverWire.SourcePath + ticket.Id.ToString("N") + Query, Cancelled);
+        _client.DeleteAsync(WorkerProtocolHttp.SourcePath + ticket.Id.ToString("N") + Query, Cancelled);
 
-    public Task StartedAsync(Ticket ticket) => SayAsync(SessionText.Started(ticket.Id));
+    public Task StartedAsync(Ticket ticket) => SayAsync(SessionMessages.FormatStarted(ticket.Id));
 
     public Task<HttpResponseMessage> DeliverAsync(Ticket ticket, byte[]? image = null) =>
         PostAsync(ticket, Reply(image ?? "an image"u8.ToArray()));
@@ -95,11 +97,11 @@ internal sealed class WireWorker : IDisposable
     public Task<HttpResponseMessage> PostAsync(Ticket ticket, byte[] body, int attempts = 1)
     {
         var request = new HttpRequestMessage(
-            HttpMethod.Post, HandoverWire.ResultPath + ticket.Id.ToString("N") + Query)
+            HttpMethod.Post, WorkerProtocolHttp.ResultPath + ticket.Id.ToString("N") + Query)
         {
             Content = new ByteArrayContent(body),
         };
-        request.Headers.Add(HandoverWire.Converted, $"20000,{attempts}");
+        request.Headers.Add(WorkerProtocolHttp.Converted, $"20000,{attempts}");
         return _client.SendAsync(request, Cancelled);
     }
 

@@ -14,7 +14,7 @@ public sealed class AcceptedSecretsTests
     {
         using var file = new SecretFile(text);
 
-        Assert.Equal(isTaken, AcceptedSecrets.Read(file.Path).Have(token));
+        Assert.Equal(isTaken, AcceptedSecrets.Read(file.Path).Contains(token));
     }
 
     [Theory]

@@ -192,10 +192,11 @@ public sealed class InternalTests
         await silent.ConnectAsync(edge.Internal.Host, edge.Internal.Port, Cancelled);
         var stream = silent.GetStream();
         await stream.WriteAsync(Encoding.ASCII.GetBytes(
-            $"GET {HandoverWire.SessionPath} HTTP/1.1\r\nHost: edge\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
+            $"GET {WorkerProtocolHttp.SessionPath} HTTP/1.1\r\nHost: edge\r\nUpgrade: websocket\r\nConnection: "
+                + $"Upgrade\r\n"
             + "Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\nSec-WebSocket-Version: 13\r\n"
             + $"Authorization: Bearer {DispatchServer.Secret}\r\n\r\n"), Cancelled);
-        await stream.WriteAsync(Masked(SessionText.Hello(new WorkerIdentity(
+        await stream.WriteAsync(Masked(SessionMessages.FormatHello(new WorkerIdentity(
             "silent", new Guid(1, 0, 0, new byte[8]), DispatchServer.Build, 1))), Cancelled);
 
         await edge.Measured.UntilAsync("millrace.dispatch.lost_workers");
@@ -284,7 +285,7 @@ public sealed class InternalTests
         await using var edge = await DispatchServer.StartAsync();
         using var anybody = WireWorker.Make(edge, 1);
         var hash = System.Convert.ToHexStringLower(SHA256.HashData([1]));
-        var fingerprint = Fingerprint.OfImage(hash, DispatchServer.Build);
+        var fingerprint = Fingerprint.ForImage(hash, DispatchServer.Build);
         edge.Ledger.Quarantine(fingerprint);
         var address = "/internal/v1/poison/" + Uri.EscapeDataString(fingerprint.Text);
 

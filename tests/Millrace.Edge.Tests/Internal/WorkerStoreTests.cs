@@ -52,7 +52,7 @@ public sealed class WorkerStoreTests
 
     private static async Task<StoreIdentity> MineAsync()
     {
-        var identity = StoreIdentity.OfStore();
+        var identity = StoreIdentity.CreateUnread();
         await identity.ReadAsync(new MemoryObjectStore(), new Guid(5, 0, 0, new byte[8]), Cancel);
         return identity;
     }

@@ -61,7 +61,7 @@ internal sealed class FeedServer : IAsyncDisposable
         Calls++;
         if (IsSilent) await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, context.RequestAborted);
         var query = context.Request.Query;
-        var reader = IdentityWire.ReadReader(query[IdentityWire.Reader], query[IdentityWire.Role]);
+        var reader = IdentityProtocol.ParseReader(query[IdentityProtocol.Reader], query[IdentityProtocol.Role]);
         if (context.Request.Headers.Authorization != "Bearer " + Secret) context.Response.StatusCode = 401;
         else if (reader is null) context.Response.StatusCode = 400;
         else await AnswerAsync(context, reader, context.Request.Path.Value!, context.RequestAborted);
@@ -70,7 +70,7 @@ internal sealed class FeedServer : IAsyncDisposable
     private async Task AnswerAsync(
         HttpContext context, IdentityReader reader, string path, CancellationToken cancellationToken)
     {
-        if (path == IdentityWire.SnapshotPath)
+        if (path == IdentityProtocol.SnapshotPath)
         {
             await SnapshotAsync(context, reader, cancellationToken);
             return;
@@ -83,27 +83,28 @@ internal sealed class FeedServer : IAsyncDisposable
     private async Task<byte[]?> TextAsync(
         IQueryCollection query, IdentityReader reader, string path, CancellationToken cancellationToken)
     {
-        if (path == IdentityWire.DigestPath)
-            return IdentityText.Write(await Feed.DigestAsync(reader, cancellationToken));
-        if (path == IdentityWire.ChangesPath)
+        if (path == IdentityProtocol.DigestPath)
+            return IdentitySerializer.Write(await Feed.GetDigestAsync(reader, cancellationToken));
+        if (path == IdentityProtocol.ChangesPath)
         {
-            var page = await Feed.ChangesAsync(
-                reader, IdentityWire.ReadAfter(query[IdentityWire.After], query[IdentityWire.History])!.Value,
-                IdentityWire.ReadWait(query[IdentityWire.WaitMs])!.Value, cancellationToken);
-            return IdentityText.Write(IdentityPages.Cut(page).First());
+            var page = await Feed.GetChangesAsync(
+                reader,
+                IdentityProtocol.ParsePosition(query[IdentityProtocol.After], query[IdentityProtocol.History])!.Value,
+                IdentityProtocol.ParseWait(query[IdentityProtocol.WaitMs])!.Value, cancellationToken);
+            return IdentitySerializer.Write(IdentityPages.Split(page).First());
         }
-        var isKey = path.StartsWith(IdentityWire.KeysPath, StringComparison.Ordinal);
-        return isKey && KeyHash.TryParse(path[IdentityWire.KeysPath.Length..], out var hash)
-            ? IdentityText.Write(await Feed.FindKeyAsync(reader, hash, cancellationToken))
+        var isKey = path.StartsWith(IdentityProtocol.KeysPath, StringComparison.Ordinal);
+        return isKey && KeyHash.TryParse(path[IdentityProtocol.KeysPath.Length..], out var hash)
+            ? IdentitySerializer.Write(await Feed.FindKeyAsync(reader, hash, cancellationToken))
             : null;
     }
 
     private async Task SnapshotAsync(HttpContext context, IdentityReader reader, CancellationToken cancellationToken)
     {
         var sent = 0;
-        await foreach (var page in Feed.SnapshotAsync(reader, cancellationToken))
+        await foreach (var page in Feed.ReadSnapshotAsync(reader, cancellationToken))
         {
-            byte[] line = [.. IdentityText.Write(page), (byte)'\n'];
+            byte[] line = [.. IdentitySerializer.Write(page), (byte)'\n'];
             if (CutsAfter - sent is { } left && left < line.Length)
             {
                 await context.Response.Body.WriteAsync(line.AsMemory(0, left), cancellationToken);

@@ -36,15 +36,15 @@ public sealed class HttpIdentityFeedTests : IDisposable
         await using var server = await FeedServer.StartAsync(Filled(3));
         using var feed = FeedServer.Client(_folder, server.Address);
 
-        var page = await feed.ChangesAsync(Edge, 2, TimeSpan.Zero, Cancel);
+        var page = await feed.GetChangesAsync(Edge, 2, TimeSpan.Zero, Cancel);
         var found = await feed.FindKeyAsync(Edge, Accounts.Hash(1), Cancel);
         var none = await feed.FindKeyAsync(Edge, Accounts.Hash(99), Cancel);
-        var digest = await feed.DigestAsync(Edge, Cancel);
+        var digest = await feed.GetDigestAsync(Edge, Cancel);
 
         Assert.Equal((3, 5L, 5L), (page.Entries.Count, page.Reaches, page.Head));
         Assert.Equal(3, found.Count);
         Assert.Empty(none);
-        Assert.Equal(await server.Feed.DigestAsync(Edge, Cancel), digest);
+        Assert.Equal(await server.Feed.GetDigestAsync(Edge, Cancel), digest);
     }
 
     [Fact]
@@ -53,7 +53,7 @@ public sealed class HttpIdentityFeedTests : IDisposable
         await using var server = await FeedServer.StartAsync(Filled(1));
         using var feed = FeedServer.Client(_folder, server.Address);
 
-        var waiting = feed.ChangesAsync(Edge, 3, TimeSpan.FromSeconds(25), Cancel).AsTask();
+        var waiting = feed.GetChangesAsync(Edge, 3, TimeSpan.FromSeconds(25), Cancel).AsTask();
         await Wait.UntilAsync(() => server.Feed.ChangeCalls == 1, "it waits");
         Assert.False(waiting.IsCompleted);
         server.Feed.Put(Accounts.Key(7, "t"));
@@ -67,7 +67,7 @@ public sealed class HttpIdentityFeedTests : IDisposable
         await using var server = await FeedServer.StartAsync(Filled(30));
         server.Feed.PageEntries = 10;
         using var feed = FeedServer.Client(_folder, server.Address);
-        var whole = (await PagesAsync(feed)).Sum(page => IdentityText.Write(page).Length + 1);
+        var whole = (await PagesAsync(feed)).Sum(page => IdentitySerializer.Write(page).Length + 1);
 
         for (var cut = 1; cut < whole - 1; cut += 449)
         {
@@ -94,8 +94,8 @@ public sealed class HttpIdentityFeedTests : IDisposable
         await using var server = await FeedServer.StartAsync(Filled(1));
         using var feed = FeedServer.Client(_folder, silent.Address, server.Address);
 
-        await feed.DigestAsync(Edge, Cancel);
-        await feed.DigestAsync(Edge, Cancel);
+        await feed.GetDigestAsync(Edge, Cancel);
+        await feed.GetDigestAsync(Edge, Cancel);
 
         Assert.Equal((1, 2), (silent.Calls, server.Calls));
     }
@@ -105,7 +105,7 @@ public sealed class HttpIdentityFeedTests : IDisposable
     {
         using var feed = FeedServer.Client(_folder, DeadAddress(), DeadAddress());
 
-        await Assert.ThrowsAsync<IdentityFeedException>(async () => await feed.DigestAsync(Edge, Cancel));
+        await Assert.ThrowsAsync<IdentityFeedException>(async () => await feed.GetDigestAsync(Edge, Cancel));
     }
 
     [Fact]
@@ -123,7 +123,7 @@ public sealed class HttpIdentityFeedTests : IDisposable
             }), TimeProvider.System);
 
         var refusal = await Assert.ThrowsAsync<IdentityFeedException>(
-            async () => await stranger.DigestAsync(Edge, Cancel));
+            async () => await stranger.GetDigestAsync(Edge, Cancel));
 
         Assert.Contains("401", refusal.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("another-secret", refusal.ToString(), StringComparison.Ordinal);
@@ -137,7 +137,7 @@ public sealed class HttpIdentityFeedTests : IDisposable
         using var feed = FeedServer.Client(_folder, server.Address);
         using var gone = new CancellationTokenSource();
 
-        var asking = feed.DigestAsync(Edge, gone.Token).AsTask();
+        var asking = feed.GetDigestAsync(Edge, gone.Token).AsTask();
         await gone.CancelAsync();
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => asking);
@@ -146,7 +146,7 @@ public sealed class HttpIdentityFeedTests : IDisposable
     private static async Task<List<IdentityPage>> PagesAsync(HttpIdentityFeed feed)
     {
         var pages = new List<IdentityPage>();
-        await foreach (var page in feed.SnapshotAsync(Edge, Cancel)) pages.Add(page);
+        await foreach (var page in feed.ReadSnapshotAsync(Edge, Cancel)) pages.Add(page);
         return pages;
     }
 

@@ -16,7 +16,7 @@ public sealed class FeedBackoffTests
     [Fact]
     public void Failed_AgainAndAgain_WaitsLongerUpToALimitAndNeverAlike()
     {
-        var waits = Enumerable.Range(0, 50).Select(_ => _backoff.Failed()).ToList();
+        var waits = Enumerable.Range(0, 50).Select(_ => _backoff.RecordFailure()).ToList();
 
         Assert.InRange(waits[0], TimeSpan.FromMilliseconds(50), TimeSpan.FromMilliseconds(150));
         Assert.All(waits[10..], wait => Assert.InRange(wait, TimeSpan.FromSeconds(0.5), TimeSpan.FromSeconds(1.5)));
@@ -26,9 +26,9 @@ public sealed class FeedBackoffTests
     [Fact]
     public void MaySnapshot_AfterFailuresOnly_IsTrue()
     {
-        for (var i = 0; i < 50; i++) _backoff.Failed();
+        for (var i = 0; i < 50; i++) _backoff.RecordFailure();
 
-        Assert.True(_backoff.MaySnapshot());
+        Assert.True(_backoff.IsSnapshotAllowed());
     }
 
     [Fact]
@@ -37,14 +37,14 @@ public sealed class FeedBackoffTests
         var waits = new List<double>();
         for (var i = 0; i < 12; i++)
         {
-            _backoff.SnapshotTried();
-            waits.Add(_backoff.UntilSnapshot().TotalSeconds);
-            _time.Advance(_backoff.UntilSnapshot());
-            Assert.True(_backoff.MaySnapshot());
+            _backoff.RecordSnapshotAttempt();
+            waits.Add(_backoff.GetSnapshotDelay().TotalSeconds);
+            _time.Advance(_backoff.GetSnapshotDelay());
+            Assert.True(_backoff.IsSnapshotAllowed());
         }
 
         Assert.Equal([1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 600, 600], waits);
-        _backoff.Matched();
-        Assert.True(_backoff.MaySnapshot());
+        _backoff.RecordDigestMatch();
+        Assert.True(_backoff.IsSnapshotAllowed());
     }
 }

@@ -19,16 +19,16 @@ public sealed class IdentityFollowerTests : IDisposable
     public async Task Start_WithManagement_KnowsAllByASnapshotAndThenChanges()
     {
         await using var follower = await Follower.StartAsync(_feed);
-        await follower.UntilAsync(1, KeyStanding.Live);
+        await follower.UntilAsync(1, KeyStatus.Live);
 
         _feed.Put(Accounts.Key(2, "t"));
-        await follower.UntilAsync(2, KeyStanding.Live);
+        await follower.UntilAsync(2, KeyStatus.Live);
         _feed.Put(Accounts.Tenant("t", TenantState.Suspended));
-        await follower.UntilAsync(2, KeyStanding.Suspended);
+        await follower.UntilAsync(2, KeyStatus.Suspended);
         _feed.Put(Accounts.Tenant("t"), Accounts.Key(1, "t") with { IsRemoved = true });
-        await follower.UntilAsync(1, KeyStanding.Void);
+        await follower.UntilAsync(1, KeyStatus.Void);
 
-        Assert.Equal(KeyStanding.Live, follower.Standing(2));
+        Assert.Equal(KeyStatus.Live, follower.Standing(2));
         Assert.Equal(1, _feed.Snapshots);
     }
 
@@ -42,7 +42,7 @@ public sealed class IdentityFollowerTests : IDisposable
 
         _feed.IsDown = false;
 
-        await follower.UntilAsync(1, KeyStanding.Live);
+        await follower.UntilAsync(1, KeyStatus.Live);
         Assert.Equal(IdentityFreshness.Fresh, follower.Known.Freshness);
     }
 
@@ -50,7 +50,7 @@ public sealed class IdentityFollowerTests : IDisposable
     public async Task Follow_WhenTheFeedHasABug_ServesWhatItKnowsAndGoesOnOnceItHasNone()
     {
         await using var follower = await Follower.StartAsync(_feed);
-        await follower.UntilAsync(1, KeyStanding.Live);
+        await follower.UntilAsync(1, KeyStatus.Live);
         _feed.Bug = new InvalidOperationException("no feed should");
         _feed.Put(Accounts.Key(2, "t"));
         var calls = _feed.ChangeCalls;
@@ -58,9 +58,9 @@ public sealed class IdentityFollowerTests : IDisposable
         await Wait.UntilAsync(() => follower.IsEnding || _feed.ChangeCalls > calls + 2, "it asks again");
 
         Assert.False(follower.IsEnding);
-        Assert.Equal(KeyStanding.Live, follower.Standing(1));
+        Assert.Equal(KeyStatus.Live, follower.Standing(1));
         _feed.Bug = null;
-        await follower.UntilAsync(2, KeyStanding.Live);
+        await follower.UntilAsync(2, KeyStatus.Live);
     }
 
     [Fact]
@@ -68,17 +68,17 @@ public sealed class IdentityFollowerTests : IDisposable
     {
         await using (var first = await Follower.StartAsync(_feed, null, Folder))
         {
-            await first.UntilAsync(1, KeyStanding.Live);
+            await first.UntilAsync(1, KeyStatus.Live);
         }
         _feed.IsDown = true;
 
         await using var follower = await Follower.StartAsync(_feed, null, Folder);
 
-        Assert.Equal(KeyStanding.Live, follower.Standing(1));
+        Assert.Equal(KeyStatus.Live, follower.Standing(1));
         Assert.Equal(1, _feed.Snapshots);
         _feed.Put(Accounts.Key(2, "t"));
         _feed.IsDown = false;
-        await follower.UntilAsync(2, KeyStanding.Live);
+        await follower.UntilAsync(2, KeyStatus.Live);
         Assert.Equal(1, _feed.Snapshots);
     }
 
@@ -87,7 +87,7 @@ public sealed class IdentityFollowerTests : IDisposable
     {
         await using (var first = await Follower.StartAsync(_feed, null, Folder))
         {
-            await first.UntilAsync(1, KeyStanding.Live);
+            await first.UntilAsync(1, KeyStatus.Live);
         }
         var bytes = await File.ReadAllBytesAsync(_folder.CopyPath, TestContext.Current.CancellationToken);
         bytes[bytes.Length / 2] ^= 1;
@@ -95,42 +95,42 @@ public sealed class IdentityFollowerTests : IDisposable
 
         await using (var second = await Follower.StartAsync(_feed, null, Folder))
         {
-            await second.UntilAsync(1, KeyStanding.Live);
+            await second.UntilAsync(1, KeyStatus.Live);
         }
 
         Assert.Equal(2, _feed.Snapshots);
         _feed.IsDown = true;
         await using var third = await Follower.StartAsync(_feed, null, Folder);
-        Assert.Equal(KeyStanding.Live, third.Standing(1));
+        Assert.Equal(KeyStatus.Live, third.Standing(1));
     }
 
     [Fact]
     public async Task Follow_WhenASnapshotBreaksOff_KeepsWhatIsKnownAndReadsItAgain()
     {
         await using var follower = await Follower.StartAsync(_feed);
-        await follower.UntilAsync(1, KeyStanding.Live);
+        await follower.UntilAsync(1, KeyStatus.Live);
         (_feed.PageEntries, _feed.BreaksAfter) = (1, 2);
         var before = _feed.Snapshots;
 
         _feed.ForgottenBelow = long.MaxValue;
         await Wait.UntilAsync(() => _feed.Snapshots > before, "a snapshot was tried");
-        Assert.Equal(KeyStanding.Live, follower.Standing(1));
+        Assert.Equal(KeyStatus.Live, follower.Standing(1));
 
         (_feed.BreaksAfter, _feed.ForgottenBelow) = (null, 0);
         _feed.Put(Accounts.Key(2, "t"));
-        await follower.UntilAsync(2, KeyStanding.Live);
+        await follower.UntilAsync(2, KeyStatus.Live);
     }
 
     [Fact]
     public async Task Follow_WhenAHundredThousandChangeAtOnce_HasThemAll()
     {
         await using var follower = await Follower.StartAsync(_feed);
-        await follower.UntilAsync(1, KeyStanding.Live);
+        await follower.UntilAsync(1, KeyStatus.Live);
 
         _feed.Put(Enumerable.Range(2, 100_000).Select(key => Accounts.Key(key, "t")));
 
-        await follower.UntilAsync(100_001, KeyStanding.Live);
-        await Wait.UntilAsync(() => follower.Known.Table!.Reaches == _feed.Revision, "all pages came");
+        await follower.UntilAsync(100_001, KeyStatus.Live);
+        await Wait.UntilAsync(() => follower.Known.Table!.AppliedRevision == _feed.Revision, "all pages came");
         Assert.Equal(100_003, follower.Known.Table!.Count);
         Assert.Equal(1, _feed.Snapshots);
     }
@@ -139,12 +139,12 @@ public sealed class IdentityFollowerTests : IDisposable
     public async Task Follow_WhenTheDigestIsAnother_ReadsASnapshot()
     {
         await using var follower = await Follower.StartAsync(_feed);
-        await follower.UntilAsync(1, KeyStanding.Live);
+        await follower.UntilAsync(1, KeyStatus.Live);
 
         // A key that no change tells of, as after a fault of either side.
         _feed.Corrupt(Accounts.Key(5, "t"));
 
-        await follower.UntilAsync(5, KeyStanding.Live);
+        await follower.UntilAsync(5, KeyStatus.Live);
         Assert.True(_feed.Snapshots >= 2);
     }
 
@@ -152,12 +152,12 @@ public sealed class IdentityFollowerTests : IDisposable
     public async Task Follow_WhenManagementIsSetBack_KnowsWhatItHas()
     {
         await using var follower = await Follower.StartAsync(_feed);
-        await follower.UntilAsync(1, KeyStanding.Live);
+        await follower.UntilAsync(1, KeyStatus.Live);
 
         _feed.Lose();
         _feed.Put(Accounts.Plan, Accounts.Key(9, "t"));
 
-        await Wait.UntilAsync(() => follower.Standing(1) == KeyStanding.Absent, "the old table is gone");
+        await Wait.UntilAsync(() => follower.Standing(1) == KeyStatus.Absent, "the old table is gone");
     }
 
     [Theory]
@@ -167,7 +167,7 @@ public sealed class IdentityFollowerTests : IDisposable
     {
         _feed.Put(Enumerable.Range(2, 100).Select(key => Accounts.Key(key, "t")));
         await using var follower = await Follower.StartAsync(_feed, null, ("Identity:SnapshotShareMin", share));
-        await follower.UntilAsync(101, KeyStanding.Live);
+        await follower.UntilAsync(101, KeyStatus.Live);
         var before = _feed.Snapshots;
 
         _feed.Lose();
@@ -175,8 +175,8 @@ public sealed class IdentityFollowerTests : IDisposable
         await Wait.UntilAsync(
             () => _feed.Snapshots > before + 1 || follower.Known.Table!.Count < 10, "it was read");
 
-        Assert.Equal(believes ? KeyStanding.Absent : KeyStanding.Live, follower.Standing(101));
-        Assert.Equal(believes ? KeyStanding.Live : KeyStanding.Absent, follower.Standing(1000));
+        Assert.Equal(believes ? KeyStatus.Absent : KeyStatus.Live, follower.Standing(101));
+        Assert.Equal(believes ? KeyStatus.Live : KeyStatus.Absent, follower.Standing(1000));
     }
 
     [Fact]
@@ -184,21 +184,21 @@ public sealed class IdentityFollowerTests : IDisposable
     {
         _feed.Put(Enumerable.Range(2, 100).Select(key => Accounts.Key(key, "t")));
         await using var follower = await Follower.StartAsync(_feed, null, ("Identity:Wait", "00:00:00.050"));
-        await follower.UntilAsync(101, KeyStanding.Live);
+        await follower.UntilAsync(101, KeyStatus.Live);
         var before = _feed.Snapshots;
 
         _feed.Lose();
         await Wait.UntilAsync(() => follower.Known.Age > TimeSpan.FromSeconds(4), "it is unheard for a while");
 
         Assert.InRange(_feed.Snapshots - before, 1, 8);
-        Assert.Equal(KeyStanding.Live, follower.Standing(101));
+        Assert.Equal(KeyStatus.Live, follower.Standing(101));
     }
 
     [Fact]
     public async Task Follow_WhileSnapshotsBreakOff_FollowsChangesOn()
     {
         await using var follower = await Follower.StartAsync(_feed);
-        await follower.UntilAsync(1, KeyStanding.Live);
+        await follower.UntilAsync(1, KeyStatus.Live);
         _feed.BreaksAfter = 0;
         var before = _feed.Snapshots;
         // No change tells of it: the digests differ, and a snapshot is wanted.
@@ -207,8 +207,8 @@ public sealed class IdentityFollowerTests : IDisposable
 
         _feed.Put(Accounts.Key(2, "t"));
 
-        await follower.UntilAsync(2, KeyStanding.Live);
-        Assert.Equal(KeyStanding.Absent, follower.Standing(5));
+        await follower.UntilAsync(2, KeyStatus.Live);
+        Assert.Equal(KeyStatus.Absent, follower.Standing(5));
     }
 
     [Fact]
@@ -216,7 +216,7 @@ public sealed class IdentityFollowerTests : IDisposable
     {
         _feed.Put(Enumerable.Range(2, 100).Select(key => Accounts.Key(key, "t")));
         await using var follower = await Follower.StartAsync(_feed);
-        await follower.UntilAsync(101, KeyStanding.Live);
+        await follower.UntilAsync(101, KeyStatus.Live);
         var before = _feed.Snapshots;
         _feed.Lose();
         await Wait.UntilAsync(() => _feed.Snapshots > before + 1, "it was read");
@@ -224,36 +224,36 @@ public sealed class IdentityFollowerTests : IDisposable
         _feed.Put(Accounts.Plan, Accounts.Tenant("t"));
         _feed.Put(Enumerable.Range(1, 200).Select(key => Accounts.Key(key, "t")));
 
-        await follower.UntilAsync(200, KeyStanding.Live);
+        await follower.UntilAsync(200, KeyStatus.Live);
     }
 
     [Fact]
     public async Task Follow_WhenManyWereRemoved_BeginsAnewWithoutThem()
     {
         await using var follower = await Follower.StartAsync(_feed, null, ("Identity:RemovedMax", "10"));
-        await follower.UntilAsync(1, KeyStanding.Live);
+        await follower.UntilAsync(1, KeyStatus.Live);
 
         _feed.Put(Enumerable.Range(10, 20).Select(key => Accounts.Key(key, "t") with { IsRemoved = true }));
 
         await Wait.UntilAsync(() => _feed.Snapshots >= 2, "a snapshot was read");
-        await Wait.UntilAsync(() => follower.Known.Table!.Gone == 0, "none is remembered");
-        Assert.Equal(KeyStanding.Live, follower.Standing(1));
+        await Wait.UntilAsync(() => follower.Known.Table!.TombstoneCount == 0, "none is remembered");
+        Assert.Equal(KeyStatus.Live, follower.Standing(1));
     }
 
     [Fact]
     public async Task Follow_WhenManagementGoesAndComes_ServesWhatIsKnown()
     {
         await using var follower = await Follower.StartAsync(_feed, null, ("Identity:Wait", "00:00:00.050"));
-        await follower.UntilAsync(1, KeyStanding.Live);
+        await follower.UntilAsync(1, KeyStatus.Live);
 
         _feed.IsDown = true;
         var calls = _feed.ChangeCalls;
         await Wait.UntilAsync(() => _feed.ChangeCalls > calls + 3, "it was tried again");
-        Assert.Equal(KeyStanding.Live, follower.Standing(1));
+        Assert.Equal(KeyStatus.Live, follower.Standing(1));
 
         _feed.IsDown = false;
         _feed.Put(Accounts.Key(2, "t"));
-        await follower.UntilAsync(2, KeyStanding.Live);
+        await follower.UntilAsync(2, KeyStatus.Live);
     }
 
     [Fact]
@@ -261,7 +261,7 @@ public sealed class IdentityFollowerTests : IDisposable
     {
         await using (var first = await Follower.StartAsync(_feed, null, Folder))
         {
-            await first.UntilAsync(1, KeyStanding.Live);
+            await first.UntilAsync(1, KeyStatus.Live);
         }
         _feed.IsDown = true;
         var back = new ShiftedTime();
@@ -277,7 +277,7 @@ public sealed class IdentityFollowerTests : IDisposable
     {
         await using (var first = await Follower.StartAsync(_feed, null, Folder))
         {
-            await first.UntilAsync(1, KeyStanding.Live);
+            await first.UntilAsync(1, KeyStatus.Live);
         }
         _feed.IsDown = true;
         var later = new ShiftedTime();
@@ -296,7 +296,7 @@ public sealed class IdentityFollowerTests : IDisposable
     {
         var time = new ShiftedTime();
         await using var follower = await Follower.StartAsync(_feed, time);
-        await follower.UntilAsync(1, KeyStanding.Live);
+        await follower.UntilAsync(1, KeyStatus.Live);
 
         time.Shift(TimeSpan.FromDays(3));
         Assert.InRange(follower.Known.Age!.Value, TimeSpan.Zero, Wait.Limit);

@@ -25,13 +25,13 @@ public sealed class IdentityMetricsTests
             seen[cause] = seen.GetValueOrDefault(cause) + value;
         });
         listener.Start();
-        var known = new KnownTenants(Options.Create(new IdentityOptions()), TimeProvider.System);
+        var known = new IdentityCache(Options.Create(new IdentityOptions()), TimeProvider.System);
 
         var metrics = new IdentityMetrics(factory, known);
 
         Assert.Equal(["asked", "mismatch", "old-copy", "removed", "start"], seen.Keys.Order());
         Assert.All(seen.Values, count => Assert.Equal(0, count));
-        metrics.Snapshot(SnapshotCause.OldCopy);
+        metrics.RecordSnapshot(SnapshotCause.OldCopy);
         Assert.Equal(1, seen["old-copy"]);
     }
 }

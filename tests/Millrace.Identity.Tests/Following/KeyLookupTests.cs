@@ -21,9 +21,9 @@ public sealed class KeyLookupTests
         _feed.TellsChanges = false;
         _feed.Put(Accounts.Key(2, "t"));
 
-        await follower.Inquiry.AskAsync(Accounts.Hash(2), Cancel);
+        await follower.Inquiry.LookUpAsync(Accounts.Hash(2), Cancel);
 
-        Assert.Equal(KeyStanding.Live, follower.Standing(2));
+        Assert.Equal(KeyStatus.Live, follower.Standing(2));
     }
 
     [Fact]
@@ -34,7 +34,7 @@ public sealed class KeyLookupTests
         _feed.FindGate = gate.Task;
 
         var asking = Enumerable.Range(0, 50)
-            .Select(_ => follower.Inquiry.AskAsync(Accounts.Hash(2), Cancel)).ToArray();
+            .Select(_ => follower.Inquiry.LookUpAsync(Accounts.Hash(2), Cancel)).ToArray();
         gate.SetResult();
         await Task.WhenAll(asking);
 
@@ -46,8 +46,8 @@ public sealed class KeyLookupTests
     {
         await using var follower = await FollowerAsync(("Identity:UnknownKeep", "00:05:00"));
 
-        await follower.Inquiry.AskAsync(Accounts.Hash(2), Cancel);
-        await follower.Inquiry.AskAsync(Accounts.Hash(2), Cancel);
+        await follower.Inquiry.LookUpAsync(Accounts.Hash(2), Cancel);
+        await follower.Inquiry.LookUpAsync(Accounts.Hash(2), Cancel);
 
         Assert.Equal(1, _feed.Finds);
     }
@@ -58,7 +58,7 @@ public sealed class KeyLookupTests
         await using var follower = await FollowerAsync(("Identity:AskTimeout", "00:00:00.020"));
         _feed.FindGate = new TaskCompletionSource().Task;
 
-        await follower.Inquiry.AskAsync(Accounts.Hash(2), Cancel).WaitAsync(Wait.Limit, Cancel);
+        await follower.Inquiry.LookUpAsync(Accounts.Hash(2), Cancel).WaitAsync(Wait.Limit, Cancel);
 
         Assert.Equal(1, _feed.Finds);
     }
@@ -69,9 +69,9 @@ public sealed class KeyLookupTests
         await using var follower = await FollowerAsync();
         _feed.IsDown = true;
 
-        await follower.Inquiry.AskAsync(Accounts.Hash(2), Cancel);
+        await follower.Inquiry.LookUpAsync(Accounts.Hash(2), Cancel);
 
-        Assert.Equal(KeyStanding.Absent, follower.Standing(2));
+        Assert.Equal(KeyStatus.Absent, follower.Standing(2));
     }
 
     [Fact]
@@ -80,7 +80,7 @@ public sealed class KeyLookupTests
         await using var follower = await FollowerAsync(
             ("Identity:AsksPerSecond", "0.1"), ("Identity:AsksAtOnce", "5"));
 
-        for (var key = 100; key < 200; key++) await follower.Inquiry.AskAsync(Accounts.Hash(key), Cancel);
+        for (var key = 100; key < 200; key++) await follower.Inquiry.LookUpAsync(Accounts.Hash(key), Cancel);
 
         Assert.InRange(_feed.Finds, 5, 7);
     }
@@ -88,7 +88,7 @@ public sealed class KeyLookupTests
     private async Task<Follower> FollowerAsync(params (string Key, string Value)[] settings)
     {
         var follower = await Follower.StartAsync(_feed, null, settings);
-        await follower.UntilAsync(1, KeyStanding.Live);
+        await follower.UntilAsync(1, KeyStatus.Live);
         return follower;
     }
 }

@@ -31,8 +31,8 @@ public sealed class SetBackTests : IDisposable
 
         await using var follower = await Follower.StartAsync(_feed, null, NoDigests);
 
-        await follower.UntilAsync(1, KeyStanding.Void);
-        Assert.Equal(KeyStanding.Live, follower.Standing(7));
+        await follower.UntilAsync(1, KeyStatus.Void);
+        Assert.Equal(KeyStatus.Live, follower.Standing(7));
         Assert.Equal(1, _feed.Snapshots);
     }
 
@@ -43,12 +43,12 @@ public sealed class SetBackTests : IDisposable
     public async Task Follow_WhenABackupWasPlayedBack_KnowsWhatItHasHoweverFarItIs(int changes)
     {
         await using var follower = await Follower.StartAsync(_feed, null, NoDigests);
-        await follower.UntilAsync(1, KeyStanding.Live);
+        await follower.UntilAsync(1, KeyStatus.Live);
 
         PlayBack(changes);
 
-        await follower.UntilAsync(1, KeyStanding.Absent);
-        await follower.UntilAsync(9, KeyStanding.Live);
+        await follower.UntilAsync(1, KeyStatus.Absent);
+        await follower.UntilAsync(9, KeyStatus.Live);
     }
 
     [Theory]
@@ -60,14 +60,14 @@ public sealed class SetBackTests : IDisposable
         _feed.History = history;
         await using (var first = await Follower.StartAsync(_feed, null, Folder, NoDigests))
         {
-            await first.UntilAsync(1, KeyStanding.Live);
+            await first.UntilAsync(1, KeyStatus.Live);
         }
 
         PlayBack(changes: 1);
         await using var follower = await Follower.StartAsync(_feed, null, Folder, NoDigests);
 
-        await follower.UntilAsync(1, KeyStanding.Absent);
-        await follower.UntilAsync(9, KeyStanding.Live);
+        await follower.UntilAsync(1, KeyStatus.Absent);
+        await follower.UntilAsync(9, KeyStatus.Live);
     }
 
     [Fact]
@@ -75,18 +75,18 @@ public sealed class SetBackTests : IDisposable
     {
         _feed.TellsChanges = false;
         await using var follower = await Follower.StartAsync(_feed, null, NoDigests);
-        await follower.UntilAsync(1, KeyStanding.Live);
+        await follower.UntilAsync(1, KeyStatus.Live);
         _feed.Put(Accounts.Key(2, "t"));
-        await follower.Inquiry.AskAsync(Accounts.Hash(2), TestContext.Current.CancellationToken);
-        Assert.Equal(KeyStanding.Live, follower.Standing(2));
+        await follower.Inquiry.LookUpAsync(Accounts.Hash(2), TestContext.Current.CancellationToken);
+        Assert.Equal(KeyStatus.Live, follower.Standing(2));
 
         // As far as the follower has followed, and so a part of the same history.
         _feed.Lose();
         _feed.Put(Accounts.Plan, Accounts.Tenant("t"), Accounts.Key(1, "t"), Accounts.Key(7, "t"));
         _feed.TellsChanges = true;
 
-        await follower.UntilAsync(2, KeyStanding.Absent);
-        Assert.Equal(KeyStanding.Live, follower.Standing(1));
+        await follower.UntilAsync(2, KeyStatus.Absent);
+        Assert.Equal(KeyStatus.Live, follower.Standing(1));
     }
 
     // Another history, of three changes and so many more; there were four before.

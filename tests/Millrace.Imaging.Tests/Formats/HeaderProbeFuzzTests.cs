@@ -71,7 +71,7 @@ public sealed class HeaderProbeFuzzTests
     private static void ReadOn(byte[] bytes, ImageHeader header)
     {
         HeaderProbe.ReadColor(bytes, header.Format);
-        ContentGuess.IsOpaquePhotograph(bytes, header);
+        ContentHeuristics.IsOpaquePhotograph(bytes, header);
         var repaired = header.Format switch
         {
             ImageFormat.Jpeg => JpegRepair.Apply(bytes),

@@ -9,7 +9,7 @@ public sealed class ImageHeaderTests
     {
         var header = new ImageHeader(ImageFormat.Gif, 100_000, 100_000, 7);
 
-        Assert.Equal(30_000_000_000, header.PixelsOf(3));
+        Assert.Equal(30_000_000_000, header.GetPixelCount(3));
         Assert.Equal(70_000_000_000, header.PixelsTotal);
     }
 

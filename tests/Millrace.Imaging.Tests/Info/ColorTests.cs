@@ -13,9 +13,9 @@ public sealed class ColorTests
     {
         var pixels = Of((Red, 6), (Grey, 3), (Clear, 1));
 
-        Assert.Equal([Red, Grey, default], Palette.Of(pixels, 8).Select(swatch => swatch.Color));
-        Assert.Equal([6, 3, 1], Palette.Of(pixels, 8).Select(swatch => swatch.Pixels));
-        Assert.Equal(2, Palette.Of(pixels, 2).Count);
+        Assert.Equal([Red, Grey, default], Palette.Compute(pixels, 8).Select(swatch => swatch.Color));
+        Assert.Equal([6, 3, 1], Palette.Compute(pixels, 8).Select(swatch => swatch.Pixels));
+        Assert.Equal(2, Palette.Compute(pixels, 2).Count);
     }
 
     [Fact]
@@ -26,7 +26,7 @@ public sealed class ColorTests
 
         foreach (var most in new[] { 2, 3, 17, 256 })
         {
-            var palette = Palette.Of(new PixelView(bytes, 100, 50), most);
+            var palette = Palette.Compute(new PixelView(bytes, 100, 50), most);
             Assert.Equal(most, palette.Count);
             Assert.Equal(5_000, palette.Sum(swatch => swatch.Pixels));
         }
@@ -47,14 +47,14 @@ public sealed class ColorTests
     {
         var pixels = Of((Red, 5), (Grey, 5));
 
-        var found = DominantColors.Of(pixels, areAllMade: false);
-        var all = DominantColors.Of(pixels, areAllMade: true);
+        var found = DominantColors.Compute(pixels, areAllMade: false);
+        var all = DominantColors.Compute(pixels, areAllMade: true);
 
         Assert.Equal(["muted", "vibrant"], found.Keys.Order(StringComparer.Ordinal));
         Assert.Equal((Red, Grey), (found["vibrant"], found["muted"]));
         Assert.Equal(6, all.Count);
         Assert.True(all["dark_vibrant"].R > 2 * all["dark_vibrant"].G, "A dark red is red.");
-        Assert.Empty(DominantColors.Of(Of((Clear, 1)), areAllMade: true));
+        Assert.Empty(DominantColors.Compute(Of((Clear, 1)), areAllMade: true));
     }
 
     private static PixelView Of(params (InfoColor Color, int Count)[] colors)

@@ -26,7 +26,7 @@ public sealed class MetadataTests
     [Fact]
     public void Write_AllThatIsKnown_IsInImgproxysNames()
     {
-        var found = new ImageFacts
+        var found = new ImageMetadata
         {
             Orientation = 6,
             Exif = new Dictionary<string, string>
@@ -65,7 +65,7 @@ public sealed class MetadataTests
             IptcBlock.Read([.. Iptc.AsSpan(0, bytes.Length % Iptc.Length), .. bytes]);
             IptcBlock.Read([.. Resource(0x0404, Iptc).AsSpan(0, bytes.Length % 40), .. bytes]);
             XmpFields.Read([.. Encoding.UTF8.GetBytes(Xmp).AsSpan(0, 17 * bytes.Length % Xmp.Length), .. bytes]);
-            ImageFacts.Read(bytes);
+            ImageMetadata.Read(bytes);
         });
         Gen.String.Sample(text =>
         {
@@ -99,8 +99,8 @@ public sealed class MetadataTests
         Assert.Null(InfoRequest.Read("1-0-4-0"));
     }
 
-    private static string Write(InfoParts parts, ImageFacts found) => Encoding.UTF8.GetString(InfoText.Write(
-        parts, new ImageHeader(ImageFormat.Jpeg, 40, 30), 123, ImageFacts.Read(found.ToBytes())!,
+    private static string Write(InfoParts parts, ImageMetadata found) => Encoding.UTF8.GetString(InfoSerializer.Write(
+        parts, new ImageHeader(ImageFormat.Jpeg, 40, 30), 123, ImageMetadata.Read(found.ToBytes())!,
         new Dictionary<string, string>()));
 
     private static byte[] Resolution => [0, 240, 0, 0, 0, 1, 0, 1, 0, 72, 0x80, 0, 0, 1, 0, 2];

@@ -25,7 +25,7 @@ public sealed class SharedDecodeTests
     [MemberData(nameof(Jobs))]
     public void With_OfAPhotograph_AreThoseOfTheSameDecode(string why, string[] transforms, int[] with)
     {
-        Assert.True(with.SequenceEqual(SharedDecode.With(Photo, Parsed(transforms), 0)), why);
+        Assert.True(with.SequenceEqual(SharedDecode.FindCompatible(Photo, Parsed(transforms), 0)), why);
     }
 
     [Theory]
@@ -40,7 +40,7 @@ public sealed class SharedDecodeTests
     {
         var source = new ImageHeader(format, width, 3000, frames);
 
-        Assert.Equal(isShared, SharedDecode.With(source, Parsed(["width=100", "width=900"]), 0).Count == 1);
+        Assert.Equal(isShared, SharedDecode.FindCompatible(source, Parsed(["width=100", "width=900"]), 0).Count == 1);
     }
 
     [Fact]
@@ -48,16 +48,16 @@ public sealed class SharedDecodeTests
     {
         var wide = new ImageHeader(ImageFormat.Jpeg, 12_000, 4_000, 1);
 
-        Assert.Empty(SharedDecode.With(wide, Parsed(["width=2000", "width=2000&format=webp"]), 0));
+        Assert.Empty(SharedDecode.FindCompatible(wide, Parsed(["width=2000", "width=2000&format=webp"]), 0));
     }
 
     [Fact]
     public void With_OfLongTransforms_FitsOneFrame()
     {
         var left = Parsed([.. Enumerable.Range(0, 4).Select(number => $"width={100 + number}")]);
-        var text = string.Join(KernelFrames.TransformsEnd, left.AsEnumerable());
+        var text = string.Join(KernelFrames.TransformSeparator, left.AsEnumerable());
 
-        Assert.Equal([1, 2, 3], SharedDecode.With(Photo, left, 0));
+        Assert.Equal([1, 2, 3], SharedDecode.FindCompatible(Photo, left, 0));
         Assert.InRange(text.Length, 1, KernelFrames.TextBytesMax);
     }
 

@@ -59,15 +59,16 @@ public sealed class NearestNameTests
     [InlineData("abcd", "abdc", 1)]
     [InlineData("abcdef", "badcfe", 3)]
     [InlineData("abc", "ABC", 0)]
-    public void Edits_AreCounted(string from, string to, int edits) => Assert.Equal(edits, NearestName.Edits(from, to));
+    public void Edits_AreCounted(string from, string to, int edits) =>
+        Assert.Equal(edits, NearestName.GetEditDistance(from, to));
 
     [Fact]
     public void Edits_OfAnyTwoNames_AreTheSameBothWaysAndNoMoreThanTheLongerIsLong() =>
         Gen.Select(Gen.String[Gen.Char["abc"], 0, 8], Gen.String[Gen.Char["abc"], 0, 8]).Sample((one, other) =>
         {
-            var edits = NearestName.Edits(one, other);
+            var edits = NearestName.GetEditDistance(one, other);
 
-            Assert.Equal(edits, NearestName.Edits(other, one));
+            Assert.Equal(edits, NearestName.GetEditDistance(other, one));
             Assert.InRange(edits, Math.Abs(one.Length - other.Length), Math.Max(one.Length, other.Length));
         }, iter: 2_000);
 }

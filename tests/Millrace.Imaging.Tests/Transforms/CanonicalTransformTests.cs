@@ -9,13 +9,13 @@ public sealed class CanonicalTransformTests
     [Fact]
     public void Of_WhenNormalAlready_ChangesNothing() =>
         TransformGen.Transforms.Sample(
-            transform => Assert.Equal(transform, CanonicalTransform.Of(transform)), iter: 5_000);
+            transform => Assert.Equal(transform, CanonicalTransform.Normalize(transform)), iter: 5_000);
 
     [Fact]
     public void For_WhenAnyFormatIsMadeExplicit_GivesWhatTheParserTakes() =>
         Gen.Select(TransformGen.Transforms, TransformGen.Written).Sample((transform, format) =>
         {
-            var resolved = CanonicalTransform.For(transform, format);
+            var resolved = CanonicalTransform.WithFormat(transform, format);
 
             Assert.Equal(resolved, TransformParser.Parse(resolved.ToString()).Transform);
         }, iter: 10_000);
@@ -25,7 +25,8 @@ public sealed class CanonicalTransformTests
     {
         var transform = TransformParser.Parse("format=auto&progressive=1&quality=70&lossless=1&frames=3").Transform!;
 
-        var texts = ImageFormats.Written.Select(format => CanonicalTransform.For(transform, format).ToString());
+        var texts = ImageFormats.OutputFormats.Select(
+            format => CanonicalTransform.WithFormat(transform, format).ToString());
 
         Assert.Equal(
             [
@@ -44,7 +45,7 @@ public sealed class CanonicalTransformTests
     [Fact]
     public void For_WhenNamedByTheCallerInstead_IsTheSame()
     {
-        var resolved = CanonicalTransform.For(
+        var resolved = CanonicalTransform.WithFormat(
             TransformParser.Parse("format=auto&width=300").Transform!, ImageFormat.Webp);
 
         Assert.Equal(TransformParser.Parse("format=webp&width=300").Transform, resolved);
@@ -56,7 +57,7 @@ public sealed class CanonicalTransformTests
         var all =
             from quarters in Enumerable.Range(0, 4)
             from flip in Enum.GetValues<Flip>()
-            select CanonicalTransform.Of(new Transform { Rotate = quarters * 90, Flip = flip });
+            select CanonicalTransform.Normalize(new Transform { Rotate = quarters * 90, Flip = flip });
 
         Assert.Equal(8, all.Distinct().Count());
     }

@@ -25,9 +25,9 @@ public sealed class EncodingDefaultsTests
     }
 
     [Fact]
-    public void Abilities_WhenAsked_HoldForEveryFormat() => Assert.All(ImageFormats.Written, format =>
+    public void Abilities_WhenAsked_HoldForEveryFormat() => Assert.All(ImageFormats.OutputFormats, format =>
     {
-        var has = EncodingDefaults.Abilities(format);
+        var has = EncodingDefaults.GetCapabilities(format);
 
         Assert.InRange(has.Quality ?? 1, 1, 100);
         Assert.InRange(has.Effort ?? 0, EncodingDefaults.EffortMin, EncodingDefaults.EffortMax);

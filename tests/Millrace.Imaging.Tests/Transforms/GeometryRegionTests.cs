@@ -11,7 +11,7 @@ public sealed class GeometryRegionTests
     public void CropRegion_Always_IsWithinTheImageOrNone() =>
         Gen.Select(TransformGen.Transforms, Side, Side).Sample((t, width, height) =>
         {
-            if (Geometry.CropRegion(t, width, height) is { } region) AssertWithin(region, width, height);
+            if (Geometry.GetCropRegion(t, width, height) is { } region) AssertWithin(region, width, height);
         }, iter: 10_000);
 
     [Theory]
@@ -27,7 +27,7 @@ public sealed class GeometryRegionTests
     public void CropRegion_WhenExamplesAreGiven_GivesTheirRegion(string query, int x, int y, int width, int height) =>
         Assert.Equal(
             new PixelRectangle(x, y, width, height),
-            Geometry.CropRegion(TransformParser.Parse(query).Transform!, 100, 80));
+            Geometry.GetCropRegion(TransformParser.Parse(query).Transform!, 100, 80));
 
     [Theory]
     [InlineData("crop=100,0,5,5")]
@@ -36,8 +36,8 @@ public sealed class GeometryRegionTests
     {
         var transform = TransformParser.Parse(query).Transform!;
 
-        Assert.Null(Geometry.CropRegion(transform, 100, 80));
-        Assert.Equal((0L, 0, 0), Geometry.ResultSize(transform, 100, 80));
+        Assert.Null(Geometry.GetCropRegion(transform, 100, 80));
+        Assert.Equal((0L, 0, 0), Geometry.GetResultSize(transform, 100, 80));
     }
 
     [Theory]
@@ -50,14 +50,14 @@ public sealed class GeometryRegionTests
     public void ResultSize_WhenExamplesAreGiven_CountsTurnAndPadding(string query, int width, int height) =>
         Assert.Equal(
             ((long)width * height, width, height),
-            Geometry.ResultSize(TransformParser.Parse(query).Transform!, 2000, 1125));
+            Geometry.GetResultSize(TransformParser.Parse(query).Transform!, 2000, 1125));
 
     [Fact]
     public void ResultSize_WhenTooLargeForAnInteger_Saturates()
     {
         var transform = TransformParser.Parse("width=65535&enlarge=1").Transform!;
 
-        var (pixels, width, height) = Geometry.ResultSize(transform, 1, 65_535);
+        var (pixels, width, height) = Geometry.GetResultSize(transform, 1, 65_535);
 
         Assert.Equal((65_535L * int.MaxValue, 65_535, int.MaxValue), (pixels, width, height));
     }
@@ -72,7 +72,7 @@ public sealed class GeometryRegionTests
     {
         var mark = TransformParser.Parse("watermark=upload" + query).Transform!.Watermark!;
 
-        Assert.Equal(new PixelRectangle(x, y, width, height), Geometry.WatermarkRegion(mark, 1000, 600, 100, 50));
+        Assert.Equal(new PixelRectangle(x, y, width, height), Geometry.GetWatermarkRegion(mark, 1000, 600, 100, 50));
     }
 
     [Fact]
@@ -80,7 +80,7 @@ public sealed class GeometryRegionTests
     {
         var mark = new Watermark(Watermark.Upload);
 
-        Assert.Equal(new PixelRectangle(0, 25, 100, 50), Geometry.WatermarkRegion(mark, 100, 100, 4000, 2000));
+        Assert.Equal(new PixelRectangle(0, 25, 100, 50), Geometry.GetWatermarkRegion(mark, 100, 100, 4000, 2000));
     }
 
     [Fact]
@@ -88,7 +88,7 @@ public sealed class GeometryRegionTests
         Gen.Select(TransformGen.Transforms.Where(t => t.Watermark is not null), Side, Side, Side, Side)
             .Sample((t, width, height, markWidth, markHeight) =>
                 AssertWithin(
-                    Geometry.WatermarkRegion(t.Watermark!, width, height, markWidth, markHeight), width, height),
+                    Geometry.GetWatermarkRegion(t.Watermark!, width, height, markWidth, markHeight), width, height),
                 iter: 2_000);
 
     private static void AssertWithin(PixelRectangle region, int width, int height)

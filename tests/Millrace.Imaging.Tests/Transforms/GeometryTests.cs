@@ -14,7 +14,7 @@ public sealed class GeometryTests
         from fit in Gen.OneOf(Fit.Inside, Fit.Cover, Fit.Contain, Fit.Fill)
         from enlarge in Gen.Bool
         from extend in Gen.Bool
-        select CanonicalTransform.Of(new Transform
+        select CanonicalTransform.Normalize(new Transform
         {
             Width = width,
             Height = height,
@@ -25,15 +25,15 @@ public sealed class GeometryTests
 
     private static readonly Gen<Gravity> Gravities =
         from kind in Gen.Enum<GravityKind>()
-        from x in Gen.Int[0, Geometry.Whole]
-        from y in Gen.Int[0, Geometry.Whole]
+        from x in Gen.Int[0, Geometry.FullScale]
+        from y in Gen.Int[0, Geometry.FullScale]
         from focus in Gen.Bool
         select kind == GravityKind.Smart ? Gravity.Smart : new Gravity(kind, x, y, focus);
 
     [Fact]
     public void Scale_Always_KeepsTheOrderOfSizes() => Gen.Select(Boxes, Side, Side).Sample((t, width, height) =>
     {
-        var plan = Geometry.Scale(t, width, height);
+        var plan = Geometry.PlanScale(t, width, height);
 
         Assert.InRange(plan.CropWidth, 1, Math.Min(plan.ScaledWidth, plan.CanvasWidth));
         Assert.InRange(plan.CropHeight, 1, Math.Min(plan.ScaledHeight, plan.CanvasHeight));
@@ -43,7 +43,7 @@ public sealed class GeometryTests
     public void Scale_WhenNotEnlarging_GrowsNoAxis() =>
         Gen.Select(Boxes.Where(t => !t.Enlarge), Side, Side).Sample((t, width, height) =>
         {
-            var plan = Geometry.Scale(t, width, height);
+            var plan = Geometry.PlanScale(t, width, height);
 
             Assert.InRange(plan.ScaledWidth, 1, width);
             Assert.InRange(plan.ScaledHeight, 1, height);
@@ -53,7 +53,7 @@ public sealed class GeometryTests
     public void Scale_UnlessFill_KeepsTheAspectToHalfAPixel() =>
         Gen.Select(Boxes.Where(t => t.Fit != Fit.Fill), Side, Side).Sample((t, width, height) =>
         {
-            var plan = Geometry.Scale(t, width, height);
+            var plan = Geometry.PlanScale(t, width, height);
 
             var exactWidth = (double)plan.ScaledHeight * width / height;
             var exactHeight = (double)plan.ScaledWidth * height / width;
@@ -64,7 +64,7 @@ public sealed class GeometryTests
     public void Scale_WhenInsideOrContain_StaysInTheBoxAndTouchesIt() =>
         Gen.Select(Boxes.Where(t => t.Fit is Fit.Inside or Fit.Contain), Side, Side).Sample((t, width, height) =>
         {
-            var plan = Geometry.Scale(t, width, height);
+            var plan = Geometry.PlanScale(t, width, height);
 
             Assert.InRange(plan.ScaledWidth, 1, t.Width ?? int.MaxValue);
             Assert.InRange(plan.ScaledHeight, 1, t.Height ?? int.MaxValue);
@@ -77,7 +77,7 @@ public sealed class GeometryTests
     public void Scale_WhenCover_KeepsTheBoxOrWhatTheImageHasOfIt() =>
         Gen.Select(Boxes.Where(t => t.Fit == Fit.Cover), Side, Side).Sample((t, width, height) =>
         {
-            var plan = Geometry.Scale(t, width, height);
+            var plan = Geometry.PlanScale(t, width, height);
 
             Assert.Equal(t.Enlarge ? t.Width : Math.Min(t.Width!.Value, width), plan.CropWidth);
             Assert.Equal(t.Enlarge ? t.Height : Math.Min(t.Height!.Value, height), plan.CropHeight);
@@ -88,8 +88,8 @@ public sealed class GeometryTests
         Gen.Select(Boxes, Side, Side).Sample((t, width, height) =>
         {
             // This zoom changes nothing, but is worked out by factors, which round a half either way.
-            var plan = Geometry.Scale(t with { Zoom = new Zoom(1, 1) }, width, height);
-            var plain = Geometry.Scale(t, width, height);
+            var plan = Geometry.PlanScale(t with { Zoom = new Zoom(1, 1) }, width, height);
+            var plain = Geometry.PlanScale(t, width, height);
 
             if (IsHalf(plain, width, height)) Assert.InRange(plan.ScaledWidth - plain.ScaledWidth, -1, 1);
             else Assert.Equal(plain, plan);
@@ -106,7 +106,7 @@ public sealed class GeometryTests
     public void Scale_WhenContainOrExtended_GivesTheBoxExactly() =>
         Gen.Select(Boxes.Where(t => t.Fit == Fit.Contain || t.Extend), Side, Side).Sample((t, width, height) =>
         {
-            var plan = Geometry.Scale(t, width, height);
+            var plan = Geometry.PlanScale(t, width, height);
 
             Assert.Equal(t.Width ?? plan.CropWidth, plan.CanvasWidth);
             Assert.Equal(t.Height ?? plan.CropHeight, plan.CanvasHeight);
@@ -130,7 +130,7 @@ public sealed class GeometryTests
     [InlineData("", 7, 9, "7x9 7x9 7x9")]
     public void Scale_WhenExamplesAreGiven_GivesTheirSizes(string query, int width, int height, string expected)
     {
-        var plan = Geometry.Scale(TransformParser.Parse(query).Transform!, width, height);
+        var plan = Geometry.PlanScale(TransformParser.Parse(query).Transform!, width, height);
 
         Assert.Equal(expected, $"{plan.ScaledWidth}x{plan.ScaledHeight} {plan.CropWidth}x{plan.CropHeight} "
             + $"{plan.CanvasWidth}x{plan.CanvasHeight}");
@@ -140,7 +140,7 @@ public sealed class GeometryTests
     public void Place_Always_StaysWithinBounds() =>
         Gen.Select(Gravities, Side, Side, Side, Side).Sample((gravity, outerWidth, outerHeight, width, height) =>
         {
-            var (x, y) = Geometry.Place(gravity, outerWidth, outerHeight, width, height);
+            var (x, y) = Geometry.GetPosition(gravity, outerWidth, outerHeight, width, height);
 
             Assert.InRange(x, 0, Math.Max(0, outerWidth - width));
             Assert.InRange(y, 0, Math.Max(0, outerHeight - height));
@@ -157,15 +157,16 @@ public sealed class GeometryTests
         var parsed = TransformParser.Parse([new("width", "1"), new("height", "1"), new("fit", "cover"),
             new("gravity", gravity)]).Transform!;
 
-        Assert.Equal((left, top), Geometry.Place(parsed.Gravity, 100, 200, 50, 100));
+        Assert.Equal((left, top), Geometry.GetPosition(parsed.Gravity, 100, 200, 50, 100));
         Assert.Equal(gravity, TransformParameters.Find("gravity")!.Write(parsed));
     }
 
     [Fact]
     public void Place_WhenAFocusPointIsACompassPoint_PlacesTheSame() =>
         Gen.Select(Gen.OneOf(0, 5_000, 10_000), Side, Side).Sample((point, outer, inner) => Assert.Equal(
-            Geometry.Place(new Gravity(GravityKind.Point, point, point), outer, outer, inner, inner),
-            Geometry.Place(new Gravity(GravityKind.Point, point, point, Focus: true), outer, outer, inner, inner)),
+            Geometry.GetPosition(new Gravity(GravityKind.Point, point, point), outer, outer, inner, inner),
+            Geometry.GetPosition(
+                new Gravity(GravityKind.Point, point, point, Focus: true), outer, outer, inner, inner)),
             iter: 10_000);
 
     [Theory]
@@ -177,7 +178,7 @@ public sealed class GeometryTests
     [InlineData(9_000, 9_000, true, 50, 100)]
     public void Place_WhenHalfIsKept_KeepsTheEdgeOrCentresTheFocus(int x, int y, bool focus, int left, int top)
     {
-        var place = Geometry.Place(new Gravity(GravityKind.Point, x, y, focus), 100, 200, 50, 100);
+        var place = Geometry.GetPosition(new Gravity(GravityKind.Point, x, y, focus), 100, 200, 50, 100);
 
         Assert.Equal((left, top), place);
     }

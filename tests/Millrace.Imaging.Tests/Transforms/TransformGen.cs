@@ -10,7 +10,7 @@ internal static class TransformGen
 {
     /// <summary>Formats that results may have.</summary>
     public static readonly Gen<ImageFormat> Written =
-        Gen.Int[0, ImageFormats.Written.Count - 1].Select(place => ImageFormats.Written[place]);
+        Gen.Int[0, ImageFormats.OutputFormats.Count - 1].Select(place => ImageFormats.OutputFormats[place]);
 
     private static readonly Gen<string> Percent =
         Gen.Int[0, 10_000].Select(n => (n / 100m).ToString(CultureInfo.InvariantCulture) + "%25");

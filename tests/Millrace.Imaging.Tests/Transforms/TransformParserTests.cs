@@ -84,7 +84,7 @@ public sealed class TransformParserTests
         var parsing = TransformParser.Parse("%77idth=3%30%30&fit=+inside");
 
         Assert.Equal(
-            new TransformRefusal(
+            new TransformError(
                 "fit", " inside", "inside, cover, contain, fill, stretch, cover-down, auto or scale-down"),
             parsing.Refusal);
     }
@@ -96,7 +96,7 @@ public sealed class TransformParserTests
     [InlineData("wi%dth=1", "wi%dth", "1")]
     [InlineData("width=%ff", "width", "%ff")]
     public void Parse_WhenAnEscapeIsMalformed_SaysSo(string query, string name, string value) => Assert.Equal(
-        new TransformRefusal(name, value, "percent-encoded UTF-8, in which a percent sign is %25"),
+        new TransformError(name, value, "percent-encoded UTF-8, in which a percent sign is %25"),
         TransformParser.Parse(query).Refusal);
 
     [Fact]
@@ -138,8 +138,8 @@ public sealed class TransformParserTests
         var query = TransformParser.Parse("width=" + value).Refusal!;
         var pair = TransformParser.Parse([new("width", value)]).Refusal!;
 
-        Assert.Equal(new TransformRefusal("query", ("width=" + value)[..100], "at most 4096 characters in all"), query);
-        Assert.Equal(new TransformRefusal("width", value[..100], "at most 4096 characters in all"), pair);
+        Assert.Equal(new TransformError("query", ("width=" + value)[..100], "at most 4096 characters in all"), query);
+        Assert.Equal(new TransformError("width", value[..100], "at most 4096 characters in all"), pair);
     }
 
     private static Gen<string> Garbled() => Gen.Select(TransformGen.Query, Gen.Int[0, 200], Gen.Char,

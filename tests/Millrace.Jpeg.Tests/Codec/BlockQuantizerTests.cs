@@ -9,13 +9,13 @@ public sealed class BlockQuantizerTests
     public void Quantize_RoundsTheCoefficientsOfTheStandard() => Gen.Select(Gen.Byte.Array[64], Gen.Int[1, 100]).Sample(
         (pixels, quality) =>
         {
-            var (steps, found) = (QuantizationTables.Of(isColor: false, quality), new short[64]);
+            var (steps, found) = (QuantizationTables.Create(isColor: false, quality), new short[64]);
 
             var nonZero = new BlockQuantizer(steps).Quantize(pixels, 8, found);
 
             for (var number = 0; number < 64; number++)
             {
-                var (place, value) = (Zigzag.Places[number], found[BlockQuantizer.Places[number]]);
+                var (place, value) = (Zigzag.NaturalOrder[number], found[BlockQuantizer.CoefficientIndices[number]]);
                 var exact = pixels.Select((pixel, i) => (pixel - 128) * Basis(place, i)).Sum() / steps[place];
                 Assert.Equal(exact, value, tolerance: 0.501);
                 Assert.Equal(number > 0 && value != 0, ((nonZero >> number) & 1) == 1);
@@ -26,7 +26,7 @@ public sealed class BlockQuantizerTests
     [Fact]
     public void Quantize_OfTheStrongestPatterns_FitsTenBits()
     {
-        var (quantizer, found) = (new BlockQuantizer(QuantizationTables.Of(isColor: false, 100)), new short[64]);
+        var (quantizer, found) = (new BlockQuantizer(QuantizationTables.Create(isColor: false, 100)), new short[64]);
         for (var place = 1; place < 64; place++)
         {
             byte[] pixels = [.. Enumerable.Range(0, 64).Select(i => (byte)(Basis(place, i) > 0 ? 255 : 0))];

@@ -10,12 +10,12 @@ public sealed class OptimalCodesTests
         Gen.Select(Gen.Int[0, 255], Gen.Int[1, 3_000_000]).Array[1, 255].Sample(
             all =>
             {
-                var frequencies = new int[OptimalCodes.Room];
+                var frequencies = new int[OptimalCodes.FrequencyCount];
                 // Squared, so that some are so rare that their codes have to be shortened.
                 foreach (var (symbol, count) in all) frequencies[symbol] = 1 + (int)((long)count * count / 9_000_000);
                 var used = Enumerable.Range(0, 256).Where(symbol => frequencies[symbol] > 0).ToArray();
 
-                var codes = OptimalCodes.Of(frequencies);
+                var codes = OptimalCodes.Build(frequencies);
 
                 var table = HuffmanTable.Create(codes.Table.AsSpan(0, 16), codes.Table.AsSpan(16));
                 Assert.NotNull(table);
@@ -31,10 +31,10 @@ public sealed class OptimalCodesTests
     [Fact]
     public void Of_FrequentSymbols_AreShorter()
     {
-        var frequencies = new int[OptimalCodes.Room];
+        var frequencies = new int[OptimalCodes.FrequencyCount];
         (frequencies[3], frequencies[8], frequencies[0]) = (1000, 10, 100);
 
-        var codes = OptimalCodes.Of(frequencies);
+        var codes = OptimalCodes.Build(frequencies);
 
         Assert.Equal((1, 2, 3), (codes[3].Length, codes[0].Length, codes[8].Length));
     }

@@ -55,8 +55,8 @@ public sealed class PlaneScalerTests
     {
         var across = new Axis(800, 400, 2, false);
 
-        var low = PlaneScaler.BufferBytes(ScalingOf(across, across, 4));
-        var high = PlaneScaler.BufferBytes(ScalingOf(across, new Axis(16_000, 8_000, 2, false), 4));
+        var low = PlaneScaler.GetBufferSize(ScalingOf(across, across, 4));
+        var high = PlaneScaler.GetBufferSize(ScalingOf(across, new Axis(16_000, 8_000, 2, false), 4));
 
         Assert.Equal(low, high);
     }
@@ -88,7 +88,7 @@ public sealed class PlaneScalerTests
         [.. Enumerable.Range(0, axis.Padded(side)).Select(_ => random.Next(-1300, 1300) / 8f / side)];
 
     // The same sums in the same order, one at a time.
-    private static float Sum(Taps taps, int sample, Func<int, float> source)
+    private static float Sum(FilterTaps taps, int sample, Func<int, float> source)
     {
         var (index, sum) = (taps.IsReversed ? taps.Length - 1 - sample : sample, 0f);
         for (var i = 0; i < taps.Weights(index).Length; i++)
@@ -115,7 +115,7 @@ public sealed class PlaneScalerTests
     {
         public int Padded(int side) => (Source + (Blocks * side) - 1) / (Blocks * side) * Blocks * side;
 
-        public Taps Taps(int side) =>
+        public FilterTaps Taps(int side) =>
             new(Source, side, IsReversed ? Source : 0, (IsReversed ? -1.0 : 1.0) * Source / Length, Length);
     }
 }

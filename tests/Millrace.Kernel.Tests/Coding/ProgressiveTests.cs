@@ -23,7 +23,7 @@ public sealed class ProgressiveTests(Kernels kernels)
     {
         var source = TestFiles.Photo(name);
 
-        AssertSame(source, SequentialJpeg.Rewrite(source));
+        AssertSame(source, SequentialTranscoder.Rewrite(source));
     }
 
     [Fact]
@@ -37,7 +37,7 @@ public sealed class ProgressiveTests(Kernels kernels)
                     var source = Encode(
                         Paint(width, height, kind), Samplings[sampling], Spaces[space], (uint)quality);
 
-                    AssertSame(source, SequentialJpeg.Rewrite(source));
+                    AssertSame(source, SequentialTranscoder.Rewrite(source));
                 },
                 iter: 600);
 
@@ -51,7 +51,7 @@ public sealed class ProgressiveTests(Kernels kernels)
     {
         var written = await kernels.ConvertAsync(Photo, "width=333&progressive=true&format=jpeg&" + how);
 
-        AssertSame(written.Bytes, SequentialJpeg.Rewrite(written.Bytes));
+        AssertSame(written.Bytes, SequentialTranscoder.Rewrite(written.Bytes));
     }
 
     [Fact]
@@ -65,7 +65,7 @@ public sealed class ProgressiveTests(Kernels kernels)
         {
             var damaged = source.ToArray();
             damaged[random.Next(scans, source.Length)] ^= (byte)(1 << random.Next(8));
-            if (SequentialJpeg.Rewrite(damaged) is not { } sequential) continue;
+            if (SequentialTranscoder.Rewrite(damaged) is not { } sequential) continue;
 
             rewritten++;
             AssertSame(damaged, sequential);
@@ -90,7 +90,7 @@ public sealed class ProgressiveTests(Kernels kernels)
     [InlineData("metadata=keep&rotate=90")]
     public async Task Convert_OfWhatIsRewrittenHere_IsTheSame(string transform)
     {
-        var expected = await kernels.ConvertAsync(SequentialJpeg.Rewrite(Photo)!, transform);
+        var expected = await kernels.ConvertAsync(SequentialTranscoder.Rewrite(Photo)!, transform);
 
         var result = await kernels.ConvertAsync(Photo, transform);
 

@@ -63,7 +63,8 @@ public sealed class MissingLibraryTests : IAsyncLifetime
 
         // What the edge and the doctor go by.
         IReadOnlyList<string> builds = [_running.Pool.Build];
-        Assert.Equal(ImageFormats.All.Except([ImageFormat.Heic, ImageFormat.Jxl]), KernelBuild.Read(builds));
-        Assert.Equal(ImageFormats.Written.Except([ImageFormat.Heic, ImageFormat.Jxl]), KernelBuild.Written(builds));
+        Assert.Equal(ImageFormats.All.Except([ImageFormat.Heic, ImageFormat.Jxl]), KernelBuild.GetInputFormats(builds));
+        Assert.Equal(ImageFormats.OutputFormats.Except([ImageFormat.Heic, ImageFormat.Jxl]),
+            KernelBuild.GetOutputFormats(builds));
     }
 }

@@ -57,11 +57,11 @@ public sealed class TellingTests(Kernels kernels)
         Assert.Equal(ConversionFailure.TransformImpossible, (await kernels.ToldAsync(photo, "nothing")).Failure);
     }
 
-    private async Task<ImageFacts> TellAsync(byte[] source, InfoRequest request)
+    private async Task<ImageMetadata> TellAsync(byte[] source, InfoRequest request)
     {
         var outcome = await kernels.ToldAsync(source, request.ToString());
         using var image = outcome.Image;
         Assert.True(image is not null, $"{outcome.Failure}: {outcome.Reason}");
-        return ImageFacts.Read(image.Bytes.Span)!;
+        return ImageMetadata.Read(image.Bytes.Span)!;
     }
 }

@@ -67,7 +67,7 @@ public sealed class DynamoTableTests(SharedDynalite dynalite)
         using var ledger = SharedDynalite.Open(
             await dynalite.OptionsAsync() with { Endpoint = proxy.Endpoint, WarmWrites = 10_000 });
 
-        var advice = await ledger.AdviseAsync(Cancel);
+        var advice = await ledger.GetRecommendationsAsync(Cancel);
 
         Assert.Equal(said.Length, advice.Count);
         Assert.All(said.Zip(advice), pair => Assert.Contains(pair.First, pair.Second, StringComparison.Ordinal));
@@ -173,6 +173,6 @@ public sealed class DynamoTableTests(SharedDynalite dynalite)
 
     private static string Answer(string name, JsonObject what) => new JsonObject { [name] = what }.ToJsonString();
 
-    private static DynamoStart Start(DynamoLedger ledger, LedgerHealth health, DynamoLedgerOptions options) =>
-        new(ledger, health, Options.Create(options), TimeProvider.System, NullLogger<DynamoStart>.Instance);
+    private static DynamoStartupCheck Start(DynamoLedger ledger, LedgerHealth health, DynamoLedgerOptions options) =>
+        new(ledger, health, Options.Create(options), TimeProvider.System, NullLogger<DynamoStartupCheck>.Instance);
 }

@@ -114,12 +114,12 @@ public sealed class LedgerRollUpTests : IAsyncDisposable
         _time.Advance(Old);
 
         var opened = await _folder.OpenAsync(options, _time);
-        Assert.True(opened.Room().BytesUsed > options.FileBytesMax);
+        Assert.True(opened.GetSpaceUsage().BytesUsed > options.FileBytesMax);
         var ledger = new OpenLedger(opened, opened);
         await ledger.PutAsync(Fresh(1));
 
         Assert.Equal(20_000, Assert.Single(await ReadAsync(ledger)).Answers);
-        Assert.True(opened.Room().BytesUsed < options.FileBytesMax / 2);
+        Assert.True(opened.GetSpaceUsage().BytesUsed < options.FileBytesMax / 2);
         Assert.Null(_folder.Health.Unready);
     }
 

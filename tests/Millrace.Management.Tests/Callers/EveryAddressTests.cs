@@ -92,7 +92,8 @@ public sealed partial class EveryAddressTests
     public async Task Feed_WithEitherSecretOfTheFile_IsRead(string secret)
     {
         await using var server = await ManagementServer.StartAsync();
-        var path = IdentityWire.DigestPath + IdentityWire.QueryOf(new IdentityReader("edge-1", IdentityRole.Edge));
+        var path = IdentityProtocol.DigestPath
+            + IdentityProtocol.BuildQuery(new IdentityReader("edge-1", IdentityRole.Edge));
 
         var told = await server.TellAsync(HttpMethod.Get, path, secret);
 

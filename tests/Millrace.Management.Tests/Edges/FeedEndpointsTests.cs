@@ -22,7 +22,7 @@ public sealed class FeedEndpointsTests
         await using var server = await FeedOf.StartAsync(memory);
         using var reader = server.Reader();
 
-        var pages = await reader.SnapshotAsync(Edge, Cancel).ToListAsync(Cancel);
+        var pages = await reader.ReadSnapshotAsync(Edge, Cancel).ToListAsync(Cancel);
 
         Assert.Equal(2_502, pages.Sum(page => page.Entries.Count));
         Assert.Equal(memory.Revision, pages[^1].Reaches);
@@ -37,7 +37,7 @@ public sealed class FeedEndpointsTests
         await using var server = await FeedOf.StartAsync(memory);
         using var reader = server.Reader();
 
-        var waiting = reader.ChangesAsync(Edge, 1, TimeSpan.FromSeconds(25), Cancel).AsTask();
+        var waiting = reader.GetChangesAsync(Edge, 1, TimeSpan.FromSeconds(25), Cancel).AsTask();
         while (memory.ChangeCalls == 0) await Task.Yield();
         memory.Put(Accounts.Tenant("tenant-a"));
         var page = await waiting.WaitAsync(TimeSpan.FromSeconds(20), TimeProvider.System, Cancel);
@@ -53,8 +53,8 @@ public sealed class FeedEndpointsTests
         await using var server = await FeedOf.StartAsync(memory);
         using var reader = server.Reader();
 
-        var own = await reader.ChangesAsync(Edge, new FeedPosition(1, "1-a"), TimeSpan.Zero, Cancel);
-        var other = await reader.ChangesAsync(Edge, new FeedPosition(1, "1-b"), TimeSpan.Zero, Cancel);
+        var own = await reader.GetChangesAsync(Edge, new FeedPosition(1, "1-a"), TimeSpan.Zero, Cancel);
+        var other = await reader.GetChangesAsync(Edge, new FeedPosition(1, "1-b"), TimeSpan.Zero, Cancel);
 
         Assert.Equal((false, true), (own.NeedsSnapshot, other.NeedsSnapshot));
     }
@@ -66,9 +66,9 @@ public sealed class FeedEndpointsTests
         await using var server = await FeedOf.StartAsync(memory);
         using var reader = server.Reader();
 
-        await reader.ChangesAsync(Edge, 0, TimeSpan.Zero, Cancel);
+        await reader.GetChangesAsync(Edge, 0, TimeSpan.Zero, Cancel);
         var before = memory.Left;
-        await reader.ChangesAsync(Edge with { IsLeaving = true }, 0, TimeSpan.Zero, Cancel);
+        await reader.GetChangesAsync(Edge with { IsLeaving = true }, 0, TimeSpan.Zero, Cancel);
 
         Assert.Empty(before);
         Assert.Equal([Edge.Id], memory.Left);
@@ -84,11 +84,11 @@ public sealed class FeedEndpointsTests
 
         var found = await reader.FindKeyAsync(Edge, Accounts.Hash(1), Cancel);
         var none = await reader.FindKeyAsync(Edge, Accounts.Hash(2), Cancel);
-        var digest = await reader.DigestAsync(Edge, Cancel);
+        var digest = await reader.GetDigestAsync(Edge, Cancel);
 
         Assert.Equal(3, found.Count);
         Assert.Empty(none);
-        Assert.Equal(await memory.DigestAsync(Edge, Cancel), digest);
+        Assert.Equal(await memory.GetDigestAsync(Edge, Cancel), digest);
     }
 
     [Fact]
@@ -98,7 +98,7 @@ public sealed class FeedEndpointsTests
         await using var server = await FeedOf.StartAsync(memory);
         using var reader = server.Reader();
 
-        await Assert.ThrowsAsync<IdentityFeedException>(async () => await reader.DigestAsync(Edge, Cancel));
+        await Assert.ThrowsAsync<IdentityFeedException>(async () => await reader.GetDigestAsync(Edge, Cancel));
     }
 
     [Fact]
@@ -110,7 +110,7 @@ public sealed class FeedEndpointsTests
         using var reader = server.Reader();
 
         await Assert.ThrowsAsync<IdentityFeedException>(
-            async () => await reader.SnapshotAsync(Edge, Cancel).ToListAsync(Cancel));
+            async () => await reader.ReadSnapshotAsync(Edge, Cancel).ToListAsync(Cancel));
     }
 
     [Theory]

@@ -40,9 +40,9 @@ public sealed class RestoredBackupTests : IDisposable
         PlayBack();
         await using var restored = await TestApp.OpenAsync(TestApp.Sqlite(_folder));
         for (var number = 0; number < changesSince; number++) await KeyAsync(restored, tenant);
-        var page = await restored.Feed.ChangesAsync(Edge, before, TimeSpan.FromSeconds(30), Token);
-        var told = IdentityText.ReadPage(IdentityText.Write(page));
-        var first = await restored.Feed.ChangesAsync(Edge, before.Revision, TimeSpan.Zero, Token);
+        var page = await restored.Feed.GetChangesAsync(Edge, before, TimeSpan.FromSeconds(30), Token);
+        var told = IdentitySerializer.ReadPage(IdentitySerializer.Write(page));
+        var first = await restored.Feed.GetChangesAsync(Edge, before.Revision, TimeSpan.Zero, Token);
 
         Assert.Equal("", told.Reason);
         Assert.True(told.Value!.NeedsSnapshot);
@@ -66,7 +66,7 @@ public sealed class RestoredBackupTests : IDisposable
         PlayBack();
         await using var restored = await TestApp.OpenAsync(TestApp.Sqlite(_folder));
         await KeyAsync(restored, tenant);
-        var page = await restored.Feed.ChangesAsync(Edge, before, TimeSpan.Zero, Token);
+        var page = await restored.Feed.GetChangesAsync(Edge, before, TimeSpan.Zero, Token);
 
         Assert.False(page.NeedsSnapshot);
         Assert.Single(page.Entries);
@@ -83,7 +83,7 @@ public sealed class RestoredBackupTests : IDisposable
 
     private static async Task<FeedPosition> PositionAsync(TestApp app)
     {
-        var page = await app.Feed.ChangesAsync(Edge, 0, TimeSpan.Zero, Token);
+        var page = await app.Feed.GetChangesAsync(Edge, 0, TimeSpan.Zero, Token);
         return new FeedPosition(page.Reaches, page.History);
     }
 

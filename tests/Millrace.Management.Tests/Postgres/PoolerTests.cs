@@ -21,8 +21,8 @@ public sealed class PoolerTests(SharedPostgres postgres) : IDisposable
         var apps = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => TestApp.OpenAsync(store, null)));
 
         Assert.Equal(0L, await AdvisoryLocksAsync());
-        Assert.Null((await apps[0].Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Token)).Refusal);
-        Assert.Null((await apps[1].Tenants.CreateAsync(TestApp.Actor, new NewTenant("Acme", "free"), Token)).Refusal);
+        Assert.Null((await apps[0].Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Token)).Error);
+        Assert.Null((await apps[1].Tenants.CreateAsync(TestApp.Actor, new NewTenant("Acme", "free"), Token)).Error);
         foreach (var app in apps) await app.DisposeAsync();
     }
 

@@ -43,18 +43,18 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
         var killer = new Killer(_server, step);
         await using var app = await TestApp.OpenAsync(_settings, time: null, killer, killer.AtCommit);
         await app.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Token);
-        var before = await app.Feed.DigestAsync(Edge, Token);
+        var before = await app.Feed.GetDigestAsync(Edge, Token);
 
         killer.Arm();
         var failure = await Assert.ThrowsAsync<ManagementStoreException>(
             () => app.Tenants.CreateAsync(TestApp.Actor, new NewTenant("Acme", "free"), Token));
         await _server.MendAsync(Token);
-        var after = await UntilAsync(() => app.Feed.DigestAsync(Edge, Token).AsTask());
+        var after = await UntilAsync(() => app.Feed.GetDigestAsync(Edge, Token).AsTask());
         var again = await app.Tenants.CreateAsync(TestApp.Actor, new NewTenant("Again", "free"), Token);
 
         Assert.Equal(step == "COMMIT", failure.MayHaveHappened);
         Assert.Equal(before, after);
-        Assert.Null(again.Refusal);
+        Assert.Null(again.Error);
         await AssertAgreesAsync(app, tenants: 1);
     }
 
@@ -69,7 +69,7 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
         await _server.StartAsync(Token);
         await using var app = await opening;
 
-        Assert.Null((await app.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Token)).Refusal);
+        Assert.Null((await app.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Token)).Error);
     }
 
     [Fact]
@@ -94,14 +94,14 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
 
         for (var kill = 0; kill < 3; kill++)
         {
-            var head = await UntilAsync(() => one.Feed.DigestAsync(Edge, Token).AsTask());
+            var head = await UntilAsync(() => one.Feed.GetDigestAsync(Edge, Token).AsTask());
             // Not before it works again: a kill of one that recovers shows less.
             await Deadline.UntilAsync(
-                async () => (await one.Feed.DigestAsync(Edge, Token)).Revision > head.Revision + 5, "changes go on");
+                async () => (await one.Feed.GetDigestAsync(Edge, Token)).Revision > head.Revision + 5, "changes go on");
             await _server.KillAsync();
             await _server.StartAsync(Token);
         }
-        await UntilAsync(() => one.Feed.DigestAsync(Edge, Token).AsTask());
+        await UntilAsync(() => one.Feed.GetDigestAsync(Edge, Token).AsTask());
         await done.CancelAsync();
         var answered = (await Task.WhenAll(working)).SelectMany(each => each).ToList();
 
@@ -118,14 +118,14 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
     {
         await using var app = await TestApp.OpenAsync(_settings);
         await app.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Token);
-        var head = (await app.Feed.DigestAsync(Edge, Token)).Revision;
-        var waiting = app.Feed.ChangesAsync(Edge, head, TimeSpan.FromSeconds(30), Token).AsTask();
+        var head = (await app.Feed.GetDigestAsync(Edge, Token)).Revision;
+        var waiting = app.Feed.GetChangesAsync(Edge, head, TimeSpan.FromSeconds(30), Token).AsTask();
 
         await _server.KillAsync();
         await Assert.ThrowsAsync<IdentityFeedException>(() => waiting.WaitAsync(TimeSpan.FromSeconds(20), Token));
         await Assert.ThrowsAsync<ManagementStoreException>(() => app.Tenants.FindAsync("t-any", Token));
         await _server.StartAsync(Token);
-        var digest = await UntilAsync(() => app.Feed.DigestAsync(Edge, Token).AsTask());
+        var digest = await UntilAsync(() => app.Feed.GetDigestAsync(Edge, Token).AsTask());
 
         Assert.Equal(head, digest.Revision);
     }
@@ -136,9 +136,9 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
         await using var one = await TestApp.OpenAsync(_settings);
         await using var two = await TestApp.OpenAsync(_settings);
         await one.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Token);
-        var head = (await two.Feed.DigestAsync(Edge, Token)).Revision;
+        var head = (await two.Feed.GetDigestAsync(Edge, Token)).Revision;
 
-        var waiting = two.Feed.ChangesAsync(Edge, head, TimeSpan.FromSeconds(30), Token).AsTask();
+        var waiting = two.Feed.GetChangesAsync(Edge, head, TimeSpan.FromSeconds(30), Token).AsTask();
         await one.Tenants.CreateAsync(TestApp.Actor, new NewTenant("Acme", "free"), Token);
         var page = await waiting.WaitAsync(TimeSpan.FromSeconds(20), Token);
 
@@ -158,7 +158,7 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
         var made = await UntilAsync(
             () => app.Tenants.CreateAsync(TestApp.Actor, new NewTenant("Acme", "free"), Token));
 
-        Assert.Null(made.Refusal);
+        Assert.Null(made.Error);
         await AssertAgreesAsync(app, tenants: 1);
     }
 
@@ -184,8 +184,8 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
     private static async Task<int> AssertAgreesAsync(TestApp app, int? tenants)
     {
         var table = new IdentityTable();
-        await foreach (var page in app.Feed.SnapshotAsync(Edge, Token)) table.Apply(page);
-        Assert.Equal(await app.Feed.DigestAsync(Edge, Token), table.Digest);
+        await foreach (var page in app.Feed.ReadSnapshotAsync(Edge, Token)) table.Apply(page);
+        Assert.Equal(await app.Feed.GetDigestAsync(Edge, Token), table.Digest);
         await using var db = app.Proxy.Open();
         var created = db.Audit.Where(row => row.Action == "tenant.create").Select(row => row.Tenant!).ToList();
         var stored = db.Tenants.Select(row => row.Id).ToList();

@@ -65,7 +65,7 @@ public sealed class SqliteFaultTests : IDisposable
         await using var again = await TestApp.OpenAsync(TestApp.Sqlite(_folder))
             .WaitAsync(TimeSpan.FromSeconds(30), Token);
 
-        Assert.Equal(0, (await again.Feed.DigestAsync(Edge, Token)).Entries);
+        Assert.Equal(0, (await again.Feed.GetDigestAsync(Edge, Token)).Entries);
     }
 
     [Fact]
@@ -74,21 +74,21 @@ public sealed class SqliteFaultTests : IDisposable
         var disk = new SmallDisk();
         await using var app = await TestApp.OpenAsync(TestApp.Sqlite(_folder), time: null, disk);
         await app.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Token);
-        var before = await app.Feed.DigestAsync(Edge, Token);
+        var before = await app.Feed.GetDigestAsync(Edge, Token);
         var many = Enumerable.Repeat(new NewTenant(new string('x', 200), "free"), 1_000).ToList();
 
         disk.IsFull = true;
         var refused = await Assert.ThrowsAsync<ManagementStoreException>(
             () => app.Tenants.CreateAsync(TestApp.Actor, many, Token));
         disk.IsFull = false;
-        var after = await app.Feed.DigestAsync(Edge, Token);
+        var after = await app.Feed.GetDigestAsync(Edge, Token);
         var again = await app.Tenants.CreateAsync(TestApp.Actor, many, Token);
 
         Assert.Contains("make room", refused.Message, StringComparison.Ordinal);
         Assert.False(refused.MayHaveHappened);
         Assert.Equal(before, after);
-        Assert.Null(again.Refusal);
-        Assert.Equal(1_001, (await app.Feed.DigestAsync(Edge, Token)).Entries);
+        Assert.Null(again.Error);
+        Assert.Equal(1_001, (await app.Feed.GetDigestAsync(Edge, Token)).Entries);
     }
 
     [Fact]

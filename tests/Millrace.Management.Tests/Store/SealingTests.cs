@@ -16,7 +16,7 @@ public sealed class SealingTests : IDisposable
         {
             var path = Path.Combine(_folder, $"{round}.seal");
             using var barrier = new Barrier(8);
-            var all = new Sealing[8];
+            var all = new SecretEncryptor[8];
             var threads = Enumerable.Range(0, all.Length).Select(number => new Thread(() =>
             {
                 barrier.SignalAndWait();
@@ -25,9 +25,9 @@ public sealed class SealingTests : IDisposable
             threads.ForEach(thread => thread.Start());
             threads.ForEach(thread => thread.Join());
 
-            var whole = all[0].Seal("secret"u8, "owner");
+            var whole = all[0].Encrypt("secret"u8, "owner");
 
-            Assert.All(all, each => Assert.Equal("secret"u8.ToArray(), each.Open(whole, "owner")));
+            Assert.All(all, each => Assert.Equal("secret"u8.ToArray(), each.Decrypt(whole, "owner")));
             Array.ForEach(all, each => each.Dispose());
         }
         Assert.Equal(50, Directory.GetFiles(_folder).Length);
@@ -37,5 +37,5 @@ public sealed class SealingTests : IDisposable
     public void Make_WhereItCannotBeMade_SaysSo() =>
         Assert.ThrowsAny<IOException>(() => Of(Path.Combine(_folder, "no", "folder", "x.seal")));
 
-    private static Sealing Of(string path) => new(Options.Create(new StoreOptions { SealFile = path }));
+    private static SecretEncryptor Of(string path) => new(Options.Create(new StoreOptions { SealFile = path }));
 }

@@ -124,7 +124,7 @@ public sealed class AccountTests : IAsyncLifetime
             var rotated = await _server.TellAsync(HttpMethod.Post, "/v1/account/endpoints/main:rotate", own.Key);
             secrets.Insert(0, rotated.Field("secret"));
 
-            var page = await _server.App.Services.GetRequiredService<IIdentityFeed>().ChangesAsync(
+            var page = await _server.App.Services.GetRequiredService<IIdentityFeed>().GetChangesAsync(
                 new("sender-1", IdentityRole.Sender), 0, TimeSpan.Zero, TestContext.Current.CancellationToken);
             var told = page.Entries.OfType<TenantEntry>().Single(tenant => tenant.Tenant == own.Tenant);
             Assert.Equal(secrets.Take(2), Assert.Single(told.Extras!.Endpoints).Secrets);

@@ -164,8 +164,8 @@ public sealed class AdminTests : IAsyncLifetime
         var tokens = _server.App.Services.GetRequiredService<OperatorTokens>();
         var cancel = TestContext.Current.CancellationToken;
 
-        var first = await tokens.MakeFirstAsync(cancel);
-        var again = await tokens.MakeFirstAsync(cancel);
+        var first = await tokens.CreateBootstrapTokenAsync(cancel);
+        var again = await tokens.CreateBootstrapTokenAsync(cancel);
         Assert.Equal(200, (await _server.TellAsync(HttpMethod.Get, "/admin/v1/operators", first)).Status);
         var reset = await tokens.ResetAsync(cancel);
 

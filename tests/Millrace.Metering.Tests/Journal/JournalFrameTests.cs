@@ -39,7 +39,7 @@ public sealed class JournalFrameTests
     {
         var frame = Written(record, out var length);
 
-        Assert.True(JournalFrame.TryFind(frame.AsSpan(0, length), 7, 3, out var payload));
+        Assert.True(JournalFrame.TryGetPayload(frame.AsSpan(0, length), 7, 3, out var payload));
         Assert.Equal(new JournalEntry(3, record, 0), JournalFrame.Read(3, payload));
     });
 
@@ -54,7 +54,7 @@ public sealed class JournalFrameTests
         };
         var frame = Written(record, out var length);
 
-        Assert.True(JournalFrame.TryFind(frame.AsSpan(0, length), 7, 3, out var payload));
+        Assert.True(JournalFrame.TryGetPayload(frame.AsSpan(0, length), 7, 3, out var payload));
         Assert.Equal(record, JournalFrame.Read(3, payload).Record);
 
         // Earlier builds read up to the tenant: what is new comes after it.
@@ -69,9 +69,9 @@ public sealed class JournalFrameTests
             var frame = Written(record, out var length);
             frame[place % length] ^= change;
 
-            Assert.False(JournalFrame.TryFind(frame.AsSpan(0, length), 7, 3, out _));
+            Assert.False(JournalFrame.TryGetPayload(frame.AsSpan(0, length), 7, 3, out _));
             frame[place % length] ^= change;
-            Assert.False(JournalFrame.TryFind(frame.AsSpan(0, place % length), 7, 3, out _));
+            Assert.False(JournalFrame.TryGetPayload(frame.AsSpan(0, place % length), 7, 3, out _));
         });
 
     [Fact]
@@ -79,13 +79,13 @@ public sealed class JournalFrameTests
     {
         var frame = Written(record, out _);
 
-        Assert.False(JournalFrame.TryFind(frame, 7, 4, out _));
-        Assert.False(JournalFrame.TryFind(frame, 8, 3, out _));
+        Assert.False(JournalFrame.TryGetPayload(frame, 7, 4, out _));
+        Assert.False(JournalFrame.TryGetPayload(frame, 8, 3, out _));
     });
 
     [Fact]
     public void TryFind_WhateverTheBytes_NeverThrows() => Gen.Byte.Array[0, 600].Sample(bytes =>
-        Assert.False(JournalFrame.TryFind(bytes, 7, 3, out _)));
+        Assert.False(JournalFrame.TryGetPayload(bytes, 7, 3, out _)));
 
     private static byte[] Written(UsageRecord record, out int length)
     {

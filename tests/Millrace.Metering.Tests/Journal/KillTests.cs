@@ -80,7 +80,7 @@ public sealed class KillTests
     private static List<Guid> ReadAll(string folder, HashSet<long> epochs)
     {
         var ids = new List<Guid>();
-        foreach (var epoch in EpochFolder.All(Path.Combine(folder, "victim")))
+        foreach (var epoch in EpochDirectory.ListAll(Path.Combine(folder, "victim")))
         {
             Assert.True(epochs.Count == 0 || epoch.Name.Epoch > epochs.Max());
             epochs.Add(epoch.Name.Epoch);

@@ -18,10 +18,10 @@ public sealed class UsageJournalTests
             {
                 Parallel.ForEach(some, new ParallelOptions { MaxDegreeOfParallelism = 4 },
                     record => Assert.True(journal.Record(record)));
-                JournalThread.Turn(journal);
+                JournalThread.RunOnce(journal);
             }
-            Assert.Null(journal.Trouble);
-            Assert.True(journal.Epoch.Files().Count > 8);
+            Assert.Null(journal.DiskError);
+            Assert.True(journal.Epoch.GetFileNumbers().Count > 8);
         }
 
         var (entries, cut) = Recovered(folder.Path);
@@ -79,7 +79,7 @@ public sealed class UsageJournalTests
         var answeredAt = time.GetUtcNow();
         time.Advance(TimeSpan.FromSeconds(3));
 
-        var (written, reaches) = recorder.Recording.Journal.Look();
+        var (written, reaches) = recorder.Recording.Journal.GetProgress();
         recorder.Recording.Journal.Record(Recorder.Of("t", answeredAt));
 
         Assert.Equal((0, Recorder.Noon.AddSeconds(3)), (written, reaches));
@@ -95,18 +95,18 @@ public sealed class UsageJournalTests
         var journal = recorder.Recording.Journal;
         time.Hang();
         // It holds what a copy holds, as one does whose page waits for the disk.
-        var hanging = Task.Run(journal.Look, Recorder.Cancel);
+        var hanging = Task.Run(journal.GetProgress, Recorder.Cancel);
         await time.Hangs.WaitAsync(Recorder.Cancel);
 
         var taken = await WhileItHangsAsync(time, () => journal.Record(Recorder.Of("t", Recorder.Noon)));
-        var (held, trouble) = (journal.Held, journal.Trouble);
+        var (held, trouble) = (journal.BufferedCount, journal.DiskError);
         time.GoOn();
         await hanging;
-        JournalThread.Turn(journal);
+        JournalThread.RunOnce(journal);
 
         Assert.True(taken);
         Assert.Equal((1, "the disk hangs."), (held, trouble));
-        Assert.Equal((0, null, 1), (journal.Held, journal.Trouble, journal.Written));
+        Assert.Equal((0, null, 1), (journal.BufferedCount, journal.DiskError, journal.Written));
     }
 
     [Fact]
@@ -118,12 +118,12 @@ public sealed class UsageJournalTests
         var journal = recorder.Recording.Journal;
         journal.Record(Recorder.Of("t", Recorder.Noon));
         time.Hang();
-        var hanging = Task.Run(journal.Look, Recorder.Cancel);
+        var hanging = Task.Run(journal.GetProgress, Recorder.Cancel);
         await time.Hangs.WaitAsync(Recorder.Cancel);
 
         await WhileItHangsAsync(time, () =>
         {
-            recorder.Recording.EndAsync(Recorder.Cancel).GetAwaiter().GetResult();
+            recorder.Recording.StopAsync(Recorder.Cancel).GetAwaiter().GetResult();
             return true;
         });
         time.GoOn();
@@ -138,18 +138,18 @@ public sealed class UsageJournalTests
         using var folder = new TestFolder();
         using var recorder = new Recorder(folder.Path, null, null);
         var epoch = recorder.Recording.Journal.Epoch;
-        while (epoch.Files() is not [_, _, _, ..])
+        while (epoch.GetFileNumbers() is not [_, _, _, ..])
         {
             recorder.Record(50);
-            JournalThread.Turn(recorder.Recording.Journal);
+            JournalThread.RunOnce(recorder.Recording.Journal);
         }
-        var files = epoch.Files();
-        var last = epoch.FirstOf(files[1])!.Value - 1;
+        var files = epoch.GetFileNumbers();
+        var last = epoch.GetFirstSequence(files[1])!.Value - 1;
 
         Assert.False(epoch.RemoveThrough(last - 1));
-        Assert.Equal(files, epoch.Files());
+        Assert.Equal(files, epoch.GetFileNumbers());
         Assert.True(epoch.RemoveThrough(last));
-        Assert.Equal(files.Skip(1), epoch.Files());
+        Assert.Equal(files.Skip(1), epoch.GetFileNumbers());
     }
 
     [Fact]
@@ -176,14 +176,14 @@ public sealed class UsageJournalTests
             folder.Path, null, null, set: options => options with { JournalBytesMax = 64 * 1024 });
         var journal = recorder.Recording.Journal;
         var count = 0;
-        while (journal.Refusing is null)
+        while (journal.RejectionReason is null)
         {
             recorder.Record(100);
-            JournalThread.Turn(journal);
+            JournalThread.RunOnce(journal);
             Assert.True(++count < 10_000);
         }
 
-        Assert.Contains("JournalBytesMax", journal.Refusing, StringComparison.Ordinal);
+        Assert.Contains("JournalBytesMax", journal.RejectionReason, StringComparison.Ordinal);
         recorder.Record(1);
     }
 
@@ -226,9 +226,9 @@ public sealed class UsageJournalTests
     }
 
     private static (List<JournalEntry> Entries, long Cut) Recovered(string folder) =>
-        Recovered(EpochFolder.All(Path.Combine(folder, Recorder.Name)).Single());
+        Recovered(EpochDirectory.ListAll(Path.Combine(folder, Recorder.Name)).Single());
 
-    private static (List<JournalEntry> Entries, long Cut) Recovered(EpochFolder epoch)
+    private static (List<JournalEntry> Entries, long Cut) Recovered(EpochDirectory epoch)
     {
         var (last, cut) = epoch.Recover();
         var entries = new List<JournalEntry>();

@@ -60,11 +60,11 @@ public sealed class CrashTests
         (ledger.Failure, store.Failure) = (failure, failure);
         using var recorder = Start(folder, time, ledger, store);
         var made = recorder.Record(25);
-        JournalThread.Turn(recorder.Recording.Journal);
+        JournalThread.RunOnce(recorder.Recording.Journal);
         await recorder.ShipAsync();
         time.Advance(TimeSpan.FromMinutes(10));
         made.AddRange(recorder.Record(80));
-        JournalThread.Turn(recorder.Recording.Journal);
+        JournalThread.RunOnce(recorder.Recording.Journal);
         await recorder.ShipAsync();
         return made;
     }
@@ -78,7 +78,7 @@ public sealed class CrashTests
         using (var recorder = Start(folder, time, ledger, store))
         {
             await recorder.ShipAsync();
-            await recorder.Recording.EndAsync(Recorder.Cancel);
+            await recorder.Recording.StopAsync(Recorder.Cancel);
         }
         Assert.Empty(Directory.EnumerateDirectories(Path.Combine(folder.Path, Recorder.Name)));
     }

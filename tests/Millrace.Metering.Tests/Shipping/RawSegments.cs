@@ -15,8 +15,9 @@ internal static class RawSegments
         var manifests = new List<UsageManifest>();
         foreach (var key in store.Keys.Where(key => key.EndsWith(".parquet", StringComparison.Ordinal)))
         {
-            var segment = store.Bytes(ObjectKey.Of(key))!;
-            var (manifest, reason) = UsageText.ReadManifest(store.Bytes(UsageKeys.Manifest(ObjectKey.Of(key))));
+            var segment = store.Bytes(ObjectKey.Parse(key))!;
+            var (manifest, reason) = UsageSerializer.ReadManifest(
+                store.Bytes(UsageKeys.Manifest(ObjectKey.Parse(key))));
             Assert.True(manifest is not null, reason);
             Assert.Equal(Convert.ToHexStringLower(SHA256.HashData(segment)), manifest.Hash);
             Assert.Equal(segment.Length, manifest.Bytes);
@@ -29,9 +30,9 @@ internal static class RawSegments
     public static List<UsageEpoch> Epochs(MemoryObjectStore store) =>
     [
         .. store.Keys.Where(key => key.StartsWith(UsageKeys.Epochs, StringComparison.Ordinal))
-            .Select(key => UsageText.ReadEpoch(store.Bytes(ObjectKey.Of(key))).Value!)
+            .Select(key => UsageSerializer.ReadEpoch(store.Bytes(ObjectKey.Parse(key))).Value!)
             .GroupBy(word => (word.Recorder, word.Epoch))
-            .Select(words => words.Aggregate((one, other) => other.IsPast(one) ? other : one))
+            .Select(words => words.Aggregate((one, other) => other.IsAheadOf(one) ? other : one))
             .OrderBy(word => word.Epoch),
     ];
 
@@ -43,7 +44,7 @@ internal static class RawSegments
         {
             var path = Path.Combine(folder.Path, key);
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-            File.WriteAllBytes(path, store.Bytes(ObjectKey.Of(key))!);
+            File.WriteAllBytes(path, store.Bytes(ObjectKey.Parse(key))!);
         }
         using var connection = new DuckDBConnection("DataSource=:memory:");
         connection.Open();

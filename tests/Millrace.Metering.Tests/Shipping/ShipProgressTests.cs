@@ -11,27 +11,27 @@ public sealed class ShipProgressTests
     [Fact]
     public void Reaching_WhenAllIsShipped_IsFurther()
     {
-        Assert.Equal(Noon.AddHours(1), Five.Reaching(5, Noon.AddHours(1)).Reaches);
-        Assert.Equal(Noon, Five.Reaching(5, Noon.AddHours(-1)).Reaches);
+        Assert.Equal(Noon.AddHours(1), Five.WithCheckpointTime(5, Noon.AddHours(1)).Reaches);
+        Assert.Equal(Noon, Five.WithCheckpointTime(5, Noon.AddHours(-1)).Reaches);
     }
 
     [Fact]
     public void Reaching_WhileARecordIsNotShipped_IsNoFurther()
     {
-        var onItsWay = Five.Cutting(new ShipCut(6, 6, Noon));
+        var onItsWay = Five.WithPending(new ShipmentRange(6, 6, Noon));
 
-        Assert.Equal(Noon, Five.Reaching(6, Noon.AddHours(1)).Reaches);
-        Assert.Equal(Noon, onItsWay.Reaching(5, Noon.AddHours(1)).Reaches);
-        Assert.Equal(Noon, onItsWay.Reaching(6, Noon.AddHours(1)).Reaches);
+        Assert.Equal(Noon, Five.WithCheckpointTime(6, Noon.AddHours(1)).Reaches);
+        Assert.Equal(Noon, onItsWay.WithCheckpointTime(5, Noon.AddHours(1)).Reaches);
+        Assert.Equal(Noon, onItsWay.WithCheckpointTime(6, Noon.AddHours(1)).Reaches);
     }
 
     [Fact]
     public void Needless_OfAnEpoch_IsWhatBothStoresHave()
     {
-        var begun = ShipProgress.Begin(new EpochName("edge-1", 1, Noon));
+        var begun = ShipProgress.CreateInitial(new EpochName("edge-1", 1, Noon));
 
-        Assert.Equal(0, ShipProgress.Needless([begun, Five.Ended()]));
-        Assert.Equal(5, ShipProgress.Needless([Five, new(7, Noon, null, true)]));
-        Assert.Null(ShipProgress.Needless([Five.Ended(), begun.Ended()]));
+        Assert.Equal(0, ShipProgress.GetDeletableThrough([begun, Five.WithEnded()]));
+        Assert.Equal(5, ShipProgress.GetDeletableThrough([Five, new(7, Noon, null, true)]));
+        Assert.Null(ShipProgress.GetDeletableThrough([Five.WithEnded(), begun.WithEnded()]));
     }
 }

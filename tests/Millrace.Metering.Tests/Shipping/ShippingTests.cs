@@ -26,7 +26,7 @@ public sealed class ShippingTests : IDisposable
         var keys = _store.Keys.Where(key => key.EndsWith(".parquet", StringComparison.Ordinal)).ToList();
         Assert.Contains("/region=local/date=2026-11-25/hour=12/edge-1.", keys[0], StringComparison.Ordinal);
         Assert.Contains("/hour=13/", keys[1], StringComparison.Ordinal);
-        Assert.Empty(recorder.Recording.Troubles);
+        Assert.Empty(recorder.Recording.Errors);
     }
 
     [Fact]
@@ -105,7 +105,7 @@ public sealed class ShippingTests : IDisposable
         _ledger.Failure = new StoreFailure(1, Happens: false, Lasts: true);
         for (var turn = 0; turn < 60; turn++)
         {
-            Assert.Null(recorder.Recording.Journal.Refusing);
+            Assert.Null(recorder.Recording.Journal.RejectionReason);
             recorder.Record(100);
             Journal(recorder);
             await recorder.ShipAsync();
@@ -120,7 +120,7 @@ public sealed class ShippingTests : IDisposable
         Assert.Equal(6_010, _ledger.Epochs.Single().Delivered);
         var counted = _ledger.Sums().Sum(sum => sum.Answers);
         Assert.InRange(counted, after.Count, 6_000);
-        Assert.Empty(recorder.Recording.Troubles);
+        Assert.Empty(recorder.Recording.Errors);
 
         // Once when it begins, and once when it is over.
         Assert.Single(log.All, line => line.Text.StartsWith("8033 ", StringComparison.Ordinal));
@@ -156,10 +156,10 @@ public sealed class ShippingTests : IDisposable
         await recorder.ShipAsync();
         recorder.Record(100);
         _time.Advance(TimeSpan.FromMinutes(10));
-        await recorder.Recording.Loops[1].TryAsync(Recorder.Cancel);
+        await recorder.Recording.Loops[1].TryRunOnceAsync(Recorder.Cancel);
         recorder.Record(50);
         _ledger.Failure = new StoreFailure(_ledger.Steps + 1, Happens: true, Lasts: false);
-        await recorder.Recording.Loops[0].TryAsync(Recorder.Cancel);
+        await recorder.Recording.Loops[0].TryRunOnceAsync(Recorder.Cancel);
         recorder.Record(150);
         Journal(recorder);
         Assert.InRange(recorder.Recording.Journal.Bytes, 16 * 1024, 32 * 1024);
@@ -179,7 +179,7 @@ public sealed class ShippingTests : IDisposable
             recorder.Record(100);
             Journal(recorder);
         }
-        var before = recorder.Recording.Journal.Epoch.Files().Count;
+        var before = recorder.Recording.Journal.Epoch.GetFileNumbers().Count;
         await recorder.ShipAsync();
 
         Assert.Equal(Enumerable.Repeat(100, 10), RawSegments.Manifests(_store).Select(one => (int)one.Records));
@@ -187,7 +187,7 @@ public sealed class ShippingTests : IDisposable
         Assert.True(before > 4);
 
         // The one that is written, and the next.
-        Assert.InRange(recorder.Recording.Journal.Epoch.Files().Count, 1, 2);
+        Assert.InRange(recorder.Recording.Journal.Epoch.GetFileNumbers().Count, 1, 2);
         Assert.True(recorder.Recording.Journal.Bytes <= 16 * 1024);
     }
 
@@ -199,15 +199,15 @@ public sealed class ShippingTests : IDisposable
         _ledger.Failure = new StoreFailure(1, Happens: false, Lasts: true);
         _store.Failure = new StoreFailure(1, Happens: false, Lasts: true);
         using var recorder = Start();
-        Assert.Contains("No store knows", recorder.Recording.Journal.Refusing, StringComparison.Ordinal);
+        Assert.Contains("No store knows", recorder.Recording.Journal.RejectionReason, StringComparison.Ordinal);
         await recorder.ShipAsync();
-        Assert.Contains("No store knows", recorder.Recording.Journal.Refusing, StringComparison.Ordinal);
+        Assert.Contains("No store knows", recorder.Recording.Journal.RejectionReason, StringComparison.Ordinal);
 
         if (isLedger) _ledger.Heal();
         else _store.Heal();
         await recorder.ShipAsync();
 
-        Assert.Null(recorder.Recording.Journal.Refusing);
+        Assert.Null(recorder.Recording.Journal.RejectionReason);
     }
 
     [Fact]
@@ -220,17 +220,17 @@ public sealed class ShippingTests : IDisposable
         await recorder.ShipAsync();
 
         Assert.Equal(SumsOf(made), _ledger.Sums());
-        Assert.Contains("raw", Assert.Single(recorder.Recording.Troubles), StringComparison.Ordinal);
+        Assert.Contains("raw", Assert.Single(recorder.Recording.Errors), StringComparison.Ordinal);
         Assert.True(recorder.Recording.Journal.Bytes > 200 * 60);
-        Assert.Null(recorder.Recording.Journal.Refusing);
+        Assert.Null(recorder.Recording.Journal.RejectionReason);
         _time.Advance(TimeSpan.FromHours(1));
-        Assert.True(recorder.Recording.Loops[1].Age() >= TimeSpan.FromHours(1));
+        Assert.True(recorder.Recording.Loops[1].GetUnshippedAge() >= TimeSpan.FromHours(1));
 
         _store.Heal();
         await recorder.ShipAsync();
         Assert.Equal(200, RawSegments.Manifests(_store).Sum(manifest => manifest.Records));
-        Assert.Empty(recorder.Recording.Troubles);
-        Assert.Equal(TimeSpan.Zero, recorder.Recording.Loops[1].Age());
+        Assert.Empty(recorder.Recording.Errors);
+        Assert.Equal(TimeSpan.Zero, recorder.Recording.Loops[1].GetUnshippedAge());
     }
 
     [Fact]
@@ -269,7 +269,7 @@ public sealed class ShippingTests : IDisposable
         using (var recorder = Start())
         {
             recorder.Record(10);
-            await recorder.Recording.EndAsync(Recorder.Cancel);
+            await recorder.Recording.StopAsync(Recorder.Cancel);
         }
 
         Assert.Equal((true, 10L), (_ledger.Epochs.Single().HasEnded, _ledger.Epochs.Single().Delivered));
@@ -342,7 +342,7 @@ public sealed class ShippingTests : IDisposable
     private static (bool HasEnded, int Delivered) Told(UsageEpoch word) => (word.HasEnded, (int)word.Delivered);
 
     private static void Journal(Recorder recorder) =>
-        Millrace.Metering.Journal.JournalThread.Turn(recorder.Recording.Journal);
+        Millrace.Metering.Journal.JournalThread.RunOnce(recorder.Recording.Journal);
 
     private Recorder Start(Func<MeteringOptions, MeteringOptions>? set = null) =>
         new(_folder.Path, _ledger, _store, _time, set);

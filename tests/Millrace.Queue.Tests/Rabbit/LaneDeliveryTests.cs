@@ -17,7 +17,7 @@ public sealed class LaneDeliveryTests
         if (deliveries is not null) headers["x-delivery-count"] = (long)deliveries;
         if (acquired is not null) headers["x-acquired-count"] = (long)acquired;
 
-        var delivery = LaneDelivery.Of(7, isRedelivered, new BasicProperties { Headers = headers }, default);
+        var delivery = LaneDelivery.From(7, isRedelivered, new BasicProperties { Headers = headers }, default);
 
         Assert.Equal(total, delivery.Deliveries);
     }

@@ -18,7 +18,7 @@ public sealed class LaneMonitorTests
         Look(7);
         _time.Advance(TimeSpan.FromSeconds(1));
 
-        Assert.Equal(TimeSpan.FromSeconds(2), _monitor.HasTicketsFor);
+        Assert.Equal(TimeSpan.FromSeconds(2), _monitor.BacklogDuration);
     }
 
     [Fact]
@@ -26,11 +26,11 @@ public sealed class LaneMonitorTests
     {
         Look(3);
         Look(0);
-        Assert.Equal(TimeSpan.Zero, _monitor.HasTicketsFor);
+        Assert.Equal(TimeSpan.Zero, _monitor.BacklogDuration);
         Look(3);
         Look(3);
 
-        Assert.Equal(TimeSpan.FromSeconds(1), _monitor.HasTicketsFor);
+        Assert.Equal(TimeSpan.FromSeconds(1), _monitor.BacklogDuration);
     }
 
     [Fact]
@@ -41,7 +41,7 @@ public sealed class LaneMonitorTests
 
         _time.Advance(TimeSpan.FromSeconds(6));
 
-        Assert.Equal(TimeSpan.Zero, _monitor.HasTicketsFor);
+        Assert.Equal(TimeSpan.Zero, _monitor.BacklogDuration);
     }
 
     private void Look(long depth)

@@ -4,9 +4,9 @@ namespace Millrace.Queue.Tests.Rabbit;
 
 public sealed class NodeSelectorTests
 {
-    private const int Turns = 48 * NodeSelector.StrayTurn;
+    private const int Turns = 48 * NodeSelector.ProbeInterval;
 
-    private const int Strays = Turns / NodeSelector.StrayTurn;
+    private const int Strays = Turns / NodeSelector.ProbeInterval;
 
     [Theory]
     [InlineData(0)]
@@ -31,7 +31,7 @@ public sealed class NodeSelectorTests
     [Fact]
     public void Choose_WhenTheHomeIsNotUsable_TakesTheNext()
     {
-        var counts = Count(1, Usable(5), new NodePace(false, TimeSpan.Zero), Usable(7));
+        var counts = Count(1, Usable(5), new NodePublishState(false, TimeSpan.Zero), Usable(7));
 
         Assert.Equal([Strays / 3, 0, Turns - (Strays / 3)], counts);
     }
@@ -39,12 +39,12 @@ public sealed class NodeSelectorTests
     [Fact]
     public void Choose_WhenNoneIsUsable_TakesNone()
     {
-        Assert.Equal(-1, NodeSelector.Choose([new NodePace(false, TimeSpan.Zero)], home: 0, turn: 3));
+        Assert.Equal(-1, NodeSelector.Choose([new NodePublishState(false, TimeSpan.Zero)], home: 0, turn: 3));
     }
 
-    private static NodePace Usable(int milliseconds) => new(true, TimeSpan.FromMilliseconds(milliseconds));
+    private static NodePublishState Usable(int milliseconds) => new(true, TimeSpan.FromMilliseconds(milliseconds));
 
-    private static int[] Count(int home, params NodePace[] nodes)
+    private static int[] Count(int home, params NodePublishState[] nodes)
     {
         var counts = new int[nodes.Length];
         for (var turn = 0u; turn < Turns; turn++) counts[NodeSelector.Choose(nodes, home, turn)]++;

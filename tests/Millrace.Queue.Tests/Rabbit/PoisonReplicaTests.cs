@@ -8,35 +8,35 @@ public sealed class PoisonReplicaTests
     private readonly PoisonReplica _replica = new(new PoisonRules());
     private readonly PoisonEvent.Struck _struck = new(PoisonStrike.Of(1));
 
-    private int Strikes => _replica.Known.StrikesOf(_struck.Subject, _struck.Time);
+    private int Strikes => _replica.Known.CountStrikes(_struck.Subject, _struck.Time);
 
     [Fact]
     public void Add_CountsAtOnce_AndOnlyOnceWhenItIsReadBack()
     {
-        var more = _replica.Pending().More;
+        var more = _replica.GetPending().More;
         var stored = _replica.AddAsync(_struck);
         Assert.Equal((1, false, true), (Strikes, stored.IsCompleted, more.IsCompleted));
 
         var read = _replica.BeginReading();
-        _replica.CaughtUp();
+        _replica.MarkCaughtUp();
         Assert.Equal(1, Strikes);
         read(_struck);
 
         Assert.Equal((1, true), (Strikes, stored.IsCompleted));
-        Assert.Empty(_replica.Pending().Events);
-        Assert.False(_replica.Pending().More.IsCompleted);
+        Assert.Empty(_replica.GetPending().Events);
+        Assert.False(_replica.GetPending().More.IsCompleted);
     }
 
     [Fact]
     public void Known_WhileTheLogIsReadAgain_StaysUntilItsEnd()
     {
         _replica.BeginReading()(_struck);
-        _replica.CaughtUp();
+        _replica.MarkCaughtUp();
 
         _replica.BeginReading()(new PoisonEvent.Struck(PoisonStrike.Of(2)));
         Assert.Equal(1, Strikes);
 
-        _replica.CaughtUp();
+        _replica.MarkCaughtUp();
         Assert.Equal(0, Strikes);
     }
 
@@ -44,7 +44,7 @@ public sealed class PoisonReplicaTests
     public void Known_OnceAllIsStored_FollowsTheOrderOfTheLog()
     {
         var read = _replica.BeginReading();
-        _replica.CaughtUp();
+        _replica.MarkCaughtUp();
         _ = _replica.AddAsync(_struck);
 
         read(new PoisonEvent.Released(PoisonStrike.Of(2).Id, _struck.Subject, "operator", _struck.Time));
@@ -71,7 +71,7 @@ public sealed class PoisonReplicaTests
 
         await Assert.ThrowsAsync<ArgumentException>(() => _replica.AddAsync(unreadable));
 
-        Assert.Empty(_replica.Pending().Events);
+        Assert.Empty(_replica.GetPending().Events);
     }
 
     [Fact]
@@ -82,6 +82,6 @@ public sealed class PoisonReplicaTests
 
         await Assert.ThrowsAsync<IOException>(() => _replica.AddAsync(_struck));
 
-        Assert.Equal((1, PoisonReplica.PendingMax), (Strikes, _replica.Pending().Events.Count));
+        Assert.Equal((1, PoisonReplica.PendingMax), (Strikes, _replica.GetPending().Events.Count));
     }
 }

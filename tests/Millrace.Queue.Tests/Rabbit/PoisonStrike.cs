@@ -6,6 +6,6 @@ namespace Millrace.Queue.Tests.Rabbit;
 internal static class PoisonStrike
 {
     public static Strike Of(int number) => new(
-        new Guid(number, 0, 0, new byte[8]), Fingerprint.OfImage(number.ToString("x64", null), "build"),
-        "tenant", DeathCause.Signal, "witness", TimeProvider.System.GetUtcNow());
+        new Guid(number, 0, 0, new byte[8]), Fingerprint.ForImage(number.ToString("x64", null), "build"),
+        "tenant", CrashCause.Signal, "witness", TimeProvider.System.GetUtcNow());
 }

@@ -68,7 +68,7 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
         var parked = await channel.BasicGetAsync($"{_store.Options.QueuePrefix}.dead", autoAck: true, Token);
         var said = Encoding.UTF8.GetString((byte[])parked!.BasicProperties.Headers!["x-millrace-reason"]!);
         Assert.Contains("handed out 5 times", said, StringComparison.Ordinal);
-        Assert.Equal(1, TicketText.Read(parked.Body.Span).Ticket!.Number());
+        Assert.Equal(1, TicketSerializer.Read(parked.Body.Span).Ticket!.Number());
     }
 
     [Fact]
@@ -82,25 +82,27 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
         var queue = _store.Queue(broker);
 
         await Deadline.Until(
-            () => broker.Unavailable?.Contains(Name("bulk"), StringComparison.Ordinal) == true, "the queue is named");
-        Assert.Contains($"rabbitmqctl delete_queue {Name("bulk")}", broker.Unavailable, StringComparison.Ordinal);
+            () => broker.UnavailableReason?.Contains(Name("bulk"), StringComparison.Ordinal) == true,
+            "the queue is named");
+        Assert.Contains($"rabbitmqctl delete_queue {Name("bulk")}", broker.UnavailableReason, StringComparison.Ordinal);
         await channel.QueueDeleteAsync(Name("bulk"), cancellationToken: Token);
 
         await EnqueueAsync(queue, 1);
-        Assert.Null(broker.Unavailable);
+        Assert.Null(broker.UnavailableReason);
     }
 
     [Fact]
     public async Task Broker_WhenAQueueHasAnotherLength_NamesIt()
     {
         var before = _store.Broker();
-        await Deadline.Until(() => before.Unavailable is null, "the queues are made");
+        await Deadline.Until(() => before.UnavailableReason is null, "the queues are made");
 
         var other = _store.Broker(_store.Options with { HeavyMax = _store.Options.HeavyMax + 1 });
 
         await Deadline.Until(
-            () => other.Unavailable?.Contains(Name("heavy"), StringComparison.Ordinal) == true, "the queue is named");
-        Assert.Contains("x-max-length", other.Unavailable, StringComparison.Ordinal);
+            () => other.UnavailableReason?.Contains(Name("heavy"), StringComparison.Ordinal) == true,
+            "the queue is named");
+        Assert.Contains("x-max-length", other.UnavailableReason, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -112,9 +114,10 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
         var broker = _store.Broker(_store.Options with { PasswordFile = file });
 
         await Deadline.Until(
-            () => broker.Unavailable?.Contains("refuses the user or the password", StringComparison.Ordinal) == true,
-            $"the reason is told, not: {broker.Unavailable}");
-        Assert.DoesNotContain("not-the-password", broker.Unavailable, StringComparison.Ordinal);
+            () => broker.UnavailableReason?.Contains(
+                "refuses the user or the password", StringComparison.Ordinal) == true,
+            $"the reason is told, not: {broker.UnavailableReason}");
+        Assert.DoesNotContain("not-the-password", broker.UnavailableReason, StringComparison.Ordinal);
         File.Delete(file);
     }
 
@@ -128,7 +131,8 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
         await using var consumer = new Consumer(queue, credit: 1);
         var enqueuing = queue.EnqueueAsync(NumberedTicket.Of(1), CancellationToken.None);
         await Deadline.Until(
-            () => nodes.All(node => broker.Unavailable?.Contains($"{node.Port}", StringComparison.Ordinal) == true),
+            () => nodes.All(
+                node => broker.UnavailableReason?.Contains($"{node.Port}", StringComparison.Ordinal) == true),
             "every node is named");
         Assert.False(queue.Health[0].IsHealthy);
 
@@ -149,7 +153,7 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
         try
         {
             await UntilRefusedAsync(queue);
-            Assert.Contains("lack of memory or disk", broker.Unavailable, StringComparison.Ordinal);
+            Assert.Contains("lack of memory or disk", broker.UnavailableReason, StringComparison.Ordinal);
             await using var consumer = new Consumer(queue, credit: 1);
             var first = await consumer.NextAsync();
             Assert.Equal(1, first.Ticket.Number());
@@ -160,7 +164,7 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
             await SetMemoryAsync("0.4");
         }
 
-        await Deadline.Until(() => broker.Unavailable is null, "it takes tickets again");
+        await Deadline.Until(() => broker.UnavailableReason is null, "it takes tickets again");
         await EnqueueAsync(queue, 1000);
     }
 

@@ -16,14 +16,14 @@ public sealed class RabbitDeletedQueueTests(SharedRabbit shared)
     {
         await using var store = new RabbitStore(await shared.ClusterAsync());
         var ledger = store.Ledger();
-        await ledger.StrikeAsync(PoisonStrike.Of(1), Token).Within();
+        await ledger.AddStrikeAsync(PoisonStrike.Of(1), Token).Within();
 
         await DeleteAndAwaitAsync(store, "poison");
 
         var other = store.Ledger();
-        await other.StrikeAsync(PoisonStrike.Of(2), Token).Within();
+        await other.AddStrikeAsync(PoisonStrike.Of(2), Token).Within();
         await Deadline.Until(
-            () => ledger.Behind is null && ledger.List().SequenceEqual(other.List()), "both know the new stream");
+            () => ledger.LagReason is null && ledger.List().SequenceEqual(other.List()), "both know the new stream");
         Assert.Single(ledger.List());
     }
 

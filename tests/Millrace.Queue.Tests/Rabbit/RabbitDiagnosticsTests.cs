@@ -22,7 +22,7 @@ public sealed class RabbitDiagnosticsTests(SharedRabbit shared) : IAsyncLifetime
     {
         var options = _store.Options with { Nodes = [.. _store.Options.Nodes, new Uri("amqp://127.0.0.1:1")] };
 
-        var nodes = await new RabbitDiagnostics(ToOptions.Create(options)).NodesAsync(Token);
+        var nodes = await new RabbitDiagnostics(ToOptions.Create(options)).CheckNodesAsync(Token);
 
         Assert.Equal(4, nodes.Count);
         Assert.All(nodes.Take(3), node => Assert.Null(node.Trouble));
@@ -47,11 +47,11 @@ public sealed class RabbitDiagnosticsTests(SharedRabbit shared) : IAsyncLifetime
             await Deadline.UntilAsync(() => KnowsAsync(nodes[0], nodes[2]), "it takes part again");
 
             // For a moment after that the two may see each other's sight of it.
-            IReadOnlyList<NodeFinding> findings = [];
+            IReadOnlyList<NodeCheckResult> findings = [];
             await Deadline.UntilAsync(
                 async () =>
                 {
-                    findings = await new RabbitDiagnostics(ToOptions.Create(_store.Options)).NodesAsync(Token);
+                    findings = await new RabbitDiagnostics(ToOptions.Create(_store.Options)).CheckNodesAsync(Token);
                     return findings.Take(2).All(node => node.Trouble is null);
                 },
                 "the others are well");
@@ -72,7 +72,7 @@ public sealed class RabbitDiagnosticsTests(SharedRabbit shared) : IAsyncLifetime
         await File.WriteAllTextAsync(file, "wrong", Token);
 
         var nodes = await new RabbitDiagnostics(
-            ToOptions.Create(_store.Options with { PasswordFile = file })).NodesAsync(Token);
+            ToOptions.Create(_store.Options with { PasswordFile = file })).CheckNodesAsync(Token);
         File.Delete(file);
 
         Assert.All(nodes, node => Assert.Contains("refuses the user or the password", node.Trouble));
@@ -83,8 +83,8 @@ public sealed class RabbitDiagnosticsTests(SharedRabbit shared) : IAsyncLifetime
     {
         var options = _store.Options with { Heartbeat = TimeSpan.FromSeconds(2) };
 
-        var nodes = await new RabbitDiagnostics(ToOptions.Create(options)).NodesAsync(Token);
-        var usual = await new RabbitDiagnostics(ToOptions.Create(_store.Options)).NodesAsync(Token);
+        var nodes = await new RabbitDiagnostics(ToOptions.Create(options)).CheckNodesAsync(Token);
+        var usual = await new RabbitDiagnostics(ToOptions.Create(_store.Options)).CheckNodesAsync(Token);
 
         Assert.All(nodes, node => Assert.Contains("Queue:Rabbit:Heartbeat to 00:00:05", node.Advice));
         Assert.All(usual, node => Assert.Null(node.Advice));
@@ -95,17 +95,17 @@ public sealed class RabbitDiagnosticsTests(SharedRabbit shared) : IAsyncLifetime
     {
         var node = _store.Cluster.Nodes[0];
         var diagnostics = new RabbitDiagnostics(ToOptions.Create(_store.Options));
-        var server = (await diagnostics.NodesAsync(Token))[0].Server;
+        var server = (await diagnostics.CheckNodesAsync(Token))[0].Server;
 
         // RabbitMQ 4 has it so of itself, and 3 knows no policy against it.
         var is3 = server.StartsWith("RabbitMQ 3.", StringComparison.Ordinal);
         if (is3) await LimitAsync(node, "20");
-        var advice = await diagnostics.DeadLettersAsync(Token) ?? "";
+        var advice = await diagnostics.CheckDeadLetterQueueAsync(Token) ?? "";
         Assert.Contains("looked at 20 times is deleted: rabbitmqctl ", advice, StringComparison.Ordinal);
 
         var command = Regex.Matches(advice[advice.IndexOf("set_policy", StringComparison.Ordinal)..], "'[^']*'|[^ ]+");
         await node.ControlAsync(is3 ? ["clear_policy", "limit"] : [.. command.Select(word => word.Value.Trim('\''))]);
-        Assert.Null(await diagnostics.DeadLettersAsync(Token));
+        Assert.Null(await diagnostics.CheckDeadLetterQueueAsync(Token));
     }
 
     private Task<string> LimitAsync(RabbitNode node, string deliveries) => node.ControlAsync(
@@ -124,11 +124,11 @@ public sealed class RabbitDiagnosticsTests(SharedRabbit shared) : IAsyncLifetime
         // Told of, so that it is removed at the end.
         _store.Broker();
         var diagnostics = new RabbitDiagnostics(ToOptions.Create(_store.Options));
-        var (fit, none) = await diagnostics.QueuesAsync(Token);
+        var (fit, none) = await diagnostics.CheckQueuesAsync(Token);
         Assert.Empty(none);
 
         var (fewer, misfits) = await new RabbitDiagnostics(
-            ToOptions.Create(_store.Options with { BulkMax = _store.Options.BulkMax - 1 })).QueuesAsync(Token);
+            ToOptions.Create(_store.Options with { BulkMax = _store.Options.BulkMax - 1 })).CheckQueuesAsync(Token);
 
         Assert.Equal((6, 5), (fit, fewer));
         var misfit = Assert.Single(misfits);

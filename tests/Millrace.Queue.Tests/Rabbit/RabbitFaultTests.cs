@@ -103,12 +103,12 @@ public sealed class RabbitFaultTests(SharedRabbit shared) : IAsyncLifetime
         }
         var ledger = _store.Ledger();
         var strike = PoisonStrike.Of(1);
-        await ledger.StrikeAsync(strike, CancellationToken.None).Within();
+        await ledger.AddStrikeAsync(strike, CancellationToken.None).Within();
 
         await Task.WhenAll(_store.Cluster.Nodes.Select(node => node.KillAsync()));
-        await Deadline.Until(() => ledger.Behind is not null, "the ledger knows that it is behind");
+        await Deadline.Until(() => ledger.LagReason is not null, "the ledger knows that it is behind");
         using var impatient = new CancellationTokenSource();
-        var abandoned = ledger.StrikeAsync(strike with { Id = PoisonStrike.Of(2).Id }, impatient.Token);
+        var abandoned = ledger.AddStrikeAsync(strike with { Id = PoisonStrike.Of(2).Id }, impatient.Token);
         await impatient.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => abandoned);
         Assert.True(Assert.Single(ledger.List()).IsQuarantined);
@@ -122,7 +122,7 @@ public sealed class RabbitFaultTests(SharedRabbit shared) : IAsyncLifetime
             Assert.Equal(number, lease.Ticket.Number());
             Assert.True(await lease.CompleteAsync());
         }
-        await Deadline.Until(() => ledger.Behind is null, "the ledger follows again");
+        await Deadline.Until(() => ledger.LagReason is null, "the ledger follows again");
         var after = _store.Ledger();
         await Deadline.Until(() => after.List() is [{ Strikes: 2 }], "a new member knows of the strike made meanwhile");
         Assert.Equal(ledger.List(), after.List());
@@ -134,16 +134,16 @@ public sealed class RabbitFaultTests(SharedRabbit shared) : IAsyncLifetime
     {
         var (one, other) = (_store.Ledger(), _store.Ledger());
         var strike = PoisonStrike.Of(1);
-        await one.StrikeAsync(strike, CancellationToken.None).Within();
+        await one.AddStrikeAsync(strike, CancellationToken.None).Within();
         var leader = await LeaderAsync("poison");
 
         await leader.KillAsync();
         var again = strike with { Id = PoisonStrike.Of(2).Id };
-        var verdict = await one.StrikeAsync(again, CancellationToken.None).Within();
+        var verdict = await one.AddStrikeAsync(again, CancellationToken.None).Within();
 
         Assert.Equal(PoisonVerdict.Quarantined, verdict);
         await Deadline.Until(
-            () => other.List() is [{ IsQuarantined: true }] && other.Behind is null, "the other has heard of both");
+            () => other.List() is [{ IsQuarantined: true }] && other.LagReason is null, "the other has heard of both");
         await leader.StartAsync(TestContext.Current.CancellationToken);
     }
 

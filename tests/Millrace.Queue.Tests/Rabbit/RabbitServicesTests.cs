@@ -24,10 +24,10 @@ public sealed class RabbitServicesTests(SharedRabbit shared)
         var ledger = host.Services.GetRequiredService<IPoisonLedger>();
 
         var outcome = await queue.EnqueueAsync(NumberedTicket.Of(1), CancellationToken.None).Within();
-        await ledger.StrikeAsync(PoisonStrike.Of(1), CancellationToken.None).Within();
+        await ledger.AddStrikeAsync(PoisonStrike.Of(1), CancellationToken.None).Within();
 
         Assert.Equal(EnqueueOutcome.Stored, outcome);
-        Assert.Null(host.Services.GetRequiredService<RabbitBroker>().Unavailable);
+        Assert.Null(host.Services.GetRequiredService<RabbitBroker>().UnavailableReason);
         Assert.Single(ledger.List());
         await host.StopAsync(TestContext.Current.CancellationToken);
     }

@@ -12,7 +12,7 @@ public sealed class RabbitStaleLeaderTests(SharedRabbit shared)
     {
         await using var store = new RabbitStore(await shared.ClusterAsync());
         var ledger = store.Ledger();
-        await ledger.StrikeAsync(PoisonStrike.Of(1), CancellationToken.None).Within();
+        await ledger.AddStrikeAsync(PoisonStrike.Of(1), CancellationToken.None).Within();
 
         // Newer releases open the transaction themselves.
         await store.Cluster.Nodes[^1].ControlAsync("eval", $"""
@@ -25,9 +25,9 @@ public sealed class RabbitStaleLeaderTests(SharedRabbit shared)
             end.
             """);
 
-        await ledger.StrikeAsync(PoisonStrike.Of(2), CancellationToken.None).Within();
+        await ledger.AddStrikeAsync(PoisonStrike.Of(2), CancellationToken.None).Within();
         var newcomer = store.Ledger();
-        await Deadline.Until(() => newcomer.Behind is null, "a new member has read all");
+        await Deadline.Until(() => newcomer.LagReason is null, "a new member has read all");
         Assert.Equal(2, newcomer.List().Count);
     }
 }

@@ -39,7 +39,7 @@ public sealed class RabbitTlsTests(SharedRabbit shared) : IAsyncLifetime
         var broker = _store.Broker(Options() with { ServerName = "another.test" });
 
         await Deadline.Until(
-            () => broker.Unavailable?.Contains("TLS fails", StringComparison.Ordinal) == true, "TLS is named");
+            () => broker.UnavailableReason?.Contains("TLS fails", StringComparison.Ordinal) == true, "TLS is named");
     }
 
     [Fact]
@@ -48,7 +48,7 @@ public sealed class RabbitTlsTests(SharedRabbit shared) : IAsyncLifetime
         var broker = _store.Broker(Options() with { CaFile = null });
 
         await Deadline.Until(
-            () => broker.Unavailable?.Contains("TLS fails", StringComparison.Ordinal) == true, "TLS is named");
+            () => broker.UnavailableReason?.Contains("TLS fails", StringComparison.Ordinal) == true, "TLS is named");
     }
 
     private RabbitQueueOptions Options() => _store.Options with

@@ -36,7 +36,7 @@ public sealed class QueueWriterTests : IDisposable
         bool[] works = [false, true, false, true, true];
         foreach (var isSynced in works)
         {
-            var level = await writer.DoAsync(Note(isSynced), CancellationToken.None).Within();
+            var level = await writer.ExecuteAsync(Note(isSynced), CancellationToken.None).Within();
             Assert.Equal(isSynced ? Full : Normal, level);
         }
     }
@@ -47,11 +47,11 @@ public sealed class QueueWriterTests : IDisposable
         await using var writer = new QueueWriter(_connection);
         using var hold = new ManualResetEventSlim();
         var begun = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var first = writer.DoAsync(Held(begun, hold), CancellationToken.None);
+        var first = writer.ExecuteAsync(Held(begun, hold), CancellationToken.None);
         await begun.Task.Within();
         bool[] works = [false, true, false];
         var together = works
-            .Select(isSynced => writer.DoAsync(Note(isSynced), CancellationToken.None)).ToList();
+            .Select(isSynced => writer.ExecuteAsync(Note(isSynced), CancellationToken.None)).ToList();
         hold.Set();
 
         Assert.Equal(Normal, await first.Within());

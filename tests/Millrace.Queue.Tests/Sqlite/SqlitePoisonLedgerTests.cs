@@ -72,7 +72,7 @@ public sealed class SqlitePoisonLedgerTests : IAsyncDisposable
         ledger = await _folder.OpenLedgerAsync();
 
         Assert.Equal(Image(2), Assert.Single(ledger.List()).Fingerprint);
-        Assert.Null(ledger.Behind);
+        Assert.Null(ledger.LagReason);
     }
 
     [Fact]
@@ -109,15 +109,15 @@ public sealed class SqlitePoisonLedgerTests : IAsyncDisposable
             Microsoft.Extensions.Options.Options.Create(_folder.Options), new PoisonRules(), _time,
             Microsoft.Extensions.Logging.Abstractions.NullLogger<SqlitePoisonLedger>.Instance);
 
-        Assert.NotNull(closed.Behind);
+        Assert.NotNull(closed.LagReason);
     }
 
     private Task<PoisonVerdict> StrikeAsync(SqlitePoisonLedger ledger, int image, DateTimeOffset? at = null)
     {
         var id = new Guid(Interlocked.Increment(ref _strikes), 0, 0, new byte[8]);
-        var strike = new Strike(id, Image(image), "tenant", DeathCause.Memory, "worker", at ?? _time.GetUtcNow());
-        return ledger.StrikeAsync(strike, CancellationToken.None);
+        var strike = new Strike(id, Image(image), "tenant", CrashCause.Memory, "worker", at ?? _time.GetUtcNow());
+        return ledger.AddStrikeAsync(strike, CancellationToken.None);
     }
 
-    private static Fingerprint Image(int number) => Fingerprint.OfImage(number.ToString("x64", null), "build");
+    private static Fingerprint Image(int number) => Fingerprint.ForImage(number.ToString("x64", null), "build");
 }

@@ -22,7 +22,7 @@ public sealed class SqliteQueueServicesTests : IAsyncDisposable
 
         Assert.IsType<SqliteJobQueue>(host.Services.GetRequiredService<IJobQueue>());
         Assert.True(host.Services.GetRequiredService<IJobQueue>().Health[0].IsHealthy);
-        Assert.Null(host.Services.GetRequiredService<IPoisonLedger>().Behind);
+        Assert.Null(host.Services.GetRequiredService<IPoisonLedger>().LagReason);
         Assert.Equal(7, host.Services.GetRequiredService<IOptions<SqliteQueueOptions>>().Value.MemoryTicketsMax);
         await host.StopAsync(CancellationToken.None);
     }

@@ -64,6 +64,6 @@ internal sealed class AcquittalJudge(Judge judge, Timeline line, Weather weather
         public int Successes { get; set; }
 
         public bool IsLiftable => Strikes.Count <= Rules.AcquittalsMax
-            && Strikes.Values.All(strike => strike is { Cause: DeathCause.Worker, Request: not null });
+            && Strikes.Values.All(strike => strike is { Cause: CrashCause.Worker, Request: not null });
     }
 }

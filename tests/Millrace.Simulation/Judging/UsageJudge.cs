@@ -11,7 +11,7 @@ internal sealed class UsageJudge(Judge judge) : IUsageRecorder
     private readonly Dictionary<Guid, UsageRecord> _jobs = [];
 
     /// <summary>Always taken: the journal has tests of its own.</summary>
-    public string? Refusing => null;
+    public string? RejectionReason => null;
 
     /// <inheritdoc/>
     public bool Record(UsageRecord record)

@@ -78,7 +78,7 @@ internal sealed class SimCell(SimBroker broker, int number, LeaseDispatcher disp
     public bool HasLeader { get; private set; } = true;
 
     /// <summary>Tickets that wait or are leased.</summary>
-    public int Depth => (int)dispatcher.Health().Sum(lane => lane.Depth) + _connections.Sum(each => each.Held);
+    public int Depth => (int)dispatcher.GetLaneHealth().Sum(lane => lane.Depth) + _connections.Sum(each => each.Held);
 
     /// <summary>Takes a ticket; it is stored for good when this returns.</summary>
     /// <exception cref="IOException">There is no leader.</exception>

@@ -49,7 +49,7 @@ internal sealed class SimConnection : IDisposable
         _cell.Remove(this);
         Dispose();
         foreach (var held in _held.Values.OrderBy(held => held.Order))
-            _cell.ManagementApp.Return(_subscriber, held, TimeSpan.Zero);
+            _cell.ManagementApp.Requeue(_subscriber, held, TimeSpan.Zero);
         _held.Clear();
         _member.Process.After(Broker.Line.Between(1, 500), () =>
         {
@@ -78,24 +78,24 @@ internal sealed class SimConnection : IDisposable
     private void Hear(long order, TimeSpan? delay)
     {
         if (!_isOpen || !_held.Remove(order, out var held)) return;
-        if (delay is { } wait) _cell.ManagementApp.Return(_subscriber, held, wait);
+        if (delay is { } wait) _cell.ManagementApp.Requeue(_subscriber, held, wait);
         else _cell.ManagementApp.Free(_subscriber, held.Lane);
     }
 
     private async Task HandOutAsync()
     {
         var closing = _closing.Token;
-        while (await _cell.ManagementApp.AskAsync(_subscriber, closing) is { } waiting)
+        while (await _cell.ManagementApp.TakeAsync(_subscriber, closing) is { } waiting)
         {
             if (_cell.Overtakes(waiting))
             {
-                _cell.ManagementApp.Return(_subscriber, waiting, TimeSpan.FromMilliseconds(300));
+                _cell.ManagementApp.Requeue(_subscriber, waiting, TimeSpan.FromMilliseconds(300));
                 continue;
             }
             var taken = waiting with { Deliveries = waiting.Deliveries + 1 };
             if (!_isOpen)
             {
-                _cell.ManagementApp.Return(_subscriber, waiting, TimeSpan.Zero);
+                _cell.ManagementApp.Requeue(_subscriber, waiting, TimeSpan.Zero);
                 return;
             }
             _held.Add(taken.Order, taken);

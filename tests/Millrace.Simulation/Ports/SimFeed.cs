@@ -9,7 +9,7 @@ internal sealed class SimFeed(SimManagement management, Wire wire, SimProcess pr
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
-    public async IAsyncEnumerable<IdentityPage> SnapshotAsync(
+    public async IAsyncEnumerable<IdentityPage> ReadSnapshotAsync(
         IdentityReader reader, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var pages = await CallAsync(
@@ -22,7 +22,7 @@ internal sealed class SimFeed(SimManagement management, Wire wire, SimProcess pr
         }
     }
 
-    public async ValueTask<IdentityPage> ChangesAsync(
+    public async ValueTask<IdentityPage> GetChangesAsync(
         IdentityReader reader, FeedPosition after, TimeSpan wait, CancellationToken cancellationToken) =>
         await CallAsync(
             "changes", () => management.ChangesAsync(reader.Id, after.Revision, wait), wait + Patience,
@@ -32,7 +32,7 @@ internal sealed class SimFeed(SimManagement management, Wire wire, SimProcess pr
         IdentityReader reader, KeyHash hash, CancellationToken cancellationToken) =>
         await CallAsync("a key", () => management.FindKeyAsync(hash), Patience, cancellationToken);
 
-    public async ValueTask<IdentityDigest> DigestAsync(IdentityReader reader, CancellationToken cancellationToken) =>
+    public async ValueTask<IdentityDigest> GetDigestAsync(IdentityReader reader, CancellationToken cancellationToken) =>
         await CallAsync("a digest", management.DigestAsync, Patience, cancellationToken);
 
     private async Task<T> CallAsync<T>(

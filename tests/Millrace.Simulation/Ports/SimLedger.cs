@@ -28,7 +28,7 @@ internal sealed class SimDeathLog(SimProcess broker, AcquittalJudge judge)
     {
         if (IsAway) throw new IOException("The ledger is away.");
         _events.Add(text);
-        judge.Stored(PoisonText.Read(text).Event!);
+        judge.Stored(PoisonEventSerializer.Read(text).Event!);
         foreach (var member in _members) member.Call();
         await Task.Delay(broker.Line.Between(0.5, 5), broker.Time);
         return true;
@@ -60,9 +60,9 @@ internal sealed class SimLedger : IPoisonLedger
         Call();
     }
 
-    public string? Behind => _read < _log.Events.Count ? "It reads." : null;
+    public string? LagReason => _read < _log.Events.Count ? "It reads." : null;
 
-    public int StrikesOf(Fingerprint fingerprint) => _state.StrikesOf(fingerprint, _process.Time.GetUtcNow());
+    public int StrikesOf(Fingerprint fingerprint) => _state.CountStrikes(fingerprint, _process.Time.GetUtcNow());
 
     public async Task<PoisonVerdict> AddAsync(PoisonEvent happened, CancellationToken cancellationToken)
     {
@@ -72,16 +72,16 @@ internal sealed class SimLedger : IPoisonLedger
         while (!await TryAppendAsync(happened, cancellationToken))
             await Task.Delay(Again, _process.Time, cancellationToken);
         _state = _state.Apply(happened);
-        return _state.JudgeSubject(happened, _process.Time.GetUtcNow());
+        return _state.GetVerdictForEvent(happened, _process.Time.GetUtcNow());
     }
 
-    public PoisonVerdict Judge(Fingerprint image, Fingerprint request, string tenant, WorkKind? work) =>
-        _state.Judge(image, request, tenant, work, _process.Time.GetUtcNow());
+    public PoisonVerdict GetVerdict(Fingerprint image, Fingerprint request, string tenant, WorkKind? work) =>
+        _state.GetVerdict(image, request, tenant, work, _process.Time.GetUtcNow());
 
     public IReadOnlyList<PoisonEntry> List() => _state.List(_process.Time.GetUtcNow());
 
-    public IReadOnlyList<Strike> Losses(Fingerprint image, Fingerprint request) =>
-        _state.Losses(image, request, _process.Time.GetUtcNow());
+    public IReadOnlyList<Strike> GetLiftableStrikes(Fingerprint image, Fingerprint request) =>
+        _state.GetLiftableStrikes(image, request, _process.Time.GetUtcNow());
 
     /// <summary>There is more to read.</summary>
     public void Call()
@@ -97,7 +97,7 @@ internal sealed class SimLedger : IPoisonLedger
         {
             return await _wire.CallAsync(
                 _process, _log.Process, "tell",
-                () => _log.AppendAsync(PoisonText.Write(happened)), ConfirmTimeout,
+                () => _log.AppendAsync(PoisonEventSerializer.Write(happened)), ConfirmTimeout,
                 cancellationToken);
         }
         catch (IOException)
@@ -120,7 +120,7 @@ internal sealed class SimLedger : IPoisonLedger
         }
         while (_read < _log.Events.Count)
         {
-            var reading = PoisonText.Read(_log.Events[_read++]);
+            var reading = PoisonEventSerializer.Read(_log.Events[_read++]);
             _state = _state.Apply(reading.Event!);
         }
     }

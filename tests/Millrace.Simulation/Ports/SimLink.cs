@@ -25,9 +25,9 @@ internal sealed class SimLink(
 
     private readonly Dictionary<string, SimSession> _sessions = [];
 
-    public async Task<Fetched> FetchAsync(Ticket ticket, CancellationToken cancellationToken)
+    public async Task<ClaimResult> FetchAsync(Ticket ticket, CancellationToken cancellationToken)
     {
-        if (Listener(ticket) is not { } listener) return new Fetched(FetchAnswer.Gone);
+        if (Listener(ticket) is not { } listener) return new ClaimResult(ClaimStatus.Gone);
         try
         {
             return await InSessionAsync(ticket, listener, token => wire.CallAsync(
@@ -37,12 +37,12 @@ internal sealed class SimLink(
         catch (Exception exception) when (exception is IOException or OperationCanceledException)
         {
             // The edge may think that this worker has it.
-            await GiveUpAsync(ticket);
+            await ReleaseClaimAsync(ticket);
             throw;
         }
     }
 
-    public ValueTask StartedAsync(Ticket ticket)
+    public ValueTask NotifyStartedAsync(Ticket ticket)
     {
         started(ticket, process);
         if (_sessions.TryGetValue(ticket.Source, out var session)) session.SayStarted(ticket.Id);
@@ -59,7 +59,7 @@ internal sealed class SimLink(
             cancellationToken) == Taken.Yes;
     }
 
-    public async ValueTask GiveUpAsync(Ticket ticket)
+    public async ValueTask ReleaseClaimAsync(Ticket ticket)
     {
         if (Listener(ticket) is not { } listener) return;
         try
@@ -107,18 +107,18 @@ internal sealed class SimLink(
             var session = new SimSession(process, wire, listener, identity, bug);
             return Task.FromResult((session, listener.Process.Time.GetUtcNow()));
         }, Patience, cancellationToken);
-        clocks.Heard(source, opened.Item2);
+        clocks.Update(source, opened.Item2);
         if (!opened.session.IsOpen) throw new IOException("The session broke as it was opened.");
         return _sessions[source] = opened.session;
     }
 
-    private Fetched Fetch(EdgeListener listener, Ticket ticket)
+    private ClaimResult Fetch(EdgeListener listener, Ticket ticket)
     {
         if (listener.Fleet.Find(identity.Instance) is null) throw new NoSessionException();
         using var handout = listener.Open.Fetch(ticket.Id, identity.Instance, ticket.Hedge);
-        return handout.Answer == FetchAnswer.Granted
-            ? new Fetched(FetchAnswer.Granted, handout.Source, handout.Watermark, handout.Remaining)
-            : new Fetched(handout.Answer);
+        return handout.Status == ClaimStatus.Granted
+            ? new ClaimResult(ClaimStatus.Granted, handout.Source, handout.Watermark, handout.Remaining)
+            : new ClaimResult(handout.Status);
     }
 
     private Taken Deliver(EdgeListener listener, Ticket ticket, ConversionOutcome outcome)

@@ -37,7 +37,7 @@ internal sealed class SimManagement
     public IEnumerable<IdentityEntry> Live => _entries.Values.Where(entry => !entry.IsRemoved);
 
     public IdentityDigest Digest => new(
-        Revision, Live.LongCount(), Live.Aggregate(0UL, (sum, entry) => sum + IdentityDigest.Of(entry)));
+        Revision, Live.LongCount(), Live.Aggregate(0UL, (sum, entry) => sum + IdentityDigest.ComputeHash(entry)));
 
     /// <summary>Changes something.</summary>
     public void Put(params IEnumerable<IdentityEntry> entries)

@@ -51,9 +51,9 @@ internal sealed class SimBucket
     public IReadOnlyList<ObjectHead> List(string prefix, ObjectKey? after) =>
         [.. _objects.Where(one => one.Key.StartsWith(prefix, StringComparison.Ordinal)
                 && (after is not { } last || string.CompareOrdinal(one.Key, last.ToString()) > 0))
-            .Select(one => new ObjectHead(ObjectKey.Of(one.Key), one.Value.Bytes.Length, one.Value.At))];
+            .Select(one => new ObjectHead(ObjectKey.Parse(one.Key), one.Value.Bytes.Length, one.Value.At))];
 
-    private static bool IsOutcome(ObjectKey key) => JobObject.Read(key) is { Part: JobPart.Outcome };
+    private static bool IsOutcome(ObjectKey key) => JobObject.Parse(key) is { Part: JobPart.Outcome };
 }
 
 /// <summary>The object store as one process sees it.</summary>

@@ -54,7 +54,7 @@ internal sealed class EdgeHost(Region region, int number)
 
     private EdgeProcess Compose(SimProcess process)
     {
-        var known = new KnownTenants(Identity, process.Time);
+        var known = new IdentityCache(Identity, process.Time);
         var inquiry = Follow(process, known);
         var gate = new AdmissionGate(
             Admission, () => region.Bug == PlantedBug.RateNotShared ? 1 : known.LiveEdges, Limits,
@@ -64,7 +64,7 @@ internal sealed class EdgeHost(Region region, int number)
         var ledger = new SimLedger(region.Deaths, region.Wire, process, region.Bug);
         var (dispatcher, sight) = Dispatch(process, queue, ledger, fleet);
         var store = new SimStore(region.Bucket, region.Wire, process);
-        var objects = new JobObjects(store);
+        var objects = new JobRepository(store);
         var acceptance = new JobAcceptance(
             store, objects, queue, Jobs, process.Time, new SimLog<JobAcceptance>(process));
         var expiry = new JobExpiry(
@@ -74,7 +74,7 @@ internal sealed class EdgeHost(Region region, int number)
         return new EdgeProcess(region, process, new EdgeListener(process, dispatcher, fleet), parts);
     }
 
-    private KeyLookup Follow(SimProcess process, KnownTenants known)
+    private KeyLookup Follow(SimProcess process, IdentityCache known)
     {
         var feed = new SimFeed(region.Management, region.Wire, process);
         var reader = new IdentityReader($"edge-{number}", IdentityRole.Edge);
@@ -87,8 +87,8 @@ internal sealed class EdgeHost(Region region, int number)
         return new KeyLookup(feed, reader, known, metrics, Identity, process.Time);
     }
 
-    private static SnapshotReading Snapshots(SimProcess process, SimFeed feed, KnownTenants known) =>
-        new(feed, known, Identity, process.Time, new SimLog<SnapshotReading>(process));
+    private static SnapshotLoader Snapshots(SimProcess process, SimFeed feed, IdentityCache known) =>
+        new(feed, known, Identity, process.Time, new SimLog<SnapshotLoader>(process));
 
     private (Dispatcher Dispatcher, FirstSightGate Sight) Dispatch(
         SimProcess process, SimQueue queue, SimLedger ledger, Fleet fleet)
@@ -103,7 +103,7 @@ internal sealed class EdgeHost(Region region, int number)
             queue, tickets, hedges, fleet, poison, sight, metrics, new TicketTrace(new SimLogs(process)), options,
             process.Time, new SimLog<Dispatcher>(process))
         {
-            Distort = Distortion.Of(region.Bug),
+            FaultHook = Distortion.Of(region.Bug),
         };
         return (dispatcher, sight);
     }
@@ -113,8 +113,8 @@ internal sealed class EdgeHost(Region region, int number)
     {
         for (var conversion = 0; conversion < 100; conversion++)
         {
-            hedges.Sent();
-            hedges.Learn(Lane.Interactive, TimeSpan.FromMilliseconds(150));
+            hedges.RecordSent();
+            hedges.RecordLatency(Lane.Interactive, TimeSpan.FromMilliseconds(150));
         }
         return hedges;
     }
@@ -122,5 +122,5 @@ internal sealed class EdgeHost(Region region, int number)
 
 /// <summary>What an edge is made of.</summary>
 internal sealed record EdgeParts(
-    KnownTenants Known, KeyLookup Inquiry, AdmissionGate Gate, Dispatcher Dispatcher, JobAcceptance Acceptance,
+    IdentityCache Known, KeyLookup Inquiry, AdmissionGate Gate, Dispatcher Dispatcher, JobAcceptance Acceptance,
     JobSweep Sweep, FirstSightGate Sight, SimLedger Ledger);

@@ -35,7 +35,7 @@ internal sealed class EdgeProcess(Region region, SimProcess process, EdgeListene
     public async Task<SimAnswer> ServeAsync(SimRequest request, CancellationToken hungUp)
     {
         if (await CallerAsync(request.Key) is not { } caller) return SimAnswer.Refused("key");
-        var step = parts.Gate.Ask(caller);
+        var step = parts.Gate.TakeToken(caller);
         region.Rates.Asked(process, caller.Tenant, step.IsTaken, parts.Known.LiveEdges);
         if (!step.IsTaken) return SimAnswer.Refused("rate");
         var place = parts.Gate.Enter(caller, Lane.Interactive, request.Picture.Bytes.Length, ConvertDeadline, out _);
@@ -54,17 +54,17 @@ internal sealed class EdgeProcess(Region region, SimProcess process, EdgeListene
 
     private async Task<Caller?> CallerAsync(KeyHash hash)
     {
-        if (parts.Known.Usable is not { } table) return null;
+        if (parts.Known.UsableTable is not { } table) return null;
         var finding = Find(table, hash);
-        if (finding.Standing == KeyStanding.Absent)
+        if (finding.Standing == KeyStatus.Absent)
         {
-            await parts.Inquiry.AskAsync(hash, CancellationToken.None);
-            finding = Find(parts.Known.Usable!, hash);
+            await parts.Inquiry.LookUpAsync(hash, CancellationToken.None);
+            finding = Find(parts.Known.UsableTable!, hash);
         }
-        return finding.Standing == KeyStanding.Live ? finding.Caller : null;
+        return finding.Standing == KeyStatus.Live ? finding.Caller : null;
     }
 
-    private KeyFinding Find(IdentityTable table, KeyHash hash)
+    private KeyLookupResult Find(IdentityTable table, KeyHash hash)
     {
         var finding = table.Find(hash, process.Time.GetUtcNow());
         region.Keys.Found(process.Name, hash, table, finding.Standing);
@@ -108,7 +108,7 @@ internal sealed class EdgeProcess(Region region, SimProcess process, EdgeListene
     private async Task OpenGateAsync(SimRequest request)
     {
         var seat = await parts.Sight.EnterAsync(request.Picture.Hash, process.NewId(), CancellationToken.None);
-        seat?.End(FirstSightEnd.Harmless);
+        seat?.End(FirstSightOutcome.Harmless);
     }
 }
 

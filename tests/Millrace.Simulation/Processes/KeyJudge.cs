@@ -24,13 +24,14 @@ internal sealed class KeyJudge(Judge judge, SimManagement management)
     /// <param name="hash">Which.</param>
     /// <param name="table">Its table.</param>
     /// <param name="standing">What it found.</param>
-    public void Found(string edge, KeyHash hash, IdentityTable table, KeyStanding standing)
+    public void Found(string edge, KeyHash hash, IdentityTable table, KeyStatus standing)
     {
-        var isMade = _made.TryGetValue(hash, out var made) && table.Reaches >= made;
+        var isMade = _made.TryGetValue(hash, out var made) && table.AppliedRevision >= made;
         var isRevoked = _revoked.TryGetValue(hash, out var revoked);
-        if (isMade && !isRevoked && standing != KeyStanding.Live)
-            judge.Broken("key", $"{edge} at {table.Reaches} refuses a key of {made} that is not revoked: {standing}");
-        if (isRevoked && table.Reaches >= revoked && standing == KeyStanding.Live)
-            judge.Broken("key", $"{edge} at {table.Reaches} takes a key that was revoked at {revoked}");
+        if (isMade && !isRevoked && standing != KeyStatus.Live)
+            judge.Broken(
+                "key", $"{edge} at {table.AppliedRevision} refuses a key of {made} that is not revoked: {standing}");
+        if (isRevoked && table.AppliedRevision >= revoked && standing == KeyStatus.Live)
+            judge.Broken("key", $"{edge} at {table.AppliedRevision} takes a key that was revoked at {revoked}");
     }
 }

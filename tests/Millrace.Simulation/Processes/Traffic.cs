@@ -266,7 +266,7 @@ internal sealed class Traffic(Region region)
         var key = new KeyEntry
         {
             Revision = 0,
-            Hash = KeyHash.Of($"key-{number}"),
+            Hash = KeyHash.Compute($"key-{number}"),
             Id = $"key_{number}",
             Tenant = tenant,
             Scopes = KeyScopes.All,

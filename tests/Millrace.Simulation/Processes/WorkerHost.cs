@@ -45,7 +45,7 @@ internal sealed class WorkerHost(Region region, int number)
         var (time, wire, bug) = (process.Time, region.Wire, region.Bug);
         var leases = Options.Create(new LeaseOptions { Name = process.Name });
         var workerMetrics = new WorkerMetrics(region);
-        var metrics = new LeaseMetrics(region, new LiveAnswers(time));
+        var metrics = new LeaseMetrics(region, new ResponseCounters(time));
         var pool = new KernelPool(Pool, Limits, workerMetrics, time, new SimLog<KernelPool>(process));
         var self = new LocalWorker(pool, leases, process.NewId);
         var clocks = new EdgeClocks(time);
@@ -57,18 +57,18 @@ internal sealed class WorkerHost(Region region, int number)
         var slowness = region.Line.Hits(0.1) ? 4 : 1;
         var kernels = new SimKernels(process, region.Weather, region.Pictures, region.Poison, slowness);
 
-        var places = new KernelPlaces(Pool, paces, metrics, new SimLog<KernelPlaces>(process));
+        var places = new KernelSlots(Pool, paces, metrics, new SimLog<KernelSlots>(process));
         var health = new LeaseHealth(pool, queue, leases, time);
         var pending = new PendingStrikes(ledger, jitter, leases, time, new SimLog<PendingStrikes>(process));
         var witness = new PoisonDetector(
             ledger, pending, self, metrics, leases, time, process.NewId, new SimLog<PoisonDetector>(process));
         var turns = new KernelScheduler(pool, kernels, witness, link, workerMetrics, time);
-        var calls = new EdgeRequests(link, metrics, jitter, time, new SimLog<EdgeRequests>(process));
-        var bytes = new JobBytes(new SimStore(region.Bucket, wire, process), metrics, time);
+        var calls = new RetryingEdgeClient(link, metrics, jitter, time, new SimLog<RetryingEdgeClient>(process));
+        var bytes = new JobImageStore(new SimStore(region.Bucket, wire, process), metrics, time);
         var conversion = new JobConversion(turns, witness, places, self, bytes, health);
         var jobs = new JobHandler(
-            new JobObjects(new SimStore(region.Bucket, wire, process)), bytes, conversion, places,
-            new FollowUps(queue, jitter, Jobs, time), self, region.Usage, Jobs, time, process.NewId,
+            new JobRepository(new SimStore(region.Bucket, wire, process)), bytes, conversion, places,
+            new JobFollowUps(queue, jitter, Jobs, time), self, region.Usage, Jobs, time, process.NewId,
             new SimLog<JobHandler>(process));
         var handler = new LeaseHandler(
             turns, places, self, clocks, calls, metrics, jitter, leases, time, new SimLog<LeaseHandler>(process), jobs);

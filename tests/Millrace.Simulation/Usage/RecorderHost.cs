@@ -127,11 +127,11 @@ internal sealed class RecorderHost(UsageRegion region, int number)
     private EpochStorage HandsOf(SimProcess process, SimEpoch epoch, string store, bool isCurrent) => new()
     {
         Name = epoch.Name,
-        Found = epoch.ProgressOf(store),
+        InitialProgress = epoch.ProgressOf(store),
         Last = () => epoch.Last,
-        IsOver = () => !isCurrent,
-        Look = isCurrent ? () => epoch.Look(process.Time.GetUtcNow()) : null,
-        Announce = () => _isAnnounced |= isCurrent && process == _process,
+        IsClosed = () => !isCurrent,
+        GetFlushedProgress = isCurrent ? () => epoch.Look(process.Time.GetUtcNow()) : null,
+        MarkRegistered = () => _isAnnounced |= isCurrent && process == _process,
         Read = epoch.Read,
         Write = progress => region.Effect(process, $"to {store}: {progress}", () => Write(epoch, store, progress)),
     };
@@ -146,7 +146,7 @@ internal sealed class RecorderHost(UsageRegion region, int number)
     {
         foreach (var (index, epoch) in epochs.Index().Where(each => !each.Item.IsGone))
         {
-            var needless = ShipProgress.Needless(views.ConvertAll(view => view[index].Progress));
+            var needless = ShipProgress.GetDeletableThrough(views.ConvertAll(view => view[index].Progress));
             if (needless is { } through) epoch.RemoveThrough(through);
             else region.Effect(process, $"removes epoch {epoch.Name.Epoch}", epoch.Remove);
         }

@@ -85,7 +85,8 @@ internal sealed class SealerHost(UsageRegion region, int number)
             if (stored is null || !key.ToString().StartsWith(UsageKeys.Epochs, StringComparison.Ordinal)) return stored;
             var bytes = new byte[stored.Head.Length];
             await stored.Content.ReadExactlyAsync(bytes, cancellationToken);
-            var hasty = UsageText.Write(UsageText.ReadEpoch(bytes).Value! with { Reaches = time.GetUtcNow() });
+            var hasty = UsageSerializer.Write(
+                UsageSerializer.ReadEpoch(bytes).Value! with { Reaches = time.GetUtcNow() });
             return new StoredObject(
                 new(key, hasty.Length, stored.Head.ModifiedAt), new MemoryStream([.. hasty]));
         }

@@ -9,7 +9,7 @@ namespace Millrace.Simulation.Usage;
 internal static class SegmentText
 {
     /// <summary>Writes one.</summary>
-    public static MemoryStream Write(SegmentColumns segment)
+    public static MemoryStream Write(SegmentBuilder segment)
     {
         var text = new StringBuilder();
         foreach (var entry in segment.Entries)
@@ -33,7 +33,7 @@ internal static class SegmentText
                 long.Parse(mark[2], CultureInfo.InvariantCulture), parts[1]);
         });
 
-    private static string MarkOf(SegmentColumns segment, long sequence) =>
+    private static string MarkOf(SegmentBuilder segment, long sequence) =>
         string.Create(CultureInfo.InvariantCulture, $"{segment.Epoch.Recorder}.{segment.Epoch.Epoch}.{sequence}");
 }
 

@@ -21,7 +21,8 @@ internal sealed class SimEpoch(EpochName name)
     /// <summary>Sequence of the last record.</summary>
     public long Last => _payloads.Count;
 
-    public ShipProgress ProgressOf(string store) => _progress.GetValueOrDefault(store) ?? ShipProgress.Begin(name);
+    public ShipProgress ProgressOf(string store) =>
+        _progress.GetValueOrDefault(store) ?? ShipProgress.CreateInitial(name);
 
     public void Write(string store, ShipProgress progress) => _progress[store] = progress;
 
@@ -33,7 +34,7 @@ internal sealed class SimEpoch(EpochName name)
         if (record.Lane != Lane.Bulk) _floor = at = Math.Max(at, _floor);
         var frame = new byte[JournalFrame.BytesMax];
         var length = JournalFrame.Write(frame, name.Epoch, Last + 1, record, at);
-        _payloads.Add(frame[JournalFrame.HeadBytes..length]);
+        _payloads.Add(frame[JournalFrame.HeaderBytes..length]);
         return new(
             new(name.Recorder, name.Epoch, Last), record with { At = DateTimeOffset.FromUnixTimeMilliseconds(at) });
     }
@@ -46,7 +47,7 @@ internal sealed class SimEpoch(EpochName name)
     }
 
     /// <summary>Takes records; those that were removed are not there.</summary>
-    public void Read(long first, long last, JournalReader.Take take)
+    public void Read(long first, long last, JournalReader.RecordHandler take)
     {
         for (var sequence = Math.Max(first, _removed + 1); sequence <= last; sequence++)
             take(sequence, _payloads[(int)sequence - 1]);

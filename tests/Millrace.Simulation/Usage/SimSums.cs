@@ -27,17 +27,17 @@ internal sealed class SimSums(IObjectStore store) : ISealStorage
     public static string[] Read(byte[] sums) =>
         Encoding.ASCII.GetString(sums).Split('\n', StringSplitOptions.RemoveEmptyEntries);
 
-    public async Task<IReadOnlyList<Staged>> BringAsync(
+    public async Task<IReadOnlyList<StagedObject>> DownloadAsync(
         IReadOnlyList<(ObjectKey Key, string Hash)> wanted, IProgress<StagingProgress>? progress,
         CancellationToken cancellationToken)
     {
-        var staged = new List<Staged>();
+        var staged = new List<StagedObject>();
         foreach (var (key, hash) in wanted)
         {
             if (!_files.ContainsKey(hash))
             {
-                var bytes = await StoredText.ReadAsync(store, key, int.MaxValue, cancellationToken);
-                if (bytes is null || StoredText.Hash(bytes) != hash)
+                var bytes = await SmallObjects.ReadAsync(store, key, int.MaxValue, cancellationToken);
+                if (bytes is null || SmallObjects.Hash(bytes) != hash)
                 {
                     staged.Add(new(key, hash, null, $"'{key}' is missing or corrupt."));
                     continue;
@@ -50,7 +50,8 @@ internal sealed class SimSums(IObjectStore store) : ISealStorage
     }
 
     public SummedHour Sum(
-        DateTimeOffset hour, IReadOnlyList<(RawSegment Segment, string Path)> segments, IReadOnlyList<PlanCut> cuts,
+        DateTimeOffset hour, IReadOnlyList<(RawSegment Segment, string Path)> segments,
+        IReadOnlyList<PlanBoundary> cuts,
         IReadOnlyList<string> before)
     {
         var lines = Lines(segments.Select(each => each.Path));
@@ -66,7 +67,7 @@ internal sealed class SimSums(IObjectStore store) : ISealStorage
             ]);
     }
 
-    public List<SequenceRange> Runs(IReadOnlyList<string> paths) =>
+    public List<SequenceRange> GetSequenceRanges(IReadOnlyList<string> paths) =>
         [.. Lines(paths).Select(line => new SequenceRange(line.Sequence, line.Sequence)).OrderBy(run => run.First)];
 
     private List<SegmentLine> Lines(IEnumerable<string> paths) =>

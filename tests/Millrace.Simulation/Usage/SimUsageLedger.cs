@@ -46,7 +46,7 @@ internal sealed class SimUsageRows
     {
         var key = (word.Recorder, word.Epoch);
         if (!_words.TryGetValue(key, out var words)) _words[key] = words = [];
-        if (words.Count == 0 || word.IsPast(words[^1].Word)) words.Add((Process.Line.Now, word));
+        if (words.Count == 0 || word.IsAheadOf(words[^1].Word)) words.Add((Process.Line.Now, word));
     }
 
     /// <summary>The words as they were a while ago.</summary>
@@ -116,7 +116,7 @@ internal sealed class SimUsageLedger(SimUsageRows rows, Wire wire, SimProcess pr
             return true;
         }, cancellationToken);
 
-    public async IAsyncEnumerable<UsageEpoch> EpochsAsync(
+    public async IAsyncEnumerable<UsageEpoch> ListEpochsAsync(
         DateTimeOffset endedAfter,
         [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellationToken)
     {

@@ -64,7 +64,7 @@ public sealed class FileKillTests
             Assert.False(steps[number].Contains('-'), $"{key} was deleted and is there.");
             Assert.StartsWith(key, await store.GetAsync(key), StringComparison.Ordinal);
             var length = int.Parse(number, CultureInfo.InvariantCulture) % 5 * 100_000 + key.Length;
-            Assert.Equal(length, (await store.HeadAsync(ObjectKey.Of(key), CancellationToken.None))!.Value.Length);
+            Assert.Equal(length, (await store.HeadAsync(ObjectKey.Parse(key), CancellationToken.None))!.Value.Length);
         }
         foreach (var number in steps.Where(one => one.Contains('+') && !one.Contains('b')))
             Assert.True(found.ContainsKey(number.Key), $"{prefix}{number.Key} was acknowledged and is lost.");

@@ -225,7 +225,7 @@ public sealed class FileObjectStoreTests
         using var held = other.Open();
 
         // First while its content comes, then when that is whole and its row has to wait.
-        var put = store.PutAsync(ObjectKey.Of("a"), pipe.Reader.AsStream(), 2 * half.Length, PutMode.Create, Token);
+        var put = store.PutAsync(ObjectKey.Parse("a"), pipe.Reader.AsStream(), 2 * half.Length, PutMode.Create, Token);
         await pipe.Writer.WriteAsync(half, Token);
         await UntilAsync(() => LengthOf(folder) > 0);
         var early = await sweeper.SweepAsync(Token);

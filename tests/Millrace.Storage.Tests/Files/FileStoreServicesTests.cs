@@ -29,7 +29,7 @@ public sealed class FileStoreServicesTests
         Assert.Equal("text", await store.GetAsync("a"));
         Assert.Equal(["a"], await store.KeysAsync());
         await store.DeleteAsync("a");
-        Assert.Null(await store.HeadAsync(ObjectKey.Of("a"), CancellationToken.None));
+        Assert.Null(await store.HeadAsync(ObjectKey.Parse("a"), CancellationToken.None));
         await host.StopAsync(TestContext.Current.CancellationToken);
     }
 

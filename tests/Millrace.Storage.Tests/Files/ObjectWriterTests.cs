@@ -16,7 +16,7 @@ public sealed class ObjectWriterTests : IDisposable
         Directory.CreateDirectory(_folder.Options.Folder);
         _database = new ObjectDatabase(Path.Combine(_folder.Options.Folder, "test.db"), _folder.Options.Timeout);
         _writer = new ObjectWriter(
-            _database, _database.Open(), new DiskRoom(_folder.Options), _folder.Options, TimeProvider.System);
+            _database, _database.Open(), new DiskSpaceGuard(_folder.Options), _folder.Options, TimeProvider.System);
     }
 
     /// <summary>
@@ -53,5 +53,5 @@ public sealed class ObjectWriterTests : IDisposable
         _folder.Dispose();
     }
 
-    private Task<bool> DoAsync(Func<bool> run) => _writer.DoAsync(_ => run(), 0, CancellationToken.None);
+    private Task<bool> DoAsync(Func<bool> run) => _writer.ExecuteAsync(_ => run(), 0, CancellationToken.None);
 }

@@ -95,7 +95,7 @@ public sealed class S3FaultTests(SharedSwift swift)
         using var store = swift.Open(options with { Endpoint = proxy.Endpoint });
 
         await Assert.ThrowsAsync<ObjectStoreException>(() => store.PutAsync(
-            ObjectKey.Of("a"), new MadeStream(1_001), 1_001, PutMode.Replace, CancellationToken.None).Within());
+            ObjectKey.Parse("a"), new MadeStream(1_001), 1_001, PutMode.Replace, CancellationToken.None).Within());
 
         Assert.Equal(1, calls);
     }
@@ -144,7 +144,7 @@ public sealed class S3FaultTests(SharedSwift swift)
             context.Abort();
         });
         using var store = swift.Open(options with { Endpoint = proxy.Endpoint });
-        await using var found = await store.GetAsync(ObjectKey.Of("a"), null, CancellationToken.None);
+        await using var found = await store.GetAsync(ObjectKey.Parse("a"), null, CancellationToken.None);
 
         isOpen.SetResult();
         var failure = await Assert.ThrowsAsync<ObjectStoreException>(

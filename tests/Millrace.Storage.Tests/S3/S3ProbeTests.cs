@@ -112,7 +112,7 @@ public sealed class S3ProbeTests(SharedSwift swift)
         await store.CheckAsync(CancellationToken.None);
         Assert.Equal(PutOutcome.Stored, await store.PutAsync("short", "text"));
         Assert.Equal(PutOutcome.Stored, await store.PutAsync(
-            ObjectKey.Of("long"), new MadeStream(2_000), 2_000, PutMode.Create, CancellationToken.None).Within());
+            ObjectKey.Parse("long"), new MadeStream(2_000), 2_000, PutMode.Create, CancellationToken.None).Within());
 
         Assert.Equal("text", await store.GetAsync("short"));
         Assert.Equal(
@@ -168,7 +168,7 @@ public sealed class S3ProbeTests(SharedSwift swift)
         });
         using var store = swift.Open(options with { Endpoint = proxy.Endpoint });
 
-        var advice = await store.AdviseAsync(CancellationToken.None);
+        var advice = await store.GetWarningsAsync(CancellationToken.None);
 
         Assert.Equal(isAdvised ? 1 : 0, advice.Count);
         if (isAdvised) Assert.Contains("NoncurrentVersionExpiration", advice[0], StringComparison.Ordinal);
@@ -179,7 +179,7 @@ public sealed class S3ProbeTests(SharedSwift swift)
     {
         using var store = swift.Open(await swift.OptionsAsync());
 
-        Assert.Empty(await store.AdviseAsync(CancellationToken.None));
+        Assert.Empty(await store.GetWarningsAsync(CancellationToken.None));
     }
 
     [Fact]
@@ -260,9 +260,9 @@ public sealed class S3ProbeTests(SharedSwift swift)
         await host.StartAsync(TestContext.Current.CancellationToken);
 
         var health = host.Services.GetRequiredService<StorageHealth>();
-        Assert.Contains("503", health.Unready, StringComparison.Ordinal);
+        Assert.Contains("503", health.NotReadyReason, StringComparison.Ordinal);
         Volatile.Write(ref isDown, false);
-        await Deadline.Until(() => health.Unready is null, "the store is ready");
+        await Deadline.Until(() => health.NotReadyReason is null, "the store is ready");
         var store = host.Services.GetRequiredService<IObjectStore>();
         Assert.Equal(PutOutcome.Stored, await store.PutAsync("a", "text"));
         await host.StopAsync(TestContext.Current.CancellationToken);

@@ -154,7 +154,7 @@ public sealed class DoctorTests
     [InlineData(null, "Bad", "there is no glibc, as on Alpine")]
     public void Library_ByItsVersion_IsNewEnoughOrNot(string? version, string grade, string said)
     {
-        var finding = LibraryVersion.Judge(version);
+        var finding = LibraryVersion.Evaluate(version);
 
         Assert.Equal(grade, finding.Grade.ToString());
         Assert.StartsWith(said, finding.Text, StringComparison.Ordinal);

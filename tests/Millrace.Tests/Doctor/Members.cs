@@ -35,8 +35,8 @@ internal sealed class Members : IAsyncDisposable
         });
         app.MapGet("/health/ready", () => "ok");
         app.MapGet("/v1/service", () => Results.Text(service, "application/json"));
-        app.MapGet(IdentityWire.DigestPath, () => Results.Bytes(
-            IdentityText.Write(new IdentityDigest(managementRevision, 3, 1)), "application/json"));
+        app.MapGet(IdentityProtocol.DigestPath, () => Results.Bytes(
+            IdentitySerializer.Write(new IdentityDigest(managementRevision, 3, 1)), "application/json"));
         await app.StartAsync(TestContext.Current.CancellationToken);
         return new Members(app);
     }

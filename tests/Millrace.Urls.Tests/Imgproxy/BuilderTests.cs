@@ -16,7 +16,7 @@ public sealed class BuilderTests
         "pair", "943b421c9eb07c830af81030552c86009268de4e532ba2ee2eab8247c6da0881",
         "520f986b998545b4785e0defbc4f3c1203f22de2374a3d53cb7a7fe9fea309c5");
 
-    private static readonly PictureUrlRules Rules = new()
+    private static readonly ImageUrlRules Rules = new()
     {
         Presets = new Dictionary<string, string> { ["thumb"] = "rs:fill:30:20", ["sharp"] = "sh:1" },
     };
@@ -46,16 +46,16 @@ public sealed class BuilderTests
         Golden.Check(Folder + "readings.txt", text.ToString());
     }
 
-    private static bool IsInfo(string url) => url.StartsWith(PictureInfoReader.Prefix, StringComparison.Ordinal);
+    private static bool IsInfo(string url) => url.StartsWith(InfoUrlReader.Prefix, StringComparison.Ordinal);
 
     private static SignedPath Path(string url) => SignedPath.Read(
-        url.Replace(Origin, "", StringComparison.Ordinal), IsInfo(url) ? PictureInfoReader.Prefix : "")!.Value;
+        url.Replace(Origin, "", StringComparison.Ordinal), IsInfo(url) ? InfoUrlReader.Prefix : "")!.Value;
 
-    private static string Picture(SignedPath path) => PictureUrlReader.Read(path, Rules) is { Url: { } url }
+    private static string Picture(SignedPath path) => ImageUrlReader.Read(path, Rules) is { Url: { } url }
         ? $"{url.Source} {url.Transform}"
-        : $"{PictureUrlReader.Read(path, Rules).Refusal}";
+        : $"{ImageUrlReader.Read(path, Rules).Refusal}";
 
-    private static string Info(SignedPath path) => PictureInfoReader.Read(path, Rules) is { Url: { } url }
+    private static string Info(SignedPath path) => InfoUrlReader.Read(path, Rules) is { Url: { } url }
         ? $"{url.Source} {url.Parts}"
-        : $"{PictureInfoReader.Read(path, Rules).Refusal}";
+        : $"{InfoUrlReader.Read(path, Rules).Refusal}";
 }

@@ -39,9 +39,9 @@ public sealed class PictureSizeTests
     [InlineData("dpr:2/el:1", 400, 200)]
     public void Read_WhenSourceIs200By100_GivesItsSize(string options, int width, int height)
     {
-        var url = PictureUrlReader.Read($"/s/{options}/plain/https://a/b", PictureUrlRules.Default).Url!;
+        var url = ImageUrlReader.Read($"/s/{options}/plain/https://a/b", ImageUrlRules.Default).Url!;
 
-        var (_, resultWidth, resultHeight) = Geometry.ResultSize(url.Transform, 200, 100);
+        var (_, resultWidth, resultHeight) = Geometry.GetResultSize(url.Transform, 200, 100);
 
         Assert.Equal((width, height), (resultWidth, resultHeight));
     }

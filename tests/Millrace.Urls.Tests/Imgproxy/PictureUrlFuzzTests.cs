@@ -13,7 +13,7 @@ public sealed class PictureUrlFuzzTests
     // Always the same histories: what fails here fails for everybody.
     private const string Seed = "0N0XIzNsQ0O2";
 
-    private static readonly PictureUrlRules Rules = new()
+    private static readonly ImageUrlRules Rules = new()
     {
         Presets = new Dictionary<string, string>
         {
@@ -44,9 +44,9 @@ public sealed class PictureUrlFuzzTests
     public void Read_WhenAPresetIsAnyTransform_GivesThatTransform() => TransformGen.Query.Sample(query =>
     {
         if (TransformParser.Parse(query).Transform is not { Watermark: null } transform || query.Length == 0) return;
-        var rules = new PictureUrlRules { Presets = new Dictionary<string, string> { ["a"] = query } };
+        var rules = new ImageUrlRules { Presets = new Dictionary<string, string> { ["a"] = query } };
 
-        var reading = PictureUrlReader.Read("/s/pr:a/plain/https://a/b", rules);
+        var reading = ImageUrlReader.Read("/s/pr:a/plain/https://a/b", rules);
 
         var metadata = transform.Metadata == MetadataPolicy.Strip ? MetadataPolicy.Copyright : transform.Metadata;
         Assert.Equal(transform with { Metadata = metadata }, reading.Url?.Transform);
@@ -54,12 +54,12 @@ public sealed class PictureUrlFuzzTests
 
     private static void Check(string target)
     {
-        var reading = PictureUrlReader.Read(target, Rules);
+        var reading = ImageUrlReader.Read(target, Rules);
         Assert.True(reading.Url is null ^ reading.Refusal is null);
         Assert.NotNull(reading.Url?.ToString() ?? reading.Refusal?.ToString());
         if (SignedPath.Read(target) is { } path)
         {
-            var info = PictureInfoReader.Read(path, Rules);
+            var info = InfoUrlReader.Read(path, Rules);
             Assert.True(info.Url is null ^ info.Refusal is null);
         }
         if (reading.Url is not { } url) return;

@@ -12,7 +12,7 @@ internal static class PictureUrlGen
         (1, Gen.OneOf("NaN", "-1", "1e999", "99999999999", "%3A", "%zz", "aHR0cHM6Ly9hL2I", "a", "b", "default")));
 
     private static readonly Gen<string> Name = Gen.OneOf(
-        [.. PictureOptions.All.Concat(InfoOptions.All)
+        [.. UrlOptionCatalogue.All.Concat(InfoOptions.All)
             .SelectMany(option => option.ShortNames.Append(option.Name)).Distinct()]);
 
     private static readonly Gen<string> Option =

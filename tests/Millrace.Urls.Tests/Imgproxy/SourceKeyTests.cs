@@ -7,7 +7,7 @@ public sealed class SourceKeyTests
     // Key and URL are those of the documentation of these URLs.
     private const string Key = "1eb5b0e971ad7f45324c1bb15c947cb207c43152fa5c6c7f35c4f36e0c18e0f1";
 
-    private static readonly PictureUrlRules Rules = new() { SourceKey = SourceKey.Parse(Key) };
+    private static readonly ImageUrlRules Rules = new() { SourceKey = SourceKey.Parse(Key) };
 
     [Theory]
     [InlineData(32)]
@@ -18,8 +18,8 @@ public sealed class SourceKeyTests
         var key = SourceKey.Parse(Key[..digits])!;
         var text = key.Encrypt("https://example.com/ä.jpg", new byte[16]);
 
-        var url = PictureUrlReader.Read(
-            $"/s/w:5/enc/{text[..20]}/{text[20..]}.png", new PictureUrlRules { SourceKey = key }).Url!;
+        var url = ImageUrlReader.Read(
+            $"/s/w:5/enc/{text[..20]}/{text[20..]}.png", new ImageUrlRules { SourceKey = key }).Url!;
 
         Assert.Equal("https://example.com/ä.jpg", url.Source);
     }
@@ -29,10 +29,10 @@ public sealed class SourceKeyTests
     {
         var text = SourceKey.Parse(new string('0', 64))!.Encrypt("https://example.com/a.jpg", new byte[16]);
 
-        Assert.Equal("enc", PictureUrlReader.Read($"/s/enc/{text}", Rules).Refusal!.Option);
-        Assert.Equal("enc", PictureUrlReader.Read($"/s/enc/{text}", PictureUrlRules.Default).Refusal!.Option);
-        Assert.Equal("enc", PictureUrlReader.Read("/s/enc/" + text[..30], Rules).Refusal!.Option);
-        Assert.Equal("enc", PictureUrlReader.Read("/s/enc/", Rules).Refusal!.Option);
+        Assert.Equal("enc", ImageUrlReader.Read($"/s/enc/{text}", Rules).Refusal!.Option);
+        Assert.Equal("enc", ImageUrlReader.Read($"/s/enc/{text}", ImageUrlRules.Default).Refusal!.Option);
+        Assert.Equal("enc", ImageUrlReader.Read("/s/enc/" + text[..30], Rules).Refusal!.Option);
+        Assert.Equal("enc", ImageUrlReader.Read("/s/enc/", Rules).Refusal!.Option);
     }
 
     [Fact]
@@ -40,14 +40,14 @@ public sealed class SourceKeyTests
     {
         var text = SourceKey.Parse(Key)!.Encrypt("no URL", new byte[16]);
 
-        var (right, wrong) = (Refusal(text, Rules), Refusal(text, PictureUrlRules.Default));
+        var (right, wrong) = (Refusal(text, Rules), Refusal(text, ImageUrlRules.Default));
 
         Assert.Equal(wrong, right);
         Assert.Equal("enc", right!.Option);
     }
 
-    private static PictureUrlRefusal? Refusal(string text, PictureUrlRules rules) =>
-        PictureUrlReader.Read("/s/enc/" + text, rules).Refusal;
+    private static ImageUrlError? Refusal(string text, ImageUrlRules rules) =>
+        ImageUrlReader.Read("/s/enc/" + text, rules).Refusal;
 
     [Theory]
     [InlineData("")]

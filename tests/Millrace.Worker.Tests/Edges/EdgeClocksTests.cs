@@ -17,7 +17,7 @@ public sealed class EdgeClocksTests
     [Fact]
     public void Left_OfAnEdgeNeverHeard_IsUnknown()
     {
-        Assert.Null(_clocks.Left(Ticket));
+        Assert.Null(_clocks.GetRemainingTime(Ticket));
     }
 
     [Theory]
@@ -26,41 +26,41 @@ public sealed class EdgeClocksTests
     public void Left_WhateverThisClockShows_GoesByTheEdges(int seconds)
     {
         _time.SetUtcNow(Ticket.Deadline.AddSeconds(seconds));
-        _clocks.Heard(Edge, Ticket.Deadline.AddSeconds(-5));
+        _clocks.Update(Edge, Ticket.Deadline.AddSeconds(-5));
 
         _time.Advance(TimeSpan.FromSeconds(2));
 
-        Assert.Equal(TimeSpan.FromSeconds(3), _clocks.Left(Ticket));
+        Assert.Equal(TimeSpan.FromSeconds(3), _clocks.GetRemainingTime(Ticket));
     }
 
     [Fact]
     public void Left_LongAfterTheEdgeWasHeard_IsUnknown()
     {
-        _clocks.Heard(Edge, Ticket.Deadline.AddSeconds(1));
-        Assert.True(_clocks.Left(Ticket) < TimeSpan.Zero);
+        _clocks.Update(Edge, Ticket.Deadline.AddSeconds(1));
+        Assert.True(_clocks.GetRemainingTime(Ticket) < TimeSpan.Zero);
 
-        _time.Advance(EdgeClocks.Trust + TimeSpan.FromTicks(1));
+        _time.Advance(EdgeClocks.MaxAge + TimeSpan.FromTicks(1));
 
-        Assert.Null(_clocks.Left(Ticket));
+        Assert.Null(_clocks.GetRemainingTime(Ticket));
     }
 
     [Fact]
     public void Left_OfAnEdgeWhoseSessionHasEnded_IsUnknown()
     {
-        _clocks.Heard(Edge, Ticket.Deadline.AddHours(1));
+        _clocks.Update(Edge, Ticket.Deadline.AddHours(1));
 
-        _clocks.Forget(Edge);
+        _clocks.Remove(Edge);
 
-        Assert.Null(_clocks.Left(Ticket));
+        Assert.Null(_clocks.GetRemainingTime(Ticket));
     }
 
     [Fact]
     public void Heard_OfManyEdges_ForgetsAndLearnsAgain()
     {
-        for (var edge = 0; edge < 5000; edge++) _clocks.Heard($"http://edge-{edge}", Ticket.Deadline);
+        for (var edge = 0; edge < 5000; edge++) _clocks.Update($"http://edge-{edge}", Ticket.Deadline);
 
-        _clocks.Heard(Edge, Ticket.Deadline);
+        _clocks.Update(Edge, Ticket.Deadline);
 
-        Assert.Equal(TimeSpan.Zero, _clocks.Left(Ticket));
+        Assert.Equal(TimeSpan.Zero, _clocks.GetRemainingTime(Ticket));
     }
 }

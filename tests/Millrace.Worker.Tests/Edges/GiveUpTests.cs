@@ -21,10 +21,10 @@ public sealed class GiveUpTests
         var ticket = LinkedWorker.Ticket(edge.Address);
         (await worker.Link.FetchAsync(ticket, Cancel)).Dispose();
 
-        await worker.Link.GiveUpAsync(ticket);
+        await worker.Link.ReleaseClaimAsync(ticket);
 
         var heard = await edge.Messages.Reader.ReadAsync(Cancel).AsTask().WaitAsync(Patience, Cancel);
-        Assert.Equal(ticket.Id, SessionText.ReadLeft(heard));
+        Assert.Equal(ticket.Id, SessionMessages.ParseLeft(heard));
     }
 
     [Fact]
@@ -35,10 +35,10 @@ public sealed class GiveUpTests
         var ticket = LinkedWorker.Ticket(edge.Address);
         (await worker.Link.FetchAsync(ticket, Cancel)).Dispose();
 
-        await worker.Link.GiveUpAsync(ticket);
-        await worker.Link.StartedAsync(ticket);
+        await worker.Link.ReleaseClaimAsync(ticket);
+        await worker.Link.NotifyStartedAsync(ticket);
 
         var heard = await edge.Messages.Reader.ReadAsync(Cancel).AsTask().WaitAsync(Patience, Cancel);
-        Assert.Equal(ticket.Id, SessionText.ReadStarted(heard));
+        Assert.Equal(ticket.Id, SessionMessages.ParseStarted(heard));
     }
 }

@@ -25,13 +25,13 @@ public sealed class HttpEdgeLinkTests
         edge.OnFetch = context =>
         {
             var headers = context.Request.Headers;
-            asked = (headers[HandoverWire.Attempt], headers[HandoverWire.Worker]);
+            asked = (headers[WorkerProtocolHttp.Attempt], headers[WorkerProtocolHttp.Worker]);
             return WireEdge.GrantAsync(context, [1, 2, 3], [4, 5]);
         };
 
         using var fetched = await worker.Link.FetchAsync(LinkedWorker.Ticket(edge.Address, hedge: true), Cancel);
 
-        Assert.Equal(FetchAnswer.Granted, fetched.Answer);
+        Assert.Equal(ClaimStatus.Granted, fetched.Status);
         Assert.Equal([1, 2, 3], fetched.Source.ToArray());
         Assert.Equal([4, 5], fetched.Watermark.ToArray());
         Assert.Equal(TimeSpan.FromSeconds(1.5), fetched.Remaining);
@@ -40,10 +40,10 @@ public sealed class HttpEdgeLinkTests
     }
 
     [Theory]
-    [InlineData(StatusCodes.Status410Gone, FetchAnswer.Gone)]
-    [InlineData(StatusCodes.Status409Conflict, FetchAnswer.Taken)]
-    [InlineData(StatusCodes.Status429TooManyRequests, FetchAnswer.Later)]
-    public async Task Fetch_WhenRefused_SaysHow(int status, FetchAnswer answer)
+    [InlineData(StatusCodes.Status410Gone, ClaimStatus.Gone)]
+    [InlineData(StatusCodes.Status409Conflict, ClaimStatus.Taken)]
+    [InlineData(StatusCodes.Status429TooManyRequests, ClaimStatus.Later)]
+    public async Task Fetch_WhenRefused_SaysHow(int status, ClaimStatus answer)
     {
         await using var edge = await WireEdge.StartAsync();
         await using var worker = new LinkedWorker();
@@ -51,7 +51,7 @@ public sealed class HttpEdgeLinkTests
 
         using var fetched = await worker.Link.FetchAsync(LinkedWorker.Ticket(edge.Address), Cancel);
 
-        Assert.Equal(answer, fetched.Answer);
+        Assert.Equal(answer, fetched.Status);
     }
 
     [Theory]
@@ -120,8 +120,8 @@ public sealed class HttpEdgeLinkTests
         await using var worker = new LinkedWorker();
         edge.OnFetch = async context =>
         {
-            context.Response.Headers[HandoverWire.SourceBytes] = "100";
-            context.Response.Headers[HandoverWire.RemainingMs] = "1500";
+            context.Response.Headers[WorkerProtocolHttp.SourceBytes] = "100";
+            context.Response.Headers[WorkerProtocolHttp.RemainingMs] = "1500";
             context.Response.ContentLength = 100;
             await context.Response.Body.WriteAsync(new byte[10]);
             await context.Response.Body.FlushAsync();
@@ -146,8 +146,8 @@ public sealed class HttpEdgeLinkTests
         await using var worker = new LinkedWorker(bytesMax: 1000);
         edge.OnFetch = async context =>
         {
-            context.Response.Headers[HandoverWire.SourceBytes] = source;
-            context.Response.Headers[HandoverWire.RemainingMs] = "1500";
+            context.Response.Headers[WorkerProtocolHttp.SourceBytes] = source;
+            context.Response.Headers[WorkerProtocolHttp.RemainingMs] = "1500";
             context.Response.ContentLength = total;
             await context.Response.Body.WriteAsync(new byte[total]);
         };
@@ -167,7 +167,7 @@ public sealed class HttpEdgeLinkTests
         var exception = await Assert.ThrowsAnyAsync<IOException>(
             () => worker.Link.FetchAsync(LinkedWorker.Ticket(edge.Address), Cancel));
 
-        Assert.False(EdgeRequests.WasRefused(exception));
+        Assert.False(RetryingEdgeClient.IsConnectionRefused(exception));
         await edge.GivenUp.Reader.ReadAsync(Cancel).AsTask().WaitAsync(Patience, Cancel);
     }
 
@@ -199,7 +199,7 @@ public sealed class HttpEdgeLinkTests
 
         var exception = await Assert.ThrowsAnyAsync<IOException>(() => worker.Link.FetchAsync(ticket, Cancel));
 
-        Assert.True(EdgeRequests.WasRefused(exception));
+        Assert.True(RetryingEdgeClient.IsConnectionRefused(exception));
     }
 
     [Theory]
@@ -212,7 +212,7 @@ public sealed class HttpEdgeLinkTests
 
         using var fetched = await worker.Link.FetchAsync(LinkedWorker.Ticket(source), Cancel);
 
-        Assert.Equal(FetchAnswer.Gone, fetched.Answer);
+        Assert.Equal(ClaimStatus.Gone, fetched.Status);
     }
 
     [Fact]
@@ -251,7 +251,7 @@ public sealed class HttpEdgeLinkTests
         edge.ResultStatus = status;
         var source = new ImageHeader(ImageFormat.Gif, 40, 30, 12, true, 9);
         byte[] bytes = [7, 8, 9];
-        var outcome = ConversionOutcome.Of(
+        var outcome = ConversionOutcome.From(
             new ConvertedImage(bytes, ImageFormat.Webp, 20, 15, 7, source, null),
             new ConversionTiming(TimeSpan.Zero, TimeSpan.FromMilliseconds(12.5), 2));
 
@@ -269,7 +269,7 @@ public sealed class HttpEdgeLinkTests
     {
         await using var edge = await WireEdge.StartAsync();
         await using var worker = new LinkedWorker();
-        var outcome = ConversionOutcome.Of(ConversionFailure.Damaged, "It ends early.");
+        var outcome = ConversionOutcome.From(ConversionFailure.Damaged, "It ends early.");
 
         Assert.True(await worker.Link.DeliverAsync(LinkedWorker.Ticket(edge.Address), outcome, Cancel));
 
@@ -286,10 +286,10 @@ public sealed class HttpEdgeLinkTests
         var ticket = LinkedWorker.Ticket(edge.Address);
         (await worker.Link.FetchAsync(ticket, Cancel)).Dispose();
 
-        await worker.Link.StartedAsync(ticket);
+        await worker.Link.NotifyStartedAsync(ticket);
 
         var heard = await edge.Messages.Reader.ReadAsync(Cancel).AsTask().WaitAsync(Patience, Cancel);
-        Assert.Equal(ticket.Id, SessionText.ReadStarted(heard));
+        Assert.Equal(ticket.Id, SessionMessages.ParseStarted(heard));
     }
 
     [Fact]
@@ -299,13 +299,13 @@ public sealed class HttpEdgeLinkTests
         await using var worker = new LinkedWorker();
         var ticket = LinkedWorker.Ticket(edge.Address);
         (await worker.Link.FetchAsync(ticket, Cancel)).Dispose();
-        await edge.TellAsync(SessionText.Pace(3));
+        await edge.TellAsync(SessionMessages.FormatPace(3));
         await UntilAsync(() => Task.FromResult(worker.Paces.Slowest > 2));
 
         edge.Drop();
         await UntilAsync(() => Task.FromResult(worker.Paces.Slowest < 2));
         // Its clock was forgotten before its pace.
-        Assert.Null(worker.Clocks.Left(ticket));
+        Assert.Null(worker.Clocks.GetRemainingTime(ticket));
         (await worker.Link.FetchAsync(LinkedWorker.Ticket(edge.Address), Cancel)).Dispose();
 
         Assert.Equal(2, edge.Hellos.Count);
@@ -341,10 +341,11 @@ public sealed class HttpEdgeLinkTests
         await using var worker = new LinkedWorker();
         var ticket = LinkedWorker.Ticket(edge.Address);
 
-        Assert.Null(worker.Clocks.Left(ticket));
+        Assert.Null(worker.Clocks.GetRemainingTime(ticket));
         (await worker.Link.FetchAsync(ticket, Cancel)).Dispose();
 
-        Assert.InRange(worker.Clocks.Left(ticket)!.Value, TimeSpan.FromMinutes(59), TimeSpan.FromMinutes(60));
+        Assert.InRange(
+            worker.Clocks.GetRemainingTime(ticket)!.Value, TimeSpan.FromMinutes(59), TimeSpan.FromMinutes(60));
     }
 
     [Fact]
@@ -372,8 +373,8 @@ public sealed class HttpEdgeLinkTests
         using var fetched = await worker.Link.FetchAsync(LinkedWorker.Ticket(edge.Address), Cancel);
         using var plain = await worker.Link.FetchAsync(LinkedWorker.Ticket("http://127.0.0.1:1"), Cancel);
 
-        Assert.Equal(FetchAnswer.Granted, fetched.Answer);
-        Assert.Equal(FetchAnswer.Gone, plain.Answer);
+        Assert.Equal(ClaimStatus.Granted, fetched.Status);
+        Assert.Equal(ClaimStatus.Gone, plain.Status);
         await Assert.ThrowsAnyAsync<IOException>(
             () => distrustful.Link.FetchAsync(LinkedWorker.Ticket(edge.Address), Cancel));
         await Assert.ThrowsAnyAsync<IOException>(

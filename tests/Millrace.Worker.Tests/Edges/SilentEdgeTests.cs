@@ -43,7 +43,7 @@ public sealed class SilentEdgeTests
         var key = request.Split("\r\n").First(line => line.StartsWith("Sec-WebSocket-Key:", StringComparison.Ordinal))
             .Split(':')[1].Trim();
         var accept = Convert.ToBase64String(Sha1(Encoding.ASCII.GetBytes(key + WebSocketKeyword)));
-        var welcome = Encoding.UTF8.GetBytes(SessionText.Welcome(DateTimeOffset.UnixEpoch));
+        var welcome = Encoding.UTF8.GetBytes(SessionMessages.FormatWelcome(DateTimeOffset.UnixEpoch));
         var answer = "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"
             + $"Sec-WebSocket-Accept: {accept}\r\n\r\n";
         const byte finalText = 0x81;

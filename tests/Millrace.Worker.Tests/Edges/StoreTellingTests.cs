@@ -8,7 +8,7 @@ public sealed class StoreTellingTests
     public async Task Session_OfAWorkerWithoutAnObjectStore_SaysSo()
     {
         await using var edge = await WireEdge.StartAsync();
-        await using var worker = new LinkedWorker(store: StoreIdentity.OfNone());
+        await using var worker = new LinkedWorker(store: StoreIdentity.CreateNone());
 
         using var fetched = await worker.Link.FetchAsync(
             LinkedWorker.Ticket(edge.Address), TestContext.Current.CancellationToken);

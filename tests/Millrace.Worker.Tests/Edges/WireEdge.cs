@@ -37,10 +37,10 @@ internal sealed class WireEdge : IAsyncDisposable
         _app = builder.Build();
         _app.UseWebSockets();
         _app.Use(CheckAsync);
-        _app.Map(HandoverWire.SessionPath, SessionAsync);
-        _app.MapGet(HandoverWire.SourcePath + "{id}", context => OnFetch(context));
-        _app.MapDelete(HandoverWire.SourcePath + "{id}", GaveUpAsync);
-        _app.MapPost(HandoverWire.ResultPath + "{id}", ResultAsync);
+        _app.Map(WorkerProtocolHttp.SessionPath, SessionAsync);
+        _app.MapGet(WorkerProtocolHttp.SourcePath + "{id}", context => OnFetch(context));
+        _app.MapDelete(WorkerProtocolHttp.SourcePath + "{id}", GaveUpAsync);
+        _app.MapPost(WorkerProtocolHttp.ResultPath + "{id}", ResultAsync);
     }
 
     public string Address => _app.Urls.First();
@@ -78,8 +78,8 @@ internal sealed class WireEdge : IAsyncDisposable
 
     public static async Task GrantAsync(HttpContext context, byte[] source, byte[] watermark)
     {
-        context.Response.Headers[HandoverWire.SourceBytes] = $"{source.Length}";
-        context.Response.Headers[HandoverWire.RemainingMs] = "1500";
+        context.Response.Headers[WorkerProtocolHttp.SourceBytes] = $"{source.Length}";
+        context.Response.Headers[WorkerProtocolHttp.RemainingMs] = "1500";
         context.Response.ContentLength = source.Length + watermark.Length;
         await context.Response.Body.WriteAsync(source);
         await context.Response.Body.WriteAsync(watermark);
@@ -103,10 +103,10 @@ internal sealed class WireEdge : IAsyncDisposable
     private async Task SessionAsync(HttpContext context)
     {
         using var socket = await context.WebSockets.AcceptWebSocketAsync();
-        var hello = SessionText.ReadHello((await ReceiveAsync(socket))!)!;
-        Hellos.Enqueue(hello with { Store = context.Request.Headers[HandoverWire.Store].FirstOrDefault() });
+        var hello = SessionMessages.ParseHello((await ReceiveAsync(socket))!)!;
+        Hellos.Enqueue(hello with { Store = context.Request.Headers[WorkerProtocolHttp.Store].FirstOrDefault() });
         _session = socket;
-        await TellAsync(SessionText.Welcome(DateTimeOffset.UnixEpoch.AddYears(50)));
+        await TellAsync(SessionMessages.FormatWelcome(DateTimeOffset.UnixEpoch.AddYears(50)));
         while (await ReceiveAsync(socket) is { } text) Messages.Writer.TryWrite(text);
         Losses.Writer.TryWrite(true);
     }
@@ -139,7 +139,7 @@ internal sealed class WireEdge : IAsyncDisposable
     {
         using var body = new MemoryStream();
         await context.Request.Body.CopyToAsync(body);
-        Results.Enqueue((context.Request.Path, context.Request.Headers[HandoverWire.Converted], body.ToArray()));
+        Results.Enqueue((context.Request.Path, context.Request.Headers[WorkerProtocolHttp.Converted], body.ToArray()));
         context.Response.StatusCode = ResultStatus;
     }
 }

@@ -18,7 +18,7 @@ public sealed class JobExpiryTests
 
         var outcome = await worker.EndAsync(record);
 
-        Assert.Equal(JobState.Expired, JobStates.Of(record, null, outcome, outcome.FinishedAt));
+        Assert.Equal(JobState.Expired, JobStates.From(record, null, outcome, outcome.FinishedAt));
         Assert.Equal(0, outcome.Attempts);
         Assert.Empty(worker.Results(record));
         Assert.False(Assert.Single(worker.Usage.Records).IsBillable);
@@ -34,8 +34,9 @@ public sealed class JobExpiryTests
         await worker.EndAsync(record);
         await worker.StopAsync();
 
-        Assert.Null(await worker.Objects.DeadAsync(JobKeys.DeadJob(record.Id), TestContext.Current.CancellationToken));
-        Assert.Equal(new AnswerCounts(Good: 0, Bad: 0, Shed: 1, Unheard: 0), worker.Answers);
+        Assert.Null(
+            await worker.Objects.GetDeadJobAsync(JobKeys.DeadJob(record.Id), TestContext.Current.CancellationToken));
+        Assert.Equal(new ResponseCounts(Good: 0, Bad: 0, Shed: 1, Unheard: 0), worker.Answers);
     }
 
     // The kernel hangs until its deadline, which is after the job's time.

@@ -47,7 +47,7 @@ public sealed class JobHandlerTests
         var outcome = await worker.EndAsync(record);
         await worker.EndAsync(record);
 
-        var expected = UsageOfJob.Of(record, outcome);
+        var expected = JobUsage.CreateRecord(record, outcome);
         Assert.Equal((true, 3), (expected.IsBillable, expected.Results));
         Assert.Equal([expected, expected], worker.Usage.Records);
     }
@@ -63,7 +63,7 @@ public sealed class JobHandlerTests
         worker.Usage.IsTaking = true;
         var outcome = await worker.EndAsync(record);
 
-        Assert.Equal(UsageOfJob.Of(record, outcome), Assert.Single(worker.Usage.Records));
+        Assert.Equal(JobUsage.CreateRecord(record, outcome), Assert.Single(worker.Usage.Records));
     }
 
     [Fact]
@@ -191,7 +191,7 @@ public sealed class JobHandlerTests
         Assert.All(outcome.Transforms, transform =>
             Assert.Equal(ConversionFailure.NotWorkedOn, transform.Failure?.Failure));
         Assert.Equal(5, outcome.Attempts);
-        Assert.NotNull(await worker.Objects.DeadAsync(JobKeys.DeadJob(record.Id), Cancel));
+        Assert.NotNull(await worker.Objects.GetDeadJobAsync(JobKeys.DeadJob(record.Id), Cancel));
         Assert.Single(worker.Queue.Enqueued);
     }
 
@@ -285,7 +285,7 @@ public sealed class JobHandlerTests
         Assert.Null(await worker.Queue.Put(renewed, 1).End);
         Assert.NotNull(await worker.OutcomeAsync(record));
         await worker.StopAsync();
-        Assert.Equal(new AnswerCounts(1, 3, 0, 0), worker.Answers);
+        Assert.Equal(new ResponseCounts(1, 3, 0, 0), worker.Answers);
     }
 
     [Fact]

@@ -35,7 +35,7 @@ public sealed class JobTriesTests
     {
         await using var worker = await JobWorker.StartAsync(new JobOptions { StartsMax = 1 });
         var record = worker.Accept(Photo, ["width=100"]);
-        worker.Store.OnPut = key => JobObject.Read(key) is { Part: JobPart.Result }
+        worker.Store.OnPut = key => JobObject.Parse(key) is { Part: JobPart.Result }
             ? throw new ObjectStoreException(ObjectStoreFault.Unavailable, "It is away.")
             : Task.CompletedTask;
 
@@ -75,7 +75,7 @@ public sealed class JobTriesTests
         var record = worker.Accept(BadImage.Faulty(fault), ["width=100"]);
         worker.Store.OnPut = key =>
         {
-            if (JobObject.Read(key) is not { Part: JobPart.Outcome }) return Task.CompletedTask;
+            if (JobObject.Parse(key) is not { Part: JobPart.Outcome }) return Task.CompletedTask;
             time.End();
             throw new OperationCanceledException();
         };

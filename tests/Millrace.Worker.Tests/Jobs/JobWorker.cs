@@ -53,13 +53,13 @@ internal sealed class JobWorker : IAsyncDisposable
 
     public UsageList Usage { get; } = new();
 
-    public JobObjects Objects => new(Store);
+    public JobRepository Objects => new(Store);
 
     public KernelPool Pool => _host.Services.GetRequiredService<KernelPool>();
 
     /// <summary>What was counted of it so far.</summary>
-    public AnswerCounts Answers =>
-        _host.Services.GetRequiredService<LiveAnswers>().Of(ServiceDefinition.Worker).Read()[^1].Counts;
+    public ResponseCounts Answers =>
+        _host.Services.GetRequiredService<ResponseCounters>().GetCounter(ServiceDefinition.Worker).Read()[^1].Counts;
 
     public LeaseHealth Health => _host.Services.GetRequiredService<LeaseHealth>();
 
@@ -90,13 +90,13 @@ internal sealed class JobWorker : IAsyncDisposable
             Transforms = [.. transforms.Select((transform, number) => new JobTransform($"t{number}", transform))],
             Webhook = "https://example.org/",
         };
-        Store.Set(JobKeys.Record(tenant, id), JobText.Write(record));
+        Store.Set(JobKeys.Record(tenant, id), JobSerializer.Write(record));
         return record;
     }
 
     /// <summary>Hands a job's ticket out; the end of its lease.</summary>
     public Task<TimeSpan?> LeaseAsync(JobRecord record, int deliveries = 1) =>
-        Queue.Put(JobTickets.Bulk(record, 0, TimeProvider.System.GetUtcNow()), deliveries).End;
+        Queue.Put(JobTickets.CreateBulk(record, 0, TimeProvider.System.GetUtcNow()), deliveries).End;
 
     /// <summary>Has a job done whose lease must be completed.</summary>
     public async Task<JobOutcome> EndAsync(JobRecord record)
@@ -106,7 +106,7 @@ internal sealed class JobWorker : IAsyncDisposable
     }
 
     public Task<JobOutcome?> OutcomeAsync(JobRecord record) =>
-        Objects.OutcomeAsync(record.Tenant, record.Id, Cancel);
+        Objects.GetOutcomeAsync(record.Tenant, record.Id, Cancel);
 
     public Task<JobClaim> ClaimAsync(JobRecord record, JobClaimant by, int starts) => Objects.ClaimAsync(
         record.Tenant, new JobClaim(record.Id, by, "somebody", TimeProvider.System.GetUtcNow(), starts), Cancel);
@@ -116,7 +116,7 @@ internal sealed class JobWorker : IAsyncDisposable
         Pool.ConvertAsync(TestKernel.Request(source, transform), Cancel);
 
     public IReadOnlyList<string> Results(JobRecord record) =>
-        [.. Store.Keys.Where(key => JobObject.Read(ObjectKey.Of(key)) is { Part: JobPart.Result } one
+        [.. Store.Keys.Where(key => JobObject.Parse(ObjectKey.Parse(key)) is { Part: JobPart.Result } one
             && one.Id == record.Id)];
 
     public Task StopAsync() => _host.StopAsync(CancellationToken.None);
@@ -161,7 +161,7 @@ internal sealed class JobQueue : IJobQueue
     {
         if (IsFull) return Task.FromResult(EnqueueOutcome.Full);
         OnEnqueue?.Invoke(ticket);
-        Enqueued.Enqueue(TicketText.Read(TicketText.Write(ticket)).Ticket!);
+        Enqueued.Enqueue(TicketSerializer.Read(TicketSerializer.Write(ticket)).Ticket!);
         return Task.FromResult(EnqueueOutcome.Stored);
     }
 

@@ -43,7 +43,7 @@ public sealed class SharedDecodeJobTests
         Assert.Equal([null, failure, null], outcome.Transforms.Select(transform => transform.Failure?.Failure));
         var (hash, build) = (record.Source.ContentHash, worker.Pool.Build);
         Assert.Equal(
-            fault == "next-hang" ? Fingerprint.OfRequest(hash, build, "width=99") : Fingerprint.OfImage(hash, build),
+            fault == "next-hang" ? Fingerprint.ForRequest(hash, build, "width=99") : Fingerprint.ForImage(hash, build),
             Assert.Single(worker.Ledger.Strikes).Fingerprint);
     }
 
@@ -64,11 +64,11 @@ public sealed class SharedDecodeJobTests
     {
         await using var worker = await JobWorker.StartAsync();
         var record = worker.Accept(BadImage.Faulty("next-crash"), ["width=100", "width=99"]);
-        var banned = Fingerprint.OfRequest(record.Source.ContentHash, worker.Pool.Build, "width=99");
+        var banned = Fingerprint.ForRequest(record.Source.ContentHash, worker.Pool.Build, "width=99");
         foreach (var id in (byte[])[1, 2])
         {
-            await worker.Ledger.StrikeAsync(
-                new(new Guid(id, 0, 0, new byte[8]), banned, "tenant", DeathCause.Deadline, "worker",
+            await worker.Ledger.AddStrikeAsync(
+                new(new Guid(id, 0, 0, new byte[8]), banned, "tenant", CrashCause.Deadline, "worker",
                     TimeProvider.System.GetUtcNow()),
                 Cancel);
         }

@@ -18,7 +18,7 @@ internal sealed class GroupFolder : IDisposable
         Kills = 0;
     }
 
-    public MemoryGroup Group => new(Path.Combine(_root, "groups"), _root);
+    public MemoryCgroup Group => new(Path.Combine(_root, "groups"), _root);
 
     public int Kills
     {

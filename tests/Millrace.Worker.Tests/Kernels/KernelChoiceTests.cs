@@ -11,7 +11,7 @@ public sealed class KernelChoiceTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
-    public void Fastest_WithOneBuild_IsThatOne() => Assert.Equal(Kernel, KernelProgram.Fastest(Kernel));
+    public void Fastest_WithOneBuild_IsThatOne() => Assert.Equal(Kernel, KernelProgram.SelectBuildForCpu(Kernel));
 
     [Fact]
     public void Fastest_WithBothBuilds_IsWhatTheProcessorHas()
@@ -19,6 +19,6 @@ public sealed class KernelChoiceTests : IDisposable
         File.WriteAllText(Kernel + ".avx2", "");
         var hasAvx2 = File.ReadAllText("/proc/cpuinfo").Contains(" avx2 ", StringComparison.Ordinal);
 
-        Assert.Equal(hasAvx2 ? Kernel + ".avx2" : Kernel, KernelProgram.Fastest(Kernel));
+        Assert.Equal(hasAvx2 ? Kernel + ".avx2" : Kernel, KernelProgram.SelectBuildForCpu(Kernel));
     }
 }

@@ -29,7 +29,7 @@ public abstract class KernelContract : IAsyncLifetime
     [Fact]
     public void Start_WhenReady_SandboxIsCompleteInProc()
     {
-        Assert.Empty(_kernel.Missing);
+        Assert.Empty(_kernel.MissingSandboxFeatures);
         Assert.Contains("libvips 8.", _kernel.Hello.Build, StringComparison.Ordinal);
     }
 
@@ -55,11 +55,11 @@ public abstract class KernelContract : IAsyncLifetime
             .Select(path => new FileInfo(path).LinkTarget ?? "").Distinct()
             .Count(target => target.StartsWith("socket:", StringComparison.Ordinal));
 
-        Assert.Equal(KernelEnvironment.Variables("1").Order(), variables.Order());
+        Assert.Equal(KernelEnvironment.GetVariables("1").Order(), variables.Order());
         Assert.Equal(2, sockets);
     }
 
-    public static TheoryData<string> Formats() => [.. ImageFormats.Written.Select(format => format.Name())];
+    public static TheoryData<string> Formats() => [.. ImageFormats.OutputFormats.Select(format => format.Name())];
 
     [Theory]
     [MemberData(nameof(Formats))]
@@ -120,7 +120,7 @@ public abstract class KernelContract : IAsyncLifetime
     {
         var answer = await _kernel.ConvertAsync(TestKernel.Request(BadImage.Faulty("crash")));
 
-        Assert.Equal(KernelDeathCause.Signal, answer.Death?.Cause);
+        Assert.Equal(KernelTerminationCause.Signal, answer.Death?.Cause);
         Assert.NotEqual(0, answer.Death!.Exit!.Value.Signal);
     }
 
@@ -129,7 +129,7 @@ public abstract class KernelContract : IAsyncLifetime
     {
         var answer = await _kernel.ConvertAsync(TestKernel.Request(BadImage.Faulty("babble")));
 
-        Assert.Equal(KernelDeathCause.Protocol, answer.Death?.Cause);
+        Assert.Equal(KernelTerminationCause.Protocol, answer.Death?.Cause);
     }
 
     [Fact]
@@ -148,17 +148,17 @@ public abstract class KernelContract : IAsyncLifetime
     {
         var answer = await _kernel.ConvertAsync(TestKernel.Request(BadImage.Faulty("memory")));
 
-        Assert.Equal(KernelDeathCause.Memory, answer.Death?.Cause);
+        Assert.Equal(KernelTerminationCause.Memory, answer.Death?.Cause);
     }
 
     [Fact]
     public async Task Kill_WhileItSpins_EndsItAtOnce()
     {
         var answer = _kernel.ConvertAsync(TestKernel.Request(BadImage.Faulty("spin")));
-        _kernel.Kill(KernelDeathCause.Deadline);
+        _kernel.Kill(KernelTerminationCause.Deadline);
 
         var killed = await answer.WaitAsync(TimeSpan.FromSeconds(10), Cancel);
-        Assert.Equal(KernelDeathCause.Deadline, killed.Death?.Cause);
+        Assert.Equal(KernelTerminationCause.Deadline, killed.Death?.Cause);
     }
 
     private async Task<ConvertedImage> ConvertAsync(byte[] source, string transform)

@@ -53,11 +53,11 @@ public sealed class AcquittalTests
     {
         await using var worker = await RunningWorker.StartAsync();
         var (line, known) = (worker.Places.Quarantine, new TaskCompletionSource());
-        using var place = new KernelPlace(worker.Places, Lane.Interactive, TestContext.Current.CancellationToken);
-        await place.QuarantineAsync();
+        using var place = new KernelSlot(worker.Places, Lane.Interactive, TestContext.Current.CancellationToken);
+        await place.TryEnterQuarantineAsync();
 
         place.KeepQuarantineUntil(known.Task);
-        place.LeaveKernels();
+        place.ReleaseSlots();
         var before = line.InUse;
         known.SetResult();
 
@@ -105,8 +105,8 @@ public sealed class AcquittalTests
     public async Task Success_AfterAKernelsOwnDeath_AcquitsNothing()
     {
         await using var worker = await RunningWorker.StartAsync();
-        var death = LossOf(worker, worker.Ticket(Good)) with { Cause = DeathCause.Signal };
-        await worker.Ledger.StrikeAsync(death, TestContext.Current.CancellationToken);
+        var death = LossOf(worker, worker.Ticket(Good)) with { Cause = CrashCause.Signal };
+        await worker.Ledger.AddStrikeAsync(death, TestContext.Current.CancellationToken);
         var loss = await LoseAsync(worker, worker.Ticket(Other));
         var acquitted = WhenAcquitted(worker, loss.Id);
 
@@ -129,13 +129,13 @@ public sealed class AcquittalTests
         var acquitted = WhenAcquitted(worker, before.Id);
         var meanwhile = LossOf(worker, ticket) with { At = before.At.AddMinutes(-1) };
         worker.Edge.OnStarted = _ => Assert.True(
-            worker.Ledger.StrikeAsync(meanwhile, TestContext.Current.CancellationToken).IsCompletedSuccessfully);
+            worker.Ledger.AddStrikeAsync(meanwhile, TestContext.Current.CancellationToken).IsCompletedSuccessfully);
 
         var outcome = await worker.ConvertAsync(ticket);
         await acquitted;
 
         Assert.Null(outcome.Failure);
-        var left = Assert.Single(worker.Ledger.Losses(meanwhile.Fingerprint, meanwhile.Request!.Value));
+        var left = Assert.Single(worker.Ledger.GetLiftableStrikes(meanwhile.Fingerprint, meanwhile.Request!.Value));
         Assert.Equal(meanwhile.Id, left.Id);
     }
 
@@ -196,12 +196,12 @@ public sealed class AcquittalTests
     private async Task<Strike> LoseAsync(RunningWorker worker, Ticket ticket)
     {
         var loss = LossOf(worker, ticket);
-        await worker.Ledger.StrikeAsync(loss, TestContext.Current.CancellationToken);
+        await worker.Ledger.AddStrikeAsync(loss, TestContext.Current.CancellationToken);
         return loss;
     }
 
     private Strike LossOf(RunningWorker worker, Ticket ticket) => new(
-        new Guid(++_losses, 0, 0, new byte[8]), Fingerprint.OfImage(ticket.ContentHash, worker.Pool.Build),
-        "somebody", DeathCause.Worker, "edge", TimeProvider.System.GetUtcNow().AddSeconds(_losses - 60),
-        Fingerprint.OfRequest(ticket.ContentHash, worker.Pool.Build, ticket.Transform));
+        new Guid(++_losses, 0, 0, new byte[8]), Fingerprint.ForImage(ticket.ContentHash, worker.Pool.Build),
+        "somebody", CrashCause.Worker, "edge", TimeProvider.System.GetUtcNow().AddSeconds(_losses - 60),
+        Fingerprint.ForRequest(ticket.ContentHash, worker.Pool.Build, ticket.Transform));
 }

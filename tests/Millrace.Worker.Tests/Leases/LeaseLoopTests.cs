@@ -40,17 +40,17 @@ public sealed class LeaseLoopTests
         await worker.ConvertAsync(worker.Ticket(Good));
         await worker.ConvertAsync(worker.Ticket(Good, "width=nonsense"));
         var late = worker.Ticket(Good);
-        worker.Clocks.Heard(late.Source, late.Deadline + TimeSpan.FromSeconds(1));
+        worker.Clocks.Update(late.Source, late.Deadline + TimeSpan.FromSeconds(1));
         await worker.Queue.Put(late).End;
-        worker.Edge.Answer = FetchAnswer.Taken;
-        worker.Clocks.Heard(late.Source, late.Deadline - TimeSpan.FromMinutes(1));
+        worker.Edge.Answer = ClaimStatus.Taken;
+        worker.Clocks.Update(late.Source, late.Deadline - TimeSpan.FromMinutes(1));
         await worker.Queue.Put(worker.Ticket(Good)).End;
-        worker.Edge.Answer = FetchAnswer.Gone;
+        worker.Edge.Answer = ClaimStatus.Gone;
         await worker.Queue.Put(worker.Ticket(Good)).End;
 
         await worker.StopAsync();
 
-        Assert.Equal(new AnswerCounts(2, 0, 1, 1), worker.Answers);
+        Assert.Equal(new ResponseCounts(2, 0, 1, 1), worker.Answers);
     }
 
     [Theory]
@@ -71,7 +71,7 @@ public sealed class LeaseLoopTests
     {
         await using var worker = await RunningWorker.StartAsync();
         var ticket = worker.Ticket(Good);
-        worker.Clocks.Heard(ticket.Source, ticket.Deadline + TimeSpan.FromSeconds(1));
+        worker.Clocks.Update(ticket.Source, ticket.Deadline + TimeSpan.FromSeconds(1));
 
         var lease = worker.Queue.Put(ticket);
 
@@ -129,9 +129,9 @@ public sealed class LeaseLoopTests
     }
 
     [Theory]
-    [InlineData(FetchAnswer.Gone)]
-    [InlineData(FetchAnswer.Taken)]
-    public async Task Lease_ThatNobodyHereNeeds_IsCompleted(FetchAnswer answer)
+    [InlineData(ClaimStatus.Gone)]
+    [InlineData(ClaimStatus.Taken)]
+    public async Task Lease_ThatNobodyHereNeeds_IsCompleted(ClaimStatus answer)
     {
         await using var worker = await RunningWorker.StartAsync();
         worker.Edge.Answer = answer;
@@ -143,7 +143,7 @@ public sealed class LeaseLoopTests
     public async Task Lease_ThatIsBetterDoneLater_GoesBackForAWhile()
     {
         await using var worker = await RunningWorker.StartAsync();
-        worker.Edge.Answer = FetchAnswer.Later;
+        worker.Edge.Answer = ClaimStatus.Later;
 
         var delay = await worker.Queue.Put(worker.Ticket(Good)).End;
 
@@ -269,7 +269,7 @@ public sealed class LeaseLoopTests
         Assert.Equal(worker.Edge.Delivered.Count, ends.Count(end => end is null));
         Assert.InRange(worker.Edge.Delivered.Count, 2, 11);
         Assert.All(ends.Where(end => end is not null), end => Assert.Equal(TimeSpan.Zero, end));
-        Assert.Equal("It is stopping.", worker.Health.Unready);
+        Assert.Equal("It is stopping.", worker.Health.NotReadyReason);
         Assert.Empty(worker.Pool.ProcessIds);
     }
 
@@ -296,7 +296,7 @@ public sealed class LeaseLoopTests
         var outcome = await worker.ConvertAsync(worker.Ticket(Good));
 
         Assert.Null(outcome.Failure);
-        Assert.Null(worker.Health.Unready);
+        Assert.Null(worker.Health.NotReadyReason);
     }
 
     [Fact]
@@ -305,7 +305,7 @@ public sealed class LeaseLoopTests
         await using var worker = await RunningWorker.StartAsync(
             prepare: worker => worker.Queue.Break(streams: int.MaxValue));
 
-        await UntilAsync(() => worker.Health.Unready == "The stream of leases broke.");
+        await UntilAsync(() => worker.Health.NotReadyReason == "The stream of leases broke.");
     }
 
     [Fact]
@@ -314,18 +314,18 @@ public sealed class LeaseLoopTests
         await using var worker = await RunningWorker.StartAsync();
         worker.Queue.Health = [new CellHealth(0, false, "No leader.", [])];
 
-        Assert.Contains("No leader.", worker.Health.Unready, StringComparison.Ordinal);
+        Assert.Contains("No leader.", worker.Health.NotReadyReason, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task Credit_WhileEdgesFindTheWorkerSlow_Shrinks()
     {
         await using var worker = await RunningWorker.StartAsync(RunningWorker.Faulty with { Kernels = 5 });
-        worker.Paces.Tell("http://edge", 3);
+        worker.Paces.Update("http://edge", 3);
         await worker.ConvertAsync(worker.Ticket(Good));
         var slow = worker.Queue.Credit!.Tickets;
 
-        worker.Paces.Tell("http://edge", 1.4);
+        worker.Paces.Update("http://edge", 1.4);
         await worker.ConvertAsync(worker.Ticket(Good));
         await UntilAsync(() => worker.Queue.Credit.Tickets == 6);
 
@@ -339,7 +339,7 @@ public sealed class LeaseLoopTests
     [InlineData(true, 1.4, false)]
     public void IsSlow_ChangesOnlyPastItsBounds(bool before, double pace, bool isSlow)
     {
-        Assert.Equal(isSlow, KernelPlaces.IsSlow(before, pace));
+        Assert.Equal(isSlow, KernelSlots.IsSlow(before, pace));
     }
 
     private static async Task UntilAsync(Func<bool> condition)

@@ -11,7 +11,7 @@ internal sealed class MemoryEdge : IEdgeLink
 {
     private readonly ConcurrentDictionary<Guid, Waiting> _waiting = new();
 
-    public FetchAnswer Answer { get; set; } = FetchAnswer.Granted;
+    public ClaimStatus Answer { get; set; } = ClaimStatus.Granted;
 
     /// <summary>What a fetch throws.</summary>
     public Exception? Unreachable { get; set; }
@@ -46,19 +46,19 @@ internal sealed class MemoryEdge : IEdgeLink
 
     public Task FetchOf(Ticket ticket) => _waiting[ticket.Id].Fetched.Task.WaitAsync(Doubles.Patience);
 
-    public async Task<Fetched> FetchAsync(Ticket ticket, CancellationToken cancellationToken)
+    public async Task<ClaimResult> FetchAsync(Ticket ticket, CancellationToken cancellationToken)
     {
         Fetches.Enqueue(ticket.Id);
         if (Unreachable is not null) throw Unreachable;
         if (FetchTime > TimeSpan.Zero) await Task.Delay(FetchTime, TimeProvider.System, cancellationToken);
         var held = _waiting[ticket.Id];
         held.Fetched.TrySetResult();
-        return Answer == FetchAnswer.Granted
-            ? new Fetched(Answer, held.Source, held.Watermark ?? [], Remaining)
-            : new Fetched(Answer);
+        return Answer == ClaimStatus.Granted
+            ? new ClaimResult(Answer, held.Source, held.Watermark ?? [], Remaining)
+            : new ClaimResult(Answer);
     }
 
-    public ValueTask StartedAsync(Ticket ticket)
+    public ValueTask NotifyStartedAsync(Ticket ticket)
     {
         _waiting[ticket.Id].Started.TrySetResult();
         OnStarted?.Invoke(ticket);
@@ -75,7 +75,7 @@ internal sealed class MemoryEdge : IEdgeLink
         return Task.FromResult(true);
     }
 
-    public ValueTask GiveUpAsync(Ticket ticket)
+    public ValueTask ReleaseClaimAsync(Ticket ticket)
     {
         GivenUp.Enqueue(ticket.Id);
         return ValueTask.CompletedTask;

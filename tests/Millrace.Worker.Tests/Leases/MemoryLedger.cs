@@ -26,7 +26,7 @@ internal sealed class MemoryLedger : IPoisonLedger
     /// <summary>Called when an acquittal is stored.</summary>
     public Action<Guid>? OnAcquitted { get; set; }
 
-    public string? Behind => null;
+    public string? LagReason => null;
 
     private static DateTimeOffset Now => TimeProvider.System.GetUtcNow();
 
@@ -44,17 +44,17 @@ internal sealed class MemoryLedger : IPoisonLedger
             Strikes.Enqueue(strike);
             OnStrike?.Invoke(strike);
         }
-        return Task.FromResult(_state.JudgeSubject(happened, Now));
+        return Task.FromResult(_state.GetVerdictForEvent(happened, Now));
     }
 
-    public PoisonVerdict Judge(Fingerprint image, Fingerprint request, string tenant, WorkKind? work)
+    public PoisonVerdict GetVerdict(Fingerprint image, Fingerprint request, string tenant, WorkKind? work)
     {
-        var verdict = _state.Judge(image, request, tenant, work, Now);
+        var verdict = _state.GetVerdict(image, request, tenant, work, Now);
         return verdict == PoisonVerdict.Clear && tenant == Overdrawn ? PoisonVerdict.Suspect : verdict;
     }
 
-    public IReadOnlyList<Strike> Losses(Fingerprint image, Fingerprint request) =>
-        _state.Losses(image, request, Now);
+    public IReadOnlyList<Strike> GetLiftableStrikes(Fingerprint image, Fingerprint request) =>
+        _state.GetLiftableStrikes(image, request, Now);
 
     public IReadOnlyList<PoisonEntry> List() => _state.List(Now);
 }

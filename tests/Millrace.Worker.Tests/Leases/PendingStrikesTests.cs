@@ -23,8 +23,8 @@ public sealed class PendingStrikesTests
         var cancel = TestContext.Current.CancellationToken;
         for (var death = 1; death <= 8; death++)
         {
-            await pending.TellAsync(Strike(death, new WorkKind("gif/webp")), cancel);
-            await pending.TellAsync(Strike(100 + death, WorkKind.None), cancel);
+            await pending.AddToLedgerAsync(Strike(death, new WorkKind("gif/webp")), cancel);
+            await pending.AddToLedgerAsync(Strike(100 + death, WorkKind.None), cancel);
             Assert.Equal(death > 5 ? 1 : 0, log.Lines.Count(line => line.Event == BudgetSpent));
         }
 
@@ -34,6 +34,6 @@ public sealed class PendingStrikesTests
     }
 
     private static PoisonEvent.Struck Strike(int number, WorkKind work) => new(new Strike(
-        new Guid(number, 0, 0, new byte[8]), Fingerprint.OfImage(number.ToString("x64", null), "build"), "anna",
-        DeathCause.Signal, "worker", TimeProvider.System.GetUtcNow(), Work: work));
+        new Guid(number, 0, 0, new byte[8]), Fingerprint.ForImage(number.ToString("x64", null), "build"), "anna",
+        CrashCause.Signal, "worker", TimeProvider.System.GetUtcNow(), Work: work));
 }

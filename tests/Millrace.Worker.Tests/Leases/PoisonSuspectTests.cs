@@ -32,10 +32,10 @@ public sealed class PoisonSuspectTests
     {
         var request = TestKernel.Request(Photo, transform);
         var judged = new PoisonSuspect(default, default, "tenant", IsTold: false)
-            .Knowing(ImageFormat.Jpeg, request.Transform);
+            .WithWorkKind(ImageFormat.Jpeg, request.Transform);
 
-        var blamed = judged.Blames(
-            new KernelDeath(Enum.Parse<KernelDeathCause>(cause), new ChildExit(signal, 0), ""), request);
+        var blamed = judged.GetChargedWorkKind(
+            new KernelTermination(Enum.Parse<KernelTerminationCause>(cause), new ChildExit(signal, 0), ""), request);
 
         Assert.Equal(new WorkKind(expected), blamed);
     }

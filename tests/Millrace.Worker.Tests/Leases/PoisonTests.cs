@@ -38,10 +38,10 @@ public sealed partial class PoisonTests
     }
 
     [Theory]
-    [InlineData("hang", 1, ConversionFailure.KernelDeadline, DeathCause.Deadline)]
-    [InlineData("memory", 30, ConversionFailure.KernelOutOfMemory, DeathCause.Memory)]
+    [InlineData("hang", 1, ConversionFailure.KernelDeadline, CrashCause.Deadline)]
+    [InlineData("memory", 30, ConversionFailure.KernelOutOfMemory, CrashCause.Memory)]
     public async Task DeadlineAndMemory_AreFinal_AndCountAgainstTheRequest(
-        string fault, int seconds, ConversionFailure failure, DeathCause cause)
+        string fault, int seconds, ConversionFailure failure, CrashCause cause)
     {
         var pool = RunningWorker.Faulty with
         {
@@ -55,7 +55,7 @@ public sealed partial class PoisonTests
 
         var strike = Assert.Single(worker.Ledger.Strikes);
         Assert.Equal((failure, 1), (outcome.Failure, outcome.Timing.Attempts));
-        Assert.Equal(Fingerprint.OfRequest(ticket.ContentHash, worker.Pool.Build, "width=100"), strike.Fingerprint);
+        Assert.Equal(Fingerprint.ForRequest(ticket.ContentHash, worker.Pool.Build, "width=100"), strike.Fingerprint);
         Assert.Equal(cause, strike.Cause);
     }
 
@@ -178,7 +178,7 @@ public sealed partial class PoisonTests
 
         // A kill from outside is held against it no longer than until it succeeds alone, and against no kind of work.
         Assert.All(worker.Ledger.Strikes, strike => Assert.Equal(
-            (DeathCause.Worker, WorkKind.None), (strike.Cause, strike.Work)));
+            (CrashCause.Worker, WorkKind.None), (strike.Cause, strike.Work)));
         Assert.Equal(worker.Ledger.Strikes.Select(strike => strike.Id), worker.Ledger.Acquitted);
     }
 
@@ -193,12 +193,12 @@ public sealed partial class PoisonTests
 
         Assert.Equal(ConversionFailure.KernelCrashed, outcome.Failure);
         Assert.All(worker.Ledger.Strikes, strike => Assert.Equal(
-            Fingerprint.OfRequest(marked.ContentHash, worker.Pool.Build, transform), strike.Fingerprint));
+            Fingerprint.ForRequest(marked.ContentHash, worker.Pool.Build, transform), strike.Fingerprint));
         Assert.Equal(
             PoisonVerdict.Clear,
-            worker.Ledger.Judge(
-                Fingerprint.OfImage(marked.ContentHash, worker.Pool.Build),
-                Fingerprint.OfRequest(marked.ContentHash, worker.Pool.Build, "width=100"), "tenant", null));
+            worker.Ledger.GetVerdict(
+                Fingerprint.ForImage(marked.ContentHash, worker.Pool.Build),
+                Fingerprint.ForRequest(marked.ContentHash, worker.Pool.Build, "width=100"), "tenant", null));
     }
 
     public static TheoryData<string, int, int> Suspicions() => new()

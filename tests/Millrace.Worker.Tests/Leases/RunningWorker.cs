@@ -47,10 +47,10 @@ internal sealed class RunningWorker : IAsyncDisposable
     public KernelPool Pool => _host.Services.GetRequiredService<KernelPool>();
 
     /// <summary>What was counted of it so far.</summary>
-    public AnswerCounts Answers =>
-        _host.Services.GetRequiredService<LiveAnswers>().Of(ServiceDefinition.Worker).Read()[^1].Counts;
+    public ResponseCounts Answers =>
+        _host.Services.GetRequiredService<ResponseCounters>().GetCounter(ServiceDefinition.Worker).Read()[^1].Counts;
 
-    public KernelPlaces Places => _host.Services.GetRequiredService<KernelPlaces>();
+    public KernelSlots Places => _host.Services.GetRequiredService<KernelSlots>();
 
     public LeaseHealth Health => _host.Services.GetRequiredService<LeaseHealth>();
 
@@ -81,7 +81,7 @@ internal sealed class RunningWorker : IAsyncDisposable
             Lane = lane,
             Cell = 0,
             Transform = transform,
-            Source = Core.Tickets.Ticket.Here,
+            Source = Core.Tickets.Ticket.InProcessSource,
             ContentHash = Convert.ToHexStringLower(SHA256.HashData(source)),
             SourceBytes = source.Length,
             Deadline = TimeProvider.System.GetUtcNow() + Doubles.Patience,

@@ -9,9 +9,9 @@ public sealed class KernelPoolOptionsTests
 
     [Fact]
     public void Allowance_ByDefault_SufficesForTheLargestImageThatIsAllowed() => Assert.InRange(
-        KernelPoolOptions.MemoryBytesOfLargest(new ImageLimits()),
+        KernelPoolOptions.GetMemoryForLargestImage(new ImageLimits()),
         GiB,
-        new KernelPoolOptions().Allowance(isLarge: true).MemoryBytes);
+        new KernelPoolOptions().GetKernelLimits(isLarge: true).MemoryBytes);
 
     [Theory]
     [InlineData(1, 1)]
@@ -26,9 +26,9 @@ public sealed class KernelPoolOptionsTests
     {
         var options = new KernelPoolOptions { TotalMemoryBytesMax = 3 * GiB / 2 };
 
-        Assert.Equal(3 * GiB / 2, options.Allowance(isLarge: true).MemoryBytes);
+        Assert.Equal(3 * GiB / 2, options.GetKernelLimits(isLarge: true).MemoryBytes);
         Assert.Equal(
-            GiB / 2, (options with { TotalMemoryBytesMax = GiB / 2 }).Allowance(isLarge: false).MemoryBytes);
+            GiB / 2, (options with { TotalMemoryBytesMax = GiB / 2 }).GetKernelLimits(isLarge: false).MemoryBytes);
         Assert.InRange(new KernelPoolOptions().TotalMemoryBytesMax, GiB / 4, long.MaxValue);
     }
 
@@ -46,6 +46,6 @@ public sealed class KernelPoolOptionsTests
 
         Assert.Equal(
             (usual, forLarge),
-            (options.Allowance(isLarge: false).MemoryBytes, options.Allowance(isLarge: true).MemoryBytes));
+            (options.GetKernelLimits(isLarge: false).MemoryBytes, options.GetKernelLimits(isLarge: true).MemoryBytes));
     }
 }

@@ -123,7 +123,7 @@ public sealed partial class KernelPoolTests
             var answer = await kernel.ConvertAsync(TestKernel.Request(Good));
 
             Assert.False(answer.Held);
-            Assert.Equal(KernelDeathCause.Signal, answer.Death!.Cause);
+            Assert.Equal(KernelTerminationCause.Signal, answer.Death!.Cause);
         }
     }
 

@@ -41,7 +41,7 @@ public sealed class PrestartedKernelTests
         _ahead.Prepare(StartAsync);
         var waiting = await WaitingAsync();
         Assert.Null(_ahead.TakeDead());
-        waiting.Kill(KernelDeathCause.Signal);
+        waiting.Kill(KernelTerminationCause.Signal);
         while (!waiting.IsClosed) await Task.Delay(Blink, TimeProvider.System, Cancel);
 
         Assert.Null(_ahead.Take());

@@ -16,7 +16,7 @@ internal sealed record ImgproxyVariable(
 
     private const string Url = UrlOptions.Section;
     private const string Sources = "Pictures:Sources";
-    private const string Mark = "Pictures:Watermark";
+    private const string WatermarkSection = "Pictures:Watermark";
     private const string Avif = "avif";
     private const string Webp = "webp";
 
@@ -33,9 +33,9 @@ internal sealed record ImgproxyVariable(
         Switch("ENABLE_CLIENT_HINTS", "Pictures:ClientHints"),
         Text("ALLOW_ORIGIN", "Pictures:AllowOrigins:#"),
         Text("FALLBACK_IMAGE_URL", "Pictures:Fallback"),
-        Text("WATERMARK_PATH", Mark + ":Path"),
-        Text("WATERMARK_URL", Mark + ":Source"),
-        Text("WATERMARK_DATA", Mark + ":Data"),
+        Text("WATERMARK_PATH", WatermarkSection + ":Path"),
+        Text("WATERMARK_URL", WatermarkSection + ":Source"),
+        Text("WATERMARK_DATA", WatermarkSection + ":Data"),
         Text("WATERMARK_OPACITY", Url + ":WatermarkOpacity"),
         Switch("ALLOW_SECURITY_OPTIONS", Url + ":AllowLimits"),
         Text("PATH_PREFIX", Url + ":PathPrefix"),
@@ -56,7 +56,7 @@ internal sealed record ImgproxyVariable(
         Format("AUTO_WEBP", Webp),
         Format("ENABLE_WEBP_DETECTION", Webp),
         new("QUALITY", (value, _) => [(Defaults, "fq:jpeg:" + value)]),
-        new("FORMAT_QUALITY", (value, _) => Qualities(value)),
+        new("FORMAT_QUALITY", (value, _) => MapQualities(value)),
         Field("JPEG_PROGRESSIVE", "jpgo", 0),
         Field("JPEG_NO_SUBSAMPLE", "jpgo", 1),
         Field("JPEG_TRELLIS_QUANT", "jpgo", 2),
@@ -73,20 +73,21 @@ internal sealed record ImgproxyVariable(
         Option("AUTO_ROTATE", "ar"),
         Option("RETURN_ATTACHMENT", "att"),
         new("MAX_ANIMATION_FRAMES", (value, _) => [(Defaults, "maf:" + value)]),
-        new("SKIP_PROCESSING_FORMATS", (value, _) => Skipped(value)),
+        new("SKIP_PROCESSING_FORMATS", (value, _) => MapSkippedFormats(value)),
         Text("LOCAL_FILESYSTEM_ROOT", Sources + ":Folder"),
         List("ALLOWED_SOURCES", Sources + ":Allowed:#"),
         Seconds("DOWNLOAD_TIMEOUT", Sources + ":Timeout"),
-        new("USE_S3", (value, all) => IsTrue(value) ? Buckets(all) : []),
+        new("USE_S3", (value, all) => IsTrue(value) ? MapBuckets(all) : []),
         new("S3_ALLOWED_BUCKETS", (_, _) => []),
         Text("S3_REGION", Sources + ":S3:Region"),
         Text("S3_ENDPOINT", Sources + ":S3:Endpoint"),
         Switch("S3_ENDPOINT_USE_PATH_STYLE", Sources + ":S3:PathStyle"),
-        new("MAX_SRC_RESOLUTION", (value, _) => [("Limits:PixelsMax", Whole(value, "MAX_SRC_RESOLUTION", 1_000_000))]),
+        new("MAX_SRC_RESOLUTION",
+            (value, _) => [("Limits:PixelsMax", ParseInteger(value, "MAX_SRC_RESOLUTION", 1_000_000))]),
         new("MAX_SRC_FILE_SIZE", (value, _) => value == "0" ? [] : [("Limits:BytesMax", value)]),
-        new("WORKERS", (value, _) => Kernels(value)),
+        new("WORKERS", (value, _) => MapKernels(value)),
         // The legacy name of WORKERS. Used only if WORKERS is not set.
-        new("CONCURRENCY", (value, all) => all.ContainsKey("WORKERS") ? [] : Kernels(value)),
+        new("CONCURRENCY", (value, all) => all.ContainsKey("WORKERS") ? [] : MapKernels(value)),
         new("BIND", (_, _) => []),
         new("NETWORK", (_, _) => []),
         // Accepted without a warning: ETag and Last-Modified are always enabled, and no license is needed.
@@ -215,7 +216,7 @@ internal sealed record ImgproxyVariable(
     public static bool IsKnown(string name) => Array.Exists(Table, variable => variable.Name == name);
 
     /// <summary>Returns advice for an unsupported variable, or an empty string if there is none.</summary>
-    public static string Hint(string name) => Hints.GetValueOrDefault(name, "");
+    public static string GetHint(string name) => Hints.GetValueOrDefault(name, "");
 
     private static ImgproxyVariable Text(string name, string key) => new(name, (value, _) => [(key, value)]);
 
@@ -226,7 +227,7 @@ internal sealed record ImgproxyVariable(
         new(name, (value, _) => [(key, IsTrue(value) ? "true" : "false")]);
 
     private static ImgproxyVariable Seconds(string name, string key) => new(name, (value, _) =>
-        [(key, TimeSpan.FromSeconds(long.Parse(Whole(value, name), CultureInfo.InvariantCulture)).ToString())]);
+        [(key, TimeSpan.FromSeconds(long.Parse(ParseInteger(value, name), CultureInfo.InvariantCulture)).ToString())]);
 
     private static ImgproxyVariable Option(string name, string option) => Field(name, option, 0);
 
@@ -241,30 +242,30 @@ internal sealed record ImgproxyVariable(
 
     private static bool IsTrue(string value) => value is "1" or "t" or "T" or "true" or "TRUE" or "True";
 
-    private static string Whole(string value, string name, long factor = 1) =>
+    private static string ParseInteger(string value, string name, long factor = 1) =>
         decimal.TryParse(value, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number)
             && number < int.MaxValue
             ? ((long)(number * factor)).ToString(CultureInfo.InvariantCulture)
             : throw new InvalidDataException($"IMGPROXY_{name}: '{value}' is not a valid number.");
 
     // Skips unsupported output formats. URLs that request them are rejected, so they need no quality setting.
-    private static IEnumerable<(string Key, string Value)> Qualities(string value) =>
+    private static IEnumerable<(string Key, string Value)> MapQualities(string value) =>
         from pair in value.Split(',', StringSplitOptions.TrimEntries)
         let parts = pair.Split('=')
         where ImageFormats.Parse(parts[0]) is not null
         select (Defaults, "fq:" + string.Join(':', parts));
 
-    private static IEnumerable<(string Key, string Value)> Skipped(string value)
+    private static IEnumerable<(string Key, string Value)> MapSkippedFormats(string value)
     {
         var all = string.Join(':', value.Split(',', StringSplitOptions.TrimEntries)
             .Where(name => ImageFormats.Parse(name) is not null));
         return all.Length == 0 ? [] : [(Defaults, "skp:" + all)];
     }
 
-    private static IEnumerable<(string Key, string Value)> Kernels(string value) =>
+    private static IEnumerable<(string Key, string Value)> MapKernels(string value) =>
         [("Worker:Pool:Kernels", value), ("Edge:Admission:Lanes", value)];
 
-    private static IEnumerable<(string Key, string Value)> Buckets(IReadOnlyDictionary<string, string> all) =>
+    private static IEnumerable<(string Key, string Value)> MapBuckets(IReadOnlyDictionary<string, string> all) =>
         all.GetValueOrDefault("S3_ALLOWED_BUCKETS", "*").Split(',', StringSplitOptions.TrimEntries)
             .Select(bucket => (Sources + ":S3:Buckets:#", bucket));
 }

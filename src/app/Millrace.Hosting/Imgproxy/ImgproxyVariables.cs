@@ -12,7 +12,7 @@ internal static class ImgproxyVariables
     private const string Prefix = "IMGPROXY_";
 
     // Kubernetes defines variables with these prefixes in every container when a service named imgproxy exists.
-    private static readonly string[] Foreign = ["SERVICE_", "PORT"];
+    private static readonly string[] KubernetesPrefixes = ["SERVICE_", "PORT"];
 
     /// <summary>
     /// Adds the translated settings with the lowest precedence and returns warnings, such as for unsupported variables.
@@ -20,16 +20,16 @@ internal static class ImgproxyVariables
     /// <exception cref="InvalidDataException">A variable is invalid. The message names the variable.</exception>
     public static IReadOnlyList<string> AddTo(IConfigurationBuilder configuration)
     {
-        var variables = Given();
+        var variables = ReadVariables();
         var settings = Translate(variables);
         configuration.Sources.Insert(0, new ImgproxySource(settings));
-        return [.. Notes(variables)];
+        return [.. GetWarnings(variables)];
     }
 
     /// <summary>Returns the listen URL from IMGPROXY_BIND, or null if the variable is not set.</summary>
-    public static string? Address()
+    public static string? GetListenUrl()
     {
-        var variables = Given();
+        var variables = ReadVariables();
         if (!variables.TryGetValue("BIND", out var bind)) return null;
         if (variables.GetValueOrDefault("NETWORK", "tcp").StartsWith("unix", StringComparison.Ordinal))
             return "http://unix:" + bind;
@@ -37,7 +37,7 @@ internal static class ImgproxyVariables
     }
 
     // Returns the variables keyed by name without the prefix. Empty variables are treated as unset.
-    private static Dictionary<string, string> Given() => Environment.GetEnvironmentVariables()
+    private static Dictionary<string, string> ReadVariables() => Environment.GetEnvironmentVariables()
         .Cast<DictionaryEntry>()
         .Select(variable => (Name: (string)variable.Key, Value: variable.Value as string ?? ""))
         .Where(variable => variable.Name.StartsWith(Prefix, StringComparison.Ordinal) && variable.Value.Length > 0)
@@ -78,13 +78,13 @@ internal static class ImgproxyVariables
             throw new InvalidDataException("IMGPROXY_KEY and IMGPROXY_SALT must have the same number of values.");
     }
 
-    private static IEnumerable<string> Notes(Dictionary<string, string> variables)
+    private static IEnumerable<string> GetWarnings(Dictionary<string, string> variables)
     {
         var ignored = variables.Keys
-            .Where(name => !ImgproxyVariable.IsKnown(name) && !Foreign.Any(name.StartsWith))
+            .Where(name => !ImgproxyVariable.IsKnown(name) && !KubernetesPrefixes.Any(name.StartsWith))
             .Order(StringComparer.Ordinal);
         foreach (var name in ignored)
-            yield return $"{Prefix}{name} is not supported and is ignored.{ImgproxyVariable.Hint(name)}";
+            yield return $"{Prefix}{name} is not supported and is ignored.{ImgproxyVariable.GetHint(name)}";
         if (variables.Count > 0 && !variables.ContainsKey("KEY") && variables.Keys.Any(ImgproxyVariable.IsKnown))
         {
             yield return "IMGPROXY_KEY is not set. Unlike imgproxy, Millrace still requires signed image URLs. To "

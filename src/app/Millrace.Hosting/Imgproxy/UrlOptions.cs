@@ -77,11 +77,11 @@ public sealed record UrlOptions
     public override string ToString() => Section;
 
     /// <summary>Converts the options, which must be valid, to URL parsing rules.</summary>
-    public PictureUrlRules Rules() => new()
+    public ImageUrlRules ToRules() => new()
     {
         PathPrefix = PathPrefix,
         Defaults = Defaults,
-        Presets = Presets.Select(Pair).ToDictionary(pair => pair.Name, pair => pair.Value, StringComparer.Ordinal),
+        Presets = Presets.Select(SplitPair).ToDictionary(pair => pair.Name, pair => pair.Value, StringComparer.Ordinal),
         OnlyPresets = OnlyPresets,
         AllowedOptions = AllowedOptions.ToHashSet(StringComparer.Ordinal),
         AutoFormats = [.. AutoFormats.Select(name => ImageFormats.Parse(name)).OfType<ImageFormat>()],
@@ -90,11 +90,12 @@ public sealed record UrlOptions
         WatermarkOpacity = WatermarkOpacity,
         SourceKey = Urls.SourceKey.Parse(SourceKey),
         BaseUrl = BaseUrl,
-        Replacements = [.. Replacements.Select(Pair).Select(pair => new SourceReplacement(new(pair.Name), pair.Value))],
+        Replacements =
+            [.. Replacements.Select(SplitPair).Select(pair => new SourceReplacement(new(pair.Name), pair.Value))],
     };
 
     /// <summary>Splits text at the first equals sign. The name is empty if there is no equals sign.</summary>
-    internal static (string Name, string Value) Pair(string text)
+    internal static (string Name, string Value) SplitPair(string text)
     {
         var equals = text.IndexOf('=', StringComparison.Ordinal);
         return equals <= 0 ? ("", text) : (text[..equals].Trim(), text[(equals + 1)..].Trim());
@@ -104,61 +105,65 @@ public sealed record UrlOptions
 /// <summary>Validates <see cref="UrlOptions"/> at startup.</summary>
 internal sealed class UrlOptionsValidator : IValidateOptions<UrlOptions>
 {
-    private static readonly SignedPath Bare = new("-", "/plain/https://example.com/a");
+    private static readonly SignedPath SamplePath = new("-", "/plain/https://example.com/a");
 
     public ValidateOptionsResult Validate(string? name, UrlOptions options)
     {
-        List<string> failures = [.. Malformed(options)];
-        if (failures.Count == 0 && WrongPreset(options.Rules()) is { } wrong) failures.Add(wrong);
+        List<string> failures = [.. ValidateFormats(options)];
+        if (failures.Count == 0 && ValidatePresets(options.ToRules()) is { } wrong) failures.Add(wrong);
         return failures.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(failures);
     }
 
-    private static IEnumerable<string> Malformed(UrlOptions options) =>
+    private static IEnumerable<string> ValidateFormats(UrlOptions options) =>
     [
-        .. Each([options.PathPrefix], IsNoPrefix,
+        .. GetErrors([options.PathPrefix], IsInvalidPrefix,
             text => $"PathPrefix: '{text}' must start with a slash and must not end with one."),
-        .. Each(options.Presets, IsNoPair, text => $"Presets: '{text}' is not in the format NAME=OPTIONS."),
-        .. Each(Twice(options.Presets), _ => true, name => $"Presets: '{name}' is defined more than once."),
-        .. Each(options.Replacements, IsNoPair,
+        .. GetErrors(options.Presets, IsInvalidPair, text => $"Presets: '{text}' is not in the format NAME=OPTIONS."),
+        .. GetErrors(
+            FindDuplicateNames(options.Presets), _ => true, name => $"Presets: '{name}' is defined more than once."),
+        .. GetErrors(options.Replacements, IsInvalidPair,
             text => $"Replacements: '{text}' is not in the format PATTERN=REPLACEMENT."),
-        .. Each(options.AllowedOptions, text => PictureOptions.Find(text) is null,
+        .. GetErrors(options.AllowedOptions, text => UrlOptionCatalogue.Find(text) is null,
             text => $"AllowedOptions: '{text}' is not a known processing option."),
-        .. Each(options.AutoFormats, IsNoFormat,
+        .. GetErrors(options.AutoFormats, IsInvalidFormat,
             text => $"AutoFormats: '{text}' is not a supported format. Use avif or webp."),
-        .. Each(options.EnforcedFormats, IsNoFormat,
+        .. GetErrors(options.EnforcedFormats, IsInvalidFormat,
             text => $"EnforcedFormats: '{text}' is not a supported format. Use avif or webp."),
-        .. Each([options.WatermarkOpacity.ToString("R", CultureInfo.InvariantCulture)],
+        .. GetErrors([options.WatermarkOpacity.ToString("R", CultureInfo.InvariantCulture)],
             _ => !(options.WatermarkOpacity is >= 0 and <= 1),
             text => $"WatermarkOpacity: {text} is out of range. Use a value from 0 to 1."),
-        .. Each([options.SourceKey], IsNoKey, _ => "SourceKey: The key must have 32, 48 or 64 hexadecimal digits."),
+        .. GetErrors(
+            [options.SourceKey], IsInvalidKey, _ => "SourceKey: The key must have 32, 48 or 64 hexadecimal digits."),
     ];
 
-    private static IEnumerable<string> Each(
+    private static IEnumerable<string> GetErrors(
         IEnumerable<string> texts, Func<string, bool> isWrong, Func<string, string> tell) =>
         texts.Where(isWrong).Select(tell);
 
-    private static bool IsNoPrefix(string text) => text.Length > 0 && (text[0] != '/' || text[^1] == '/');
+    private static bool IsInvalidPrefix(string text) => text.Length > 0 && (text[0] != '/' || text[^1] == '/');
 
-    private static bool IsNoPair(string text) => UrlOptions.Pair(text).Name.Length == 0;
+    private static bool IsInvalidPair(string text) => UrlOptions.SplitPair(text).Name.Length == 0;
 
-    private static bool IsNoFormat(string text) => ImageFormats.Parse(text) is null;
+    private static bool IsInvalidFormat(string text) => ImageFormats.Parse(text) is null;
 
-    private static bool IsNoKey(string text) => text.Length > 0 && SourceKey.Parse(text) is null;
+    private static bool IsInvalidKey(string text) => text.Length > 0 && SourceKey.Parse(text) is null;
 
-    private static IEnumerable<string> Twice(IEnumerable<string> presets) => presets
-        .GroupBy(text => UrlOptions.Pair(text).Name, StringComparer.Ordinal)
+    private static IEnumerable<string> FindDuplicateNames(IEnumerable<string> presets) => presets
+        .GroupBy(text => UrlOptions.SplitPair(text).Name, StringComparer.Ordinal)
         .Where(all => all.Count() > 1)
         .Select(all => all.Key);
 
     // Parses the defaults and each preset as part of a URL, so that errors are reported at startup rather than to
     // clients.
-    private static string? WrongPreset(PictureUrlRules rules)
+    private static string? ValidatePresets(ImageUrlRules rules)
     {
         var all = rules with { OnlyPresets = false, AllowedOptions = new HashSet<string>() };
-        if (PictureUrlReader.Read(Bare, all with { Presets = new Dictionary<string, string>() }).Refusal is { } refusal)
+        if (ImageUrlReader.Read(
+            SamplePath, all with { Presets = new Dictionary<string, string>() }).Refusal is { } refusal)
             return $"Defaults: {refusal}";
         return rules.Presets.Keys
-            .Select(name => (name, PictureUrlReader.Read(Bare with { Path = $"/pr:{name}{Bare.Path}" }, all).Refusal))
+            .Select(name =>
+                (name, ImageUrlReader.Read(SamplePath with { Path = $"/pr:{name}{SamplePath.Path}" }, all).Refusal))
             .Where(wrong => wrong.Refusal is not null)
             .Select(wrong => $"Presets: '{wrong.name}': {wrong.Refusal}")
             .FirstOrDefault();

@@ -17,22 +17,22 @@ internal static class UrlRules
             Console.Error.WriteLine("millrace: " + note);
         builder.Services.AddOptions<UrlOptions>().BindConfiguration(UrlOptions.Section).ValidateOnStart();
         builder.Services.AddSingleton<IValidateOptions<UrlOptions>, UrlOptionsValidator>();
-        builder.Services.AddSingleton(provider => provider.GetRequiredService<IOptions<UrlOptions>>().Value.Rules());
+        builder.Services.AddSingleton(provider => provider.GetRequiredService<IOptions<UrlOptions>>().Value.ToRules());
     }
 
     /// <summary>Reads the URL rules without a host, for use by commands.</summary>
     /// <exception cref="InvalidDataException">The settings are invalid. The message names the setting.</exception>
-    public static PictureUrlRules Read(IConfiguration configuration)
+    public static ImageUrlRules Read(IConfiguration configuration)
     {
         var options = configuration.GetSection(UrlOptions.Section).Get<UrlOptions>() ?? new UrlOptions();
         var checks = new UrlOptionsValidator().Validate(null, options);
         return checks.Failed
             ? throw new InvalidDataException($"{UrlOptions.Section}: {checks.FailureMessage}")
-            : options.Rules();
+            : options.ToRules();
     }
 
     /// <summary>Reads the key and salt pairs that sign URLs that do not belong to a tenant.</summary>
-    public static IReadOnlyList<UrlSigningPair> Pairs(IConfiguration configuration) =>
+    public static IReadOnlyList<UrlSigningPair> ReadSigningPairs(IConfiguration configuration) =>
         [.. configuration.GetSection("Pictures:SigningPairs").GetChildren()
             .Select(pair => new UrlSigningPair(pair.Key, pair["Key"] ?? "", pair["Salt"] ?? ""))];
 }

@@ -14,7 +14,7 @@ internal static class DurableJobs
     {
         if (!ObjectStores.Add(builder)) return;
         builder.Services.AddEdgeJobs().AddEdgeWebhooks();
-        AddNaming(builder.Services);
+        AddStoreIdentity(builder.Services);
         builder.Services.AddWorkerStores();
     }
 
@@ -23,16 +23,16 @@ internal static class DurableJobs
     {
         if (!ObjectStores.Add(builder))
         {
-            builder.Services.AddSingleton(StoreIdentity.OfNone());
+            builder.Services.AddSingleton(StoreIdentity.CreateNone());
             return;
         }
         builder.Services.AddWorkerJobs();
-        AddNaming(builder.Services);
+        AddStoreIdentity(builder.Services);
     }
 
-    private static void AddNaming(IServiceCollection services)
+    private static void AddStoreIdentity(IServiceCollection services)
     {
-        services.AddSingleton(StoreIdentity.OfStore());
-        services.AddHostedService<StoreNaming>();
+        services.AddSingleton(StoreIdentity.CreateUnread());
+        services.AddHostedService<StoreIdentityRefresher>();
     }
 }

@@ -5,15 +5,15 @@ namespace Millrace.Hosting.Roles;
 
 /// <summary>
 /// Saves the first owner's token to a file until it has been shown, so that the token is not lost if startup fails, for
-/// example because the port is in use. Starts immediately after <see cref="FirstOperator"/>.
+/// example because the port is in use. Starts immediately after <see cref="OwnerBootstrapService"/>.
 /// </summary>
-internal sealed class FirstToken(FirstOperator maker, FirstSecret file) : IHostedService
+internal sealed class FirstToken(OwnerBootstrapService maker, FirstSecret file) : IHostedService
 {
     private const string FileName = "first-owner.token";
 
     /// <summary>Returns the token file, which is stored next to the key that encrypts the database's secrets.</summary>
     /// <param name="settings">The fully loaded configuration.</param>
-    public static FirstSecret FileOf(IConfiguration settings) => new(Path.Combine(
+    public static FirstSecret GetFile(IConfiguration settings) => new(Path.Combine(
         Path.GetDirectoryName(Path.GetFullPath(settings["Management:Store:SealFile"] ?? FileName))!, FileName));
 
     public Task StartAsync(CancellationToken cancellationToken)
@@ -21,7 +21,7 @@ internal sealed class FirstToken(FirstOperator maker, FirstSecret file) : IHoste
         if (maker.Token is not { } token) return Task.CompletedTask;
         try
         {
-            file.Keep(token);
+            file.Save(token);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
@@ -33,7 +33,7 @@ internal sealed class FirstToken(FirstOperator maker, FirstSecret file) : IHoste
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>Returns the startup message about the token, or null if there is no token to show.</summary>
-    public string? Greeting() => (file.Text ?? maker.Token, OutputLog.TakesOutput()) switch
+    public string? GetStartupMessage() => (file.Text ?? maker.Token, OutputLog.CapturesStdout()) switch
     {
         (null, _) => null,
         (var token, false) => $"the first owner's token, shown this once: {token}",

@@ -49,7 +49,7 @@ namespace Millrace.Hosting.Roles;
 internal static class KnownSettings
 {
     /// <summary>The placeholder for a list index in a key.</summary>
-    public const string Place = "#";
+    public const string IndexPlaceholder = "#";
 
     private static readonly (string Section, Type Options)[] Sections =
     [
@@ -67,9 +67,9 @@ internal static class KnownSettings
         ("Ledger:Sqlite", typeof(SqliteLedgerOptions)), ("Ledger:Dynamo", typeof(DynamoLedgerOptions)),
         ("Metering", typeof(MeteringOptions)), ("Outbound", typeof(OutboundOptions)),
         ("Webhooks", typeof(WebhookSettings)), ("Webhooks:Sender", typeof(SenderOptions)),
-        ("Telemetry", typeof(TelemetryOptions)), ("Pictures", typeof(PicturesOptions)),
+        ("Telemetry", typeof(TelemetryOptions)), ("Pictures", typeof(ImageServingOptions)),
         ("Pictures:Sources", typeof(SourceOptions)), ("Pictures:Sources:S3", typeof(BucketOriginalsOptions)),
-        ("Pictures:Cache", typeof(PictureCacheOptions)), ("Pictures:Watermark", typeof(WatermarkOptions)),
+        ("Pictures:Cache", typeof(ImageCacheOptions)), ("Pictures:Watermark", typeof(WatermarkOptions)),
         ("Management:Store", typeof(StoreOptions)), ("Management:Callers", typeof(CallerOptions)),
         ("Management:Oidc", typeof(OidcOptions)), ("Management:Serving", typeof(Management.Serving.ServingOptions)),
         ("Billing", typeof(BillingOptions)), ("Archive", typeof(ArchiveOptions)),
@@ -78,7 +78,7 @@ internal static class KnownSettings
     ];
 
     // Settings that are read directly, because they determine which options classes are registered.
-    private static readonly KnownSetting[] Single =
+    private static readonly KnownSetting[] Standalone =
     [
         OneOf("Storage:Kind", "s3", "files"), OneOf("Archive:Store:Kind", "s3", "files"),
         OneOf("Ledger:Kind", "dynamo", "sqlite"), new("Metering:Enabled", typeof(bool), true, []),
@@ -86,7 +86,7 @@ internal static class KnownSettings
     ];
 
     private static readonly Dictionary<string, KnownSetting> ByKey = Sections
-        .SelectMany(section => Of(section.Section, section.Options)).Concat(Single)
+        .SelectMany(section => Describe(section.Section, section.Options)).Concat(Standalone)
         .ToDictionary(setting => setting.Key, StringComparer.OrdinalIgnoreCase);
 
     /// <summary>All known settings, sorted by key.</summary>
@@ -94,53 +94,54 @@ internal static class KnownSettings
         [.. ByKey.Values.OrderBy(setting => setting.Key, StringComparer.Ordinal)];
 
     /// <summary>Returns the setting for a key, or null if the key is unknown.</summary>
-    public static KnownSetting? Find(string key) => ByKey.GetValueOrDefault(Shape(key));
+    public static KnownSetting? Find(string key) => ByKey.GetValueOrDefault(NormalizeKey(key));
 
     /// <summary>
     /// Determines whether a key starts with a Millrace section name, even if the rest of the key is misspelled.
     /// </summary>
-    public static bool IsOurs(string key) => key.Contains(':', StringComparison.Ordinal) && IsBegun(key.Split(':')[0]);
+    public static bool IsInKnownSection(string key) =>
+        key.Contains(':', StringComparison.Ordinal) && IsSection(key.Split(':')[0]);
 
     /// <summary>Determines whether a key is a section that contains known settings.</summary>
-    public static bool IsBegun(string key)
+    public static bool IsSection(string key)
     {
-        var begin = Shape(key) + ":";
+        var begin = NormalizeKey(key) + ":";
         return ByKey.Keys.Any(known => known.StartsWith(begin, StringComparison.OrdinalIgnoreCase));
     }
 
     /// <summary>Returns the section that an options class is bound to, or null if the class is unknown.</summary>
-    public static string? SectionOf(Type options) =>
+    public static string? GetSection(Type options) =>
         Sections.FirstOrDefault(section => section.Options == options).Section;
 
     /// <summary>Returns the known key that is most similar to a misspelled key, or null if none is similar.</summary>
-    public static string? Nearest(string wrong) =>
-        Corrected(wrong.Split(':')) ?? NearestName.Find(wrong, ByKey.Keys);
+    public static string? FindNearest(string wrong) =>
+        CorrectSegments(wrong.Split(':')) ?? NearestName.Find(wrong, ByKey.Keys);
 
     // Corrects each segment separately, so that a long common prefix does not dominate the similarity score.
-    private static string? Corrected(IEnumerable<string> wrong)
+    private static string? CorrectSegments(IEnumerable<string> wrong)
     {
         var right = "";
         foreach (var part in wrong)
         {
-            var next = Below(right);
-            var known = next.Contains(Place) && IsPlace(part) ? part : NearestName.Find(part, next);
+            var next = GetChildNames(right);
+            var known = next.Contains(IndexPlaceholder) && IsIndex(part) ? part : NearestName.Find(part, next);
             if (known is null) return null;
             right = right.Length == 0 ? known : $"{right}:{known}";
         }
         return Find(right) is null ? null : right;
     }
 
-    private static HashSet<string> Below(string key)
+    private static HashSet<string> GetChildNames(string key)
     {
-        var begin = key.Length == 0 ? "" : Shape(key) + ":";
+        var begin = key.Length == 0 ? "" : NormalizeKey(key) + ":";
         return [.. ByKey.Keys.Where(known => known.StartsWith(begin, StringComparison.OrdinalIgnoreCase))
             .Select(known => known[begin.Length..].Split(':')[0])];
     }
 
-    private static string Shape(string key) =>
-        string.Join(':', key.Split(':').Select(part => IsPlace(part) ? Place : part));
+    private static string NormalizeKey(string key) =>
+        string.Join(':', key.Split(':').Select(part => IsIndex(part) ? IndexPlaceholder : part));
 
-    private static bool IsPlace(string part) =>
+    private static bool IsIndex(string part) =>
         int.TryParse(part, NumberStyles.None, CultureInfo.InvariantCulture, out _);
 
     private static KnownSetting OneOf(string key, string one, string other) => new(key, typeof(string), null,
@@ -148,7 +149,7 @@ internal static class KnownSettings
         new RegularExpressionAttribute($"(?i){one}|{other}") { ErrorMessage = $"{{0}} must be {one} or {other}" },
     ]);
 
-    private static IEnumerable<KnownSetting> Of(string section, Type options)
+    private static IEnumerable<KnownSetting> Describe(string section, Type options)
     {
         var defaults = Activator.CreateInstance(options);
 
@@ -156,24 +157,26 @@ internal static class KnownSettings
         var reader = section.StartsWith("Archive:", StringComparison.Ordinal) ? typeof(ArchiveOptions) : options;
         return options.GetProperties(BindingFlags.Public | BindingFlags.Instance)
             .Where(property => property.SetMethod is { IsPublic: true })
-            .SelectMany(property => Of($"{section}:{property.Name}", property, property.GetValue(defaults)))
+            .SelectMany(property => Describe($"{section}:{property.Name}", property, property.GetValue(defaults)))
             .Select(setting => setting with { Reader = reader });
     }
 
-    private static IEnumerable<KnownSetting> Of(string key, PropertyInfo property, object? value)
+    private static IEnumerable<KnownSetting> Describe(string key, PropertyInfo property, object? value)
     {
         var type = Nullable.GetUnderlyingType(property.PropertyType) ?? property.PropertyType;
         if (type == typeof(string) || !type.IsAssignableTo(typeof(IEnumerable)))
             return [new(key, type, value, [.. property.GetCustomAttributes<ValidationAttribute>()])];
         var item = type.GetGenericArguments()[0];
         return item.Namespace!.StartsWith(nameof(Millrace), StringComparison.Ordinal)
-            ? Of($"{key}:{Place}", item)
-            : [new($"{key}:{Place}", item, null, [])];
+            ? Describe($"{key}:{IndexPlaceholder}", item)
+            : [new($"{key}:{IndexPlaceholder}", item, null, [])];
     }
 }
 
 /// <summary>The definition of a setting.</summary>
-/// <param name="Key">The setting name, with <see cref="KnownSettings.Place"/> in place of a list index.</param>
+/// <param name="Key">
+/// The setting name, with <see cref="KnownSettings.IndexPlaceholder"/> in place of a list index.
+/// </param>
 /// <param name="Type">The type of the value, with any nullable wrapper removed.</param>
 /// <param name="Default">The default value, or null if there is none.</param>
 /// <param name="Rules">The validation rules for the value.</param>

@@ -18,7 +18,7 @@ internal static class Ledgers
     /// <returns>False if no ledger is configured. The role then runs without the features that need one.</returns>
     public static bool Add(WebApplicationBuilder builder)
     {
-        switch (KindOf(builder.Configuration))
+        switch (GetKind(builder.Configuration))
         {
             case "dynamo":
                 builder.Services.AddDynamoLedger();
@@ -40,7 +40,7 @@ internal static class Ledgers
         if (Add(builder)) builder.Services.AddEdgeUsage();
     }
 
-    private static string KindOf(ConfigurationManager settings)
+    private static string GetKind(ConfigurationManager settings)
     {
         if (settings[KindSetting] is { Length: > 0 } kind) return kind.ToLowerInvariant();
         if (!string.IsNullOrEmpty(settings[TableSetting])) return "dynamo";

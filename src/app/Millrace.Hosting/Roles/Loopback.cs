@@ -8,11 +8,12 @@ internal static class Loopback
     /// <summary>Returns an error message if the URLs are not allowed; otherwise, null.</summary>
     /// <param name="urls">The listen URLs, separated by semicolons.</param>
     /// <param name="open">Whether the server runs without API keys.</param>
-    public static string? Refusal(string urls, bool open)
+    public static string? Validate(string urls, bool open)
     {
         foreach (var url in urls.Split(';', StringSplitOptions.TrimEntries))
         {
-            if (!Uri.TryCreate(Named(url), UriKind.Absolute, out var uri) || uri.Scheme != Uri.UriSchemeHttp)
+            if (!Uri.TryCreate(ReplaceWildcardHost(url), UriKind.Absolute, out var uri)
+                || uri.Scheme != Uri.UriSchemeHttp)
                 return $"--urls: '{url}' is not a valid HTTP listen URL. Example: http://127.0.0.1:8080.";
             if (open && !IsLoopback(uri))
                 return $"--open disables API keys and requires a loopback address, but '{url}' is not one.";
@@ -21,7 +22,7 @@ internal static class Loopback
     }
 
     // Kestrel accepts * and + for all interfaces, but they are not valid hosts in a URI.
-    private static string Named(string url) =>
+    private static string ReplaceWildcardHost(string url) =>
         url.Replace("//*:", "//[::]:", StringComparison.Ordinal).Replace("//+:", "//[::]:", StringComparison.Ordinal);
 
     private static bool IsLoopback(Uri uri) =>

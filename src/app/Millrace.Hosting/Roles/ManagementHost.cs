@@ -13,7 +13,7 @@ internal static class ManagementHost
     public static WebApplicationBuilder Compose(
         string urls, IEnumerable<string> settingsPaths, Dictionary<string, string?> settings, bool jsonLog)
     {
-        var builder = Settings.Builder();
+        var builder = Settings.CreateBuilder();
         foreach (var path in settingsPaths) Settings.AddFile(builder.Configuration, path);
         builder.Configuration.AddInMemoryCollection(settings);
         builder.WebHost.UseUrls(urls);

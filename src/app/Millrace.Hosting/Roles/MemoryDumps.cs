@@ -17,7 +17,7 @@ internal static partial class MemoryDumps
     /// Disables core dumps and prevents other processes of the same user from reading this process's memory.
     /// </summary>
     /// <exception cref="InvalidDataException">Dumps cannot be disabled. The message describes the fix.</exception>
-    public static void Forbid()
+    public static void Disable()
     {
         if (Array.Find(Switches, IsOn) is { } found)
         {

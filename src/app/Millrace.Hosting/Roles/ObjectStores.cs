@@ -20,7 +20,7 @@ internal static class ObjectStores
     /// <returns>False if no store is configured. The role then runs without the features that need one.</returns>
     public static bool Add(WebApplicationBuilder builder)
     {
-        switch (KindOf(builder.Configuration))
+        switch (GetKind(builder.Configuration))
         {
             case "s3":
                 builder.Services.AddS3ObjectStore();
@@ -38,13 +38,13 @@ internal static class ObjectStores
     }
 
     /// <summary>Determines whether an object store is configured.</summary>
-    public static bool IsConfigured(ConfigurationManager settings) => KindOf(settings).Length > 0;
+    public static bool IsConfigured(ConfigurationManager settings) => GetKind(settings).Length > 0;
 
     // Only S3 needs a readiness check. If the file store is unusable, the process does not start.
     private static void AddReadiness(IServiceCollection services) =>
         services.AddSingleton<IReadinessCheck, StoreReadiness>();
 
-    private static string KindOf(ConfigurationManager settings)
+    private static string GetKind(ConfigurationManager settings)
     {
         if (settings[KindSetting] is { Length: > 0 } kind) return kind.ToLowerInvariant();
         if (!string.IsNullOrEmpty(settings[BucketSetting])) return "s3";
@@ -53,6 +53,7 @@ internal static class ObjectStores
 
     private sealed class StoreReadiness(StorageHealth health) : IReadinessCheck
     {
-        public string? Unready => health.Unready is { } reason ? "The object store is not ready: " + reason : null;
+        public string? NotReadyReason =>
+            health.NotReadyReason is { } reason ? "The object store is not ready: " + reason : null;
     }
 }

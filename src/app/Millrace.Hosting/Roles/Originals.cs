@@ -13,8 +13,9 @@ internal static class Originals
     /// <summary>Registers the local directory and the S3 buckets, if they are configured.</summary>
     public static void Add(WebApplicationBuilder builder)
     {
-        if (builder.Configuration[FolderSetting] is { Length: > 0 } folder) builder.Services.AddFolderOriginals(folder);
+        if (builder.Configuration[FolderSetting] is { Length: > 0 } folder)
+            builder.Services.AddLocalOriginalStore(folder);
         if (builder.Configuration.GetSection(BucketsSetting).GetChildren().Any())
-            builder.Services.AddBucketOriginals();
+            builder.Services.AddS3OriginalStore();
     }
 }

@@ -10,7 +10,7 @@ internal static partial class OtherRolesSettings
 {
     /// <summary>Returns a predicate that determines whether this process reads a setting.</summary>
     /// <param name="services">The process's services, with all options registered.</param>
-    public static Func<GivenSetting, bool> ReadBy(IServiceCollection services)
+    public static Func<ConfiguredSetting, bool> CreateIsReadPredicate(IServiceCollection services)
     {
         var read = services.Select(service => service.ServiceType)
             .Where(type => type.IsGenericType && type.GetGenericTypeDefinition() == typeof(IConfigureOptions<>))
@@ -20,16 +20,16 @@ internal static partial class OtherRolesSettings
 
     /// <summary>Logs a warning for each invalid setting that belongs to another role.</summary>
     /// <param name="given">The configured settings, in ascending order of precedence.</param>
-    public static void Warn(ILogger log, IReadOnlyList<GivenSetting> given, IServiceCollection services)
+    public static void Warn(ILogger log, IReadOnlyList<ConfiguredSetting> given, IServiceCollection services)
     {
-        foreach (var sentence in Unusable(given, services)) LogUnusable(log, sentence);
+        foreach (var sentence in GetErrors(given, services)) LogUnusable(log, sentence);
     }
 
     /// <summary>Returns an error message for each invalid setting that belongs to another role.</summary>
-    public static IEnumerable<string> Unusable(IReadOnlyList<GivenSetting> given, IServiceCollection services)
+    public static IEnumerable<string> GetErrors(IReadOnlyList<ConfiguredSetting> given, IServiceCollection services)
     {
-        var isOurs = ReadBy(services);
-        return SettingsCheck.Unusable(given.Where(setting => !isOurs(setting))).Values;
+        var isOurs = CreateIsReadPredicate(services);
+        return SettingsCheck.FindInvalid(given.Where(setting => !isOurs(setting))).Values;
     }
 
     [LoggerMessage(1081, LogLevel.Warning,

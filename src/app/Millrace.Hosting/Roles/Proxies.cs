@@ -36,8 +36,8 @@ internal static class Proxies
     public static void Add(WebApplicationBuilder builder)
     {
         builder.Services.AddOptions<ProxyOptions>().BindConfiguration("Proxies").ValidateOnStart();
-        builder.Services.AddSingleton<IValidateOptions<ProxyOptions>, ProxyAddresses>();
-        IdleConnections.OutliveProxies(builder.Services, builder.Configuration);
+        builder.Services.AddSingleton<IValidateOptions<ProxyOptions>, ProxyOptionsValidator>();
+        IdleConnections.ExtendKeepAliveForProxies(builder.Services, builder.Configuration);
     }
 
     /// <summary>Adds the proxy middleware. It must precede all middleware that inspects the client.</summary>
@@ -57,14 +57,14 @@ internal static class Proxies
         // Loopback is trusted by default. Clear the lists so that only configured proxies are trusted.
         options.KnownProxies.Clear();
         options.KnownIPNetworks.Clear();
-        foreach (var text in trusted) options.KnownIPNetworks.Add(Network(text)!.Value);
+        foreach (var text in trusted) options.KnownIPNetworks.Add(ParseNetwork(text)!.Value);
         app.UseForwardedHeaders(options);
     }
 
     /// <summary>
     /// Parses a network in CIDR notation or a single IP address. Returns null if the text is neither.
     /// </summary>
-    public static IPNetwork? Network(string text)
+    public static IPNetwork? ParseNetwork(string text)
     {
         if (IPNetwork.TryParse(text, out var network)) return network;
         return IPAddress.TryParse(text, out var address)
@@ -74,13 +74,13 @@ internal static class Proxies
 }
 
 /// <summary>Validates <see cref="ProxyOptions"/> at startup.</summary>
-internal sealed class ProxyAddresses : IValidateOptions<ProxyOptions>
+internal sealed class ProxyOptionsValidator : IValidateOptions<ProxyOptions>
 {
     public ValidateOptionsResult Validate(string? name, ProxyOptions options)
     {
         IReadOnlyList<string> wrong =
         [
-            .. options.Trusted.Where(text => Proxies.Network(text) is null)
+            .. options.Trusted.Where(text => Proxies.ParseNetwork(text) is null)
                 .Select(text => $"Trusted: '{text}' is not an IP address or network, such as 127.0.0.1 or 10.0.0.0/8."),
             .. options.PathBase is "" or ['/', .., not '/']
                 ? []

@@ -24,22 +24,22 @@ internal static class RoleHost
         CancellationToken cancellationToken, FirstSecret? told = null)
     {
         Proxies.Add(builder);
-        if (Settings.Failures(builder.Services) is { Count: > 0 } failures) return Refuse([.. failures]);
+        if (Settings.Validate(builder.Services) is { Count: > 0 } failures) return Fail([.. failures]);
         await using var app = builder.Build();
         ReadableSecrets.Warn(app.Logger, builder.Configuration.AsEnumerable());
-        var given = GivenSetting.Read(builder.Configuration);
-        OverruledSettings.Warn(app.Logger, given);
+        var given = ConfiguredSetting.Read(builder.Configuration);
+        OverriddenSettings.Warn(app.Logger, given);
         OtherRolesSettings.Warn(app.Logger, given, builder.Services);
         // Create the meter provider first. Counters record an initial 0 on creation, which a later listener would miss.
         app.Services.GetService<MeterProvider>();
         Proxies.Use(app);
         map(app);
-        using var supervisor = new SupervisorNotice(TimeProvider.System);
-        app.Lifetime.ApplicationStopping.Register(supervisor.Stopping);
+        using var supervisor = new SystemdNotifier(TimeProvider.System);
+        app.Lifetime.ApplicationStopping.Register(supervisor.NotifyStopping);
         await app.StartAsync(cancellationToken);
-        supervisor.Ready();
-        Console.Out.WriteLine(greeting(app, Addresses(app).First()));
-        told?.Told();
+        supervisor.NotifyReady();
+        Console.Out.WriteLine(greeting(app, GetListenUrls(app).First()));
+        told?.MarkShown();
         await app.WaitForShutdownAsync(cancellationToken);
         return ExitCode.Done;
     }
@@ -50,23 +50,23 @@ internal static class RoleHost
         try
         {
             // Disable dumps before any secrets are loaded into memory.
-            MemoryDumps.Forbid();
+            MemoryDumps.Disable();
             return await run();
         }
         catch (SettingsException exception)
         {
-            return Refuse([.. exception.Failures]);
+            return Fail([.. exception.Failures]);
         }
         catch (Exception exception) when (exception is KernelStartException or IOException
             or UnauthorizedAccessException or InvalidDataException or ManagementStoreException
             or UsageLedgerException)
         {
-            return Refuse(exception.Message);
+            return Fail(exception.Message);
         }
     }
 
     /// <summary>Prints error messages to stderr and returns <see cref="ExitCode.Unusable"/>.</summary>
-    public static int Refuse(params string[] reasons)
+    public static int Fail(params string[] reasons)
     {
         foreach (var reason in reasons)
         {
@@ -76,6 +76,6 @@ internal static class RoleHost
     }
 
     /// <summary>Returns the listen URLs with their actual ports, public URLs first.</summary>
-    public static IReadOnlyCollection<string> Addresses(WebApplication app) =>
+    public static IReadOnlyCollection<string> GetListenUrls(WebApplication app) =>
         [.. app.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!.Addresses];
 }

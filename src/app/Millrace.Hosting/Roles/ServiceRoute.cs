@@ -13,9 +13,10 @@ internal static class ServiceRoute
     public static void MapService(
         this WebApplication app, ServiceDefinition definition, Action<Utf8JsonWriter>? live = null)
     {
-        var answers = app.Services.GetRequiredService<LiveAnswers>();
+        var answers = app.Services.GetRequiredService<ResponseCounters>();
         app.MapGet(
             ServiceDefinition.Path,
-            () => Results.Bytes(ServiceText.Of(definition, answers, live), ServiceText.MediaType));
+            () => Results.Bytes(
+                ServiceInfoSerializer.Serialize(definition, answers, live), ServiceInfoSerializer.MediaType));
     }
 }

@@ -22,7 +22,7 @@ internal static class Settings
     /// directory of <c>appsettings.json</c> also watches all subdirectories, including a data directory's objects. That
     /// costs 0.27 ms of a durable job's 12.9 ms of CPU time.
     /// </summary>
-    public static WebApplicationBuilder Builder()
+    public static WebApplicationBuilder CreateBuilder()
     {
         // Only the environment variable works: the builder starts watching before it reads command-line arguments.
         Environment.SetEnvironmentVariable(WatchSwitch, "false");
@@ -54,7 +54,7 @@ internal static class Settings
         };
         try
         {
-            configuration.Sources.Insert(PlaceOf(configuration.Sources), file);
+            configuration.Sources.Insert(GetInsertIndex(configuration.Sources), file);
         }
         catch (InvalidDataException exception)
         {
@@ -65,7 +65,7 @@ internal static class Settings
 
     // Returns the position before the unprefixed environment variables. Prefixed sources belong to the host and come
     // first in the list.
-    private static int PlaceOf(IList<IConfigurationSource> sources)
+    private static int GetInsertIndex(IList<IConfigurationSource> sources)
     {
         var environment = sources.LastOrDefault(
             source => source is EnvironmentVariablesConfigurationSource { Prefix: null or "" });
@@ -98,37 +98,37 @@ internal static class Settings
     /// The services before the host is built. Building the host reads settings and would throw on the first invalid
     /// one.
     /// </param>
-    public static IReadOnlyList<string> Failures(IServiceCollection services)
+    public static IReadOnlyList<string> Validate(IServiceCollection services)
     {
         using var provider = services.BuildServiceProvider();
         var configuration = provider.GetRequiredService<IConfiguration>();
-        var given = GivenSetting.Read(configuration);
-        var unusable = SettingsCheck.Unusable(given.Where(OtherRolesSettings.ReadBy(services)));
+        var given = ConfiguredSetting.Read(configuration);
+        var unusable = SettingsCheck.FindInvalid(given.Where(OtherRolesSettings.CreateIsReadPredicate(services)));
         var failures = unusable.Count == 0
-            ? FailuresOf(provider)
-            : FailuresWithout(services, configuration, [.. unusable.Keys]);
-        return [.. Unread(given), .. unusable.Values, .. failures];
+            ? RunValidators(provider)
+            : ValidateWithout(services, configuration, [.. unusable.Keys]);
+        return [.. GetUnknownErrors(given), .. unusable.Values, .. failures];
     }
 
     /// <summary>Validates each configured setting on its own, regardless of which role reads it.</summary>
-    public static IReadOnlyList<string> Failures(IReadOnlyList<GivenSetting> given) =>
-        [.. Unread(given), .. SettingsCheck.Unusable(given).Values];
+    public static IReadOnlyList<string> Validate(IReadOnlyList<ConfiguredSetting> given) =>
+        [.. GetUnknownErrors(given), .. SettingsCheck.FindInvalid(given).Values];
 
     /// <summary>
     /// Creates the exception for a missing required setting. The exception includes all other settings errors, because
     /// the missing setting might be misspelled.
     /// </summary>
-    public static SettingsException Missing(IConfiguration configuration, string sentence) =>
-        new([.. Failures(GivenSetting.Read(configuration)), sentence]);
+    public static SettingsException CreateMissingException(IConfiguration configuration, string sentence) =>
+        new([.. Validate(ConfiguredSetting.Read(configuration)), sentence]);
 
-    private static IEnumerable<string> Unread(IReadOnlyList<GivenSetting> given) =>
-        SettingsCheck.Unknown(given).Concat(SettingsCheck.Misspelt(Variables()));
+    private static IEnumerable<string> GetUnknownErrors(IReadOnlyList<ConfiguredSetting> given) =>
+        SettingsCheck.FindUnknown(given).Concat(SettingsCheck.FindMisspelled(GetVariableNames()));
 
-    private static IEnumerable<string> Variables() =>
+    private static IEnumerable<string> GetVariableNames() =>
         Environment.GetEnvironmentVariables().Keys.OfType<string>().Order(StringComparer.Ordinal);
 
     // The binder stops at the first unparsable value, so validate again without those values to find the other errors.
-    private static IEnumerable<string> FailuresWithout(
+    private static IEnumerable<string> ValidateWithout(
         IServiceCollection services, IConfiguration configuration, IReadOnlyList<string> unusable)
     {
         var others = configuration.AsEnumerable().ExceptBy(
@@ -138,11 +138,11 @@ internal static class Settings
         again.AddSingleton<IConfiguration>(new ConfigurationBuilder().AddInMemoryCollection(others).Build());
         using var provider = again.BuildServiceProvider();
         // Omit the "required" errors that result from removing an invalid value.
-        return FailuresOf(provider).Where(
+        return RunValidators(provider).Where(
             failure => !unusable.Any(key => failure.StartsWith(key, StringComparison.OrdinalIgnoreCase)));
     }
 
-    private static IReadOnlyList<string> FailuresOf(ServiceProvider provider)
+    private static IReadOnlyList<string> RunValidators(ServiceProvider provider)
     {
         try
         {
@@ -151,11 +151,11 @@ internal static class Settings
         }
         catch (OptionsValidationException exception)
         {
-            return [.. Named(exception)];
+            return [.. FormatFailures(exception)];
         }
         catch (AggregateException exception)
         {
-            return [.. exception.InnerExceptions.OfType<OptionsValidationException>().SelectMany(Named)];
+            return [.. exception.InnerExceptions.OfType<OptionsValidationException>().SelectMany(FormatFailures)];
         }
         catch (InvalidOperationException exception)
         {
@@ -164,8 +164,8 @@ internal static class Settings
         }
     }
 
-    private static IEnumerable<string> Named(OptionsValidationException exception) =>
-        exception.Failures.Select(failure => SettingsCheck.Named(failure, exception.OptionsType));
+    private static IEnumerable<string> FormatFailures(OptionsValidationException exception) =>
+        exception.Failures.Select(failure => SettingsCheck.FormatFailure(failure, exception.OptionsType));
 }
 
 /// <summary>The settings are invalid.</summary>

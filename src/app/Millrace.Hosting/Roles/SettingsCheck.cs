@@ -12,8 +12,8 @@ namespace Millrace.Hosting.Roles;
 internal static partial class SettingsCheck
 {
     private const string Prefix = "MILLRACE_";
-    private const int LengthsApartMax = 2;
-    private const string FieldWords = "The field ";
+    private const int LengthDifferenceMax = 2;
+    private const string FieldPrefix = "The field ";
 
     // Settings that belong to ASP.NET Core and are not validated here.
     private static readonly string[] Framework =
@@ -35,19 +35,19 @@ internal static partial class SettingsCheck
     ];
 
     /// <summary>Returns an error message for each unknown setting.</summary>
-    public static IEnumerable<string> Unknown(IEnumerable<GivenSetting> given) => given
+    public static IEnumerable<string> FindUnknown(IEnumerable<ConfiguredSetting> given) => given
         .Where(IsUnknown)
-        .Select(setting => $"{setting.Key} is not a known setting ({setting.Origin}).{Hint(setting.Key)}");
+        .Select(setting => $"{setting.Key} is not a known setting ({setting.Origin}).{GetSuggestion(setting.Key)}");
 
     /// <summary>Returns an error message for each setting with an invalid value, keyed by setting name.</summary>
-    public static IReadOnlyDictionary<string, string> Unusable(IEnumerable<GivenSetting> given)
+    public static IReadOnlyDictionary<string, string> FindInvalid(IEnumerable<ConfiguredSetting> given)
     {
         var wrong = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
         foreach (var setting in given)
         {
             // Later entries take precedence, so only the last value of a key is validated.
             wrong.Remove(setting.Key);
-            if (KnownSettings.Find(setting.Key) is { } known && Judge(known, setting) is { } sentence)
+            if (KnownSettings.Find(setting.Key) is { } known && ValidateValue(known, setting) is { } sentence)
                 wrong[setting.Key] = sentence;
         }
         return wrong;
@@ -58,20 +58,20 @@ internal static partial class SettingsCheck
     /// variables with the same prefix are ignored, because Kubernetes defines many of them for a service named
     /// millrace.
     /// </summary>
-    public static IEnumerable<string> Misspelt(IEnumerable<string> variables) =>
+    public static IEnumerable<string> FindMisspelled(IEnumerable<string> variables) =>
         from variable in variables
         where variable.StartsWith(Prefix, StringComparison.OrdinalIgnoreCase)
         let name = variable[Prefix.Length..]
         where !Variables.Contains(name)
-        let meant = Variables.FirstOrDefault(known => IsMisspelt(name, known))
+        let meant = Variables.FirstOrDefault(known => IsMisspelled(name, known))
         where meant is not null
         select $"The environment variable {variable} is not recognized. Did you mean '{Prefix}{meant}'?";
 
     /// <summary>Rewrites an options validation message to use the setting name instead of the class name.</summary>
-    public static string Named(string failure, Type options)
+    public static string FormatFailure(string failure, Type options)
     {
-        if (KnownSettings.SectionOf(options) is not { } section) return failure;
-        var named = OfMember(options).Replace(failure, match => $"{section}:{match.Groups["member"].Value}");
+        if (KnownSettings.GetSection(options) is not { } section) return failure;
+        var named = CreateMemberPattern(options).Replace(failure, match => $"{section}:{match.Groups["member"].Value}");
         if (named.IndexOf(section, StringComparison.Ordinal) is >= 0 and var at)
             return Member().IsMatch(named[..at]) ? named[at..] : named;
         var isMember = options.GetProperty(Word().Match(failure).Value) is not null;
@@ -80,48 +80,49 @@ internal static partial class SettingsCheck
 
     // Compares word by word. As a whole string, RABBIT_URL is similar to RABBIT_USER, but a user's script might
     // legitimately define it.
-    private static bool IsMisspelt(string name, string known)
+    private static bool IsMisspelled(string name, string known)
     {
         var (words, right) = (name.Split('_'), known.Split('_'));
         return words.Length == right.Length
-            && words.Zip(right).All(pair => Math.Abs(pair.First.Length - pair.Second.Length) <= LengthsApartMax
+            && words.Zip(right).All(pair => Math.Abs(pair.First.Length - pair.Second.Length) <= LengthDifferenceMax
                 && NearestName.Find(pair.First, [pair.Second]) is not null);
     }
 
-    private static bool IsUnknown(GivenSetting setting)
+    private static bool IsUnknown(ConfiguredSetting setting)
     {
-        if (KnownSettings.Find(setting.Key) is not null || IsNote(setting.Key)) return false;
-        if (string.IsNullOrEmpty(setting.Value) && KnownSettings.IsBegun(setting.Key)) return false;
-        return setting.IsForUs ? !IsFrameworks(setting.Key) : KnownSettings.IsOurs(setting.Key);
+        if (KnownSettings.Find(setting.Key) is not null || IsComment(setting.Key)) return false;
+        if (string.IsNullOrEmpty(setting.Value) && KnownSettings.IsSection(setting.Key)) return false;
+        return setting.IsForUs ? !IsFrameworkSetting(setting.Key) : KnownSettings.IsInKnownSection(setting.Key);
     }
 
     // JSON has no comment syntax, so keys such as "_comment", "//" and "$schema" are allowed and ignored.
-    private static bool IsNote(string key) => key.Split(':').Any(part => part is ['_' or '/' or '$', ..]);
+    private static bool IsComment(string key) => key.Split(':').Any(part => part is ['_' or '/' or '$', ..]);
 
-    private static bool IsFrameworks(string key) =>
+    private static bool IsFrameworkSetting(string key) =>
         Framework.Contains(key.Split(':')[0], StringComparer.OrdinalIgnoreCase)
         || FrameworkPrefixes.Any(prefix => key.StartsWith(prefix, StringComparison.OrdinalIgnoreCase));
 
-    private static string Hint(string key) => KnownSettings.Nearest(key) is { } near ? $" Did you mean '{near}'?" : "";
+    private static string GetSuggestion(string key) =>
+        KnownSettings.FindNearest(key) is { } near ? $" Did you mean '{near}'?" : "";
 
     // Like the binder, treat an empty string as the default value of a non-string setting.
-    private static string? Judge(KnownSetting known, GivenSetting setting)
+    private static string? ValidateValue(KnownSetting known, ConfiguredSetting setting)
     {
         if (string.IsNullOrEmpty(setting.Value)) return null;
-        if (ValueOf(known.Type, setting.Value) is not { } value)
-            return $"{setting.Key}: '{setting.Value}' is not {KindOf(known.Type)} ({setting.Origin}).";
+        if (ConvertValue(known.Type, setting.Value) is not { } value)
+            return $"{setting.Key}: '{setting.Value}' is not {DescribeType(known.Type)} ({setting.Origin}).";
         return known.Rules.FirstOrDefault(rule => !rule.IsValid(value)) is { } broken
-            ? $"{Sentence(broken, setting.Key)}, not '{setting.Value}' ({setting.Origin})."
+            ? $"{FormatRuleError(broken, setting.Key)}, not '{setting.Value}' ({setting.Origin})."
             : null;
     }
 
-    private static string Sentence(ValidationAttribute rule, string key)
+    private static string FormatRuleError(ValidationAttribute rule, string key)
     {
         var sentence = rule.FormatErrorMessage(key).TrimEnd('.');
-        return sentence.StartsWith(FieldWords, StringComparison.Ordinal) ? sentence[FieldWords.Length..] : sentence;
+        return sentence.StartsWith(FieldPrefix, StringComparison.Ordinal) ? sentence[FieldPrefix.Length..] : sentence;
     }
 
-    private static object? ValueOf(Type type, string text)
+    private static object? ConvertValue(Type type, string text)
     {
         try
         {
@@ -134,7 +135,7 @@ internal static partial class SettingsCheck
         }
     }
 
-    private static string KindOf(Type type) => type switch
+    private static string DescribeType(Type type) => type switch
     {
         _ when type == typeof(bool) => "'true' or 'false'",
         _ when type == typeof(TimeSpan) => "a duration such as 00:00:30",
@@ -143,7 +144,7 @@ internal static partial class SettingsCheck
         _ => "a number",
     };
 
-    private static Regex OfMember(Type options) => new(
+    private static Regex CreateMemberPattern(Type options) => new(
         $@"^(?:[\w.]+: )?The (?:field )?{Regex.Escape(options.Name)}\.(?<member>[\w.:\[\]]+)(?: field)?",
         RegexOptions.CultureInvariant, TimeSpan.FromSeconds(1));
 

@@ -14,7 +14,7 @@ internal static partial class UsageRecording
     private const string FolderSetting = "Metering:Folder";
     private const int NameLengthMax = 64;
 
-    private const string Nowhere =
+    private const string NoStoreMessage =
         "Usage metering requires an object store. Set Storage and Metering:Folder (see docs/reference/settings.md), "
         + "or set Metering:Enabled to false if you do not need billing.";
 
@@ -29,47 +29,47 @@ internal static partial class UsageRecording
     {
         if (!builder.Configuration.GetValue(EnabledSetting, defaultValue: true))
         {
-            builder.Services.AddSingleton<IUsageRecorder, NoUsage>();
+            builder.Services.AddSingleton<IUsageRecorder, DisabledUsageRecorder>();
             return;
         }
         if (!ObjectStores.IsConfigured(builder.Configuration))
-            builder.Services.AddOptions<MeteringOptions>().Validate(_ => false, Nowhere);
+            builder.Services.AddOptions<MeteringOptions>().Validate(_ => false, NoStoreMessage);
         if (string.IsNullOrEmpty(builder.Configuration[RecorderSetting]))
-            builder.Configuration[RecorderSetting] = NameOf(role, name ?? Environment.MachineName);
+            builder.Configuration[RecorderSetting] = BuildRecorderName(role, name ?? Environment.MachineName);
         builder.Services.AddMetering(RandomNumberGenerator.GetInt32(int.MaxValue));
         builder.Services.AddSingleton<IReadinessCheck, RecorderReadiness>();
     }
 
     /// <summary>Returns the recorder's own directory, or null if none is configured.</summary>
     /// <param name="settings">The configuration after <see cref="Add"/> has been called.</param>
-    public static string? FolderOf(ConfigurationManager settings) =>
+    public static string? GetDirectory(ConfigurationManager settings) =>
         settings[FolderSetting] is { Length: > 0 } folder && settings[RecorderSetting] is { Length: > 0 } recorder
             ? Path.Combine(folder, recorder)
             : null;
 
-    private static string NameOf(string role, string name)
+    private static string BuildRecorderName(string role, string name)
     {
-        var plain = Strange().Replace(name.ToLowerInvariant(), "-");
+        var plain = InvalidNameCharacter().Replace(name.ToLowerInvariant(), "-");
         var full = plain.StartsWith(role, StringComparison.Ordinal) ? plain : $"{role}-{plain}";
         return full.Length <= NameLengthMax ? full : full[..NameLengthMax];
     }
 
     [GeneratedRegex("[^a-z0-9-]")]
-    private static partial Regex Strange();
+    private static partial Regex InvalidNameCharacter();
 
     private sealed class RecorderReadiness(IUsageRecorder recorder) : IReadinessCheck
     {
-        public string? Unready => recorder.Refusing;
+        public string? NotReadyReason => recorder.RejectionReason;
     }
 }
 
 /// <summary>A usage recorder that discards all records. Used when metering is disabled.</summary>
-internal sealed partial class NoUsage : IUsageRecorder
+internal sealed partial class DisabledUsageRecorder : IUsageRecorder
 {
     /// <summary>Logs a warning that usage is not recorded.</summary>
-    public NoUsage(ILogger<NoUsage> logger) => LogOff(logger);
+    public DisabledUsageRecorder(ILogger<DisabledUsageRecorder> logger) => LogOff(logger);
 
-    public string? Refusing => null;
+    public string? RejectionReason => null;
 
     public bool Record(UsageRecord record) => true;
 

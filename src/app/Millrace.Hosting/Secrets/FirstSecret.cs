@@ -8,33 +8,33 @@ namespace Millrace.Hosting.Secrets;
 internal sealed class FirstSecret(string path)
 {
     // A marker that indicates that generation is in progress. It is never a valid secret.
-    private const string Begun = "unfinished";
+    private const string PendingMarker = "unfinished";
 
     /// <summary>The path of the file.</summary>
     public string Path => path;
 
     /// <summary>The secret that has not been shown yet, or null if there is none.</summary>
-    public string? Text => WholeFile.Read(path) is { } text && text != Begun ? text : null;
+    public string? Text => AtomicFile.Read(path) is { } text && text != PendingMarker ? text : null;
 
     /// <summary>Whether generation started but might not have completed.</summary>
-    public bool IsUnfinished => WholeFile.Read(path) == Begun;
+    public bool IsUnfinished => AtomicFile.Read(path) == PendingMarker;
 
     /// <summary>Records that generation has started.</summary>
     /// <exception cref="IOException">The file cannot be written.</exception>
-    public void Begin() => WholeFile.Write(path, Begun, WholeFile.OwnerOnly);
+    public void Begin() => AtomicFile.Write(path, PendingMarker, AtomicFile.OwnerOnly);
 
     /// <summary>Saves the generated secret.</summary>
     /// <exception cref="IOException">The file cannot be written.</exception>
-    public void Keep(string text) => WholeFile.Write(path, text, WholeFile.OwnerOnly);
+    public void Save(string text) => AtomicFile.Write(path, text, AtomicFile.OwnerOnly);
 
     /// <summary>
     /// Deletes the file if the secret itself was printed. If only the path was printed, the file remains.
     /// </summary>
-    public void Told()
+    public void MarkShown()
     {
-        if (!OutputLog.TakesOutput()) Forget();
+        if (!OutputLog.CapturesStdout()) Delete();
     }
 
     /// <summary>Deletes the file.</summary>
-    public void Forget() => File.Delete(path);
+    public void Delete() => File.Delete(path);
 }

@@ -10,8 +10,8 @@ internal static class OutputLog
     private const int FirstProcess = 1;
 
     /// <summary>Determines whether this process's stdout goes to a log.</summary>
-    public static bool TakesOutput() => Takes(
-        Environment.GetEnvironmentVariable(JournalVariable), Target(), Environment.ProcessId,
+    public static bool CapturesStdout() => IsLog(
+        Environment.GetEnvironmentVariable(JournalVariable), GetStdoutTarget(), Environment.ProcessId,
         Console.IsOutputRedirected);
 
     /// <summary>Determines from the given process properties whether stdout goes to a log.</summary>
@@ -23,7 +23,7 @@ internal static class OutputLog
     /// The process ID. A container's main process has ID 1, and its stdout pipe goes to the container log.
     /// </param>
     /// <param name="isRedirected">Whether stdout is not a terminal.</param>
-    public static bool Takes(string? journal, string target, int processId, bool isRedirected)
+    public static bool IsLog(string? journal, string target, int processId, bool isRedirected)
     {
         // Child processes inherit the variable even if their stdout is redirected, so compare the socket's inode.
         var inode = journal?.Split(':') is [_, var found] ? found : null;
@@ -31,7 +31,7 @@ internal static class OutputLog
         return processId == FirstProcess && isRedirected && target.StartsWith("pipe:", StringComparison.Ordinal);
     }
 
-    private static string Target()
+    private static string GetStdoutTarget()
     {
         try
         {

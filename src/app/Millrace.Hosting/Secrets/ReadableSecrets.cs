@@ -8,9 +8,9 @@ namespace Millrace.Hosting.Secrets;
 /// </summary>
 internal static partial class ReadableSecrets
 {
-    private const UnixFileMode Everybody = UnixFileMode.OtherRead | UnixFileMode.OtherWrite;
-    private const int ToWrite = 2;
-    private const int ReadOnly = 30;
+    private const UnixFileMode OtherAccess = UnixFileMode.OtherRead | UnixFileMode.OtherWrite;
+    private const int WriteAccess = 2;
+    private const int ReadOnlyFileSystemError = 30;
 
     // Names of settings, in any section, whose value is the path of a secret file.
     private static readonly string[] Names =
@@ -29,7 +29,7 @@ internal static partial class ReadableSecrets
     /// <summary>Prints the warning for one file to stderr. Used by commands that have no logger.</summary>
     public static void Warn(string path)
     {
-        if (!IsOpen(path)) return;
+        if (!IsExposed(path)) return;
         Console.Error.WriteLine(
             $"millrace: The secret file '{path}' is accessible to all users. Run: chmod 600 '{path}'");
     }
@@ -38,7 +38,7 @@ internal static partial class ReadableSecrets
     public static IReadOnlyList<string> Find(IEnumerable<KeyValuePair<string, string?>> settings) =>
     [
         .. settings.Where(setting => IsSecret(setting.Key)).Select(setting => setting.Value)
-            .OfType<string>().Distinct(StringComparer.Ordinal).Where(IsOpen),
+            .OfType<string>().Distinct(StringComparer.Ordinal).Where(IsExposed),
     ];
 
     private static bool IsSecret(string key)
@@ -50,14 +50,14 @@ internal static partial class ReadableSecrets
 
     // Files on read-only mounts are exempt. Kubernetes, for example, mounts secrets with mode 0444, but only the
     // container can see them and chmod cannot change them.
-    private static bool IsOpen(string path) => !OperatingSystem.IsWindows() && File.Exists(path)
-        && (File.GetUnixFileMode(TargetOf(path)) & Everybody) != 0 && !IsReadOnly(path);
+    private static bool IsExposed(string path) => !OperatingSystem.IsWindows() && File.Exists(path)
+        && (File.GetUnixFileMode(ResolveLink(path)) & OtherAccess) != 0 && !IsReadOnly(path);
 
-    private static string TargetOf(string path) =>
+    private static string ResolveLink(string path) =>
         File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path;
 
     private static bool IsReadOnly(string path) =>
-        Access(path, ToWrite) != 0 && Marshal.GetLastPInvokeError() == ReadOnly;
+        Access(path, WriteAccess) != 0 && Marshal.GetLastPInvokeError() == ReadOnlyFileSystemError;
 
     [LoggerMessage(1070, LogLevel.Warning,
         "The secret file '{Path}' is accessible to all users. Run: chmod 600 '{Path}'")]

@@ -25,14 +25,14 @@ internal sealed class EmbeddedManagement : IAsyncDisposable
     /// <summary>Opens the database, starts the listener and creates the first tenant if none exists.</summary>
     /// <exception cref="SettingsException">The management settings are invalid.</exception>
     public static async Task<EmbeddedManagement> StartAsync(
-        ServeArguments arguments, DataFolder folder, CancellationToken cancellationToken)
+        ServeArguments arguments, DataDirectory folder, CancellationToken cancellationToken)
     {
         List<string> settings = [];
         if (arguments.SettingsFile is { } file) settings.Add(file.FullName);
         if (File.Exists(folder.SettingsPath)) settings.Add(folder.SettingsPath);
-        var builder = ManagementHost.Compose(Urls, settings, FromFolder(folder), arguments.JsonLog);
+        var builder = ManagementHost.Compose(Urls, settings, GetDirectorySettings(folder), arguments.JsonLog);
         builder.Services.AddSingleton<IHostLifetime, OuterHostLifetime>();
-        if (Settings.Failures(builder.Services) is { Count: > 0 } failures)
+        if (Settings.Validate(builder.Services) is { Count: > 0 } failures)
             throw new SettingsException(failures);
         var app = builder.Build();
         try
@@ -40,7 +40,7 @@ internal sealed class EmbeddedManagement : IAsyncDisposable
             app.MapManagement();
             await app.StartAsync(cancellationToken);
             await Seeding.RunAsync(app.Services, folder.FirstKey, cancellationToken);
-            folder.TellManagement(RoleHost.Addresses(app).First());
+            folder.WriteManagementUrl(RoleHost.GetListenUrls(app).First());
             return new EmbeddedManagement(app);
         }
         catch
@@ -56,7 +56,7 @@ internal sealed class EmbeddedManagement : IAsyncDisposable
         await _app.DisposeAsync();
     }
 
-    private static Dictionary<string, string?> FromFolder(DataFolder folder)
+    private static Dictionary<string, string?> GetDirectorySettings(DataDirectory folder)
     {
         Directory.CreateDirectory(folder.ManagementPath);
         return new()

@@ -45,27 +45,28 @@ internal static class Seeding
         var tenants = management.GetRequiredService<TenantRepository>();
         var some = await tenants.ListAsync(null, 2, null, cancellationToken);
         var begun = key.IsUnfinished && some is [{ Name: Name } only] ? only : null;
-        if (begun is null && (some.Count > 0 || !await HasPlanAsync(management, cancellationToken))) return;
+        if (begun is null && (some.Count > 0 || !await TryEnsurePlanAsync(management, cancellationToken))) return;
         key.Begin();
-        var tenant = begun ?? Done(await tenants.CreateAsync(Actor, new NewTenant(Name, Plan), cancellationToken));
+        var tenant = begun
+            ?? GetValueOrThrow(await tenants.CreateAsync(Actor, new NewTenant(Name, Plan), cancellationToken));
         var keys = management.GetRequiredService<KeyRepository>();
         foreach (var unseen in await keys.ListAsync(tenant.Id, cancellationToken))
-            Done(await keys.RevokeAsync(Actor, tenant.Id, unseen.Id, cancellationToken));
+            GetValueOrThrow(await keys.RevokeAsync(Actor, tenant.Id, unseen.Id, cancellationToken));
         var requested = new KeyRequest(Name, KeyScopes.All, null);
-        key.Keep(Done(await keys.CreateAsync(Actor, tenant.Id, requested, cancellationToken)).Text);
+        key.Save(GetValueOrThrow(await keys.CreateAsync(Actor, tenant.Id, requested, cancellationToken)).Text);
     }
 
-    private static async Task<bool> HasPlanAsync(IServiceProvider management, CancellationToken cancellationToken)
+    private static async Task<bool> TryEnsurePlanAsync(IServiceProvider management, CancellationToken cancellationToken)
     {
         var plans = management.GetRequiredService<PlanRepository>();
-        if ((await plans.FindAsync(Plan, cancellationToken)).Refusal is null) return true;
+        if ((await plans.FindAsync(Plan, cancellationToken)).Error is null) return true;
         // If the operator has defined other plans and deleted all tenants, do not create the defaults again.
         if ((await plans.ListAsync(cancellationToken)).Count > 0) return false;
-        Done(await plans.PutAsync(Actor, Plan, Terms, null, cancellationToken));
+        GetValueOrThrow(await plans.PutAsync(Actor, Plan, Terms, null, cancellationToken));
         return true;
     }
 
-    private static T Done<T>(Outcome<T> outcome) => outcome.Refusal is { } refusal
-        ? throw new InvalidOperationException(refusal.Sentence)
+    private static T GetValueOrThrow<T>(Outcome<T> outcome) => outcome.Error is { } refusal
+        ? throw new InvalidOperationException(refusal.Message)
         : outcome.Value!;
 }

@@ -21,10 +21,10 @@ internal sealed record ServeArguments
 
     public int? Kernels { get; init; }
 
-    public SandboxDemand Sandbox { get; init; }
+    public SandboxRequirement Sandbox { get; init; }
 
     public bool JsonLog { get; init; }
 
     /// <summary>Returns an error message if the listen URLs are not allowed; otherwise, null.</summary>
-    public string? Refusal() => Loopback.Refusal(Urls, Open);
+    public string? Validate() => Loopback.Validate(Urls, Open);
 }

@@ -33,37 +33,37 @@ internal static class Server
     /// <returns>An <see cref="ExitCode"/>. Startup errors are printed to stderr, one per line.</returns>
     public static async Task<int> RunAsync(ServeArguments arguments, CancellationToken cancellationToken)
     {
-        if (arguments.Refusal() is { } refusal) return RoleHost.Refuse(refusal);
+        if (arguments.Validate() is { } refusal) return RoleHost.Fail(refusal);
         return await RoleHost.GuardAsync(async () =>
         {
-            using var folder = DataFolder.Open(arguments.Data);
+            using var folder = DataDirectory.Open(arguments.Data);
             await using var management = arguments.Open
                 ? null
                 : await EmbeddedManagement.StartAsync(arguments, folder, cancellationToken);
             var builder = Compose(arguments, folder, management);
             return await RoleHost.RunAsync(
                 builder, app => Map(app, folder, management),
-                (app, address) => Greeting(address, management, folder.FirstKey)
-                    + FirstPicture.Tell(app.Services, address, arguments),
+                (app, address) => GetReadyMessage(address, management, folder.FirstKey)
+                    + ExampleImageUrl.BuildMessage(app.Services, address, arguments),
                 cancellationToken, management is null ? null : folder.FirstKey);
         });
     }
 
     // Hosted services start in registration order and stop in reverse, so consumers stop before their dependencies.
     private static WebApplicationBuilder Compose(
-        ServeArguments arguments, DataFolder folder, EmbeddedManagement? management)
+        ServeArguments arguments, DataDirectory folder, EmbeddedManagement? management)
     {
-        var builder = Settings.Builder();
+        var builder = Settings.CreateBuilder();
         if (arguments.SettingsFile is { } file) Settings.AddFile(builder.Configuration, file.FullName);
         Settings.AddFile(builder.Configuration, folder.SettingsPath, isOptional: true);
         builder.Configuration.AddInMemoryCollection(FromCommandLine(arguments, folder));
         // Apply the default only if unset, so that the operator can move the cache to another disk or disable it.
-        if (builder.Configuration[CacheSetting] is null) builder.Configuration[CacheSetting] = folder.PicturesPath;
+        if (builder.Configuration[CacheSetting] is null) builder.Configuration[CacheSetting] = folder.ImageCachePath;
         UrlRules.Add(builder);
         builder.WebHost.UseUrls(arguments.Urls);
         ConsoleLog.Use(builder.Logging, arguments.JsonLog, LogLevel.Information);
         Settings.AddLimits(builder.Services);
-        AnswerCountStore.Add(builder, ServiceDefinition.Edge, ServiceDefinition.Worker, ServiceDefinition.Webhooks);
+        ResponseCountStore.Add(builder, ServiceDefinition.Edge, ServiceDefinition.Worker, ServiceDefinition.Webhooks);
         builder.Services.AddKernelPool();
         ObjectStores.Add(builder);
         Originals.Add(builder);
@@ -92,10 +92,10 @@ internal static class Server
         }
         services.AddSingleton(management.Feed).AddEdgeIdentity(
             RandomNumberGenerator.GetInt32(int.MaxValue), IdentityRole.Embedded);
-        services.AddHostedService<FirstTable>();
+        services.AddHostedService<TenantTableWaiter>();
     }
 
-    private static Dictionary<string, string?> FromCommandLine(ServeArguments arguments, DataFolder folder)
+    private static Dictionary<string, string?> FromCommandLine(ServeArguments arguments, DataDirectory folder)
     {
         var settings = new Dictionary<string, string?>
         {
@@ -103,13 +103,13 @@ internal static class Server
             ["Storage:Files:Folder"] = folder.ObjectsPath,
             ["Ledger:Sqlite:Folder"] = folder.LedgerPath,
             ["Metering:Folder"] = folder.UsagePath,
-            ["Service:Folder"] = folder.AnswersPath,
+            ["Service:Folder"] = folder.ResponseCountsPath,
             ["Edge:Internal:Urls"] = "http://127.0.0.1:0",
             ["Edge:Internal:SecretFile"] = folder.SecretPath,
         };
         if (arguments.MetricsUrls is { } metrics) settings[Settings.MetricsSetting] = metrics;
         if (arguments.Images is { } images) settings[Originals.FolderSetting] = images.FullName;
-        if (arguments.Sandbox != SandboxDemand.Required)
+        if (arguments.Sandbox != SandboxRequirement.Required)
             settings["Worker:Pool:Sandbox"] = arguments.Sandbox.ToString();
         if (arguments.Kernels is { } kernels)
         {
@@ -120,23 +120,23 @@ internal static class Server
         return settings;
     }
 
-    private static void Map(WebApplication app, DataFolder folder, EmbeddedManagement? management)
+    private static void Map(WebApplication app, DataDirectory folder, EmbeddedManagement? management)
     {
         app.MapEdge();
         if (management is not null) app.MapAccount(management.Services);
         app.MapMillraceTelemetry(isForClients: true);
         app.Lifetime.ApplicationStarted.Register(
-            () => folder.TellOperators(app.Services.GetRequiredService<InternalAddresses>().All.First()));
+            () => folder.WriteOperatorUrl(app.Services.GetRequiredService<InternalAddresses>().All.First()));
     }
 
     // Scripts parse the first line of this message, so its format must not change.
-    private static string Greeting(string address, EmbeddedManagement? management, FirstSecret first)
+    private static string GetReadyMessage(string address, EmbeddedManagement? management, FirstSecret first)
     {
         var (header, note) = (management, first.Text) switch
         {
             (null, _) => ("", ""),
             (_, null) => ("-H \"Authorization: Bearer $KEY\" ", ""),
-            _ when OutputLog.TakesOutput() => (
+            _ when OutputLog.CapturesStdout() => (
                 $"-H \"Authorization: Bearer $(cat '{first.Path}')\" ",
                 "; the API key is stored only in that file: save the key and delete the file"),
             (_, var key) => ($"-H 'Authorization: Bearer {key}' ", "; the API key is shown only once"),

@@ -38,24 +38,24 @@ internal sealed class AdminClient : IDisposable
         {
             return await act(this);
         }
-        catch (RefusedException exception)
+        catch (RequestRejectedException exception)
         {
             Console.Error.WriteLine("millrace: " + exception.Message);
             return ExitCode.Failed;
         }
         catch (HttpRequestException exception)
         {
-            return RoleHost.Refuse($"The request to management at {_client.BaseAddress} failed: {exception.Message}");
+            return RoleHost.Fail($"The request to management at {_client.BaseAddress} failed: {exception.Message}");
         }
         catch (TaskCanceledException)
         {
-            return RoleHost.Refuse($"Management did not respond within {TimeLimit.TotalSeconds:0} s.");
+            return RoleHost.Fail($"Management did not respond within {TimeLimit.TotalSeconds:0} s.");
         }
     }
 
     /// <summary>Fetches and prints a single resource.</summary>
     public async Task<int> ShowAsync(string path, CancellationToken cancellationToken) =>
-        Show((await SendAsync(HttpMethod.Get, path, null, null, cancellationToken)).Thing);
+        Print((await SendAsync(HttpMethod.Get, path, null, null, cancellationToken)).Thing);
 
     /// <summary>Fetches all pages of a list, up to the limit, and prints the items.</summary>
     public async Task<int> ListAsync(
@@ -75,7 +75,7 @@ internal sealed class AdminClient : IDisposable
             next = page["next"]?.GetValue<string>();
         }
         while (next is not null && all.Count < limit);
-        if (_json) return Show(all);
+        if (_json) return Print(all);
         AdminTable.Write(all, columns);
         if (next is not null) Console.Error.WriteLine("millrace: The list is truncated. Increase --limit to see more.");
         return ExitCode.Done;
@@ -83,7 +83,7 @@ internal sealed class AdminClient : IDisposable
 
     /// <summary>Sends a POST request and prints the response.</summary>
     public async Task<int> PostAsync(string path, JsonNode? body, CancellationToken cancellationToken) =>
-        Show((await SendAsync(HttpMethod.Post, path, body, null, cancellationToken)).Thing);
+        Print((await SendAsync(HttpMethod.Post, path, body, null, cancellationToken)).Thing);
 
     /// <summary>Deletes a resource and, unless JSON output is selected, prints <paramref name="done"/>.</summary>
     public async Task<int> DeleteAsync(string path, string done, CancellationToken cancellationToken)
@@ -103,7 +103,7 @@ internal sealed class AdminClient : IDisposable
         string path, Func<JsonNode?, JsonNode> change, CancellationToken cancellationToken)
     {
         var (thing, tag) = await SendAsync(HttpMethod.Get, path, null, null, cancellationToken, mayLack: true);
-        return Show((await SendAsync(HttpMethod.Put, path, change(thing), tag, cancellationToken)).Thing);
+        return Print((await SendAsync(HttpMethod.Put, path, change(thing), tag, cancellationToken)).Thing);
     }
 
     public void Dispose() => _client.Dispose();
@@ -119,16 +119,16 @@ internal sealed class AdminClient : IDisposable
         using var answer = await _client.SendAsync(request, cancellationToken);
         if (mayLack && answer.StatusCode == HttpStatusCode.NotFound) return (null, null);
         var text = await answer.Content.ReadAsStringAsync(cancellationToken);
-        if (!answer.IsSuccessStatusCode) throw new RefusedException(Reason(answer, text));
+        if (!answer.IsSuccessStatusCode) throw new RequestRejectedException(GetErrorMessage(answer, text));
         return (text.Length == 0 ? null : JsonNode.Parse(text), answer.Headers.ETag?.ToString());
     }
 
-    private static string Reason(HttpResponseMessage answer, string text)
+    private static string GetErrorMessage(HttpResponseMessage answer, string text)
     {
         try
         {
             using var problem = JsonDocument.Parse(text);
-            return RefusedException.Words(problem.RootElement);
+            return RequestRejectedException.FormatProblem(problem.RootElement);
         }
         catch (JsonException)
         {
@@ -137,7 +137,7 @@ internal sealed class AdminClient : IDisposable
         }
     }
 
-    private int Show(JsonNode? thing)
+    private int Print(JsonNode? thing)
     {
         if (thing is null) return ExitCode.Done;
         if (_json) Console.Out.WriteLine(thing.ToJsonString(Indented));

@@ -39,7 +39,7 @@ internal static class AdminOptions
     };
 
     /// <summary>Adds the options to a command and all its subcommands.</summary>
-    public static Command With(Command command)
+    public static Command AddTo(Command command)
     {
         Management.Recursive = true;
         foreach (Option option in (Option[])[Data, Management, TokenFile, Json]) command.Add(option);
@@ -51,33 +51,33 @@ internal static class AdminOptions
     public static Task<int> RunAsync(ParseResult parsed, Func<AdminClient, Task<int>> act) =>
         RoleHost.GuardAsync(async () =>
         {
-            var (address, token) = Find(parsed);
+            var (address, token) = ResolveConnection(parsed);
             using var client = new AdminClient(address, token, parsed.GetValue(Json));
             return await client.GuardAsync(act);
         });
 
-    private static (Uri Address, string Token) Find(ParseResult parsed)
+    private static (Uri Address, string Token) ResolveConnection(ParseResult parsed)
     {
         if (parsed.GetValue(Data) is { } data)
         {
-            var (address, file) = DataFolder.ManagementOf(data);
-            return (address, Read(file));
+            var (address, file) = DataDirectory.GetManagementEndpoint(data);
+            return (address, ReadToken(file));
         }
-        var asked = parsed.GetValue(Management) ?? Address(Environment.GetEnvironmentVariable(AddressVariable));
+        var asked = parsed.GetValue(Management) ?? ParseUrl(Environment.GetEnvironmentVariable(AddressVariable));
         var token = parsed.GetValue(TokenFile) is { } tokenFile
-            ? Read(tokenFile.FullName)
+            ? ReadToken(tokenFile.FullName)
             : Environment.GetEnvironmentVariable(TokenVariable);
         return asked is not null && !string.IsNullOrWhiteSpace(token) ? (asked, token.Trim()) : throw new
             InvalidDataException("Specify the server with --data DIR, or with --management URL and --token-file FILE "
                 + $"(or the {AddressVariable} and {TokenVariable} environment variables).");
     }
 
-    private static Uri? Address(string? text) =>
+    private static Uri? ParseUrl(string? text) =>
         Uri.TryCreate(text, UriKind.Absolute, out var address) && address.Scheme is "http" or "https"
             ? address
             : null;
 
-    private static string Read(string file)
+    private static string ReadToken(string file)
     {
         ReadableSecrets.Warn(file);
         return File.ReadLines(file).FirstOrDefault("").Trim() is { Length: > 0 } token

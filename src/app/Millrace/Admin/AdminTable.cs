@@ -10,7 +10,7 @@ internal static class AdminTable
     public static void Write(JsonArray list, IReadOnlyList<string> columns)
     {
         var table = new Table().AddColumns([.. columns]);
-        foreach (var item in list) table.AddRow([.. columns.Select(name => Markup.Escape(Text(item![name])))]);
+        foreach (var item in list) table.AddRow([.. columns.Select(name => Markup.Escape(FormatValue(item![name])))]);
         ConsoleTable.Write(table);
     }
 
@@ -26,13 +26,13 @@ internal static class AdminTable
         }
         var width = fields.Select(field => field.Key.Length).DefaultIfEmpty(0).Max();
         foreach (var (name, value) in fields)
-            Console.Out.WriteLine($"{name.PadRight(width)}  {Text(value)}");
+            Console.Out.WriteLine($"{name.PadRight(width)}  {FormatValue(value)}");
     }
 
-    private static string Text(JsonNode? value) => value switch
+    private static string FormatValue(JsonNode? value) => value switch
     {
         null => "-",
-        JsonArray list when list.All(each => each is JsonValue) => string.Join(",", list.Select(Text)),
+        JsonArray list when list.All(each => each is JsonValue) => string.Join(",", list.Select(FormatValue)),
         JsonValue => value.ToString(),
         _ => value.ToJsonString(),
     };

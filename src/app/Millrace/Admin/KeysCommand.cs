@@ -43,37 +43,37 @@ internal static class KeysCommand
     {
         var list = new Command("list", "Lists a tenant's API keys, including revoked keys.") { Tenant };
         list.SetAction((parsed, token) => AdminOptions.RunAsync(
-            parsed, client => client.ListAsync(Path(parsed), Columns, LimitMax, token)));
+            parsed, client => client.ListAsync(GetKeysPath(parsed), Columns, LimitMax, token)));
         var create = new Command("create", "Creates an API key and prints it. The key is shown only once.")
         {
             Tenant, Name, Scopes, Expires,
         };
         create.SetAction((parsed, token) => AdminOptions.RunAsync(
-            parsed, client => client.PostAsync(Path(parsed), RequestBody(parsed), token)));
+            parsed, client => client.PostAsync(GetKeysPath(parsed), BuildRequestBody(parsed), token)));
         var rotate = new Command("rotate", "Replaces an API key and prints the new key, which is shown only once.")
         {
             Tenant, Key, Overlap,
         };
         rotate.SetAction((parsed, token) => AdminOptions.RunAsync(parsed, client => client.PostAsync(
             string.Create(
-                CultureInfo.InvariantCulture, $"{One(parsed)}:rotate?overlapSeconds={parsed.GetValue(Overlap)}"),
+                CultureInfo.InvariantCulture, $"{GetKeyPath(parsed)}:rotate?overlapSeconds={parsed.GetValue(Overlap)}"),
             null, token)));
         var revoke = new Command("revoke", "Permanently revokes an API key. Takes effect on all edges within seconds.")
         {
             Tenant, Key,
         };
         revoke.SetAction((parsed, token) => AdminOptions.RunAsync(parsed, client => client.DeleteAsync(
-            One(parsed), $"Revoked {parsed.GetValue(Key)}.", token)));
-        return AdminOptions.With(new Command("keys", "Manages tenants' API keys.") { list, create, rotate, revoke });
+            GetKeyPath(parsed), $"Revoked {parsed.GetValue(Key)}.", token)));
+        return AdminOptions.AddTo(new Command("keys", "Manages tenants' API keys.") { list, create, rotate, revoke });
     }
 
-    private static string Path(ParseResult parsed) =>
+    private static string GetKeysPath(ParseResult parsed) =>
         $"tenants/{Uri.EscapeDataString(parsed.GetRequiredValue(Tenant))}/keys";
 
-    private static string One(ParseResult parsed) =>
-        $"{Path(parsed)}/{Uri.EscapeDataString(parsed.GetRequiredValue(Key))}";
+    private static string GetKeyPath(ParseResult parsed) =>
+        $"{GetKeysPath(parsed)}/{Uri.EscapeDataString(parsed.GetRequiredValue(Key))}";
 
-    private static JsonObject RequestBody(ParseResult parsed)
+    private static JsonObject BuildRequestBody(ParseResult parsed)
     {
         var scopes = parsed.GetRequiredValue(Scopes).Split(
             ',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);

@@ -26,23 +26,25 @@ internal static class PlansCommand
             parsed, client => client.ListAsync("plans", Columns, LimitMax, token)));
         var show = new Command("show", "Shows a plan's limits and prices.") { Plan };
         show.SetAction((parsed, token) => AdminOptions.RunAsync(
-            parsed, client => client.ShowAsync(Path(parsed), token)));
+            parsed, client => client.ShowAsync(GetPlanPath(parsed), token)));
         var history = new Command("history", "Lists the versions of a plan.") { Plan };
         history.SetAction((parsed, token) => AdminOptions.RunAsync(
-            parsed, client => client.ListAsync(Path(parsed) + "/versions", HistoryColumns, LimitMax, token)));
+            parsed, client => client.ListAsync(GetPlanPath(parsed) + "/versions", HistoryColumns, LimitMax, token)));
         var put = new Command("put", "Creates a plan, or a new version that takes effect immediately.") { Plan, File };
         put.SetAction((parsed, token) => AdminOptions.RunAsync(
-            parsed, client => client.PutAsync(Path(parsed), _ => Read(parsed.GetRequiredValue(File)), token)));
-        return AdminOptions.With(new Command("plans", "Manages plans, which define tenants' limits and prices.")
+            parsed,
+            client => client.PutAsync(GetPlanPath(parsed), _ => ReadTerms(parsed.GetRequiredValue(File)), token)));
+        return AdminOptions.AddTo(new Command("plans", "Manages plans, which define tenants' limits and prices.")
         {
             list, show, put, history,
         });
     }
 
-    private static string Path(ParseResult parsed) => "plans/" + Uri.EscapeDataString(parsed.GetRequiredValue(Plan));
+    private static string GetPlanPath(ParseResult parsed) =>
+        "plans/" + Uri.EscapeDataString(parsed.GetRequiredValue(Plan));
 
     // Removes the read-only fields that the API includes in responses but does not accept in requests.
-    private static JsonObject Read(FileInfo file)
+    private static JsonObject ReadTerms(FileInfo file)
     {
         try
         {

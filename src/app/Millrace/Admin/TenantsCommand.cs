@@ -50,24 +50,28 @@ internal static class TenantsCommand
             "tenants", new JsonObject { ["name"] = parsed.GetValue(Name), ["plan"] = parsed.GetValue(Plan) }, token)));
         var change = new Command("change", "Changes a tenant's name or plan.") { Tenant, NewName, NewPlan };
         change.SetAction((parsed, token) => AdminOptions.RunAsync(parsed, client => client.PutAsync(
-            Path(parsed), tenant => Changed(tenant, parsed.GetValue(NewName), parsed.GetValue(NewPlan)), token)));
-        return AdminOptions.With(new Command("tenants", "Manages tenants (customer accounts).")
+            GetTenantPath(parsed), tenant => BuildUpdate(tenant, parsed.GetValue(NewName), parsed.GetValue(NewPlan)),
+            token)));
+        return AdminOptions.AddTo(new Command("tenants", "Manages tenants (customer accounts).")
         {
             list, create, change,
-            Of("show", "Shows a tenant's details.", (client, parsed, token) => client.ShowAsync(Path(parsed), token)),
-            Of("suspend", "Suspends a tenant. Its requests are rejected until it is resumed.",
-                (client, parsed, token) => client.PostAsync(Path(parsed) + ":suspend", null, token)),
-            Of("resume", "Reactivates a suspended tenant, or restores a deleted tenant during the grace period.",
-                (client, parsed, token) => client.PostAsync(Path(parsed) + ":resume", null, token)),
-            Of("delete", "Deletes a tenant. It can be restored during the grace period (30 days by default).",
+            CreateSubcommand("show", "Shows a tenant's details.",
+                (client, parsed, token) => client.ShowAsync(GetTenantPath(parsed), token)),
+            CreateSubcommand("suspend", "Suspends a tenant. Its requests are rejected until it is resumed.",
+                (client, parsed, token) => client.PostAsync(GetTenantPath(parsed) + ":suspend", null, token)),
+            CreateSubcommand(
+                "resume", "Reactivates a suspended tenant, or restores a deleted tenant during the grace period.",
+                (client, parsed, token) => client.PostAsync(GetTenantPath(parsed) + ":resume", null, token)),
+            CreateSubcommand(
+                "delete", "Deletes a tenant. It can be restored during the grace period (30 days by default).",
                 (client, parsed, token) => client.DeleteAsync(
-                    Path(parsed),
+                    GetTenantPath(parsed),
                     $"Deleted {parsed.GetValue(Tenant)}; 'millrace tenants resume' restores it in the grace period.",
                     token)),
         });
     }
 
-    private static Command Of(
+    private static Command CreateSubcommand(
         string name, string does, Func<AdminClient, ParseResult, CancellationToken, Task<int>> act)
     {
         var command = new Command(name, does) { Tenant };
@@ -75,10 +79,10 @@ internal static class TenantsCommand
         return command;
     }
 
-    private static string Path(ParseResult parsed) =>
+    private static string GetTenantPath(ParseResult parsed) =>
         "tenants/" + Uri.EscapeDataString(parsed.GetRequiredValue(Tenant));
 
-    private static JsonObject Changed(JsonNode? tenant, string? name, string? plan)
+    private static JsonObject BuildUpdate(JsonNode? tenant, string? name, string? plan)
     {
         var changed = new JsonObject
         {

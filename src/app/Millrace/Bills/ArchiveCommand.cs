@@ -8,14 +8,15 @@ namespace Millrace.Bills;
 internal static class ArchiveCommand
 {
     private static readonly Option<string> First =
-        Day("--date", "First day to restore, for example 2026-08-01.", isRequired: true);
+        CreateDateOption("--date", "First day to restore, for example 2026-08-01.", isRequired: true);
 
     private static readonly Option<string> Last =
-        Day("--until", "Last day to restore, inclusive. Default: the value of --date.", isRequired: false);
+        CreateDateOption("--until", "Last day to restore, inclusive. Default: the value of --date.", isRequired: false);
 
     public static Command Create()
     {
-        var restore = Act("restore", "Restores archived days to the main object store.", (office, parsed, token) =>
+        var restore = CreateSubcommand(
+            "restore", "Restores archived days to the main object store.", (office, parsed, token) =>
             office.RestoreAsync(
                 parsed.GetRequiredValue(First), parsed.GetValue(Last) ?? parsed.GetRequiredValue(First), token));
         restore.Add(First);
@@ -23,20 +24,22 @@ internal static class ArchiveCommand
         return new Command("archive", "Manages the archive of old raw usage records in cold storage.")
         {
             BillOptions.SettingsFile, BillOptions.Data, BillOptions.Plans, restore,
-            Act("run", "Archives billed days that are old enough, verifies the archive, and deletes the originals.",
+            CreateSubcommand(
+                "run", "Archives billed days that are old enough, verifies the archive, and deletes the originals.",
                 (office, _, token) => office.ArchiveAsync(token)),
-            Act("verify", "Reads the entire archive and reports missing or modified data.",
-                (office, _, token) => office.VerifyAsync(Tell, token)),
-            Act("report", "Lists the archive's contents.", (office, _, token) => office.ArchiveReportAsync(token)),
+            CreateSubcommand("verify", "Reads the entire archive and reports missing or modified data.",
+                (office, _, token) => office.VerifyAsync(ShowProgress, token)),
+            CreateSubcommand(
+                "report", "Lists the archive's contents.", (office, _, token) => office.GetArchiveReportAsync(token)),
         };
     }
 
-    private static void Tell(string day)
+    private static void ShowProgress(string day)
     {
         if (!Console.IsErrorRedirected) Console.Error.Write($"\r{day}  ");
     }
 
-    private static Command Act(
+    private static Command CreateSubcommand(
         string name, string description,
         Func<BillingService, ParseResult, CancellationToken, Task<BillingReport>> act)
     {
@@ -46,18 +49,18 @@ internal static class ArchiveCommand
         return command;
     }
 
-    private static Option<string> Day(string name, string description, bool isRequired)
+    private static Option<string> CreateDateOption(string name, string description, bool isRequired)
     {
         var option = new Option<string>(name) { Description = description, Required = isRequired };
         option.Validators.Add(result =>
         {
             var text = result.Tokens.SingleOrDefault()?.Value;
-            if (text is not null && !IsDay(text))
+            if (text is not null && !IsValidDate(text))
                 result.AddError($"{name}: '{text}' is not a valid date. Use YYYY-MM-DD, for example 2026-08-01.");
         });
         return option;
     }
 
-    private static bool IsDay(string text) =>
+    private static bool IsValidDate(string text) =>
         DateOnly.TryParseExact(text, "yyyy-MM-dd", CultureInfo.InvariantCulture, DateTimeStyles.None, out _);
 }

@@ -38,7 +38,7 @@ internal static class BillCommand
 
     private static readonly Option<string> Log = RoleOptions.Log();
 
-    private static readonly Option<Period?> Compared = new("--period")
+    private static readonly Option<Period?> ReconcilePeriod = new("--period")
     {
         Description = "Month to reconcile, for example 2026-11.",
         Required = true,
@@ -79,12 +79,13 @@ internal static class BillCommand
         var command = new Command("bill", "Seals (finalizes) hourly usage and generates monthly invoices.")
         {
             Month, Tenant, Out, Urls, Log, BillOptions.SettingsFile, BillOptions.Data, BillOptions.Plans,
-            Act("seal", "Seals all hours whose usage is complete, then exits.", (office, _, token) =>
-                office.SealAsync(Progress(), token)),
-            Act("status", "Shows which hours are sealed, which recorders are delaying sealing, and declared losses.",
-                (office, _, token) => office.StatusAsync(token)),
-            DeclareLost(),
-            Reconcile(),
+            CreateSubcommand("seal", "Seals all hours whose usage is complete, then exits.", (office, _, token) =>
+                office.SealAsync(CreateProgress(), token)),
+            CreateSubcommand(
+                "status", "Shows which hours are sealed, which recorders are delaying sealing, and declared losses.",
+                (office, _, token) => office.GetStatusAsync(token)),
+            CreateDeclareLostCommand(),
+            CreateReconcileCommand(),
         };
         command.SetAction((parsed, cancellationToken) => parsed.GetValue(Month) is { } month
             ? BillHost.RunAsync(
@@ -96,9 +97,10 @@ internal static class BillCommand
         return command;
     }
 
-    private static Command DeclareLost()
+    private static Command CreateDeclareLostCommand()
     {
-        var command = Act("declare-lost", "Declares usage records lost, so that the affected hours can be sealed.",
+        var command = CreateSubcommand(
+            "declare-lost", "Declares usage records lost, so that the affected hours can be sealed.",
             (office, parsed, token) => office.DeclareLostAsync(
                 parsed.GetRequiredValue(Recorder), parsed.GetRequiredValue(Epoch), parsed.GetValue(Range),
                 parsed.GetRequiredValue(Reason), parsed.GetRequiredValue(Operator), token));
@@ -110,15 +112,16 @@ internal static class BillCommand
         return command;
     }
 
-    private static Command Reconcile()
+    private static Command CreateReconcileCommand()
     {
-        var command = Act("reconcile", "Checks that a month's sealed usage matches the usage ledger exactly.",
-            (office, parsed, token) => office.ReconcileAsync(parsed.GetRequiredValue(Compared)!.Value, token));
-        command.Add(Compared);
+        var command = CreateSubcommand(
+            "reconcile", "Checks that a month's sealed usage matches the usage ledger exactly.",
+            (office, parsed, token) => office.ReconcileAsync(parsed.GetRequiredValue(ReconcilePeriod)!.Value, token));
+        command.Add(ReconcilePeriod);
         return command;
     }
 
-    private static Command Act(
+    private static Command CreateSubcommand(
         string name, string description,
         Func<BillingService, ParseResult, CancellationToken, Task<BillingReport>> act)
     {
@@ -129,7 +132,7 @@ internal static class BillCommand
     }
 
     // Shows progress on a single, overwritten line. Disabled if stderr is not a terminal.
-    private static Progress<SealProgress>? Progress() => Console.IsErrorRedirected
+    private static Progress<SealProgress>? CreateProgress() => Console.IsErrorRedirected
         ? null
         : new Progress<SealProgress>(step => Console.Error.Write(
             $"\r{step.Hour.UtcDateTime:yyyy-MM-dd HH}h: {step.Staging.Done} of {step.Staging.Total} segments  "));
@@ -139,10 +142,10 @@ internal static class BillCommand
         var arguments = BillOptions.Read(parsed) with { JsonLog = parsed.GetRequiredValue(Log) == "json" };
         var builder = BillHost.Compose(arguments, LogLevel.Information);
         builder.WebHost.UseUrls(parsed.GetRequiredValue(Urls));
-        builder.Services.AddSingleton<LiveAnswers>();
+        builder.Services.AddSingleton<ResponseCounters>();
         builder.Services.AddBillingLoop();
         builder.Services.AddMillraceTelemetry(builder.Configuration, "bill");
-        return await RoleHost.RunAsync(builder, Map, Greeting, cancellationToken);
+        return await RoleHost.RunAsync(builder, Map, GetReadyMessage, cancellationToken);
     }
 
     private static void Map(WebApplication app)
@@ -155,6 +158,6 @@ internal static class BillCommand
             : Results.Text("ok\n"));
     }
 
-    private static string Greeting(WebApplication app, string address) =>
+    private static string GetReadyMessage(WebApplication app, string address) =>
         $"millrace bill is ready: health and metrics at {address}";
 }

@@ -21,15 +21,15 @@ internal static class BillHost
     /// <exception cref="InvalidDataException">The settings are invalid.</exception>
     public static WebApplicationBuilder Compose(BillArguments arguments, LogLevel least)
     {
-        var builder = Settings.Builder();
+        var builder = Settings.CreateBuilder();
         ConsoleLog.Use(builder.Logging, arguments.JsonLog, least);
         if (arguments.SettingsPath is { } path) Settings.AddFile(builder.Configuration, path);
-        if (arguments.Data is { } data) AddFolder(builder.Configuration, data);
+        if (arguments.Data is { } data) AddDataDirectory(builder.Configuration, data);
         if (arguments.PlansPath is { } plans)
             builder.Configuration.AddInMemoryCollection([new(PlanFileSetting, plans)]);
         if (!ObjectStores.Add(builder))
         {
-            throw Settings.Missing(
+            throw Settings.CreateMissingException(
                 builder.Configuration,
                 "No object store is configured. Billing reads raw usage from it. Set the Storage section.");
         }
@@ -47,27 +47,27 @@ internal static class BillHost
         RoleHost.GuardAsync(async () =>
         {
             var builder = Compose(arguments, LogLevel.Warning);
-            if (Settings.Failures(builder.Services) is { Count: > 0 } failures) return RoleHost.Refuse([.. failures]);
+            if (Settings.Validate(builder.Services) is { Count: > 0 } failures) return RoleHost.Fail([.. failures]);
             await using var app = builder.Build();
-            if (app.Services.GetService<PlanChoices>() is not null)
+            if (app.Services.GetService<PlanHistoryReader>() is not null)
                 await app.Services.OpenManagementStoreAsync(cancellationToken);
             var report = await act(app.Services.GetRequiredService<BillingService>());
             foreach (var line in report.Lines) Console.Out.WriteLine(line);
             if (report.Failures.Count == 0) return ExitCode.Done;
-            RoleHost.Refuse([.. report.Failures]);
-            return report.IsRefused ? ExitCode.Unusable : ExitCode.Failed;
+            RoleHost.Fail([.. report.Failures]);
+            return report.IsRejected ? ExitCode.Unusable : ExitCode.Failed;
         });
 
     /// <summary>Adds the settings that point to the stores in a server's data directory.</summary>
     /// <exception cref="InvalidDataException">The directory does not exist.</exception>
-    public static void AddFolder(ConfigurationManager settings, DirectoryInfo data)
+    public static void AddDataDirectory(ConfigurationManager settings, DirectoryInfo data)
     {
         if (!data.Exists) throw new InvalidDataException($"--data: The directory '{data.FullName}' does not exist.");
-        Settings.AddFile(settings, DataFolder.SettingsOf(data.FullName), isOptional: true);
+        Settings.AddFile(settings, DataDirectory.GetSettingsPath(data.FullName), isOptional: true);
         settings.AddInMemoryCollection(
         [
             new("Storage:Files:Folder", Path.Combine(data.FullName, "objects")),
-            new("Ledger:Sqlite:Folder", DataFolder.LedgerOf(data.FullName)),
+            new("Ledger:Sqlite:Folder", DataDirectory.GetLedgerPath(data.FullName)),
             new(WorkFolderSetting, Path.Combine(data.FullName, "billing")),
         ]);
 
@@ -92,13 +92,13 @@ internal static class BillHost
         }
         if (string.IsNullOrEmpty(settings[DatabaseFileSetting]) && string.IsNullOrEmpty(settings[PostgresSetting]))
         {
-            throw Settings.Missing(
+            throw Settings.CreateMissingException(
                 settings,
                 $"No prices are configured. Set {PlanFileSetting}, {PostgresSetting} or {DatabaseFileSetting}.");
         }
         builder.Services.AddManagementStore();
         builder.Services.AddSingleton<IPlanHistory>(provider => new ManagedPlans(
-            provider.GetRequiredService<PlanChoices>(), provider.GetRequiredService<PlanRepository>()));
+            provider.GetRequiredService<PlanHistoryReader>(), provider.GetRequiredService<PlanRepository>()));
     }
 }
 

@@ -8,14 +8,14 @@ namespace Millrace.Bills;
 /// <summary>Command-line options shared by the billing commands.</summary>
 internal static class BillOptions
 {
-    public static readonly Option<FileInfo?> SettingsFile = Shared(RoleOptions.SettingsFile());
+    public static readonly Option<FileInfo?> SettingsFile = AsRecursive(RoleOptions.SettingsFile());
 
-    public static readonly Option<DirectoryInfo?> Data = Shared(new Option<DirectoryInfo?>("--data")
+    public static readonly Option<DirectoryInfo?> Data = AsRecursive(new Option<DirectoryInfo?>("--data")
     {
         Description = "Data directory of a server on this machine. Specify either --data or --settings.",
     });
 
-    public static readonly Option<FileInfo?> Plans = Shared(new Option<FileInfo?>("--plans")
+    public static readonly Option<FileInfo?> Plans = AsRecursive(new Option<FileInfo?>("--plans")
     {
         Description = "JSON file that defines plans and assigns them to tenants (see docs/operate/billing.md). "
             + "Default: the plan file or management database in the settings.",
@@ -36,7 +36,7 @@ internal static class BillOptions
         return null;
     }
 
-    private static Option<T> Shared<T>(Option<T> option)
+    private static Option<T> AsRecursive<T>(Option<T> option)
     {
         option.Recursive = true;
         return option;

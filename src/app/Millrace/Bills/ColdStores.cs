@@ -22,16 +22,16 @@ internal static class ColdStores
         if (settings.Count == 0) return;
 
         // Validate before remapping the keys, so that errors show the original setting names and their origins.
-        if (Settings.Failures(GivenSetting.Read(builder.Configuration)) is { Count: > 0 } wrong)
+        if (Settings.Validate(ConfiguredSetting.Read(builder.Configuration)) is { Count: > 0 } wrong)
             throw new SettingsException(wrong);
 
         // Use a separate container, so that the cold store inherits none of the main store's settings.
-        var inner = Settings.Builder();
+        var inner = Settings.CreateBuilder();
         inner.Configuration.Sources.Clear();
         inner.Configuration.AddInMemoryCollection([new("Storage:S3:WriteOnce", "true")]);
         inner.Configuration.AddInMemoryCollection(settings);
         if (!ObjectStores.Add(inner)) throw new InvalidDataException($"{Section}: Set S3:Bucket or Files:Folder.");
-        if (Settings.Failures(inner.Services) is { Count: > 0 } failures)
+        if (Settings.Validate(inner.Services) is { Count: > 0 } failures)
         {
             throw new SettingsException(
                 [.. failures.Select(one => one.Replace("Storage:", Section + ":", StringComparison.Ordinal))]);

@@ -7,7 +7,7 @@ using Millrace.Management.Tenants;
 namespace Millrace.Bills;
 
 /// <summary>Reads each tenant's plan and price history from the management database.</summary>
-internal sealed class ManagedPlans(PlanChoices choices, PlanRepository plans) : IPlanHistory
+internal sealed class ManagedPlans(PlanHistoryReader choices, PlanRepository plans) : IPlanHistory
 {
     private const int PageTenants = 1_000;
 
@@ -15,12 +15,12 @@ internal sealed class ManagedPlans(PlanChoices choices, PlanRepository plans) : 
         DateTimeOffset from, DateTimeOffset until, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var versions = new Dictionary<string, IReadOnlyList<PriceVersion>>(StringComparer.Ordinal);
-        foreach (var tenant in await TenantsAsync(cancellationToken))
+        foreach (var tenant in await ReadTenantsAsync(cancellationToken))
         {
             foreach (var choice in tenant.Plans.Where(choice => !versions.ContainsKey(choice.Plan)))
-                versions[choice.Plan] = await VersionsAsync(choice.Plan, cancellationToken);
+                versions[choice.Plan] = await ReadVersionsAsync(choice.Plan, cancellationToken);
             var own = tenant.Plans.Select(choice => new PlanChoice(choice.Plan, choice.From, tenant.Until)).ToList();
-            foreach (var planPeriod in PlanPeriods.Of(tenant.Tenant, own, plan => versions[plan]))
+            foreach (var planPeriod in PlanPeriods.Build(tenant.Tenant, own, plan => versions[plan]))
             {
                 if (planPeriod.From < until && (planPeriod.Until is not { } end || end > from)) yield return planPeriod;
             }
@@ -28,7 +28,7 @@ internal sealed class ManagedPlans(PlanChoices choices, PlanRepository plans) : 
     }
 
     // Sort in memory, because the database might use a locale-specific collation and invoices need ordinal order.
-    private async Task<List<TenantPlans>> TenantsAsync(CancellationToken cancellationToken)
+    private async Task<List<TenantPlans>> ReadTenantsAsync(CancellationToken cancellationToken)
     {
         var tenants = new List<TenantPlans>();
         string? after = null;
@@ -43,11 +43,11 @@ internal sealed class ManagedPlans(PlanChoices choices, PlanRepository plans) : 
         return tenants;
     }
 
-    private async Task<IReadOnlyList<PriceVersion>> VersionsAsync(string plan, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<PriceVersion>> ReadVersionsAsync(string plan, CancellationToken cancellationToken)
     {
-        var history = await ReadAsync(() => plans.HistoryAsync(plan, cancellationToken));
+        var history = await ReadAsync(() => plans.ListVersionsAsync(plan, cancellationToken));
         return [.. history.Select(version =>
-            new PriceVersion(version.Version, version.From, PlanPrices.Of(version.Terms)))];
+            new PriceVersion(version.Version, version.From, PlanPrices.FromTerms(version.Terms)))];
     }
 
     private static async Task<T> ReadAsync<T>(Func<Task<T>> read)

@@ -25,49 +25,49 @@ internal static class ConfigCommand
 
     public static Command Create()
     {
-        var show = Act("show", "Shows each setting with its value and origin. Secrets are masked.", Show);
+        var show = CreateSubcommand("show", "Shows each setting with its value and origin. Secrets are masked.", Show);
         show.Add(Given);
         return new Command("config", "Shows and validates settings without starting a service.")
         {
-            show, Act("check", "Reports unknown settings and invalid values.", Check),
+            show, CreateSubcommand("check", "Reports unknown settings and invalid values.", Check),
         };
     }
 
-    private static Command Act(
-        string name, string description, Action<ParseResult, IReadOnlyList<GivenSetting>> tell)
+    private static Command CreateSubcommand(
+        string name, string description, Action<ParseResult, IReadOnlyList<ConfiguredSetting>> tell)
     {
         var command = new Command(name, description) { SettingsFile, Data };
         command.SetAction((parsed, _) => RoleHost.GuardAsync(() => Task.FromResult(Run(parsed, tell))));
         return command;
     }
 
-    private static int Run(ParseResult parsed, Action<ParseResult, IReadOnlyList<GivenSetting>> tell)
+    private static int Run(ParseResult parsed, Action<ParseResult, IReadOnlyList<ConfiguredSetting>> tell)
     {
-        var given = GivenSetting.Read(Read(parsed));
+        var given = ConfiguredSetting.Read(Read(parsed));
         tell(parsed, given);
-        return Settings.Failures(given) is { Count: > 0 } failures ? RoleHost.Refuse([.. failures]) : ExitCode.Done;
+        return Settings.Validate(given) is { Count: > 0 } failures ? RoleHost.Fail([.. failures]) : ExitCode.Done;
     }
 
     private static ConfigurationManager Read(ParseResult parsed)
     {
-        var settings = Settings.Builder().Configuration;
+        var settings = Settings.CreateBuilder().Configuration;
         if (parsed.GetValue(SettingsFile) is { } file) Settings.AddFile(settings, file.FullName);
         if (parsed.GetValue(Data) is not { } data) return settings;
         if (!data.Exists) throw new InvalidDataException($"--data: The directory '{data.FullName}' does not exist.");
-        Settings.AddFile(settings, DataFolder.SettingsOf(data.FullName), isOptional: true);
+        Settings.AddFile(settings, DataDirectory.GetSettingsPath(data.FullName), isOptional: true);
         return settings;
     }
 
-    private static void Show(ParseResult parsed, IReadOnlyList<GivenSetting> given)
+    private static void Show(ParseResult parsed, IReadOnlyList<ConfiguredSetting> given)
     {
-        var lines = SettingsTable.Of(given, withDefaults: !parsed.GetValue(Given));
+        var lines = SettingsTable.Format(given, withDefaults: !parsed.GetValue(Given));
         foreach (var line in lines) Console.Out.WriteLine(line);
     }
 
-    private static void Check(ParseResult parsed, IReadOnlyList<GivenSetting> given)
+    private static void Check(ParseResult parsed, IReadOnlyList<ConfiguredSetting> given)
     {
-        if (Settings.Failures(given).Count > 0) return;
-        var count = SettingsTable.Of(given, withDefaults: false).Count;
+        if (Settings.Validate(given).Count > 0) return;
+        var count = SettingsTable.Format(given, withDefaults: false).Count;
         Console.Out.WriteLine($"{count} settings are configured, and all are valid.");
     }
 }

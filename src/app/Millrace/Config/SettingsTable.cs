@@ -12,22 +12,23 @@ internal static partial class SettingsTable
     /// <summary>Returns one line per setting, sorted by name.</summary>
     /// <param name="given">The configured settings, in ascending order of precedence.</param>
     /// <param name="withDefaults">Whether to include settings that have not been configured.</param>
-    public static IReadOnlyList<string> Of(IReadOnlyList<GivenSetting> given, bool withDefaults)
+    public static IReadOnlyList<string> Format(IReadOnlyList<ConfiguredSetting> given, bool withDefaults)
     {
         var lines = new SortedDictionary<string, string>(StringComparer.OrdinalIgnoreCase);
         foreach (var known in KnownSettings.All.Where(known => withDefaults && !IsList(known)))
-            lines[known.Key] = $"{known.Key} = {Text(known.Default)} (default)";
-        foreach (var setting in given.Where(setting => setting.Value is not null && IsTold(setting)))
-            lines[setting.Key] = $"{setting.Key} = {Plain(setting.Key, setting.Value!)} ({setting.Origin})";
+            lines[known.Key] = $"{known.Key} = {FormatDefault(known.Default)} (default)";
+        foreach (var setting in given.Where(setting => setting.Value is not null && IsShown(setting)))
+            lines[setting.Key] = $"{setting.Key} = {Redact(setting.Key, setting.Value!)} ({setting.Origin})";
         return [.. lines.Values];
     }
 
-    private static bool IsTold(GivenSetting setting) =>
-        setting.IsForUs || KnownSettings.Find(setting.Key) is not null || KnownSettings.IsOurs(setting.Key);
+    private static bool IsShown(ConfiguredSetting setting) =>
+        setting.IsForUs || KnownSettings.Find(setting.Key) is not null || KnownSettings.IsInKnownSection(setting.Key);
 
-    private static bool IsList(KnownSetting known) => known.Key.Contains(KnownSettings.Place, StringComparison.Ordinal);
+    private static bool IsList(KnownSetting known) =>
+        known.Key.Contains(KnownSettings.IndexPlaceholder, StringComparison.Ordinal);
 
-    private static string Text(object? value) => value switch
+    private static string FormatDefault(object? value) => value switch
     {
         null or "" => "none",
         IFormattable number => number.ToString(null, CultureInfo.InvariantCulture),
@@ -35,7 +36,7 @@ internal static partial class SettingsTable
     };
 
     /// <summary>Returns a setting's value with any secrets masked.</summary>
-    public static string Plain(string key, string value)
+    public static string Redact(string key, string value)
     {
         if (SecretKey().IsMatch(key)) return Hidden;
         var plain = PasswordInText().Replace(value, "$1" + Hidden);

@@ -24,13 +24,13 @@ internal static class Conversion
     public static async Task<int> RunAsync(ConvertArguments arguments, CancellationToken cancellationToken)
     {
         var parsing = arguments.Parse();
-        if (parsing.Transform is not { } transform) return Refuse(parsing.Refusal!.ToString());
-        var work = WorkList.Of(arguments, transform);
-        if (work.Refusal is { } refusal) return Refuse(refusal);
+        if (parsing.Transform is not { } transform) return Fail(parsing.Refusal!.ToString());
+        var work = WorkList.Create(arguments, transform);
+        if (work.Refusal is { } refusal) return Fail(refusal);
         if (work.Items.Count == 0)
         {
-            work.Content?.TellOthers();
-            return Refuse("All output files are already up to date.", work.Result);
+            work.Content?.PrintSkipped();
+            return Fail("All output files are already up to date.", work.Result);
         }
         try
         {
@@ -43,24 +43,24 @@ internal static class Conversion
             var report = await ConvertAllAsync(pool, work, transform, watermark, cancellationToken);
             await pool.StopAsync(CancellationToken.None);
             report.Print();
-            work.TellNamesakes();
-            work.Content?.TellOthers();
+            work.PrintCollisions();
+            work.Content?.PrintSkipped();
             return report.Failed == 0 ? work.Result : ExitCode.Failed;
         }
         catch (OptionsValidationException exception)
         {
-            return Refuse(string.Join("; ", exception.Failures));
+            return Fail(string.Join("; ", exception.Failures));
         }
         catch (OperationCanceledException)
         {
-            return Refuse(
+            return Fail(
                 "Interrupted. No partial files were written. Run the same command with --continue to resume.",
                 ExitCode.Failed);
         }
         catch (Exception exception)
             when (exception is KernelStartException or IOException or UnauthorizedAccessException)
         {
-            return Refuse(exception.Message);
+            return Fail(exception.Message);
         }
     }
 
@@ -85,7 +85,7 @@ internal static class Conversion
     {
         try
         {
-            if (PictureNames.IsRaw(Path.GetExtension(item.Input)))
+            if (ImageFileExtensions.IsRaw(Path.GetExtension(item.Input)))
             {
                 report.AddFailure(item.Input, "Camera RAW files are not supported. Export the image as TIFF or JPEG.");
                 return;
@@ -122,7 +122,7 @@ internal static class Conversion
         return services.BuildServiceProvider();
     }
 
-    private static int Refuse(string reason, int exitCode = ExitCode.Unusable)
+    private static int Fail(string reason, int exitCode = ExitCode.Unusable)
     {
         Console.Error.WriteLine("millrace: " + reason);
         return exitCode;

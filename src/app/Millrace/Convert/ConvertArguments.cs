@@ -8,7 +8,7 @@ namespace Millrace.Convert;
 internal sealed record ConvertArguments
 {
     /// <summary>The path that represents stdin or stdout.</summary>
-    public const string Standard = "-";
+    public const string StandardStream = "-";
 
     public required string Input { get; init; }
 
@@ -27,23 +27,24 @@ internal sealed record ConvertArguments
 
     public int? Kernels { get; init; }
 
-    public SandboxDemand Sandbox { get; init; }
+    public SandboxRequirement Sandbox { get; init; }
 
     /// <summary>
     /// Parses the transform. For a single output file, the extension determines the format unless <c>--format</c> is
     /// given.
     /// </summary>
-    public TransformParsing Parse()
+    public TransformParseResult Parse()
     {
         var query = Query;
         var extension = Directory.Exists(Input) ? "" : Path.GetExtension(Output ?? Input);
         // Pass an unsupported image extension to the parser, so that the error lists the supported output formats.
-        if (PictureNames.IsPicture(extension) && !query.Any(pair => pair.Key == "format"))
-            query = [.. query, new("format", PictureNames.Format(extension)?.Name() ?? extension.TrimStart('.'))];
+        if (ImageFileExtensions.IsImage(extension) && !query.Any(pair => pair.Key == "format"))
+            query =
+                [.. query, new("format", ImageFileExtensions.GetFormat(extension)?.Name() ?? extension.TrimStart('.'))];
         var parsing = TransformParser.Parse(query);
         return parsing.Transform?.Format == OutputFormat.Auto
-            ? new TransformParsing(
-                null, new TransformRefusal("format", "auto", "a specific format, because auto needs an Accept header"))
+            ? new TransformParseResult(
+                null, new TransformError("format", "auto", "a specific format, because auto needs an Accept header"))
             : parsing;
     }
 }

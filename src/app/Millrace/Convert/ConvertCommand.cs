@@ -58,11 +58,11 @@ internal static class ConvertCommand
         {
             command.Add(option);
         }
-        command.SetAction((parsed, cancellationToken) => Conversion.RunAsync(Arguments(parsed), cancellationToken));
+        command.SetAction((parsed, cancellationToken) => Conversion.RunAsync(ReadArguments(parsed), cancellationToken));
         return command;
     }
 
-    private static ConvertArguments Arguments(ParseResult parsed)
+    private static ConvertArguments ReadArguments(ParseResult parsed)
     {
         var query = new List<KeyValuePair<string, string>>();
         string? watermark = null;

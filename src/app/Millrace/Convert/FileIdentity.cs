@@ -9,14 +9,14 @@ namespace Millrace.Convert;
 /// <param name="Number">The inode number.</param>
 internal readonly partial record struct FileIdentity(uint DeviceMajor, uint DeviceMinor, ulong Number)
 {
-    private const int CurrentFolder = -100; // AT_FDCWD
-    private const uint WantsNumber = 0x100; // STATX_INO
+    private const int CurrentDirectory = -100; // AT_FDCWD
+    private const uint InodeMask = 0x100; // STATX_INO
 
     /// <summary>
     /// Returns the identity of the file at a path, or null if the file does not exist or is inaccessible.
     /// </summary>
-    public static FileIdentity? Of(string path) =>
-        statx(CurrentFolder, path, 0, WantsNumber, out var found) == 0
+    public static FileIdentity? FromPath(string path) =>
+        statx(CurrentDirectory, path, 0, InodeMask, out var found) == 0
             ? new(found.DeviceMajor, found.DeviceMinor, found.Number)
             : null;
 

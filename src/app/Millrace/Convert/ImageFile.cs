@@ -11,13 +11,13 @@ internal static class ImageFile
     /// <summary>
     /// Detects a file's format from its first bytes. Returns null if the file is not an image or cannot be read.
     /// </summary>
-    public static ImageFormat? FormatOf(string path)
+    public static ImageFormat? DetectFormat(string path)
     {
         try
         {
             using var file = File.OpenRead(path);
             var bytes = new byte[FirstBytes];
-            return HeaderProbe.Recognise(bytes.AsSpan(0, file.ReadAtLeast(bytes, FirstBytes, false)));
+            return HeaderProbe.DetectFormat(bytes.AsSpan(0, file.ReadAtLeast(bytes, FirstBytes, false)));
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
@@ -30,7 +30,9 @@ internal static class ImageFile
     /// <exception cref="IOException">The input cannot be read or exceeds <paramref name="bytesMax"/>.</exception>
     public static async Task<byte[]> ReadAsync(string path, long bytesMax, CancellationToken cancellationToken)
     {
-        await using var input = path == ConvertArguments.Standard ? Console.OpenStandardInput() : File.OpenRead(path);
+        await using var input = path == ConvertArguments.StandardStream
+            ? Console.OpenStandardInput()
+            : File.OpenRead(path);
         var length = input.CanSeek ? input.Length : 0;
         using var read = new MemoryStream((int)Math.Min(length, bytesMax));
         var block = new byte[BlockBytes];
@@ -53,7 +55,7 @@ internal static class ImageFile
     /// </summary>
     public static async Task WriteAsync(string path, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
     {
-        if (path == ConvertArguments.Standard)
+        if (path == ConvertArguments.StandardStream)
         {
             await using var output = Console.OpenStandardOutput();
             await output.WriteAsync(bytes, cancellationToken);
@@ -65,7 +67,7 @@ internal static class ImageFile
         try
         {
             await File.WriteAllBytesAsync(part, bytes, cancellationToken);
-            if (File.Exists(path)) TakePlaceOf(path, part);
+            if (File.Exists(path)) PrepareReplacement(path, part);
             File.Move(part, path, overwrite: true);
         }
         catch
@@ -76,7 +78,7 @@ internal static class ImageFile
     }
 
     // Without the flush, a power failure could lose both the old and the new content.
-    private static void TakePlaceOf(string path, string part)
+    private static void PrepareReplacement(string path, string part)
     {
         using var file = new FileStream(part, FileMode.Open, FileAccess.ReadWrite);
         file.Flush(flushToDisk: true);

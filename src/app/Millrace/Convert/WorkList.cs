@@ -16,83 +16,83 @@ internal sealed record WorkItem(string Input, string Output);
 internal sealed record WorkList(IReadOnlyList<WorkItem> Items, string? Refusal)
 {
     /// <summary>The scanned input directory, including skipped files. Null if the input is not a directory.</summary>
-    public FolderContent? Content { get; private init; }
+    public DirectoryContent? Content { get; private init; }
 
     /// <summary>The exit code to return if no conversion fails.</summary>
     public int Result => Content?.Result ?? ExitCode.Done;
 
     /// <summary>Conversions whose output name includes the input's extension to avoid a name collision.</summary>
-    public IReadOnlyList<WorkItem> Namesakes { get; private init; } = [];
+    public IReadOnlyList<WorkItem> Collisions { get; private init; } = [];
 
     /// <summary>Prints a notice to stderr if any outputs were renamed to avoid a name collision.</summary>
-    public void TellNamesakes()
+    public void PrintCollisions()
     {
-        if (Namesakes is not [var first, ..]) return;
+        if (Collisions is not [var first, ..]) return;
         Console.Error.WriteLine(
-            $"To avoid name collisions, {Namesakes.Count} output file names include the original extension. "
+            $"To avoid name collisions, {Collisions.Count} output file names include the original extension. "
             + $"For example, '{first.Input}' becomes '{first.Output}'");
     }
 
-    public static WorkList Of(ConvertArguments arguments, Transform transform)
+    public static WorkList Create(ConvertArguments arguments, Transform transform)
     {
         if (arguments is { InPlace: true, Continue: true })
-            return Refused("--continue cannot be used with --in-place, because results look the same as originals.");
-        var list = ListOf(arguments, transform);
-        if (list.Refusal is null && Harm(list.Items, arguments) is { } harm) return Refused(harm);
-        return arguments.Continue ? list with { Items = [.. list.Items.Where(item => !IsDone(item))] } : list;
+            return FromError("--continue cannot be used with --in-place, because results look the same as originals.");
+        var list = Build(arguments, transform);
+        if (list.Refusal is null && FindOverwriteError(list.Items, arguments) is { } harm) return FromError(harm);
+        return arguments.Continue ? list with { Items = [.. list.Items.Where(item => !IsUpToDate(item))] } : list;
     }
 
     // Outputs are written atomically, so an existing output file is complete.
-    private static bool IsDone(WorkItem item) =>
+    private static bool IsUpToDate(WorkItem item) =>
         File.Exists(item.Output) && File.GetLastWriteTimeUtc(item.Output) >= File.GetLastWriteTimeUtc(item.Input);
 
-    private static WorkList ListOf(ConvertArguments arguments, Transform transform)
+    private static WorkList Build(ConvertArguments arguments, Transform transform)
     {
         if (arguments.Output is null && !arguments.InPlace)
-            return Refused("Specify an output, or use --in-place to overwrite the input files.");
-        if (arguments.InPlace && arguments.Input == ConvertArguments.Standard)
-            return Refused("--in-place cannot be used when the input is stdin.");
-        if (arguments.Input == ConvertArguments.Standard || File.Exists(arguments.Input))
-            return OfFile(arguments, transform);
-        if (!Directory.Exists(arguments.Input)) return Refused($"'{arguments.Input}' is not a file or directory.");
-        if (arguments.Output == ConvertArguments.Standard || File.Exists(arguments.Output))
-            return Refused("The output must be a directory when the input is a directory.");
-        return OfFolder(arguments, transform);
+            return FromError("Specify an output, or use --in-place to overwrite the input files.");
+        if (arguments.InPlace && arguments.Input == ConvertArguments.StandardStream)
+            return FromError("--in-place cannot be used when the input is stdin.");
+        if (arguments.Input == ConvertArguments.StandardStream || File.Exists(arguments.Input))
+            return FromFile(arguments, transform);
+        if (!Directory.Exists(arguments.Input)) return FromError($"'{arguments.Input}' is not a file or directory.");
+        if (arguments.Output == ConvertArguments.StandardStream || File.Exists(arguments.Output))
+            return FromError("The output must be a directory when the input is a directory.");
+        return FromDirectory(arguments, transform);
     }
 
-    private static WorkList OfFile(ConvertArguments arguments, Transform transform)
+    private static WorkList FromFile(ConvertArguments arguments, Transform transform)
     {
         var output = arguments.Output ?? arguments.Input;
-        if (arguments.InPlace && IsSame(output, arguments.Input)) output = InPlace(arguments.Input, transform);
+        if (arguments.InPlace && IsSame(output, arguments.Input)) output = GetInPlacePath(arguments.Input, transform);
         else if (Directory.Exists(output))
-            output = Path.Combine(output, Renamed(Path.GetFileName(arguments.Input), arguments.Input, transform));
+            output = Path.Combine(output, GetOutputName(Path.GetFileName(arguments.Input), arguments.Input, transform));
         return new WorkList([new WorkItem(arguments.Input, output)], null);
     }
 
-    private static WorkList OfFolder(ConvertArguments arguments, Transform transform)
+    private static WorkList FromDirectory(ConvertArguments arguments, Transform transform)
     {
-        var root = Whole(arguments.Input);
-        var target = Whole(arguments.Output ?? arguments.Input);
+        var root = NormalizePath(arguments.Input);
+        var target = NormalizePath(arguments.Output ?? arguments.Input);
         var isInPlace = arguments.InPlace && IsSame(root, target);
-        var content = FolderContent.Of(root, target);
+        var content = DirectoryContent.Scan(root, target);
         var items = content.Images
             .Select(path => new WorkItem(path, isInPlace
-                ? InPlace(path, transform)
-                : Path.Combine(target, Renamed(Path.GetRelativePath(root, path), path, transform))))
+                ? GetInPlacePath(path, transform)
+                : Path.Combine(target, GetOutputName(Path.GetRelativePath(root, path), path, transform))))
             .ToList();
-        if (items.Count == 0) return Refused($"No images were found in '{arguments.Input}'.");
-        IReadOnlyList<WorkItem> namesakes = isInPlace ? [] : ToldApart(items);
+        if (items.Count == 0) return FromError($"No images were found in '{arguments.Input}'.");
+        IReadOnlyList<WorkItem> namesakes = isInPlace ? [] : ResolveCollisions(items);
         var twice = items.GroupBy(item => item.Output).FirstOrDefault(group => group.Count() > 1);
         return twice is null
-            ? new WorkList(items, null) { Content = content, Namesakes = namesakes }
-            : Refused(
+            ? new WorkList(items, null) { Content = content, Collisions = namesakes }
+            : FromError(
                 $"'{twice.First().Input}' and '{twice.Last().Input}' would both be written to '{twice.Key}'. "
                 + "Rename one of them.");
     }
 
     // Resolves output name collisions, such as IMG_1.HEIC and IMG_1.JPG from a phone. The choice depends only on the
     // colliding names, so it is stable across runs: an output that has the same name as its input keeps that name.
-    private static List<WorkItem> ToldApart(List<WorkItem> items)
+    private static List<WorkItem> ResolveCollisions(List<WorkItem> items)
     {
         var groups = items.CountBy(item => Key(item.Output)).ToDictionary();
         var namesakes = new List<WorkItem>();
@@ -111,20 +111,20 @@ internal sealed record WorkList(IReadOnlyList<WorkItem> Items, string? Refusal)
             Path.ChangeExtension(path, Path.GetExtension(path).ToLowerInvariant());
     }
 
-    private static string? Harm(IReadOnlyList<WorkItem> items, ConvertArguments arguments)
+    private static string? FindOverwriteError(IReadOnlyList<WorkItem> items, ConvertArguments arguments)
     {
-        var originals = new Originals(items.Select(item => item.Input));
-        var watermark = new Originals(arguments.WatermarkPath is { } path ? [path] : []);
+        var originals = new InputFileSet(items.Select(item => item.Input));
+        var watermark = new InputFileSet(arguments.WatermarkPath is { } path ? [path] : []);
         foreach (var item in items)
         {
-            if (watermark.At(item.Output) is { } mark)
+            if (watermark.Find(item.Output) is { } mark)
                 return $"An output file would overwrite the watermark '{mark}'. Specify a different output.";
             if (arguments.InPlace && !IsSame(item.Output, item.Input))
             {
                 return $"'{item.Input}' would be written to '{item.Output}', but --in-place cannot change a file's "
                     + "location or format. Remove --in-place, or remove the output and --format.";
             }
-            if (!arguments.InPlace && originals.At(item.Output) is { } lost)
+            if (!arguments.InPlace && originals.Find(item.Output) is { } lost)
             {
                 return $"The result of '{item.Input}' would overwrite the input file '{lost}'. Specify a different "
                     + "output, or use --in-place to overwrite the input files.";
@@ -134,27 +134,27 @@ internal sealed record WorkList(IReadOnlyList<WorkItem> Items, string? Refusal)
     }
 
     private static bool IsSame(string path, string other) =>
-        FileIdentity.Of(path) is { } identity && identity == FileIdentity.Of(other);
+        FileIdentity.FromPath(path) is { } identity && identity == FileIdentity.FromPath(other);
 
-    private static string Whole(string path) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
+    private static string NormalizePath(string path) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
 
     // A read-only format is converted to a writable format, so the output takes that format's extension.
-    private static string Renamed(string name, string source, Transform transform)
+    private static string GetOutputName(string name, string source, Transform transform)
     {
-        var format = CanonicalTransform.Explicit(transform.Format);
-        if (format is null && ImageFile.FormatOf(source) is { } found && found.AsWritten() != found)
-            format = found.AsWritten();
+        var format = CanonicalTransform.GetExplicitFormat(transform.Format);
+        if (format is null && ImageFile.DetectFormat(source) is { } found && found.ToOutputFormat() != found)
+            format = found.ToOutputFormat();
         return format is { } written ? Path.ChangeExtension(name, written.Extension()) : name;
     }
 
     // Resolves symbolic links so that the target is replaced. An equivalent extension, such as .jpeg, is preserved.
-    private static string InPlace(string path, Transform transform)
+    private static string GetInPlacePath(string path, Transform transform)
     {
         var file = File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path;
-        var isSame = PictureNames.Format(Path.GetExtension(file)) is { } format
-            && format == CanonicalTransform.Explicit(transform.Format);
-        return isSame ? file : Renamed(file, file, transform);
+        var isSame = ImageFileExtensions.GetFormat(Path.GetExtension(file)) is { } format
+            && format == CanonicalTransform.GetExplicitFormat(transform.Format);
+        return isSame ? file : GetOutputName(file, file, transform);
     }
 
-    private static WorkList Refused(string reason) => new([], reason);
+    private static WorkList FromError(string reason) => new([], reason);
 }

@@ -9,10 +9,10 @@ namespace Millrace.Doctor;
 internal sealed class ClockDiagnostics(TimeProvider time) : IDisposable
 {
     private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan Poor = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan WarningSkew = TimeSpan.FromSeconds(3);
 
     // Amazon's services reject signed requests at this clock skew or more.
-    private static readonly TimeSpan Bad = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan ErrorSkew = TimeSpan.FromMinutes(5);
 
     private readonly HttpClient _client = new(new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false })
     {
@@ -27,7 +27,7 @@ internal sealed class ClockDiagnostics(TimeProvider time) : IDisposable
         {
             using var answer = await _client.GetAsync(
                 new Uri(address, "/"), HttpCompletionOption.ResponseHeadersRead, cancellationToken);
-            return answer.Headers.Date is { } told ? Judge($"clock of {name}", told - time.GetUtcNow()) : null;
+            return answer.Headers.Date is { } told ? Evaluate($"clock of {name}", told - time.GetUtcNow()) : null;
         }
         catch (Exception exception) when (exception is HttpRequestException
             || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested))
@@ -38,16 +38,16 @@ internal sealed class ClockDiagnostics(TimeProvider time) : IDisposable
 
     /// <summary>Grades a clock skew.</summary>
     /// <param name="ahead">How far the remote clock is ahead of the local clock.</param>
-    public static Finding Judge(string part, TimeSpan ahead)
+    public static Finding Evaluate(string part, TimeSpan ahead)
     {
         var off = ahead.Duration();
         var seen = string.Create(
             CultureInfo.InvariantCulture,
             $"the local clock is {off.TotalSeconds:0} s {(ahead > TimeSpan.Zero ? "behind" : "ahead of")} the server");
-        if (off <= Poor) return Finding.Well(part, "in sync with the local clock");
-        return off < Bad
-            ? Finding.Poor(part, $"{seen}. Synchronize both clocks with NTP")
-            : Finding.Bad(part, $"{seen}. Object stores reject signed requests with this much clock skew. Check time "
+        if (off <= WarningSkew) return Finding.Ok(part, "in sync with the local clock");
+        return off < ErrorSkew
+            ? Finding.Warning(part, $"{seen}. Synchronize both clocks with NTP")
+            : Finding.Error(part, $"{seen}. Object stores reject signed requests with this much clock skew. Check time "
                 + "synchronization with 'timedatectl', and enable it with 'timedatectl set-ntp true'");
     }
 

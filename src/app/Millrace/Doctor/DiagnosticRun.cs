@@ -22,9 +22,9 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
     private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(1);
 
     // Recorders that have been inactive for longer than this are considered abandoned.
-    private static readonly TimeSpan Remembered = TimeSpan.FromDays(7);
+    private static readonly TimeSpan RecorderLookback = TimeSpan.FromDays(7);
 
-    private static readonly (string Name, string Setting)[] Folders =
+    private static readonly (string Name, string Setting)[] Directories =
     [
         ("usage", "Metering:Folder"), ("identity", "Identity:Folder"), ("billing", "Billing:WorkFolder"),
         ("objects", "Storage:Files:Folder"), ("queue", "Queue:Sqlite:Folder"), ("ledger", "Ledger:Sqlite:Folder"),
@@ -36,32 +36,33 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
     /// <summary>Runs all checks and returns each finding as it becomes available.</summary>
     public async IAsyncEnumerable<Finding> RunAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        yield return MachineDiagnostics.Library();
-        foreach (var finding in MachineDiagnostics.Addresses(
+        yield return MachineDiagnostics.CheckLibrary();
+        foreach (var finding in MachineDiagnostics.CheckAddresses(
             arguments.Urls?.Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? []))
         {
             yield return finding;
         }
-        yield return await OneAsync("kernel", KernelDiagnostics.RunAsync, cancellationToken);
+        yield return await RunSingleCheckAsync("kernel", KernelDiagnostics.RunAsync, cancellationToken);
         var (builder, wrong) = TryCompose();
         foreach (var finding in wrong) yield return finding;
         if (builder is not null)
         {
-            await foreach (var finding in PartsAsync(builder, cancellationToken)) yield return finding;
+            await foreach (var finding in CheckComponentsAsync(builder, cancellationToken)) yield return finding;
         }
         using var asking = new MemberDiagnostics(TimeProvider.System);
         foreach (var member in members)
-            yield return await OneAsync("member", token => asking.RunAsync(member, token), cancellationToken);
+            yield return await RunSingleCheckAsync(
+                "member", token => asking.RunAsync(member, token), cancellationToken);
     }
 
-    private async IAsyncEnumerable<Finding> PartsAsync(
+    private async IAsyncEnumerable<Finding> CheckComponentsAsync(
         WebApplicationBuilder builder, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var settings = builder.Configuration;
-        foreach (var (name, path) in PathsOf(settings))
+        foreach (var (name, path) in GetDirectories(settings))
         {
-            yield return await OneAsync(
-                $"disk of {name}", token => FolderDiagnostics.RunAsync(name, path, TimeProvider.System, token),
+            yield return await RunSingleCheckAsync(
+                $"disk of {name}", token => DirectoryDiagnostics.RunAsync(name, path, TimeProvider.System, token),
                 cancellationToken);
         }
         using var clocks = new ClockDiagnostics(TimeProvider.System);
@@ -71,16 +72,16 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
             if (await clocks.RunAsync(name, address, cancellationToken) is { } finding) yield return finding;
         }
         await using var app = builder.Build();
-        foreach (var (part, examine) in Engines(app.Services))
+        foreach (var (part, examine) in GetBackendChecks(app.Services))
         {
-            foreach (var finding in await WithinAsync(part, examine, cancellationToken)) yield return finding;
+            foreach (var finding in await RunWithTimeoutAsync(part, examine, cancellationToken)) yield return finding;
         }
         if (app.Services.GetService<IIdentityFeed>() is not { } feed) yield break;
         using var asking = new MemberDiagnostics(TimeProvider.System);
         foreach (var member in members)
         {
-            var behind = await WithinAsync(
-                "member", token => asking.FollowingAsync(member, feed, token), cancellationToken);
+            var behind = await RunWithTimeoutAsync(
+                "member", token => asking.CheckFeedRevisionAsync(member, feed, token), cancellationToken);
             foreach (var finding in behind) yield return finding;
         }
     }
@@ -94,21 +95,21 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
         }
         catch (SettingsException exception)
         {
-            return (null, [.. exception.Failures.Select(failure => Finding.Bad("settings", failure))]);
+            return (null, [.. exception.Failures.Select(failure => Finding.Error("settings", failure))]);
         }
         catch (Exception exception) when (exception is InvalidDataException or UnauthorizedAccessException)
         {
-            return (null, [Finding.Bad("settings", exception.Message)]);
+            return (null, [Finding.Error("settings", exception.Message)]);
         }
     }
 
     private WebApplicationBuilder Compose()
     {
-        var builder = Settings.Builder();
+        var builder = Settings.CreateBuilder();
         builder.Logging.ClearProviders();
         if (arguments.SettingsPath is { } path) Settings.AddFile(builder.Configuration, path);
         if (arguments.Data is { } folder)
-            Settings.AddFile(builder.Configuration, DataFolder.SettingsOf(folder), isOptional: true);
+            Settings.AddFile(builder.Configuration, DataDirectory.GetSettingsPath(folder), isOptional: true);
         builder.Configuration.AddInMemoryCollection(FromCommandLine());
         foreach (var open in ReadableSecrets.Find(builder.Configuration.AsEnumerable())) ReadableSecrets.Warn(open);
         ObjectStores.Add(builder);
@@ -122,8 +123,8 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
         if (arguments is { Management: not null, SecretPath: not null }) builder.Services.AddHttpIdentityFeed();
         IReadOnlyList<string> failures =
         [
-            .. Settings.Failures(builder.Services),
-            .. OtherRolesSettings.Unusable(GivenSetting.Read(builder.Configuration), builder.Services),
+            .. Settings.Validate(builder.Services),
+            .. OtherRolesSettings.GetErrors(ConfiguredSetting.Read(builder.Configuration), builder.Services),
         ];
         return failures.Count == 0 ? builder : throw new SettingsException(failures);
     }
@@ -133,74 +134,76 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
         var settings = new Dictionary<string, string?>();
         if (arguments.Brokers is { } brokers) BrokerList.AddTo(settings, brokers);
         if (arguments.SecretPath is { } secret) settings["Identity:Feed:SecretFile"] = secret;
-        foreach (var (index, address) in DoctorArguments.Parts(arguments.Management).Index())
+        foreach (var (index, address) in DoctorArguments.SplitList(arguments.Management).Index())
             settings[string.Create(CultureInfo.InvariantCulture, $"Identity:Feed:Addresses:{index}")] = address;
         if (arguments.Data is not { } data) return settings;
         settings["Storage:Files:Folder"] = Path.Combine(data, "objects");
-        settings["Ledger:Sqlite:Folder"] = DataFolder.LedgerOf(data);
+        settings["Ledger:Sqlite:Folder"] = DataDirectory.GetLedgerPath(data);
         settings["Metering:Folder"] = Path.Combine(data, "usage");
         return settings;
     }
 
-    private static IEnumerable<(string Name, string Path)> PathsOf(ConfigurationManager settings) =>
-        Folders.Select(folder => (folder.Name, Path: settings[folder.Setting] ?? ""))
+    private static IEnumerable<(string Name, string Path)> GetDirectories(ConfigurationManager settings) =>
+        Directories.Select(folder => (folder.Name, Path: settings[folder.Setting] ?? ""))
             .Where(folder => folder.Path.Length > 0);
 
-    private static IEnumerable<(string Part, Func<CancellationToken, Task<IReadOnlyList<Finding>>> Examine)> Engines(
+    private static IEnumerable<(string Part, Func<CancellationToken, Task<IReadOnlyList<Finding>>> Examine)>
+        GetBackendChecks(
         IServiceProvider services)
     {
         if (services.GetService<IObjectStore>() is { } store)
             yield return ("store", new StoreDiagnostics(store, TimeProvider.System).RunAsync);
         if (services.GetService<IUsageLedger>() is { } ledger)
-            yield return ("ledger", token => LedgerAsync(ledger, token));
+            yield return ("ledger", token => CheckLedgerAsync(ledger, token));
         if (services.GetService<SqliteLedger>() is { } file)
             yield return ("room of ledger", _ => Task.FromResult(LedgerDiagnostics.Run(file)));
-        foreach (var engine in EngineDiagnostics.Settings(services)) yield return engine;
+        foreach (var engine in EngineDiagnostics.GetChecks(services)) yield return engine;
         if (services.GetService<RabbitDiagnostics>() is { } brokers)
-            yield return ("queue", token => EngineDiagnostics.QueueAsync(brokers, token));
+            yield return ("queue", token => EngineDiagnostics.CheckQueueAsync(brokers, token));
         if (services.GetService<IIdentityFeed>() is { } feed)
-            yield return ("feed", token => FeedAsync(feed, token));
+            yield return ("feed", token => CheckFeedAsync(feed, token));
     }
 
-    private static async Task<IReadOnlyList<Finding>> LedgerAsync(
+    private static async Task<IReadOnlyList<Finding>> CheckLedgerAsync(
         IUsageLedger ledger, CancellationToken cancellationToken)
     {
         try
         {
             var now = TimeProvider.System.GetUtcNow();
-            var epochs = await ledger.EpochsAsync(now - Remembered, cancellationToken).ToListAsync(cancellationToken);
-            var freshness = UsageFreshness.Of(epochs, now);
+            var epochs = await ledger.ListEpochsAsync(now - RecorderLookback, cancellationToken).ToListAsync(
+                cancellationToken);
+            var freshness = UsageFreshness.Compute(epochs, now);
             var seen = $"{freshness.Recorders} recorders are reporting usage";
             return freshness.Behind.Count == 0
-                ? [Finding.Well("ledger", seen)]
-                : [Finding.Poor("ledger", $"{seen}; these recorders are lagging: "
+                ? [Finding.Ok("ledger", seen)]
+                : [Finding.Warning("ledger", $"{seen}; these recorders are lagging: "
                     + string.Join(", ", freshness.Behind.Select(one => one.Recorder)))];
         }
         catch (UsageLedgerException exception)
         {
-            return [Finding.Bad("ledger", exception.Message)];
+            return [Finding.Error("ledger", exception.Message)];
         }
     }
 
-    private static async Task<IReadOnlyList<Finding>> FeedAsync(
+    private static async Task<IReadOnlyList<Finding>> CheckFeedAsync(
         IIdentityFeed feed, CancellationToken cancellationToken)
     {
         try
         {
-            var digest = await feed.DigestAsync(new("doctor", IdentityRole.Sender), cancellationToken);
-            return [Finding.Well("feed", $"{digest.Entries} plans, tenants and keys at revision {digest.Revision}")];
+            var digest = await feed.GetDigestAsync(new("doctor", IdentityRole.Sender), cancellationToken);
+            return [Finding.Ok("feed", $"{digest.Entries} plans, tenants and keys at revision {digest.Revision}")];
         }
         catch (IdentityFeedException exception)
         {
-            return [Finding.Bad("feed", exception.Message)];
+            return [Finding.Error("feed", exception.Message)];
         }
     }
 
-    private static async Task<Finding> OneAsync(
+    private static async Task<Finding> RunSingleCheckAsync(
         string part, Func<CancellationToken, Task<Finding>> examine, CancellationToken cancellationToken) =>
-        (await WithinAsync(part, async token => [await examine(token)], cancellationToken))[0];
+        (await RunWithTimeoutAsync(part, async token => [await examine(token)], cancellationToken))[0];
 
-    private static async Task<IReadOnlyList<Finding>> WithinAsync(
+    private static async Task<IReadOnlyList<Finding>> RunWithTimeoutAsync(
         string part, Func<CancellationToken, Task<IReadOnlyList<Finding>>> examine,
         CancellationToken cancellationToken)
     {
@@ -212,7 +215,7 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return [Finding.Bad(part, $"The check timed out after {TimeLimit.TotalSeconds:0} s.")];
+            return [Finding.Error(part, $"The check timed out after {TimeLimit.TotalSeconds:0} s.")];
         }
     }
 }

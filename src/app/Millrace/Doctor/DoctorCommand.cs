@@ -70,19 +70,19 @@ internal static class DoctorCommand
             Urls = parsed.GetValue(Urls),
         };
         if (arguments.Data is { } data && !Directory.Exists(data))
-            return RoleHost.Refuse($"--data: The directory '{data}' does not exist.");
-        if (arguments.MemberAddresses() is not { } members)
-            return RoleHost.Refuse("--members, --management: Each URL must be http://host:port or https://host:port.");
+            return RoleHost.Fail($"--data: The directory '{data}' does not exist.");
+        if (arguments.ParseMemberUrls() is not { } members)
+            return RoleHost.Fail("--members, --management: Each URL must be http://host:port or https://host:port.");
         var worst = Grade.Well;
         await foreach (var finding in new DiagnosticRun(arguments, members).RunAsync(cancellationToken))
         {
-            Console.Out.WriteLine($"{Mark(finding.Grade)} {finding.Part}: {finding.Text}");
+            Console.Out.WriteLine($"{GetStatusLabel(finding.Grade)} {finding.Part}: {finding.Text}");
             if (finding.Grade > worst) worst = finding.Grade;
         }
         return worst == Grade.Bad ? ExitCode.Failed : ExitCode.Done;
     }
 
-    private static string Mark(Grade grade) => grade switch
+    private static string GetStatusLabel(Grade grade) => grade switch
     {
         Grade.Well => "ok  ",
         Grade.Poor => "POOR",
@@ -117,10 +117,10 @@ internal sealed record DoctorArguments
     /// <summary>
     /// Returns the URLs of all processes to check, including management, or null if any URL is invalid.
     /// </summary>
-    public IReadOnlyList<Uri>? MemberAddresses()
+    public IReadOnlyList<Uri>? ParseMemberUrls()
     {
         var addresses = new List<Uri>();
-        foreach (var text in Parts(Members).Concat(Parts(Management)))
+        foreach (var text in SplitList(Members).Concat(SplitList(Management)))
         {
             if (!Uri.TryCreate(text, UriKind.Absolute, out var address) || address.Scheme is not ("http" or "https"))
                 return null;
@@ -130,6 +130,6 @@ internal sealed record DoctorArguments
     }
 
     /// <summary>Splits a comma-separated list.</summary>
-    public static IReadOnlyList<string> Parts(string? text) =>
+    public static IReadOnlyList<string> SplitList(string? text) =>
         text?.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? [];
 }

@@ -15,48 +15,48 @@ internal static class EngineDiagnostics
     /// <summary>
     /// Returns the checks for the object store, the usage ledger and the management database, if they are configured.
     /// </summary>
-    public static IEnumerable<(string Part, Func<CancellationToken, Task<IReadOnlyList<Finding>>> Examine)> Settings(
+    public static IEnumerable<(string Part, Func<CancellationToken, Task<IReadOnlyList<Finding>>> Examine)> GetChecks(
         IServiceProvider services)
     {
         if (services.GetService<S3ObjectStore>() is { } bucket)
-            yield return ("bucket", async token => Advised("bucket", await bucket.AdviseAsync(token)));
+            yield return ("bucket", async token => ToWarnings("bucket", await bucket.GetWarningsAsync(token)));
         if (services.GetService<DynamoLedger>() is { } table)
-            yield return ("table of ledger", token => TableAsync(table, token));
+            yield return ("table of ledger", token => CheckTableAsync(table, token));
         var settings = services.GetRequiredService<IConfiguration>().GetSection("Management:Store");
         if (settings["Postgres"] is { Length: > 0 } database)
-            yield return ("database", token => DatabaseAsync(database, settings["PasswordFile"], token));
+            yield return ("database", token => CheckDatabaseAsync(database, settings["PasswordFile"], token));
     }
 
     /// <summary>Checks the broker nodes and their queues.</summary>
-    public static async Task<IReadOnlyList<Finding>> QueueAsync(
+    public static async Task<IReadOnlyList<Finding>> CheckQueueAsync(
         RabbitDiagnostics brokers, CancellationToken cancellationToken)
     {
-        var nodes = await brokers.NodesAsync(cancellationToken);
-        var (fit, misfits) = await brokers.QueuesAsync(cancellationToken);
-        var letters = fit == 0 ? null : await brokers.DeadLettersAsync(cancellationToken);
+        var nodes = await brokers.CheckNodesAsync(cancellationToken);
+        var (fit, misfits) = await brokers.CheckQueuesAsync(cancellationToken);
+        var letters = fit == 0 ? null : await brokers.CheckDeadLetterQueueAsync(cancellationToken);
         return
         [
-            .. nodes.Select(Of),
-            .. misfits.Select(misfit => Finding.Bad("queue", misfit)),
-            .. fit == 0 ? Array.Empty<Finding>() : [Finding.Well(
+            .. nodes.Select(ToFinding),
+            .. misfits.Select(misfit => Finding.Error("queue", misfit)),
+            .. fit == 0 ? Array.Empty<Finding>() : [Finding.Ok(
                 "queue", $"{fit} queues have the expected type and settings")],
-            .. letters is null ? Array.Empty<Finding>() : [Finding.Poor("dead letters", letters)],
+            .. letters is null ? Array.Empty<Finding>() : [Finding.Warning("dead letters", letters)],
         ];
     }
 
-    private static Finding Of(NodeFinding node) => node switch
+    private static Finding ToFinding(NodeCheckResult node) => node switch
     {
-        { Trouble: { } trouble } => Finding.Bad($"broker {node.Node}", trouble),
-        { Advice: { } advice } => Finding.Poor($"broker {node.Node}", $"{node.Server}: {advice}"),
-        _ => Finding.Well($"broker {node.Node}", node.Server),
+        { Trouble: { } trouble } => Finding.Error($"broker {node.Node}", trouble),
+        { Advice: { } advice } => Finding.Warning($"broker {node.Node}", $"{node.Server}: {advice}"),
+        _ => Finding.Ok($"broker {node.Node}", node.Server),
     };
 
-    private static async Task<IReadOnlyList<Finding>> TableAsync(
+    private static async Task<IReadOnlyList<Finding>> CheckTableAsync(
         DynamoLedger table, CancellationToken cancellationToken)
     {
         try
         {
-            return Advised("table of ledger", await table.AdviseAsync(cancellationToken));
+            return ToWarnings("table of ledger", await table.GetRecommendationsAsync(cancellationToken));
         }
         catch (UsageLedgerException)
         {
@@ -65,20 +65,20 @@ internal static class EngineDiagnostics
         }
     }
 
-    private static async Task<IReadOnlyList<Finding>> DatabaseAsync(
+    private static async Task<IReadOnlyList<Finding>> CheckDatabaseAsync(
         string connection, string? passwordFile, CancellationToken cancellationToken)
     {
         try
         {
-            var (server, advice) = await DatabaseAdvice.AskAsync(connection, passwordFile, cancellationToken);
-            return [Finding.Well("database", server), .. Advised("database", advice)];
+            var (server, advice) = await PostgresDurabilityCheck.RunAsync(connection, passwordFile, cancellationToken);
+            return [Finding.Ok("database", server), .. ToWarnings("database", advice)];
         }
         catch (ManagementStoreException exception)
         {
-            return [Finding.Bad("database", exception.Message)];
+            return [Finding.Error("database", exception.Message)];
         }
     }
 
-    private static IReadOnlyList<Finding> Advised(string part, IReadOnlyList<string> advice) =>
-        [.. advice.Select(one => Finding.Poor(part, one))];
+    private static IReadOnlyList<Finding> ToWarnings(string part, IReadOnlyList<string> advice) =>
+        [.. advice.Select(one => Finding.Warning(part, one))];
 }

@@ -5,13 +5,13 @@ namespace Millrace.Doctor;
 /// <param name="Text">The observation with any measurements and, for a problem, the suggested fix.</param>
 internal sealed record Finding(string Part, Grade Grade, string Text)
 {
-    public static Finding Well(string part, string text) => new(part, Grade.Well, text);
+    public static Finding Ok(string part, string text) => new(part, Grade.Well, text);
 
     /// <summary>Creates a warning for a component that works but needs attention.</summary>
-    public static Finding Poor(string part, string text) => new(part, Grade.Poor, text);
+    public static Finding Warning(string part, string text) => new(part, Grade.Poor, text);
 
     /// <summary>Creates an error for a component that does not work.</summary>
-    public static Finding Bad(string part, string text) => new(part, Grade.Bad, text);
+    public static Finding Error(string part, string text) => new(part, Grade.Bad, text);
 }
 
 /// <summary>The severity of a finding.</summary>

@@ -13,7 +13,7 @@ internal static class KernelDiagnostics
     /// <summary>Starts a kernel, reports its supported formats and stops it.</summary>
     public static async Task<Finding> RunAsync(CancellationToken cancellationToken)
     {
-        var builder = Settings.Builder();
+        var builder = Settings.CreateBuilder();
         builder.Logging.ClearProviders();
         builder.Configuration.AddInMemoryCollection([new("Worker:Pool:Kernels", "1")]);
         Settings.AddLimits(builder.Services);
@@ -23,12 +23,12 @@ internal static class KernelDiagnostics
         try
         {
             await pool.StartAsync(cancellationToken);
-            return Finding.Well(
-                "kernel", $"{pool.Build} converts images and is fully sandboxed{Formats([pool.Build])}");
+            return Finding.Ok(
+                "kernel", $"{pool.Build} converts images and is fully sandboxed{DescribeFormats([pool.Build])}");
         }
         catch (KernelStartException exception)
         {
-            return Finding.Bad("kernel", exception.Message);
+            return Finding.Error("kernel", exception.Message);
         }
         finally
         {
@@ -36,16 +36,16 @@ internal static class KernelDiagnostics
         }
     }
 
-    private static string Formats(IReadOnlyList<string> builds)
+    private static string DescribeFormats(IReadOnlyList<string> builds)
     {
-        var (read, written) = (KernelBuild.Read(builds), KernelBuild.Written(builds));
+        var (read, written) = (KernelBuild.GetInputFormats(builds), KernelBuild.GetOutputFormats(builds));
         var missing = ImageFormats.All.Except(read)
-            .Select(format => $"; to read {format.Title()}: {KernelBuild.Install(format)}")
-            .Concat(ImageFormats.Written.Except(written)
-                .Select(format => $"; to write {format.Title()}: {KernelBuild.InstallEncoder(format)}"));
-        return $"; reads {Titles(read)}; writes {Titles(written)}{string.Concat(missing)}";
+            .Select(format => $"; to read {format.Title()}: {KernelBuild.GetDecoderInstallCommand(format)}")
+            .Concat(ImageFormats.OutputFormats.Except(written)
+                .Select(format => $"; to write {format.Title()}: {KernelBuild.GetEncoderInstallCommand(format)}"));
+        return $"; reads {JoinTitles(read)}; writes {JoinTitles(written)}{string.Concat(missing)}";
     }
 
-    private static string Titles(IEnumerable<ImageFormat> formats) =>
+    private static string JoinTitles(IEnumerable<ImageFormat> formats) =>
         string.Join(", ", formats.Select(ImageFormats.Title));
 }

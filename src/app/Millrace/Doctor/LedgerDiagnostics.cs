@@ -8,7 +8,7 @@ namespace Millrace.Doctor;
 internal static class LedgerDiagnostics
 {
     private const long Mebibyte = 1L << 20;
-    private const int PercentPoor = 75;
+    private const int WarningPercent = 75;
 
     /// <summary>Checks the size of the ledger file. Safe to call while another process writes to the file.</summary>
     /// <returns>An empty list if the file does not exist yet.</returns>
@@ -16,7 +16,7 @@ internal static class LedgerDiagnostics
     {
         try
         {
-            return [Judge(ledger.Room())];
+            return [Evaluate(ledger.GetSpaceUsage())];
         }
         catch (UsageLedgerException)
         {
@@ -25,15 +25,16 @@ internal static class LedgerDiagnostics
         }
     }
 
-    private static Finding Judge(LedgerRoom room)
+    private static Finding Evaluate(LedgerSpaceUsage room)
     {
         var percent = room.BytesUsed * 100 / room.BytesMax;
         var seen = string.Create(
             CultureInfo.InvariantCulture,
             $"{room.BytesUsed / Mebibyte} of {room.BytesMax / Mebibyte} MiB used ({percent}%)");
-        return percent < PercentPoor
-            ? Finding.Well("room of ledger", seen)
-            : Finding.Poor("room of ledger", seen + ". When the ledger is full, new usage cannot be queried. Increase "
+        return percent < WarningPercent
+            ? Finding.Ok("room of ledger", seen)
+            : Finding.Warning(
+                "room of ledger", seen + ". When the ledger is full, new usage cannot be queried. Increase "
                 + "Ledger:Sqlite:FileBytesMax or reduce Ledger:Sqlite:Keep");
     }
 }

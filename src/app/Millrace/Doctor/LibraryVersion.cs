@@ -3,17 +3,19 @@ namespace Millrace.Doctor;
 /// <summary>Checks that the system's C library is recent enough for kernels, which are native executables.</summary>
 internal static class LibraryVersion
 {
-    private static readonly Version Oldest = new(2, 35);
+    private static readonly Version MinimumVersion = new(2, 35);
 
     /// <summary>Evaluates a glibc version.</summary>
     /// <param name="told">The reported version, for example <c>2.36</c>, or null if glibc is not installed.</param>
-    public static Finding Judge(string? told) => (told, Version.TryParse(told, out var version)) switch
+    public static Finding Evaluate(string? told) => (told, Version.TryParse(told, out var version)) switch
     {
-        (null, _) => Finding.Bad("system", $"glibc was not found (Alpine, for example, does not use it). {Wanted}"),
-        (_, true) when version >= Oldest => Finding.Well("system", $"glibc {told}"),
-        _ => Finding.Bad("system", $"glibc {told} is too old. {Wanted}"),
+        (null, _) =>
+            Finding.Error("system", $"glibc was not found (Alpine, for example, does not use it). {Requirement}"),
+        (_, true) when version >= MinimumVersion => Finding.Ok("system", $"glibc {told}"),
+        _ => Finding.Error("system", $"glibc {told} is too old. {Requirement}"),
     };
 
-    private static string Wanted =>
-        $"Millrace requires glibc {Oldest} or later, as included in Debian 12, Ubuntu 22.04 and the container image";
+    private static string Requirement =>
+        $"Millrace requires glibc {MinimumVersion} or later, as included in Debian 12, Ubuntu 22.04 and the container "
+            + $"image";
 }

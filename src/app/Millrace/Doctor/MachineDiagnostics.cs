@@ -7,54 +7,54 @@ namespace Millrace.Doctor;
 /// <summary>Checks the host prerequisites for starting a role: the C library and the listen addresses.</summary>
 internal static partial class MachineDiagnostics
 {
-    private static readonly string[] Everywhere = ["*", "+", "0.0.0.0", "[::]"];
+    private static readonly string[] WildcardHosts = ["*", "+", "0.0.0.0", "[::]"];
 
     /// <summary>Checks the glibc version.</summary>
-    public static Finding Library()
+    public static Finding CheckLibrary()
     {
         try
         {
-            return LibraryVersion.Judge(Marshal.PtrToStringUTF8(TellVersion()));
+            return LibraryVersion.Evaluate(Marshal.PtrToStringUTF8(GetLibcVersion()));
         }
         catch (Exception exception) when (exception is DllNotFoundException or EntryPointNotFoundException)
         {
-            return LibraryVersion.Judge(null);
+            return LibraryVersion.Evaluate(null);
         }
     }
 
     /// <summary>Checks that each listen URL is available by binding to it briefly.</summary>
     /// <param name="urls">URLs in the format of a role's <c>--urls</c> option.</param>
-    public static IEnumerable<Finding> Addresses(IEnumerable<string> urls) => urls.Select(url =>
+    public static IEnumerable<Finding> CheckAddresses(IEnumerable<string> urls) => urls.Select(url =>
     {
         try
         {
-            return Take(url, BindingAddress.Parse(url));
+            return CheckBind(url, BindingAddress.Parse(url));
         }
         catch (FormatException)
         {
-            return Finding.Bad("address", $"'{url}' is not a valid listen URL. Example: http://0.0.0.0:8080");
+            return Finding.Error("address", $"'{url}' is not a valid listen URL. Example: http://0.0.0.0:8080");
         }
     });
 
-    private static Finding Take(string url, BindingAddress address)
+    private static Finding CheckBind(string url, BindingAddress address)
     {
         try
         {
             using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-            socket.Bind(new IPEndPoint(AddressOf(address.Host), address.Port));
+            socket.Bind(new IPEndPoint(ResolveAddress(address.Host), address.Port));
             socket.Listen();
-            return Finding.Well("address", $"{url} is free");
+            return Finding.Ok("address", $"{url} is free");
         }
         catch (SocketException exception)
         {
-            return Finding.Bad("address", $"{url} {ReasonOf(exception, address.Port)}");
+            return Finding.Error("address", $"{url} {DescribeError(exception, address.Port)}");
         }
     }
 
-    private static IPAddress AddressOf(string host) => Everywhere.Contains(host) ? IPAddress.IPv6Any
+    private static IPAddress ResolveAddress(string host) => WildcardHosts.Contains(host) ? IPAddress.IPv6Any
         : IPAddress.TryParse(host, out var address) ? address : Dns.GetHostAddresses(host)[0];
 
-    private static string ReasonOf(SocketException exception, int port) => exception.SocketErrorCode switch
+    private static string DescribeError(SocketException exception, int port) => exception.SocketErrorCode switch
     {
         SocketError.AddressAlreadyInUse =>
             $"is in use. Find the process with \"ss -ltnp 'sport = :{port}'\" and stop it, or use another port",
@@ -65,5 +65,5 @@ internal static partial class MachineDiagnostics
     };
 
     [LibraryImport("libc.so.6", EntryPoint = "gnu_get_libc_version")]
-    private static partial nint TellVersion();
+    private static partial nint GetLibcVersion();
 }

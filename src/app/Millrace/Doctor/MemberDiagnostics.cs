@@ -8,8 +8,9 @@ namespace Millrace.Doctor;
 internal sealed class MemberDiagnostics : IDisposable
 {
     private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan ClockPoor = TimeSpan.FromSeconds(3);
-    private const string Differs = "those workers cannot process durable jobs. The edge's log lists them (event 3046). "
+    private static readonly TimeSpan WarningSkew = TimeSpan.FromSeconds(3);
+    private const string StoreMismatchAdvice =
+        "those workers cannot process durable jobs. The edge's log lists them (event 3046). "
         + "Use the same Storage settings for all processes";
 
     private readonly HttpClient _client = new(new SocketsHttpHandler { UseProxy = false, UseCookies = false })
@@ -32,22 +33,24 @@ internal sealed class MemberDiagnostics : IDisposable
             var service = JsonDocument.Parse(
                 await _client.GetStringAsync(new Uri(address, "/v1/service"), cancellationToken)).RootElement;
             var seen = $"{service.GetProperty("role")} {service.GetProperty("version")}";
-            if (!ready.IsSuccessStatusCode) return Finding.Bad(part, $"{seen} is not ready: {reason}");
-            if (StoresOf(service) == "differs")
-                return Finding.Bad(part, $"{seen} has workers with a different or missing object store: {Differs}");
+            if (!ready.IsSuccessStatusCode) return Finding.Error(part, $"{seen} is not ready: {reason}");
+            if (GetWorkerStoresState(service) == "differs")
+                return Finding.Error(
+                    part, $"{seen} has workers with a different or missing object store: {StoreMismatchAdvice}");
             if (ready.Headers.Date is { } told
-                && ClockDiagnostics.Judge(part, told - _time.GetUtcNow()) is { Grade: Grade.Bad } off)
+                && ClockDiagnostics.Evaluate(part, told - _time.GetUtcNow()) is { Grade: Grade.Bad } off)
             {
                 return off;
             }
-            return (Clock(ready.Headers.Date) ?? Identity(service) ?? Unverified(service)) is { } poor
-                ? Finding.Poor(part, $"{seen} is ready; {poor}")
-                : Finding.Well(part, $"{seen} is ready");
+            return (GetClockWarning(ready.Headers.Date) ?? GetIdentityWarning(service)
+                ?? GetStoreWarning(service)) is { } poor
+                ? Finding.Warning(part, $"{seen} is ready; {poor}")
+                : Finding.Ok(part, $"{seen} is ready");
         }
         catch (Exception exception) when (exception is HttpRequestException or JsonException or KeyNotFoundException
-            or InvalidOperationException || IsLate(exception, cancellationToken))
+            or InvalidOperationException || IsTimeout(exception, cancellationToken))
         {
-            return Finding.Bad(part, $"No valid response from a Millrace process: {exception.Message}");
+            return Finding.Error(part, $"No valid response from a Millrace process: {exception.Message}");
         }
     }
 
@@ -56,7 +59,7 @@ internal sealed class MemberDiagnostics : IDisposable
     /// An empty list if the data is consistent, or if the process or management does not respond, which other checks
     /// report.
     /// </returns>
-    public async Task<IReadOnlyList<Finding>> FollowingAsync(
+    public async Task<IReadOnlyList<Finding>> CheckFeedRevisionAsync(
         Uri address, IIdentityFeed feed, CancellationToken cancellationToken)
     {
         try
@@ -65,15 +68,15 @@ internal sealed class MemberDiagnostics : IDisposable
                 await _client.GetStringAsync(new Uri(address, "/v1/service"), cancellationToken));
             if (!service.RootElement.TryGetProperty("identity", out var identity)) return [];
             var known = identity.GetProperty("revision").GetInt64();
-            var head = (await feed.DigestAsync(new("doctor", IdentityRole.Sender), cancellationToken)).Revision;
+            var head = (await feed.GetDigestAsync(new("doctor", IdentityRole.Sender), cancellationToken)).Revision;
             // A process that is ahead of management is still using data from a different feed history.
-            return known <= head ? [] : [Finding.Bad($"member {address.Authority}", string.Create(
+            return known <= head ? [] : [Finding.Error($"member {address.Authority}", string.Create(
                 CultureInfo.InvariantCulture,
                 $"The process is out of sync with management: its tenants and keys are at revision {known}, but "
                 + $"management is at revision {head}. See the process's log for details"))];
         }
         catch (Exception exception) when (exception is HttpRequestException or JsonException or KeyNotFoundException
-            or InvalidOperationException or IdentityFeedException || IsLate(exception, cancellationToken))
+            or InvalidOperationException or IdentityFeedException || IsTimeout(exception, cancellationToken))
         {
             return [];
         }
@@ -81,29 +84,29 @@ internal sealed class MemberDiagnostics : IDisposable
 
     public void Dispose() => _client.Dispose();
 
-    private string? Clock(DateTimeOffset? told)
+    private string? GetClockWarning(DateTimeOffset? told)
     {
         if (told is not { } theirs) return null;
         var off = (theirs - _time.GetUtcNow()).Duration();
-        return off > ClockPoor
+        return off > WarningSkew
             ? string.Create(CultureInfo.InvariantCulture, $"its clock is off by {off.TotalSeconds:0} s")
             : null;
     }
 
-    private static string? StoresOf(JsonElement service) =>
+    private static string? GetWorkerStoresState(JsonElement service) =>
         service.TryGetProperty("workerStores", out var stores) ? stores.GetString() : null;
 
-    private static string? Unverified(JsonElement service) => StoresOf(service) == "unverified"
+    private static string? GetStoreWarning(JsonElement service) => GetWorkerStoresState(service) == "unverified"
         ? "a worker has not reported its object store yet. Check that it uses the same store as the edge"
         : null;
 
-    private static string? Identity(JsonElement service)
+    private static string? GetIdentityWarning(JsonElement service)
     {
         if (!service.TryGetProperty("identity", out var identity)) return null;
         var state = identity.GetProperty("state").GetString();
         return state == "fresh" ? null : $"its tenant data is {state}. Check that management is reachable";
     }
 
-    private static bool IsLate(Exception exception, CancellationToken cancellationToken) =>
+    private static bool IsTimeout(Exception exception, CancellationToken cancellationToken) =>
         exception is OperationCanceledException && !cancellationToken.IsCancellationRequested;
 }

@@ -9,39 +9,39 @@ namespace Millrace.Doctor;
 /// </summary>
 internal sealed class StoreDiagnostics(IObjectStore store, TimeProvider time)
 {
-    private const int Racers = 8;
-    private static readonly TimeSpan ClockPoor = TimeSpan.FromSeconds(3);
+    private const int ConcurrentWriters = 8;
+    private static readonly TimeSpan WarningSkew = TimeSpan.FromSeconds(3);
 
     /// <summary>Creates, reads and deletes a test object under <c>doctor/</c>.</summary>
     public async Task<IReadOnlyList<Finding>> RunAsync(CancellationToken cancellationToken)
     {
-        var key = ObjectKey.Of("doctor/" + Guid.CreateVersion7(time.GetUtcNow()).ToString("N"));
+        var key = ObjectKey.Parse("doctor/" + Guid.CreateVersion7(time.GetUtcNow()).ToString("N"));
         try
         {
             return await ExamineAsync(key, cancellationToken);
         }
         catch (ObjectStoreException exception)
         {
-            return [Finding.Bad("store", exception.Message)];
+            return [Finding.Error("store", exception.Message)];
         }
     }
 
     private async Task<IReadOnlyList<Finding>> ExamineAsync(ObjectKey key, CancellationToken cancellationToken)
     {
         var (before, start) = (time.GetUtcNow(), time.GetTimestamp());
-        var racing = await Task.WhenAll(Enumerable.Range(0, Racers).Select(
+        var racing = await Task.WhenAll(Enumerable.Range(0, ConcurrentWriters).Select(
             racer => PutAsync(key, racer, cancellationToken)));
         var took = time.GetElapsedTime(start);
-        var later = await PutAsync(key, Racers, cancellationToken);
+        var later = await PutAsync(key, ConcurrentWriters, cancellationToken);
         var head = await store.HeadAsync(key, cancellationToken);
         await store.DeleteAsync(key, cancellationToken);
         var winners = racing.Count(outcome => outcome == PutOutcome.Stored);
         return
         [
-            Once(winners, later, took),
+            EvaluateCreateOnly(winners, later, took),
             head is { } stored
-                ? Clock(stored.ModifiedAt - before, took)
-                : Finding.Bad("store", "An object was not found immediately after it was written."),
+                ? EvaluateClock(stored.ModifiedAt - before, took)
+                : Finding.Error("store", "An object was not found immediately after it was written."),
         ];
     }
 
@@ -51,27 +51,27 @@ internal sealed class StoreDiagnostics(IObjectStore store, TimeProvider time)
         return store.PutAsync(key, new MemoryStream(text), text.Length, PutMode.Create, cancellationToken);
     }
 
-    private static Finding Once(int winners, PutOutcome later, TimeSpan took)
+    private static Finding EvaluateCreateOnly(int winners, PutOutcome later, TimeSpan took)
     {
         var seen = string.Create(
             CultureInfo.InvariantCulture,
-            $"{winners} of {Racers} concurrent create-only writes succeeded in "
+            $"{winners} of {ConcurrentWriters} concurrent create-only writes succeeded in "
             + $"{took.TotalMilliseconds:0} ms");
         if (later != PutOutcome.Exists || winners == 0)
-            return Finding.Bad("store", seen + ". The store does not handle create-only writes correctly");
+            return Finding.Error("store", seen + ". The store does not handle create-only writes correctly");
         return winners == 1
-            ? Finding.Well("store", seen)
-            : Finding.Poor("store", seen + ". This store can be used only with Storage:S3:AllowRacingCreates");
+            ? Finding.Ok("store", seen)
+            : Finding.Warning("store", seen + ". This store can be used only with Storage:S3:AllowRacingCreates");
     }
 
-    private static Finding Clock(TimeSpan ahead, TimeSpan took)
+    private static Finding EvaluateClock(TimeSpan ahead, TimeSpan took)
     {
         // Some stores report timestamps in whole seconds.
         var off = ahead < TimeSpan.Zero ? -ahead : ahead > took ? ahead - took : TimeSpan.Zero;
         var seen = string.Create(
             CultureInfo.InvariantCulture, $"the object store's clock is off by {off.TotalSeconds:0.0} s");
-        return off > ClockPoor
-            ? Finding.Poor("clock", seen + ". Synchronize both clocks with NTP")
-            : Finding.Well("clock", seen);
+        return off > WarningSkew
+            ? Finding.Warning("clock", seen + ". Synchronize both clocks with NTP")
+            : Finding.Ok("clock", seen);
     }
 }

@@ -10,7 +10,7 @@ internal static class HealthCommand
     private static readonly Option<Uri> Server = RoleOptions.Address(
         "--server", "URL of the process to check: its client URL or its health URL.", "http://127.0.0.1:8080");
 
-    private static readonly Option<int> Timeout = RoleOptions.Whole(
+    private static readonly Option<int> Timeout = RoleOptions.Integer(
         "--timeout", "Response timeout in seconds, from 1 to 60.", otherwise: 3, least: 1, most: 60);
 
     public static Command Create()
@@ -20,12 +20,12 @@ internal static class HealthCommand
         {
             Server, Timeout,
         };
-        command.SetAction((parsed, cancellationToken) => AskAsync(
+        command.SetAction((parsed, cancellationToken) => CheckAsync(
             parsed.GetRequiredValue(Server), TimeSpan.FromSeconds(parsed.GetValue(Timeout)), cancellationToken));
         return command;
     }
 
-    private static async Task<int> AskAsync(Uri server, TimeSpan timeout, CancellationToken cancellationToken)
+    private static async Task<int> CheckAsync(Uri server, TimeSpan timeout, CancellationToken cancellationToken)
     {
         using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { Timeout = timeout };
         try

@@ -22,7 +22,7 @@ internal sealed class HostSettings(RegionHosts region, RegionSecrets secrets)
 
     /// <summary>Reads an embedded sample file.</summary>
     /// <param name="name">A file name from <c>packaging/etc</c> or <c>packaging/region</c>.</param>
-    public static string Sample(string name)
+    public static string ReadSample(string name)
     {
         using var stream = typeof(HostSettings).Assembly.GetManifestResourceStream("region." + name)!;
         using var reader = new StreamReader(stream);
@@ -30,14 +30,14 @@ internal sealed class HostSettings(RegionHosts region, RegionSecrets secrets)
     }
 
     /// <summary>Returns the contents of a host's files, keyed by path relative to <c>/etc</c>.</summary>
-    public IReadOnlyDictionary<string, string> Of(string host)
+    public IReadOnlyDictionary<string, string> BuildFiles(string host)
     {
         var files = new SortedDictionary<string, string>(StringComparer.Ordinal);
-        var roles = Roles.Where(role => region.Of(role).Contains(host)).ToList();
+        var roles = Roles.Where(role => region.GetHosts(role).Contains(host)).ToList();
         foreach (var role in roles)
         {
-            files[$"millrace/{role}.conf"] = CommandLine(role, host);
-            files[$"millrace/{role}.json"] = Settings(role);
+            files[$"millrace/{role}.conf"] = BuildEnvironmentFile(role, host);
+            files[$"millrace/{role}.json"] = BuildSettingsFile(role);
         }
         if (roles.Any(role => role != "bill")) files["millrace/region.secret"] = secrets.Region + "\n";
         if (roles.Intersect(WithDatabase).Any()) files["millrace/postgres.password"] = secrets.Postgres + "\n";
@@ -46,7 +46,8 @@ internal sealed class HostSettings(RegionHosts region, RegionSecrets secrets)
             files["millrace/rabbit.user"] = RegionSecrets.User + "\n";
             files["millrace/rabbit.password"] = secrets.Rabbit + "\n";
         }
-        if (region.Of("queue").Contains(host)) files["rabbitmq/conf.d/20-millrace.conf"] = Sample("rabbitmq.conf");
+        if (region.GetHosts("queue").Contains(host))
+            files["rabbitmq/conf.d/20-millrace.conf"] = ReadSample("rabbitmq.conf");
         return files;
     }
 
@@ -54,57 +55,58 @@ internal sealed class HostSettings(RegionHosts region, RegionSecrets secrets)
     /// Generates a reverse proxy configuration by repeating the sample's upstream line for each edge.
     /// </summary>
     /// <param name="name">A file name from <c>packaging/proxy</c>.</param>
-    public string Proxy(string name) => string.Join('\n', Sample(name).Split('\n')
+    public string BuildProxyConfig(string name) => string.Join('\n', ReadSample(name).Split('\n')
         .Where(line => !line.Contains("edge-2:", StringComparison.Ordinal))
         .SelectMany(line => line.Contains("edge-1:", StringComparison.Ordinal)
-            ? region.Of("edge").Select(edge => line.Replace("edge-1", edge, StringComparison.Ordinal))
+            ? region.GetHosts("edge").Select(edge => line.Replace("edge-1", edge, StringComparison.Ordinal))
             : [line]));
 
-    private string CommandLine(string role, string host)
+    private string BuildEnvironmentFile(string role, string host)
     {
-        var text = Sample(role + ".conf");
-        var addresses = region.Of("manage").Select(each => $"http://{each}:9300");
-        if (role is "edge") text = Put(text, "http://edge-1:9000", $"http://{host}:9000");
-        if (role is "edge" or "webhooks") text = Put(text, "http://manage-1:9300", string.Join(',', addresses));
-        if (WithBroker.Contains(role)) text = Put(text, ExampleBrokers, Brokers());
-        if (role is "manage") return Put(text, "database-1", region.Of("database")[0]);
-        return secrets.Store is { } keys ? Put(text, ExampleKeys, keys) : text;
+        var text = ReadSample(role + ".conf");
+        var addresses = region.GetHosts("manage").Select(each => $"http://{each}:9300");
+        if (role is "edge") text = Substitute(text, "http://edge-1:9000", $"http://{host}:9000");
+        if (role is "edge" or "webhooks") text = Substitute(text, "http://manage-1:9300", string.Join(',', addresses));
+        if (WithBroker.Contains(role)) text = Substitute(text, ExampleBrokers, GetBrokerUrls());
+        if (role is "manage") return Substitute(text, "database-1", region.GetHosts("database")[0]);
+        return secrets.Store is { } keys ? Substitute(text, ExampleKeys, keys) : text;
     }
 
-    private string Settings(string role)
+    private string BuildSettingsFile(string role)
     {
-        var text = Sample(role + ".json");
+        var text = ReadSample(role + ".json");
         if (role is "manage") return text;
-        if (role is "bill") text = Put(text, "database-1", region.Of("database")[0]);
-        if (role is "edge" or "worker") text = Put(text, "eu-1", region.Region);
+        if (role is "bill") text = Substitute(text, "database-1", region.GetHosts("database")[0]);
+        if (role is "edge" or "worker") text = Substitute(text, "eu-1", region.Region);
         text = region.Store is { } store
-            ? Put(text, ExampleStore, Bucket(store))
-            : WithoutUsage(Without(text, "Storage"));
+            ? Substitute(text, ExampleStore, FormatBucket(store))
+            : DisableMetering(RemoveSection(text, "Storage"));
         if (role is "webhooks") return text;
         return region.Ledger is { } ledger
-            ? Put(text, ExampleLedger, $$"""{ "Endpoint": {{Quoted(Plain(ledger))}}, "Region": "{{Zone(ledger)}}",""")
-            : Without(text, "Ledger");
+            ? Substitute(text, ExampleLedger,
+                $$"""{ "Endpoint": {{Quote(GetOrigin(ledger))}}, "Region": "{{GetSigningRegion(ledger)}}",""")
+            : RemoveSection(text, "Ledger");
     }
 
-    private string Brokers() => string.Join(';', region.Of("queue").Select(host => $"amqp://{host}:5672"));
+    private string GetBrokerUrls() => string.Join(';', region.GetHosts("queue").Select(host => $"amqp://{host}:5672"));
 
-    private static string Bucket(Uri store) =>
-        $$"""{ "Endpoint": {{Quoted(store.GetLeftPart(UriPartial.Authority))}}, "Bucket": """
-        + $$"""{{Quoted(store.AbsolutePath.Trim('/'))}}, "Region": "{{Zone(store)}}" }""";
+    private static string FormatBucket(Uri store) =>
+        $$"""{ "Endpoint": {{Quote(store.GetLeftPart(UriPartial.Authority))}}, "Bucket": """
+        + $$"""{{Quote(store.AbsolutePath.Trim('/'))}}, "Region": "{{GetSigningRegion(store)}}" }""";
 
     // AWS host names contain the signing region. All other services use the default region.
-    private static string Zone(Uri address) =>
+    private static string GetSigningRegion(Uri address) =>
         address.Host.Split('.') is [_, var zone, "amazonaws", "com"] ? zone : "us-east-1";
 
-    private static string Plain(Uri address) => address.GetLeftPart(UriPartial.Authority);
+    private static string GetOrigin(Uri address) => address.GetLeftPart(UriPartial.Authority);
 
-    private static string Quoted(string text) => JsonSerializer.Serialize(text);
+    private static string Quote(string text) => JsonSerializer.Serialize(text);
 
-    private static string WithoutUsage(string text) =>
-        Without(text, "Metering").TrimEnd().TrimEnd('}') + "  \"Metering\": { \"Enabled\": false }\n}\n";
+    private static string DisableMetering(string text) =>
+        RemoveSection(text, "Metering").TrimEnd().TrimEnd('}') + "  \"Metering\": { \"Enabled\": false }\n}\n";
 
     // Removes a top-level section and its preceding comment from a sample. Top-level lines are indented by two spaces.
-    private static string Without(string text, string section)
+    private static string RemoveSection(string text, string section)
     {
         var lines = text.Split('\n').ToList();
         var first = lines.FindIndex(line => line.StartsWith($"  \"{section}\"", StringComparison.Ordinal));
@@ -117,7 +119,7 @@ internal sealed class HostSettings(RegionHosts region, RegionSecrets secrets)
         return string.Join('\n', lines);
     }
 
-    private static string Put(string text, string example, string own) =>
+    private static string Substitute(string text, string example, string own) =>
         text.Contains(example, StringComparison.Ordinal)
             ? text.Replace(example, own, StringComparison.Ordinal)
             : throw new InvalidOperationException($"The sample settings do not contain the expected text '{example}'.");

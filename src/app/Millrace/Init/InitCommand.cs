@@ -36,15 +36,15 @@ internal static class InitCommand
     private static int Write(ParseResult parsed)
     {
         var path = parsed.GetRequiredValue(Out).FullName;
-        var folder = new RegionFolder(path);
-        var region = folder.Join(Read(parsed.GetValue(Hosts)));
+        var folder = new RegionDirectory(path);
+        var region = folder.MergeHosts(Read(parsed.GetValue(Hosts)));
         var (added, kept) = folder.Write(region);
         Console.Out.WriteLine(added.Count == 0
             ? $"{path}: all {region.All.Count} hosts are already configured"
             : $"{path}: wrote settings and secrets for {string.Join(", ", added)}");
         foreach (var file in kept)
             Console.Out.WriteLine($"kept: {file}; the updated version is in {file}.new");
-        foreach (var note in region.Notes()) Console.Out.WriteLine("note: " + note);
+        foreach (var note in region.GetWarnings()) Console.Out.WriteLine("note: " + note);
         Console.Out.WriteLine($"next: run the commands in {Path.Combine(path, "steps.sh")}, one at a time");
         return ExitCode.Done;
     }

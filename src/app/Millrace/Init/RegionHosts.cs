@@ -15,7 +15,7 @@ internal sealed partial record RegionHosts
     private const int NameLengthMax = 253;
     private const int QueueHostsMax = 9;
 
-    private static readonly (string Role, string Hosts)[] Wanted =
+    private static readonly (string Role, string Hosts)[] RequiredRoles =
     [
         ("edge", "the hosts that serve clients"), ("worker", "the hosts that convert images"),
         ("queue", "the RabbitMQ hosts (three are recommended)"), ("manage", "the hosts that manage tenants and keys"),
@@ -24,37 +24,37 @@ internal sealed partial record RegionHosts
 
     private static readonly string[] MemberRoles = ["edge", "worker", "webhooks", "bill", "manage"];
 
-    private static readonly string[] Words =
-        [.. Wanted.Select(one => one.Role), "webhooks", "bill", "store", "ledger", "region"];
+    private static readonly string[] ValidKeys =
+        [.. RequiredRoles.Select(one => one.Role), "webhooks", "bill", "store", "ledger", "region"];
 
     private readonly ILookup<string, string> _given;
 
     private RegionHosts(ILookup<string, string> given) => _given = given;
 
     /// <summary>The distinct hosts that run a Millrace role.</summary>
-    public IReadOnlyList<string> Members => [.. MemberRoles.SelectMany(Of).Distinct()];
+    public IReadOnlyList<string> Members => [.. MemberRoles.SelectMany(GetHosts).Distinct()];
 
     /// <summary>All distinct hosts, including queue and database hosts.</summary>
-    public IReadOnlyList<string> All => [.. Members.Concat(Of("queue")).Concat(Of("database")).Distinct()];
+    public IReadOnlyList<string> All => [.. Members.Concat(GetHosts("queue")).Concat(GetHosts("database")).Distinct()];
 
     /// <summary>The URL of the object store including the bucket, or null if there is none.</summary>
-    public Uri? Store => AddressOf("store");
+    public Uri? Store => GetStoreUrl("store");
 
     /// <summary>The URL of the usage ledger, or null if there is none.</summary>
-    public Uri? Ledger => AddressOf("ledger");
+    public Uri? Ledger => GetStoreUrl("ledger");
 
     /// <summary>The region name under which usage is recorded.</summary>
     public string Region => _given["region"].FirstOrDefault("local");
 
     /// <summary>Returns the distinct hosts of a role in the order in which they were specified.</summary>
-    public IReadOnlyList<string> Of(string role) => [.. _given[role].Distinct()];
+    public IReadOnlyList<string> GetHosts(string role) => [.. _given[role].Distinct()];
 
     /// <summary>
     /// Parses <c>role=host,host</c> entries separated by whitespace. <c>#</c> starts a comment. If a role appears more
     /// than once, its hosts are merged.
     /// </summary>
     /// <exception cref="SettingsException">The entries do not form a valid region.</exception>
-    public static RegionHosts Read(string text)
+    public static RegionHosts Parse(string text)
     {
         var words = text.Split('\n').SelectMany(line => line.Split('#')[0].Split(
             (char[]?)null, StringSplitOptions.RemoveEmptyEntries)).ToList();
@@ -66,30 +66,31 @@ internal sealed partial record RegionHosts
         [
             .. words.Where(word => !word.Contains('=', StringComparison.Ordinal)).Select(word =>
                 $"'{word}' is not in the format ROLE=HOSTS. Example: edge=edge-1,edge-2."),
-            .. given.Select(role => role.Key).Except(Words).Select(role =>
-                $"Unknown role '{role}'.{NearestName.Hint(role, Words)} Valid roles: {string.Join(", ", Words)}."),
-            .. Wanted.Where(one => !given.Contains(one.Role)).Select(one =>
-                $"{one.Role} is missing. Specify {one.Hosts}, for example {ExampleOf(one.Role)}."),
-            .. given.Where(role => role.Key is not ("store" or "ledger")).SelectMany(WrongNames),
-            .. hosts.WrongCounts(), .. hosts.WrongStores(),
+            .. given.Select(role => role.Key).Except(ValidKeys).Select(role =>
+                $"Unknown role '{role}'.{NearestName.Hint(role, ValidKeys)} Valid roles: "
+                    + $"{string.Join(", ", ValidKeys)}."),
+            .. RequiredRoles.Where(one => !given.Contains(one.Role)).Select(one =>
+                $"{one.Role} is missing. Specify {one.Hosts}, for example {GetExample(one.Role)}."),
+            .. given.Where(role => role.Key is not ("store" or "ledger")).SelectMany(ValidateNames),
+            .. hosts.ValidateTopology(), .. hosts.ValidateStores(),
         ];
         return failures.Length == 0 ? hosts : throw new SettingsException(failures);
     }
 
     /// <summary>Returns warnings about choices that are valid but might be unintended.</summary>
-    public IEnumerable<string> Notes()
+    public IEnumerable<string> GetWarnings()
     {
-        if (Of("queue").Count == 1)
+        if (GetHosts("queue").Count == 1)
             yield return "with one RabbitMQ host, conversions stop while it is down; three hosts tolerate one failure";
         if (Store is null)
             yield return "with store=none, durable jobs, webhooks and usage recording are disabled";
         else if (Ledger is null)
             yield return "without a ledger, tenants cannot query their usage; billing is not affected";
-        if (Store is not null && Of("webhooks").Count == 0)
+        if (Store is not null && GetHosts("webhooks").Count == 0)
             yield return "without a webhooks host, job completion webhooks are not sent";
     }
 
-    private static IEnumerable<string> WrongNames(IGrouping<string, string> role)
+    private static IEnumerable<string> ValidateNames(IGrouping<string, string> role)
     {
         foreach (var name in role)
         {
@@ -100,9 +101,9 @@ internal sealed partial record RegionHosts
         }
     }
 
-    private IEnumerable<string> WrongCounts()
+    private IEnumerable<string> ValidateTopology()
     {
-        var queue = Of("queue");
+        var queue = GetHosts("queue");
         if (queue.Count > 0 && queue.Count % 2 == 0)
         {
             yield return $"queue has {queue.Count} hosts. The cluster needs a majority, so {queue.Count} hosts "
@@ -113,34 +114,35 @@ internal sealed partial record RegionHosts
             yield return $"queue: '{host}' is an IP address. Use a host name, which RabbitMQ needs to name the node.";
         if (!RegionName().IsMatch(Region))
             yield return $"region: '{Region}' must be 1 to 32 characters from a-z, 0-9 and '-'.";
-        if (Of("database").Count > 1) yield return "database has more than one host. Specify only the primary.";
+        if (GetHosts("database").Count > 1) yield return "database has more than one host. Specify only the primary.";
     }
 
-    private IEnumerable<string> WrongStores()
+    private IEnumerable<string> ValidateStores()
     {
-        var needsStore = Of("webhooks").Concat(Of("bill")).Concat(Of("ledger").Where(ledger => ledger != None)).Any();
-        var wrong = Of("store") switch
+        var needsStore = GetHosts("webhooks").Concat(GetHosts("bill")).Concat(
+            GetHosts("ledger").Where(ledger => ledger != None)).Any();
+        var wrong = GetHosts("store") switch
         {
             [] => "store is missing. Specify the URL of an S3-compatible bucket, for example "
-                + $"{ExampleOf("store")}, or use store=none to run without durable jobs and usage recording.",
+                + $"{GetExample("store")}, or use store=none to run without durable jobs and usage recording.",
             [None] when needsStore => "webhooks, bill and ledger require a store. Specify a store or remove them.",
             [None] => null,
-            [var bucket] when !IsAddress(bucket) || new Uri(bucket).Segments.Length != 2 =>
+            [var bucket] when !IsValidUrl(bucket) || new Uri(bucket).Segments.Length != 2 =>
                 $"store: '{bucket}' is not a valid bucket URL. Example: https://s3.example.com/millrace.",
             [_] => null,
             _ => "store has more than one URL. A region has exactly one store.",
         };
         if (wrong is not null) yield return wrong;
-        if (Of("ledger") is not ([] or [None]) and var ledger && !(ledger.Count == 1 && IsAddress(ledger[0])))
+        if (GetHosts("ledger") is not ([] or [None]) and var ledger && !(ledger.Count == 1 && IsValidUrl(ledger[0])))
             yield return $"ledger: '{ledger[^1]}' is invalid. Use one URL such as http://ledger-1:8000, or omit it.";
     }
 
-    private Uri? AddressOf(string store) => Of(store) is [not None and var address] ? new Uri(address) : null;
+    private Uri? GetStoreUrl(string store) => GetHosts(store) is [not None and var address] ? new Uri(address) : null;
 
-    private static string ExampleOf(string role) => Example.Split(' ').First(
+    private static string GetExample(string role) => Example.Split(' ').First(
         word => word.StartsWith(role + "=", StringComparison.Ordinal));
 
-    private static bool IsAddress(string text) =>
+    private static bool IsValidUrl(string text) =>
         Uri.TryCreate(text, UriKind.Absolute, out var address) && address.Scheme is "http" or "https"
         && address.UserInfo.Length == 0;
 

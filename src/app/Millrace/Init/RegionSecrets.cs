@@ -20,62 +20,62 @@ internal sealed class RegionSecrets(string folder)
     /// <summary>
     /// The secret shared by edges, workers, webhook senders and management. Has two lines during rotation.
     /// </summary>
-    public string Region { get; } = Whole(folder, "region.secret");
+    public string Region { get; } = GetOrCreateMultiline(folder, "region.secret");
 
     /// <summary>The RabbitMQ password of <see cref="User"/>.</summary>
-    public string Rabbit { get; } = Make(folder, "rabbit.password");
+    public string Rabbit { get; } = GetOrCreate(folder, "rabbit.password");
 
     /// <summary>The PostgreSQL password of <see cref="User"/>.</summary>
-    public string Postgres { get; } = Make(folder, "postgres.password");
+    public string Postgres { get; } = GetOrCreate(folder, "postgres.password");
 
     /// <summary>
     /// The credentials for the object store and the ledger, as lines of an environment file. Null if none were given,
     /// in which case the machines authenticate with their instance role.
     /// </summary>
-    public string? Store { get; } = KeepStore(Path.Combine(folder, "store.keys"));
+    public string? Store { get; } = GetOrSaveStoreKeys(Path.Combine(folder, "store.keys"));
 
     /// <summary>Generates the remaining secrets, which only the setup commands use.</summary>
-    public void Complete()
+    public void CreateSetupSecrets()
     {
-        Make(folder, "erlang.cookie");
-        Make(folder, "seal");
-        WriteNew(Path.Combine(folder, "postgres.sql"), $"""
+        GetOrCreate(folder, "erlang.cookie");
+        GetOrCreate(folder, "seal");
+        WriteIfMissing(Path.Combine(folder, "postgres.sql"), $"""
             CREATE ROLE {User} LOGIN PASSWORD '{Postgres}';
             CREATE DATABASE {User} OWNER {User};
             ALTER SYSTEM SET listen_addresses = '*';
             """);
     }
 
-    private static string Make(string folder, string name)
+    private static string GetOrCreate(string folder, string name)
     {
         var path = Path.Combine(folder, name);
-        WriteNew(path, RandomNumberGenerator.GetHexString(2 * Bytes, lowercase: true));
-        return WholeFile.Read(path)
+        WriteIfMissing(path, RandomNumberGenerator.GetHexString(2 * Bytes, lowercase: true));
+        return AtomicFile.Read(path)
             ?? throw new InvalidDataException($"The file '{path}' is empty. Delete it to generate a new secret.");
     }
 
-    private static string Whole(string folder, string name)
+    private static string GetOrCreateMultiline(string folder, string name)
     {
-        Make(folder, name);
+        GetOrCreate(folder, name);
         return File.ReadAllText(Path.Combine(folder, name)).Trim();
     }
 
-    private static void WriteNew(string path, string text)
+    private static void WriteIfMissing(string path, string text)
     {
-        if (!File.Exists(path)) WholeFile.Write(path, text, WholeFile.OwnerOnly);
+        if (!File.Exists(path)) AtomicFile.Write(path, text, AtomicFile.OwnerOnly);
     }
 
-    private static string? KeepStore(string path)
+    private static string? GetOrSaveStoreKeys(string path)
     {
-        var (id, key) = (Variable(KeyIdVariable), Variable(KeyVariable));
+        var (id, key) = (ReadVariable(KeyIdVariable), ReadVariable(KeyVariable));
         if ((id is null) != (key is null))
             throw new SettingsException([$"Set both {KeyIdVariable} and {KeyVariable}, or neither."]);
-        if (id is not null) WriteNew(path, $"{KeyIdVariable}={id}\n{KeyVariable}={key}");
+        if (id is not null) WriteIfMissing(path, $"{KeyIdVariable}={id}\n{KeyVariable}={key}");
         return File.Exists(path) ? File.ReadAllText(path).Trim() : null;
     }
 
     // Accept only characters that need no quoting in a systemd environment file.
-    private static string? Variable(string name)
+    private static string? ReadVariable(string name)
     {
         var value = Environment.GetEnvironmentVariable(name);
         if (string.IsNullOrEmpty(value)) return null;

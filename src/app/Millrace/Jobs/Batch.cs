@@ -12,7 +12,7 @@ namespace Millrace.Jobs;
 /// <summary>Submits each image in a directory as a job and, with <c>--watch</c>, downloads the results.</summary>
 internal sealed class Batch : IDisposable
 {
-    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(100);
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(100);
 
     private readonly BatchArguments _arguments;
     private readonly IReadOnlyList<BatchTransform> _transforms;
@@ -25,7 +25,7 @@ internal sealed class Batch : IDisposable
     {
         (_arguments, _transforms) = (arguments, transforms);
         _journal = BatchJournal.Open(arguments.Output);
-        _http = Http(arguments);
+        _http = CreateHttpClient(arguments);
         var retrying = new RetryingHttpClient(
             _http, arguments.RetryTimeout, TimeProvider.System, new Jitter(new Random(Environment.ProcessId)));
         _client = new JobsClient(retrying, arguments.Webhook);
@@ -37,10 +37,11 @@ internal sealed class Batch : IDisposable
         RoleHost.GuardAsync(async () =>
         {
             var (transforms, refusal) = arguments.Parse();
-            if (refusal is not null) return RoleHost.Refuse(refusal);
-            var (images, result, none) = BatchFolder.Images(arguments.Folder, arguments.Output);
-            if (none is not null) return RoleHost.Refuse(none);
-            if (BatchFolder.Harm(arguments, images, transforms) is { } harm) return RoleHost.Refuse(harm);
+            if (refusal is not null) return RoleHost.Fail(refusal);
+            var (images, result, none) = BatchDirectory.FindImages(arguments.Folder, arguments.Output);
+            if (none is not null) return RoleHost.Fail(none);
+            if (BatchDirectory.FindOverwriteError(arguments, images, transforms) is { } harm)
+                return RoleHost.Fail(harm);
             using var batch = new Batch(arguments, transforms, images.Count);
             var ended = await batch.RunAsync(images, cancellationToken);
             return ended == ExitCode.Done ? result : ended;
@@ -63,32 +64,33 @@ internal sealed class Batch : IDisposable
                     MaxDegreeOfParallelism = _arguments.Concurrency,
                     CancellationToken = cancellationToken,
                 },
-                async (image, cancel) => await OneAsync(image, cancel)));
+                async (image, cancel) => await ProcessImageAsync(image, cancel)));
         }
         catch (OperationCanceledException)
         {
             _report.Print();
-            RoleHost.Refuse("Interrupted. Submitted jobs continue to run. Run the same command again to resume.");
+            RoleHost.Fail("Interrupted. Submitted jobs continue to run. Run the same command again to resume.");
             return ExitCode.Failed;
         }
-        catch (Exception exception) when (exception is TimeoutException or RefusedException { ConcernsAll: true })
+        catch (Exception exception) when (exception is TimeoutException
+            or RequestRejectedException { AffectsAllRequests: true })
         {
             _report.Print();
-            RoleHost.Refuse($"{exception.Message} Run the same command again to resume.");
+            RoleHost.Fail($"{exception.Message} Run the same command again to resume.");
             return ExitCode.Failed;
         }
         _report.Print();
         return _report.Failed == 0 ? ExitCode.Done : ExitCode.Failed;
     }
 
-    private async Task OneAsync(BatchImage image, CancellationToken cancellationToken)
+    private async Task ProcessImageAsync(BatchImage image, CancellationToken cancellationToken)
     {
         try
         {
             // The server enforces its own size limit.
             var bytes = await ImageFile.ReadAsync(
                 Path.Combine(_arguments.Folder, image.Path), Array.MaxLength, cancellationToken);
-            var key = Key(image.Path, bytes);
+            var key = ComputeIdempotencyKey(image.Path, bytes);
             var known = _journal.Find(key);
             var entry = known ?? await SubmitAsync(image, bytes, key, cancellationToken);
             if (!_arguments.Watch || IsDone(known))
@@ -96,15 +98,15 @@ internal sealed class Batch : IDisposable
                 _report.AddSuccess(bytes.Length, 0);
                 return;
             }
-            if (await EndAsync(entry.Job, isOld: known is not null, cancellationToken) is not { } ended)
+            if (await WaitForJobAsync(entry.Job, isOld: known is not null, cancellationToken) is not { } ended)
             {
                 // The job and its results have expired on the server, so submit the image again.
                 entry = await SubmitAsync(image, bytes, key, cancellationToken);
-                ended = await _client.EndAsync(entry.Job, cancellationToken);
+                ended = await _client.WaitForJobAsync(entry.Job, cancellationToken);
             }
-            await FinishAsync(image, entry, ended, bytes.Length, cancellationToken);
+            await DownloadResultsAsync(image, entry, ended, bytes.Length, cancellationToken);
         }
-        catch (RefusedException exception) when (!exception.ConcernsAll)
+        catch (RequestRejectedException exception) when (!exception.AffectsAllRequests)
         {
             _report.AddFailure(image.Path, exception.Message);
         }
@@ -119,33 +121,33 @@ internal sealed class Batch : IDisposable
     {
         var job = await _client.SubmitAsync(bytes, _transforms, key, cancellationToken);
         var entry = new JournalEntry(key, image.Path, job);
-        _journal.Note(entry);
+        _journal.Append(entry);
         return entry;
     }
 
     /// <returns>Null if the job was submitted by an earlier run and has since expired.</returns>
-    private async Task<EndedJob?> EndAsync(Guid job, bool isOld, CancellationToken cancellationToken)
+    private async Task<FinishedJob?> WaitForJobAsync(Guid job, bool isOld, CancellationToken cancellationToken)
     {
         try
         {
-            var ended = await _client.EndAsync(job, cancellationToken);
+            var ended = await _client.WaitForJobAsync(job, cancellationToken);
             return isOld && ended.IsExpired ? null : ended;
         }
-        catch (RefusedException exception) when (isOld && !exception.ConcernsAll)
+        catch (RequestRejectedException exception) when (isOld && !exception.AffectsAllRequests)
         {
             return null;
         }
     }
 
-    private async Task FinishAsync(
-        BatchImage image, JournalEntry entry, EndedJob ended, long bytesIn, CancellationToken cancellationToken)
+    private async Task DownloadResultsAsync(
+        BatchImage image, JournalEntry entry, FinishedJob ended, long bytesIn, CancellationToken cancellationToken)
     {
         var files = new List<string>();
         long bytesOut = 0;
         foreach (var result in ended.Results)
         {
             var bytes = await _client.FetchAsync(result, cancellationToken);
-            var file = image.ResultPath(result.Name, result.Format);
+            var file = image.GetResultPath(result.Name, result.Format);
             await ImageFile.WriteAsync(Path.Combine(_arguments.Output, file), bytes, cancellationToken);
             files.Add(file);
             bytesOut += bytes.Length;
@@ -155,7 +157,7 @@ internal sealed class Batch : IDisposable
             _report.AddFailure(image.Path, string.Join(" ", ended.Problems));
             return;
         }
-        _journal.Note(entry with { Files = files });
+        _journal.Append(entry with { Files = files });
         _report.AddSuccess(bytesIn, bytesOut);
         if (ended.Results.Any(result => result.IsDamaged)) _report.AddDamaged(image.Path);
     }
@@ -164,7 +166,7 @@ internal sealed class Batch : IDisposable
         known?.Files is { } files && files.All(file => File.Exists(Path.Combine(_arguments.Output, file)));
 
     // Computes the idempotency key. A changed image, transform or webhook results in a new job.
-    private string Key(string path, byte[] image)
+    private string ComputeIdempotencyKey(string path, byte[] image)
     {
         var content = System.Convert.ToHexStringLower(SHA256.HashData(image));
         var text = new StringBuilder(path).Append('\n').AppendLine(content);
@@ -173,9 +175,9 @@ internal sealed class Batch : IDisposable
         return System.Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text.ToString())));
     }
 
-    private static HttpClient Http(BatchArguments arguments)
+    private static HttpClient CreateHttpClient(BatchArguments arguments)
     {
-        var http = new HttpClient { BaseAddress = arguments.Server, Timeout = AnswerTimeout };
+        var http = new HttpClient { BaseAddress = arguments.Server, Timeout = ResponseTimeout };
         http.DefaultRequestHeaders.UserAgent.Add(new ProductInfoHeaderValue("millrace-jobs", null));
         if (arguments.KeyPath is { } path)
         {

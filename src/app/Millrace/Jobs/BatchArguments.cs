@@ -33,7 +33,7 @@ internal sealed record BatchArguments
         foreach (var text in Transforms)
         {
             var colon = text.IndexOf(':', StringComparison.Ordinal);
-            var isNamed = colon > 0 && JobTransform.IsName(text[..colon]);
+            var isNamed = colon > 0 && JobTransform.IsValidName(text[..colon]);
             var name = isNamed ? text[..colon] : JobTransform.DefaultName;
             var parsing = TransformParser.Parse(isNamed ? text[(colon + 1)..] : text);
             if (parsing.Transform is not { } transform) return ([], parsing.Refusal!.ToString());

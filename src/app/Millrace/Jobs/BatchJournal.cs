@@ -19,7 +19,7 @@ internal sealed class BatchJournal : IDisposable
     {
         var reader = new StreamReader(file);
         var isWhole = true;
-        while (reader.ReadLine() is { } line) isWhole = Take(line);
+        while (reader.ReadLine() is { } line) isWhole = TryLoadLine(line);
         _writer = new StreamWriter(file);
         // Terminate a truncated last line so that it does not corrupt the next entry.
         if (!isWhole) _writer.WriteLine();
@@ -50,7 +50,7 @@ internal sealed class BatchJournal : IDisposable
     }
 
     /// <summary>Appends an entry and flushes it to the file.</summary>
-    public void Note(JournalEntry entry)
+    public void Append(JournalEntry entry)
     {
         lock (_lock)
         {
@@ -62,7 +62,7 @@ internal sealed class BatchJournal : IDisposable
 
     public void Dispose() => _writer.Dispose();
 
-    private bool Take(string line)
+    private bool TryLoadLine(string line)
     {
         try
         {

@@ -15,36 +15,36 @@ internal sealed class JobsClient(RetryingHttpClient http, string? webhook)
     /// <summary>
     /// Submits an image with an idempotency key. Resubmitting the same image with the same key returns the same job.
     /// </summary>
-    /// <exception cref="RefusedException">The server rejected the job.</exception>
+    /// <exception cref="RequestRejectedException">The server rejected the job.</exception>
     /// <exception cref="TimeoutException">The server was unavailable or overloaded until the retry timeout.</exception>
     public async Task<Guid> SubmitAsync(
         byte[] image, IReadOnlyList<BatchTransform> transforms, string key, CancellationToken cancellationToken)
     {
         using var answer = transforms is [{ Name: Core.Jobs.JobTransform.DefaultName } only]
-            ? await http.SendAsync(() => Keyed(Direct(image, only), key), cancellationToken)
+            ? await http.SendAsync(() => WithIdempotencyKey(CreateDirectRequest(image, only), key), cancellationToken)
             : await SubmitNamedAsync(image, transforms, key, cancellationToken);
-        using var job = await JsonAsync(answer, cancellationToken);
+        using var job = await ReadJsonAsync(answer, cancellationToken);
         return job.RootElement.GetProperty("id").GetGuid();
     }
 
     /// <summary>Polls a job until it finishes.</summary>
-    /// <exception cref="RefusedException">The job was not found.</exception>
+    /// <exception cref="RequestRejectedException">The job was not found.</exception>
     /// <exception cref="TimeoutException">The server was unavailable until the retry timeout.</exception>
-    public async Task<EndedJob> EndAsync(Guid id, CancellationToken cancellationToken)
+    public async Task<FinishedJob> WaitForJobAsync(Guid id, CancellationToken cancellationToken)
     {
         while (true)
         {
-            using var answer = await http.SendAsync(() => Look(id), cancellationToken);
-            using var json = await JsonAsync(answer, cancellationToken);
-            if (EndedJob.Read(json.RootElement) is { } ended) return ended;
+            using var answer = await http.SendAsync(() => CreateStatusRequest(id), cancellationToken);
+            using var json = await ReadJsonAsync(answer, cancellationToken);
+            if (FinishedJob.Read(json.RootElement) is { } ended) return ended;
             await http.PauseAsync(answer.Headers.RetryAfter, cancellationToken);
         }
     }
 
     /// <summary>Downloads a result and verifies its hash.</summary>
-    /// <exception cref="RefusedException">The result has expired.</exception>
+    /// <exception cref="RequestRejectedException">The result has expired.</exception>
     /// <exception cref="IOException">The content does not match the hash reported by the job.</exception>
-    public async Task<byte[]> FetchAsync(EndedResult result, CancellationToken cancellationToken)
+    public async Task<byte[]> FetchAsync(DownloadableResult result, CancellationToken cancellationToken)
     {
         using var answer = await http.SendAsync(() => new(HttpMethod.Get, result.Address), cancellationToken);
         var bytes = await answer.Content.ReadAsByteArrayAsync(cancellationToken);
@@ -57,20 +57,21 @@ internal sealed class JobsClient(RetryingHttpClient http, string? webhook)
         byte[] image, IReadOnlyList<BatchTransform> transforms, string key, CancellationToken cancellationToken)
     {
         using var uploaded = await http.SendAsync(
-            () => new(HttpMethod.Post, "/v1/uploads") { Content = Image(image) }, cancellationToken);
-        using var upload = await JsonAsync(uploaded, cancellationToken);
-        var requested = RequestBody(upload.RootElement.GetProperty("source").GetString()!, transforms);
+            () => new(HttpMethod.Post, "/v1/uploads") { Content = CreateImageContent(image) }, cancellationToken);
+        using var upload = await ReadJsonAsync(uploaded, cancellationToken);
+        var requested = BuildRequestBody(upload.RootElement.GetProperty("source").GetString()!, transforms);
         return await http.SendAsync(
-            () => Keyed(new(HttpMethod.Post, Path) { Content = Json(requested) }, key), cancellationToken);
+            () => WithIdempotencyKey(new(HttpMethod.Post, Path) { Content = CreateJsonContent(requested) }, key),
+            cancellationToken);
     }
 
-    private HttpRequestMessage Direct(byte[] image, BatchTransform transform)
+    private HttpRequestMessage CreateDirectRequest(byte[] image, BatchTransform transform)
     {
         var told = webhook is null ? "" : $"&webhook={Uri.EscapeDataString(webhook)}";
-        return new(HttpMethod.Post, $"{Path}?{transform.Query}{told}") { Content = Image(image) };
+        return new(HttpMethod.Post, $"{Path}?{transform.Query}{told}") { Content = CreateImageContent(image) };
     }
 
-    private byte[] RequestBody(string source, IReadOnlyList<BatchTransform> transforms)
+    private byte[] BuildRequestBody(string source, IReadOnlyList<BatchTransform> transforms)
     {
         var fields = new Dictionary<string, object>
         {
@@ -81,7 +82,7 @@ internal sealed class JobsClient(RetryingHttpClient http, string? webhook)
         return JsonSerializer.SerializeToUtf8Bytes(fields);
     }
 
-    private static HttpRequestMessage Look(Guid id)
+    private static HttpRequestMessage CreateStatusRequest(Guid id)
     {
         var request = new HttpRequestMessage(HttpMethod.Get, $"{Path}/{id}");
         request.Headers.Accept.Add(new MediaTypeWithQualityHeaderValue("application/json"));
@@ -89,24 +90,26 @@ internal sealed class JobsClient(RetryingHttpClient http, string? webhook)
         return request;
     }
 
-    private static HttpRequestMessage Keyed(HttpRequestMessage request, string key)
+    private static HttpRequestMessage WithIdempotencyKey(HttpRequestMessage request, string key)
     {
         request.Headers.TryAddWithoutValidation("Idempotency-Key", $"\"{key}\"");
         return request;
     }
 
-    private static ByteArrayContent Image(byte[] image) => Content(image, "application/octet-stream");
+    private static ByteArrayContent CreateImageContent(byte[] image) =>
+        CreateContent(image, "application/octet-stream");
 
-    private static ByteArrayContent Json(byte[] text) => Content(text, "application/json");
+    private static ByteArrayContent CreateJsonContent(byte[] text) => CreateContent(text, "application/json");
 
-    private static ByteArrayContent Content(byte[] bytes, string type)
+    private static ByteArrayContent CreateContent(byte[] bytes, string type)
     {
         var content = new ByteArrayContent(bytes);
         content.Headers.ContentType = new MediaTypeHeaderValue(type);
         return content;
     }
 
-    private static async Task<JsonDocument> JsonAsync(HttpResponseMessage answer, CancellationToken cancellationToken)
+    private static async Task<JsonDocument> ReadJsonAsync(
+        HttpResponseMessage answer, CancellationToken cancellationToken)
     {
         var text = await answer.Content.ReadAsByteArrayAsync(cancellationToken);
         try
@@ -116,7 +119,7 @@ internal sealed class JobsClient(RetryingHttpClient http, string? webhook)
         catch (JsonException)
         {
             var start = Encoding.UTF8.GetString(text.AsSpan(0, Math.Min(text.Length, 80)));
-            throw new RefusedException(
+            throw new RequestRejectedException(
                 $"The response is not JSON. Check that --server is a Millrace server. Response text: {start}");
         }
     }
@@ -125,26 +128,26 @@ internal sealed class JobsClient(RetryingHttpClient http, string? webhook)
 /// <summary>A finished job.</summary>
 /// <param name="Problems">One error message per failure.</param>
 /// <param name="IsExpired">Whether the job's results have expired.</param>
-internal sealed record EndedJob(
-    IReadOnlyList<EndedResult> Results, IReadOnlyList<string> Problems, bool IsExpired)
+internal sealed record FinishedJob(
+    IReadOnlyList<DownloadableResult> Results, IReadOnlyList<string> Problems, bool IsExpired)
 {
     /// <summary>Parses a job response. Returns null if the job has not finished.</summary>
-    public static EndedJob? Read(JsonElement job)
+    public static FinishedJob? Read(JsonElement job)
     {
         var state = job.GetProperty("state").GetString();
         if (state is "accepted" or "working") return null;
         var results = job.GetProperty("results").EnumerateArray().ToList();
-        var problems = results.Where(one => one.TryGetProperty("problem", out _)).Select(Problem).ToList();
-        var made = results.Where(one => one.TryGetProperty("href", out _)).Select(EndedResult.Read).ToList();
+        var problems = results.Where(one => one.TryGetProperty("problem", out _)).Select(FormatProblem).ToList();
+        var made = results.Where(one => one.TryGetProperty("href", out _)).Select(DownloadableResult.Read).ToList();
         if (problems.Count == 0 && made.Count < results.Count) problems.Add($"The job ended in state '{state}'.");
-        return new EndedJob(made, problems, state == "expired");
+        return new FinishedJob(made, problems, state == "expired");
     }
 
-    private static string Problem(JsonElement result)
+    private static string FormatProblem(JsonElement result)
     {
         var problem = result.GetProperty("problem");
         var name = result.GetProperty("name").GetString();
-        var words = RefusedException.Words(problem);
+        var words = RequestRejectedException.FormatProblem(problem);
         return name == Core.Jobs.JobTransform.DefaultName ? words : $"{name}: {words}";
     }
 }
@@ -154,12 +157,12 @@ internal sealed record EndedJob(
 /// <param name="Address">The download URL.</param>
 /// <param name="Format">The image format, or null if this build does not recognize it.</param>
 /// <param name="ContentHash">The SHA-256 hash in lowercase hexadecimal.</param>
-internal sealed record EndedResult(string Name, string Address, ImageFormat? Format, string ContentHash)
+internal sealed record DownloadableResult(string Name, string Address, ImageFormat? Format, string ContentHash)
 {
     /// <summary>Whether the source image had missing or corrupt pixel data.</summary>
     public bool IsDamaged { get; private init; }
 
-    internal static EndedResult Read(JsonElement result) => new(
+    internal static DownloadableResult Read(JsonElement result) => new(
         result.GetProperty("name").GetString()!, result.GetProperty("href").GetString()!,
         ImageFormats.Parse(result.GetProperty("type").GetString()!.Split('/')[^1]),
         result.GetProperty("sha256").GetString()!)

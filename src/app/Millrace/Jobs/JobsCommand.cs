@@ -49,11 +49,11 @@ internal static class JobsCommand
         Description = "Name or URL of the webhook endpoint to notify when each job finishes.",
     };
 
-    private static readonly Option<int> Concurrency = RoleOptions.Whole(
+    private static readonly Option<int> Concurrency = RoleOptions.Integer(
         "--concurrency", "Number of images to process concurrently, from 1 to 256.", otherwise: 16, least: 1,
         most: 256);
 
-    private static readonly Option<int> RetryTimeout = RoleOptions.Whole(
+    private static readonly Option<int> RetryTimeout = RoleOptions.Integer(
         "--patience", "Seconds to keep retrying while the server is unavailable or overloaded, from 1 to 86400.",
         otherwise: 600, least: 1, most: 86_400);
 

@@ -13,26 +13,26 @@ namespace Millrace.Jobs;
 /// <param name="retryTimeout">Maximum time from the first attempt of a request to its last retry.</param>
 internal sealed class RetryingHttpClient(HttpClient client, TimeSpan retryTimeout, TimeProvider time, Jitter jitter)
 {
-    private static readonly TimeSpan FirstWait = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan LastWait = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan InitialDelay = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan MaxDelay = TimeSpan.FromSeconds(30);
     private const int ProblemBytesMax = 64 * 1024;
 
     /// <summary>Sends a request and retries transient failures.</summary>
     /// <param name="make">Creates the request. Called once per attempt.</param>
     /// <param name="cancellationToken">Cancels the operation. The server might still process the request.</param>
     /// <returns>A successful response, which the caller must dispose.</returns>
-    /// <exception cref="RefusedException">The server returned a permanent error.</exception>
+    /// <exception cref="RequestRejectedException">The server returned a permanent error.</exception>
     /// <exception cref="TimeoutException">The request did not succeed within the retry timeout.</exception>
     public async Task<HttpResponseMessage> SendAsync(
         Func<HttpRequestMessage> make, CancellationToken cancellationToken)
     {
         var start = time.GetTimestamp();
-        for (var backoff = new Backoff(FirstWait, LastWait); ;)
+        for (var backoff = new Backoff(InitialDelay, MaxDelay); ;)
         {
-            var (answer, trouble) = await TryAsync(make, cancellationToken);
+            var (answer, trouble) = await SendOnceAsync(make, cancellationToken);
             if (trouble.Length == 0) return answer!;
             var wait = backoff.Next();
-            var asked = Asked(answer?.Headers.RetryAfter) is { } told && told > wait ? told : wait;
+            var asked = GetRetryDelay(answer?.Headers.RetryAfter) is { } told && told > wait ? told : wait;
             answer?.Dispose();
             if (time.GetElapsedTime(start) + asked > retryTimeout)
             {
@@ -45,10 +45,10 @@ internal sealed class RetryingHttpClient(HttpClient client, TimeSpan retryTimeou
 
     /// <summary>Waits before the next status poll, honoring the Retry-After header.</summary>
     public Task PauseAsync(RetryConditionHeaderValue? told, CancellationToken cancellationToken) =>
-        Task.Delay(jitter.AtLeast(Asked(told) ?? FirstWait), time, cancellationToken);
+        Task.Delay(jitter.AtLeast(GetRetryDelay(told) ?? InitialDelay), time, cancellationToken);
 
     /// <returns>The response, if any, and a description of the transient failure, which is empty on success.</returns>
-    private async Task<(HttpResponseMessage? Answer, string Trouble)> TryAsync(
+    private async Task<(HttpResponseMessage? Answer, string Trouble)> SendOnceAsync(
         Func<HttpRequestMessage> make, CancellationToken cancellationToken)
     {
         try
@@ -56,9 +56,9 @@ internal sealed class RetryingHttpClient(HttpClient client, TimeSpan retryTimeou
             using var request = make();
             var answer = await client.SendAsync(request, cancellationToken);
             if (answer.IsSuccessStatusCode) return (answer, "");
-            if (IsPassing(answer))
+            if (IsTransient(answer))
                 return (answer, $"the server returned {(int)answer.StatusCode} {answer.ReasonPhrase}");
-            using (answer) throw await RefusedAsync(answer, cancellationToken);
+            using (answer) throw await CreateRejectionAsync(answer, cancellationToken);
         }
         catch (HttpRequestException exception)
         {
@@ -71,12 +71,12 @@ internal sealed class RetryingHttpClient(HttpClient client, TimeSpan retryTimeou
     }
 
     // A 409 with Retry-After means that another request with the same idempotency key is still in progress.
-    private static bool IsPassing(HttpResponseMessage answer) => answer.StatusCode
+    private static bool IsTransient(HttpResponseMessage answer) => answer.StatusCode
         is HttpStatusCode.TooManyRequests or HttpStatusCode.RequestTimeout or HttpStatusCode.BadGateway
         or HttpStatusCode.ServiceUnavailable or HttpStatusCode.GatewayTimeout or HttpStatusCode.InternalServerError
         || (answer.StatusCode == HttpStatusCode.Conflict && answer.Headers.RetryAfter is not null);
 
-    private static async Task<RefusedException> RefusedAsync(
+    private static async Task<RequestRejectedException> CreateRejectionAsync(
         HttpResponseMessage answer, CancellationToken cancellationToken)
     {
         await answer.Content.LoadIntoBufferAsync(ProblemBytesMax, cancellationToken);
@@ -87,18 +87,19 @@ internal sealed class RetryingHttpClient(HttpClient client, TimeSpan retryTimeou
         try
         {
             using var problem = JsonDocument.Parse(text);
-            return new RefusedException(RefusedException.Words(problem.RootElement), concernsAll);
+            return new RequestRejectedException(
+                RequestRejectedException.FormatProblem(problem.RootElement), concernsAll);
         }
         catch (Exception exception) when (exception is JsonException or InvalidOperationException)
         {
-            return new RefusedException($"The server returned status {(int)answer.StatusCode}.", concernsAll);
+            return new RequestRejectedException($"The server returned status {(int)answer.StatusCode}.", concernsAll);
         }
     }
 
-    private TimeSpan? Asked(RetryConditionHeaderValue? told)
+    private TimeSpan? GetRetryDelay(RetryConditionHeaderValue? told)
     {
         var asked = told?.Delta ?? (told?.Date is { } date ? date - time.GetUtcNow() : null);
-        return asked is null || asked < TimeSpan.Zero ? null : asked < LastWait ? asked : LastWait;
+        return asked is null || asked < TimeSpan.Zero ? null : asked < MaxDelay ? asked : MaxDelay;
     }
 
 }

@@ -71,22 +71,22 @@ internal static class ManageCommand
             parsed.GetRequiredValue(Urls), settings, FromCommandLine(parsed),
             parsed.GetRequiredValue(Log) == "json");
         if (parsed.GetValue(ResetToken)) return await ResetAsync(builder, cancellationToken);
-        AnswerCountStore.Add(builder, ServiceDefinition.Management);
-        var first = FirstToken.FileOf(builder.Configuration);
-        builder.Services.AddFirstOperator();
+        ResponseCountStore.Add(builder, ServiceDefinition.Management);
+        var first = FirstToken.GetFile(builder.Configuration);
+        builder.Services.AddOwnerBootstrap();
         builder.Services.AddSingleton(first).AddSingleton<FirstToken>();
         builder.Services.AddHostedService(provider => provider.GetRequiredService<FirstToken>());
         builder.Services.AddMillraceTelemetry(builder.Configuration, "manage");
-        return await RoleHost.RunAsync(builder, Map, Greeting, cancellationToken, first);
+        return await RoleHost.RunAsync(builder, Map, GetReadyMessage, cancellationToken, first);
     }
 
     private static async Task<int> ResetAsync(WebApplicationBuilder builder, CancellationToken cancellationToken)
     {
-        if (Settings.Failures(builder.Services) is { Count: > 0 } failures) return RoleHost.Refuse([.. failures]);
+        if (Settings.Validate(builder.Services) is { Count: > 0 } failures) return RoleHost.Fail([.. failures]);
         await using var app = builder.Build();
         await app.Services.OpenManagementStoreAsync(cancellationToken);
         Console.Out.WriteLine(await app.Services.GetRequiredService<OperatorTokens>().ResetAsync(cancellationToken));
-        FirstToken.FileOf(builder.Configuration).Forget();
+        FirstToken.GetFile(builder.Configuration).Delete();
         return ExitCode.Done;
     }
 
@@ -119,9 +119,11 @@ internal static class ManageCommand
         app.MapMillraceTelemetry();
     }
 
-    private static string Greeting(WebApplication app, string address)
+    private static string GetReadyMessage(WebApplication app, string address)
     {
         var ready = $"millrace manage is ready: {address} (more at {address}/docs)";
-        return app.Services.GetRequiredService<FirstToken>().Greeting() is { } token ? $"{ready}\n{token}" : ready;
+        return app.Services.GetRequiredService<FirstToken>().GetStartupMessage() is { } token
+            ? $"{ready}\n{token}"
+            : ready;
     }
 }

@@ -49,7 +49,7 @@ internal static class PicturesCommand
     {
         Edges.Validators.Add(result =>
         {
-            foreach (var token in result.Tokens.Where(token => !IsAddress(token.Value)))
+            foreach (var token in result.Tokens.Where(token => !IsValidUrl(token.Value)))
                 result.AddError($"'{token.Value}' is not a valid URL. Example: http://127.0.0.1:9000.");
         });
         var purge = new Command("purge", "Deletes cached images. They are generated again on the next request.")
@@ -60,7 +60,7 @@ internal static class PicturesCommand
         return new Command("pictures", "Manages the cache of images served by URL.") { purge };
     }
 
-    private static bool IsAddress(string text) =>
+    private static bool IsValidUrl(string text) =>
         Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Scheme is "http" or "https";
 
     // Sends the request to every edge, even if some of them fail.
@@ -71,13 +71,13 @@ internal static class PicturesCommand
         if (parsed.GetValue(Tag) is { } tag) wanted += "&tag=" + Uri.EscapeDataString(tag);
         var (data, secret) = (parsed.GetValue(Data), parsed.GetValue(SecretFile));
         var edges = parsed.GetValue(Edges) ?? [];
-        List<AskedServer> asked = edges.Length == 0
+        List<TargetServer> asked = edges.Length == 0
             ? [new(data, null, secret)]
-            : [.. edges.Select(edge => new AskedServer(data, new Uri(edge), secret))];
+            : [.. edges.Select(edge => new TargetServer(data, new Uri(edge), secret))];
         var end = ExitCode.Done;
         foreach (var server in asked)
         {
-            var code = await Operators.RunAsync(
+            var code = await EdgeOperatorClient.RunAsync(
                 server, found => found.PurgeAsync(wanted, parsed.GetRequiredValue(Operator), cancellationToken));
             if (code != ExitCode.Done) end = code;
         }

@@ -8,39 +8,39 @@ namespace Millrace.Plan;
 /// <param name="RecordBytes">Bytes of usage records stored per day for billing.</param>
 internal sealed record CapacityPlan(IReadOnlyList<PlanPart> Parts, double KeptBytes, double RecordBytes)
 {
-    private const double SecondsADay = 86_400;
+    private const double SecondsPerDay = 86_400;
 
     /// <summary>Minimum number of queue replicas. A ticket is stored once a majority of them has it.</summary>
     private const int QueueNodesMin = 3;
 
     /// <summary>Objects stored per job: source, record, claim, result and outcome.</summary>
-    private const int ObjectsOfAJob = 5;
+    private const int ObjectsPerJob = 5;
 
     /// <summary>Interval at which each edge reports each tenant's usage to the ledger, in seconds.</summary>
-    private const double SecondsABatch = 10;
+    private const double SecondsPerBatch = 10;
 
     /// <summary>Measured size of a usage record in Parquet, in bytes.</summary>
-    private const double BytesARecord = 24.5;
+    private const double BytesPerRecord = 24.5;
 
     /// <summary>The component that saturates first as the request rate grows.</summary>
-    public PlanPart First => Parts.MinBy(part => part.HoldsTo)!;
+    public PlanPart Bottleneck => Parts.MinBy(part => part.HoldsTo)!;
 
-    public static CapacityPlan Of(PlanFigures figures)
+    public static CapacityPlan Compute(PlanFigures figures)
     {
         var (source, both) = (figures.ImageKb, figures.ImageKb + figures.ResultKb);
         // An edge receives and forwards both the source and the result.
-        var edges = Servers("API servers", figures, figures.EdgeMs, both);
-        var workers = Servers(
+        var edges = PlanServers("API servers", figures, figures.EdgeMs, both);
+        var workers = PlanServers(
             "workers", figures, figures.WorkerMs + figures.KernelMs, Math.Max(source, figures.ResultKb));
         // Tickets contain no image data.
-        var queue = Servers("queue nodes", figures, figures.QueueMs, kilobytes: 0, QueueNodesMin);
+        var queue = PlanServers("queue nodes", figures, figures.QueueMs, kilobytes: 0, QueueNodesMin);
         var jobs = figures.Rps * figures.JobsPercent / 100;
         return new CapacityPlan(
-            [edges, workers, queue, Ledger(figures, edges.Servers), Store(figures, jobs)],
-            jobs * both * 1000 * SecondsADay, figures.Rps * BytesARecord * SecondsADay);
+            [edges, workers, queue, PlanLedger(figures, edges.Servers), PlanStore(figures, jobs)],
+            jobs * both * 1000 * SecondsPerDay, figures.Rps * BytesPerRecord * SecondsPerDay);
     }
 
-    private static PlanPart Servers(
+    private static PlanPart PlanServers(
         string name, PlanFigures figures, double milliseconds, double kilobytes, int serversMin = 1)
     {
         PlanNeed[] needs =
@@ -59,10 +59,10 @@ internal sealed record CapacityPlan(IReadOnlyList<PlanPart> Parts, double KeptBy
     }
 
     // Each job writes one row. A tenant's other requests are combined into one row per batch.
-    private static PlanPart Ledger(PlanFigures figures, int edges)
+    private static PlanPart PlanLedger(PlanFigures figures, int edges)
     {
         var jobs = figures.JobsPercent / 100;
-        var batched = figures.Tenants * edges / SecondsABatch;
+        var batched = figures.Tenants * edges / SecondsPerBatch;
         var rows = (figures.Rps * jobs) + Math.Min(figures.Rps * (1 - jobs), batched);
         var holdsTo = figures.LedgerRows * (1 - jobs) <= batched
             ? figures.LedgerRows
@@ -70,9 +70,9 @@ internal sealed record CapacityPlan(IReadOnlyList<PlanPart> Parts, double KeptBy
         return new PlanPart("usage ledger", [new("rows/s", rows, figures.LedgerRows)], "rows/s", holdsTo);
     }
 
-    private static PlanPart Store(PlanFigures figures, double jobs)
+    private static PlanPart PlanStore(PlanFigures figures, double jobs)
     {
-        var puts = jobs * ObjectsOfAJob;
+        var puts = jobs * ObjectsPerJob;
         return new PlanPart(
             "object store", [new("puts/s", puts, figures.StorePuts)], "puts/s",
             puts == 0 || figures.StorePuts == 0 ? double.PositiveInfinity : figures.Rps * figures.StorePuts / puts);

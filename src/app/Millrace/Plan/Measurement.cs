@@ -22,9 +22,9 @@ internal static class Measurement
     /// <summary>
     /// JPEG size per pixel of the generated test image. Real photos range from 0.02 to 0.5 bytes per pixel.
     /// </summary>
-    private const double KilobytesAPixel = 0.00012;
+    private const double KilobytesPerPixel = 0.00012;
 
-    private const double DrawnKbMax = 1000;
+    private const double GeneratedKbMax = 1000;
 
     /// <summary>Returns <paramref name="figures"/> updated with the measured sizes and CPU time.</summary>
     /// <param name="photograph">The test image, or null to generate one of about the configured source size.</param>
@@ -32,13 +32,13 @@ internal static class Measurement
     public static async Task<PlanFigures> RunAsync(
         PlanFigures figures, FileInfo? photograph, CancellationToken cancellationToken)
     {
-        if (photograph is null && figures.ImageKb > DrawnKbMax)
+        if (photograph is null && figures.ImageKb > GeneratedKbMax)
             throw new InvalidDataException("--measure: Specify an image file if --image-kb is greater than 1000.");
         await using var services = Compose();
         var pool = services.GetRequiredService<KernelPool>();
         await pool.StartAsync(cancellationToken);
         var source = photograph is null
-            ? await ConvertAsync(pool, Drawing(figures.ImageKb), "format=jpeg&quality=85", cancellationToken)
+            ? await ConvertAsync(pool, GenerateTestImage(figures.ImageKb), "format=jpeg&quality=85", cancellationToken)
             : await File.ReadAllBytesAsync(photograph.FullName, cancellationToken);
         var measured = await MeasureAsync(pool, source, cancellationToken);
         await pool.StopAsync(CancellationToken.None);
@@ -55,32 +55,32 @@ internal static class Measurement
     {
         var transform = string.Create(CultureInfo.InvariantCulture, $"width={ResultWidth}&format=jpeg");
         for (var i = 0; i < Conversions; i++) await ConvertAsync(pool, source, transform, cancellationToken);
-        var before = ProcessorTime(pool);
+        var before = GetProcessorTime(pool);
         var result = Array.Empty<byte>();
         for (var i = 0; i < Conversions; i++)
             result = await ConvertAsync(pool, source, transform, cancellationToken);
-        return (ProcessorTime(pool) - before, result.Length);
+        return (GetProcessorTime(pool) - before, result.Length);
     }
 
     private static async Task<byte[]> ConvertAsync(
         KernelPool pool, byte[] source, string transform, CancellationToken cancellationToken)
     {
-        var request = new ConversionRequest(source, TransformText.Read(transform).Transform!);
+        var request = new ConversionRequest(source, TransformSerializer.Read(transform).Transform!);
         var outcome = await pool.ConvertAsync(request, cancellationToken);
         using var image = outcome.Image;
         return image?.Bytes.ToArray() ?? throw new InvalidDataException("--measure: " + outcome.Reason);
     }
 
-    private static TimeSpan ProcessorTime(KernelPool pool) => pool.ProcessIds.Aggregate(TimeSpan.Zero, (sum, id) =>
+    private static TimeSpan GetProcessorTime(KernelPool pool) => pool.ProcessIds.Aggregate(TimeSpan.Zero, (sum, id) =>
     {
         using var kernel = Process.GetProcessById(id);
         return sum + kernel.TotalProcessorTime;
     });
 
     // Generates a cloud pattern with about as much fine detail as a photo.
-    private static byte[] Drawing(double kilobytes)
+    private static byte[] GenerateTestImage(double kilobytes)
     {
-        var height = Math.Sqrt(kilobytes / KilobytesAPixel * 3 / 4);
+        var height = Math.Sqrt(kilobytes / KilobytesPerPixel * 3 / 4);
         return Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"""
             <svg xmlns="http://www.w3.org/2000/svg" width="{height * 4 / 3:0}" height="{height:0}">
             <filter id="clouds" x="0" y="0" width="1" height="1">

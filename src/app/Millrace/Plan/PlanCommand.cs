@@ -31,19 +31,20 @@ internal static class PlanCommand
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
-        var figures = Given(parsed, new PlanFigures());
-        if (figures.Rps == 0) return RoleHost.Refuse("--rps is required. Specify the peak requests per second.");
+        var figures = ApplyOptions(parsed, new PlanFigures());
+        if (figures.Rps == 0) return RoleHost.Fail("--rps is required. Specify the peak requests per second.");
         // Values from the command line override measured values.
         if (parsed.GetResult(Measure) is not null)
         {
             var measured = await Measurement.RunAsync(figures, parsed.GetValue(Measure), cancellationToken);
-            figures = Given(parsed, measured);
+            figures = ApplyOptions(parsed, measured);
         }
-        var plan = CapacityPlan.Of(figures);
-        Console.Out.WriteLine(parsed.GetValue(Json) ? PlanReport.Json(figures, plan) : PlanReport.Text(figures, plan));
+        var plan = CapacityPlan.Compute(figures);
+        Console.Out.WriteLine(
+            parsed.GetValue(Json) ? PlanReport.ToJson(figures, plan) : PlanReport.ToText(figures, plan));
         return ExitCode.Done;
     }
 
-    private static PlanFigures Given(ParseResult parsed, PlanFigures figures) =>
-        PlanOption.All.Aggregate(figures, (read, option) => option.Read(parsed, read));
+    private static PlanFigures ApplyOptions(ParseResult parsed, PlanFigures figures) =>
+        PlanOption.All.Aggregate(figures, (read, option) => option.Apply(parsed, read));
 }

@@ -54,7 +54,7 @@ internal sealed record PlanOption(
 
     /// <summary>Returns <paramref name="figures"/> with this option's value applied, if one was given.</summary>
     /// <exception cref="InvalidDataException">The value is not a number or is out of range.</exception>
-    public PlanFigures Read(ParseResult parsed, PlanFigures figures)
+    public PlanFigures Apply(ParseResult parsed, PlanFigures figures)
     {
         if (parsed.GetValue(Option) is not { } text) return figures;
         var isNumber = double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var value);

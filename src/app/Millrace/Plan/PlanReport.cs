@@ -16,7 +16,7 @@ internal static class PlanReport
     private static readonly JsonSerializerOptions Indented = new(JsonSerializerDefaults.Web) { WriteIndented = true };
 
     /// <summary>Formats the plan as a table followed by a summary.</summary>
-    public static string Text(PlanFigures figures, CapacityPlan plan)
+    public static string ToText(PlanFigures figures, CapacityPlan plan)
     {
         var text = new StringBuilder();
         text.AppendLine(Invariant(
@@ -31,26 +31,26 @@ internal static class PlanReport
             + Invariant($"server of each type down, the others are at most {figures.BusyPercent:0.#} % busy."));
         text.AppendLine(Invariant($"Storage, a day: {plan.KeptBytes / Gigabyte:N0} GB for durable jobs, ")
             + Invariant($"{plan.RecordBytes / Gigabyte:N1} GB for usage records."));
-        text.Append("First to break: " + Breaks(plan.First));
+        text.Append("First to break: " + DescribeBottleneck(plan.Bottleneck));
         return text.ToString();
     }
 
     /// <summary>Formats the plan and its inputs as JSON.</summary>
-    public static string Json(PlanFigures figures, CapacityPlan plan) => new JsonObject
+    public static string ToJson(PlanFigures figures, CapacityPlan plan) => new JsonObject
     {
         ["figures"] = JsonSerializer.SerializeToNode(figures, Indented),
-        ["parts"] = new JsonArray([.. plan.Parts.Select(Json)]),
+        ["parts"] = new JsonArray([.. plan.Parts.Select(ToJson)]),
         ["storage"] = new JsonObject
         {
             ["jobBytesADay"] = plan.KeptBytes,
             ["usageRecordBytesADay"] = plan.RecordBytes,
         },
-        ["breaksFirst"] = plan.First is { HoldsTo: < double.PositiveInfinity } first
+        ["breaksFirst"] = plan.Bottleneck is { HoldsTo: < double.PositiveInfinity } first
             ? new JsonObject { ["part"] = first.Name, ["by"] = first.Limit, ["rps"] = Math.Round(first.HoldsTo) }
             : null,
     }.ToJsonString(Indented);
 
-    private static JsonNode Json(PlanPart part) => new JsonObject
+    private static JsonNode ToJson(PlanPart part) => new JsonObject
     {
         ["name"] = part.Name,
         ["servers"] = part.Servers == 0 ? null : part.Servers,
@@ -69,7 +69,7 @@ internal static class PlanReport
             $"{name.PadRight(NameWidth)}{servers.PadLeft(ServersWidth)}  {needs.PadRight(NeedsWidth)}{holdsTo}"
                 .TrimEnd());
 
-    private static string Breaks(PlanPart part) => double.IsFinite(part.HoldsTo)
+    private static string DescribeBottleneck(PlanPart part) => double.IsFinite(part.HoldsTo)
         ? Invariant($"{part.Name}, by {part.Limit}, at {part.HoldsTo:N0} requests/s")
             + (part.Servers == 0 ? "" : " with one server down")
         : "none of the modeled components";

@@ -36,14 +36,14 @@ internal static class PoisonCommand
     {
         Edge.Recursive = true;
         var list = new Command("list", "Lists images that have crashed kernels, most recent first.");
-        list.SetAction((parsed, cancellationToken) => Operators.RunAsync(
-            Asked(parsed), asked => asked.ListAsync(cancellationToken)));
+        list.SetAction((parsed, cancellationToken) => EdgeOperatorClient.RunAsync(
+            GetTarget(parsed), asked => asked.ListAsync(cancellationToken)));
         var release = new Command("release", "Clears an image's strikes and lifts its quarantine in the whole region.")
         {
             Fingerprint, Operator,
         };
-        release.SetAction((parsed, cancellationToken) => Operators.RunAsync(
-            Asked(parsed),
+        release.SetAction((parsed, cancellationToken) => EdgeOperatorClient.RunAsync(
+            GetTarget(parsed),
             asked => asked.ReleaseAsync(
                 parsed.GetRequiredValue(Fingerprint), parsed.GetRequiredValue(Operator), cancellationToken)));
         return new Command("poison", "Manages images that have crashed kernels (sandboxed decoder processes).")
@@ -52,11 +52,11 @@ internal static class PoisonCommand
         };
     }
 
-    private static AskedServer Asked(ParseResult parsed) =>
+    private static TargetServer GetTarget(ParseResult parsed) =>
         new(parsed.GetValue(Data), parsed.GetValue(Edge), parsed.GetValue(SecretFile));
 }
 
 /// <summary>
 /// The server selected on the command line: either a local data directory, or an edge URL and a secret file.
 /// </summary>
-internal sealed record AskedServer(DirectoryInfo? Data, Uri? Edge, FileInfo? SecretFile);
+internal sealed record TargetServer(DirectoryInfo? Data, Uri? Edge, FileInfo? SecretFile);

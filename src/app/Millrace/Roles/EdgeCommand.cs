@@ -19,7 +19,7 @@ internal static class EdgeCommand
 {
     private static readonly Option<string> Urls = RoleOptions.Urls(
         "Listen URLs for client requests, separated by semicolons. Also configurable with IMGPROXY_BIND.",
-        ImgproxyVariables.Address() ?? "http://127.0.0.1:8080");
+        ImgproxyVariables.GetListenUrl() ?? "http://127.0.0.1:8080");
 
     private static readonly Option<string> InternalUrls = new("--internal-urls")
     {
@@ -55,15 +55,15 @@ internal static class EdgeCommand
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
-        var refusal = Loopback.Refusal(parsed.GetRequiredValue(Urls), parsed.GetValue(Open));
-        if (refusal is not null) return RoleHost.Refuse(refusal);
+        var refusal = Loopback.Validate(parsed.GetRequiredValue(Urls), parsed.GetValue(Open));
+        if (refusal is not null) return RoleHost.Fail(refusal);
         return await RoleHost.GuardAsync(
-            () => RoleHost.RunAsync(Compose(parsed), Map, Greeting, cancellationToken));
+            () => RoleHost.RunAsync(Compose(parsed), Map, GetReadyMessage, cancellationToken));
     }
 
     private static WebApplicationBuilder Compose(ParseResult parsed)
     {
-        var builder = Settings.Builder();
+        var builder = Settings.CreateBuilder();
         if (parsed.GetValue(SettingsFile) is { } file) Settings.AddFile(builder.Configuration, file.FullName);
         builder.Configuration.AddInMemoryCollection(FromCommandLine(parsed));
         UrlRules.Add(builder);
@@ -73,7 +73,7 @@ internal static class EdgeCommand
         builder.Services.AddRabbitQueue(RandomNumberGenerator.GetInt32(int.MaxValue));
         Ledgers.AddToEdge(builder);
         UsageRecording.Add(builder, "edge", parsed.GetValue(Name));
-        AnswerCountStore.Add(builder, ServiceDefinition.Edge);
+        ResponseCountStore.Add(builder, ServiceDefinition.Edge);
         builder.Services.AddEdge();
         AddCallers(builder.Services, parsed.GetValue(Open));
         builder.Services.AddEdgeDispatch();
@@ -111,7 +111,7 @@ internal static class EdgeCommand
         app.MapMillraceTelemetry(isForClients: true);
     }
 
-    private static string Greeting(WebApplication app, string address)
+    private static string GetReadyMessage(WebApplication app, string address)
     {
         var inside = app.Services.GetRequiredService<InternalAddresses>().All.First();
         return $"millrace edge is ready: clients at {address}, workers and operators at {inside}";

@@ -42,7 +42,7 @@ internal static class RoleOptions
     };
 
     /// <summary>Creates an option for an integer within an inclusive range.</summary>
-    public static Option<int> Whole(string name, string description, int otherwise, int least, int most) => new(name)
+    public static Option<int> Integer(string name, string description, int otherwise, int least, int most) => new(name)
     {
         Description = description,
         DefaultValueFactory = _ => otherwise,
@@ -127,7 +127,7 @@ internal static class RoleOptions
         return option;
     }
 
-    /// <summary>Converts the value of the <c>--sandbox</c> option to a <see cref="SandboxDemand"/>.</summary>
-    public static SandboxDemand ToDemand(string text) =>
-        text == "best-effort" ? SandboxDemand.BestEffort : SandboxDemand.Required;
+    /// <summary>Converts the value of the <c>--sandbox</c> option to a <see cref="SandboxRequirement"/>.</summary>
+    public static SandboxRequirement ToDemand(string text) =>
+        text == "best-effort" ? SandboxRequirement.BestEffort : SandboxRequirement.Required;
 }

@@ -51,7 +51,7 @@ internal static class WebhooksCommand
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
-        var builder = Settings.Builder();
+        var builder = Settings.CreateBuilder();
         if (parsed.GetValue(SettingsFile) is { } file) Settings.AddFile(builder.Configuration, file.FullName);
         var settings = new Dictionary<string, string?>();
         BrokerList.AddTo(settings, parsed.GetRequiredValue(Brokers));
@@ -61,16 +61,16 @@ internal static class WebhooksCommand
         ConsoleLog.Use(builder.Logging, parsed.GetRequiredValue(Log) == "json", LogLevel.Information);
         if (!ObjectStores.Add(builder))
         {
-            throw Settings.Missing(
+            throw Settings.CreateMissingException(
                 builder.Configuration,
                 "No object store is configured. The webhook sender reads jobs from it. Set the Storage section.");
         }
-        AnswerCountStore.Add(builder, ServiceDefinition.Webhooks);
+        ResponseCountStore.Add(builder, ServiceDefinition.Webhooks);
         builder.Services.AddRabbitQueue(RandomNumberGenerator.GetInt32(int.MaxValue));
         if (!parsed.GetValue(Open)) AddEndpoints(builder.Services);
         builder.Services.AddWebhookSender(RandomNumberGenerator.GetInt32(int.MaxValue));
         builder.Services.AddMillraceTelemetry(builder.Configuration, "webhooks");
-        return await RoleHost.RunAsync(builder, Map, Greeting, cancellationToken);
+        return await RoleHost.RunAsync(builder, Map, GetReadyMessage, cancellationToken);
     }
 
     private static void AddEndpoints(IServiceCollection services) => services.AddHttpIdentityFeed().AddIdentity(
@@ -81,16 +81,17 @@ internal static class WebhooksCommand
         app.MapMillraceTelemetry();
         app.MapService(ServiceDefinition.Webhooks);
         app.MapGet("/health/live", () => Results.Text("ok\n"));
-        app.MapGet("/health/ready", (SenderHealth health) => (Unknowing(app) ?? health.Unready) is { } reason
+        app.MapGet(
+            "/health/ready", (SenderHealth health) => (GetIdentityUnreadyReason(app) ?? health.Unready) is { } reason
             ? Results.Text(reason + "\n", statusCode: StatusCodes.Status503ServiceUnavailable)
             : Results.Text("ok\n"));
     }
 
-    private static string? Unknowing(WebApplication app) =>
-        app.Services.GetService<KnownTenants>() is { Table: null }
+    private static string? GetIdentityUnreadyReason(WebApplication app) =>
+        app.Services.GetService<IdentityCache>() is { Table: null }
             ? "No tenant data has been received from management yet, and no snapshot file is available."
             : null;
 
-    private static string Greeting(WebApplication app, string address) =>
+    private static string GetReadyMessage(WebApplication app, string address) =>
         $"millrace webhooks is ready: health and metrics at {address}";
 }

@@ -39,13 +39,13 @@ internal static class WorkerCommand
             Urls, Brokers, SecretFile, Name, Kernels, Sandbox, SettingsFile, Log,
         };
         command.SetAction((parsed, cancellationToken) => RoleHost.GuardAsync(
-            () => RoleHost.RunAsync(Compose(parsed), Map, Greeting, cancellationToken)));
+            () => RoleHost.RunAsync(Compose(parsed), Map, GetReadyMessage, cancellationToken)));
         return command;
     }
 
     private static WebApplicationBuilder Compose(ParseResult parsed)
     {
-        var builder = Settings.Builder();
+        var builder = Settings.CreateBuilder();
         if (parsed.GetValue(SettingsFile) is { } file) Settings.AddFile(builder.Configuration, file.FullName);
         builder.Configuration.AddInMemoryCollection(FromCommandLine(parsed));
         builder.WebHost.UseUrls(parsed.GetRequiredValue(Urls));
@@ -57,7 +57,7 @@ internal static class WorkerCommand
         Ledgers.Add(builder);
         if (ObjectStores.IsConfigured(builder.Configuration))
             UsageRecording.Add(builder, "worker", parsed.GetValue(Name));
-        AnswerCountStore.Add(builder, ServiceDefinition.Worker);
+        ResponseCountStore.Add(builder, ServiceDefinition.Worker);
         builder.Services.AddWorkerLeases();
         DurableJobs.AddToWorker(builder);
         builder.Services.AddMillraceTelemetry(builder.Configuration, "worker");
@@ -74,7 +74,7 @@ internal static class WorkerCommand
         if (parsed.GetValue(Kernels) is { } kernels)
             settings["Worker:Pool:Kernels"] = kernels.ToString(CultureInfo.InvariantCulture);
         var sandbox = RoleOptions.ToDemand(parsed.GetRequiredValue(Sandbox));
-        if (sandbox != SandboxDemand.Required) settings["Worker:Pool:Sandbox"] = sandbox.ToString();
+        if (sandbox != SandboxRequirement.Required) settings["Worker:Pool:Sandbox"] = sandbox.ToString();
         BrokerList.AddTo(settings, parsed.GetRequiredValue(Brokers));
         Settings.AddFaultSwitch(settings);
         return settings;
@@ -87,15 +87,16 @@ internal static class WorkerCommand
         app.MapService(ServiceDefinition.Worker, writer => KernelBuild.WriteFormats(writer, [pool.Build]));
         app.MapGet("/health/live", () => Results.Text("ok\n"));
         app.MapGet("/health/ready", (LeaseHealth health, IPoisonLedger ledger, IEnumerable<IReadinessCheck> parts) =>
-            Unready(health, ledger, parts) is { } reason
+            GetUnreadyReason(health, ledger, parts) is { } reason
                 ? Results.Text(reason + "\n", statusCode: StatusCodes.Status503ServiceUnavailable)
                 : Results.Text("ok\n"));
     }
 
-    private static string? Unready(LeaseHealth health, IPoisonLedger ledger, IEnumerable<IReadinessCheck> parts) =>
-        health.Unready ?? ledger.Behind
-        ?? parts.Select(part => part.Unready).FirstOrDefault(reason => reason is not null);
+    private static string? GetUnreadyReason(
+        LeaseHealth health, IPoisonLedger ledger, IEnumerable<IReadinessCheck> parts) =>
+        health.NotReadyReason ?? ledger.LagReason
+        ?? parts.Select(part => part.NotReadyReason).FirstOrDefault(reason => reason is not null);
 
-    private static string Greeting(WebApplication app, string address) =>
+    private static string GetReadyMessage(WebApplication app, string address) =>
         $"millrace worker is ready: health and metrics at {address}";
 }

@@ -10,7 +10,7 @@ internal static class ServeCommand
 {
     private static readonly Option<string> Urls = RoleOptions.Urls(
         "Listen URLs for client requests, separated by semicolons. Also configurable with IMGPROXY_BIND.",
-        ImgproxyVariables.Address() ?? "http://127.0.0.1:8080");
+        ImgproxyVariables.GetListenUrl() ?? "http://127.0.0.1:8080");
 
     private static readonly Option<string?> MetricsUrls = RoleOptions.MetricsUrls();
 

@@ -19,12 +19,12 @@ internal sealed class MetricsClient : IDisposable
     public MetricsClient(TimeProvider time) => _time = time;
 
     /// <summary>Returns one scrape result per process, in the order given.</summary>
-    public Task<MemberPage[]> ReadAsync(IReadOnlyList<Uri> members, CancellationToken cancellationToken) =>
+    public Task<MetricsScrape[]> ReadAsync(IReadOnlyList<Uri> members, CancellationToken cancellationToken) =>
         Task.WhenAll(members.Select(member => ReadAsync(member, cancellationToken)));
 
     public void Dispose() => _client.Dispose();
 
-    private async Task<MemberPage> ReadAsync(Uri member, CancellationToken cancellationToken)
+    private async Task<MetricsScrape> ReadAsync(Uri member, CancellationToken cancellationToken)
     {
         try
         {
@@ -33,9 +33,9 @@ internal sealed class MetricsClient : IDisposable
             if (answer.StatusCode == HttpStatusCode.NotFound)
                 return Failed(member, "does not serve /metrics. Use the URL from the process's --metrics-urls option");
             if (!answer.IsSuccessStatusCode) return Failed(member, $"returned status {(int)answer.StatusCode}");
-            return MetricsText.IsMetrics(text)
-                ? new MemberPage(
-                    member, _time.GetTimestamp(), MetricsText.Read(text, MetricNames.Prefixes), Failure: null)
+            return PrometheusTextParser.IsMetrics(text)
+                ? new MetricsScrape(
+                    member, _time.GetTimestamp(), PrometheusTextParser.Read(text, MetricNames.Prefixes), Failure: null)
                 : Failed(member, "did not return Prometheus metrics. Check that it is a Millrace process");
         }
         catch (HttpRequestException exception)
@@ -48,5 +48,5 @@ internal sealed class MetricsClient : IDisposable
         }
     }
 
-    private MemberPage Failed(Uri member, string failure) => new(member, _time.GetTimestamp(), [], failure);
+    private MetricsScrape Failed(Uri member, string failure) => new(member, _time.GetTimestamp(), [], failure);
 }

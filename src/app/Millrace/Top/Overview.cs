@@ -21,7 +21,7 @@ internal sealed record Overview
     public required IReadOnlyList<LaneState> Queue { get; init; }
 
     /// <summary>Kernel crashes by cause since each process started. Routine kernel replacements are excluded.</summary>
-    public required IReadOnlyDictionary<string, double> Deaths { get; init; }
+    public required IReadOnlyDictionary<string, double> Crashes { get; init; }
 
     /// <summary>The state of each process, in the order given on the command line.</summary>
     public required IReadOnlyList<MemberState> Members { get; init; }
@@ -37,40 +37,41 @@ internal sealed record Overview
     /// </param>
     /// <param name="now">The current scrape of each process.</param>
     /// <param name="time">The time provider that produced the scrape timestamps.</param>
-    public static Overview Of(IReadOnlyList<MemberPage> before, IReadOnlyList<MemberPage> now, TimeProvider time)
+    public static Overview Create(
+        IReadOnlyList<MetricsScrape> before, IReadOnlyList<MetricsScrape> now, TimeProvider time)
     {
         var rises = now.Select((page, member) => CounterDeltas.Between(before.ElementAtOrDefault(member), page, time))
             .ToList();
         var known = rises.OfType<CounterDeltas>().ToList();
-        var buckets = Sums(known.SelectMany(rise => ForClients(rise, MetricNames.RequestBuckets)), "le");
+        var buckets = SumByLabel(known.SelectMany(rise => GetClientRates(rise, MetricNames.RequestBuckets)), "le");
         return new Overview
         {
             At = time.GetUtcNow(),
             Requests = known.Count == 0
                 ? null
-                : Sums(known.SelectMany(rise => ForClients(rise, MetricNames.Requests)), Status),
-            P50 = Quantile.Of(0.5, buckets),
-            P99 = Quantile.Of(0.99, buckets),
-            Queue = [.. Lanes.All.Select(lane => LaneOf(lane.Name(), now)).OfType<LaneState>()],
-            Deaths = Sums(now.SelectMany(DeathsOf), Cause),
-            Members = [.. now.Zip(rises, StateOf)],
+                : SumByLabel(known.SelectMany(rise => GetClientRates(rise, MetricNames.Requests)), Status),
+            P50 = Quantile.Estimate(0.5, buckets),
+            P99 = Quantile.Estimate(0.99, buckets),
+            Queue = [.. Lanes.All.Select(lane => GetLaneState(lane.Name(), now)).OfType<LaneState>()],
+            Crashes = SumByLabel(now.SelectMany(GetCrashes), Cause),
+            Members = [.. now.Zip(rises, GetMemberState)],
         };
     }
 
-    private static MemberState StateOf(MemberPage page, CounterDeltas? rise) => new()
+    private static MemberState GetMemberState(MetricsScrape page, CounterDeltas? rise) => new()
     {
         Address = page.Address,
-        Role = RoleOf(page),
+        Role = GetRole(page),
         Failure = page.Failure,
-        Requests = rise is null ? null : ForClients(rise, MetricNames.Requests).Sum(each => each.Amount),
+        Requests = rise is null ? null : GetClientRates(rise, MetricNames.Requests).Sum(each => each.Amount),
         InFlight = page.Sum(MetricNames.InFlight),
         Kernels = page.Sum(MetricNames.Kernels),
-        Deaths = page.Sum(MetricNames.Kernels) is null ? null : DeathsOf(page).Sum(each => each.Amount),
-        Processors = rise?.Of(MetricNames.Processor).Sum(each => each.PerSecond),
+        Crashes = page.Sum(MetricNames.Kernels) is null ? null : GetCrashes(page).Sum(each => each.Amount),
+        Processors = rise?.GetRates(MetricNames.Processor).Sum(each => each.PerSecond),
         MemoryBytes = page.Sum(MetricNames.Memory) + (page.Sum(MetricNames.KernelMemory) ?? 0),
     };
 
-    private static string? RoleOf(MemberPage page)
+    private static string? GetRole(MetricsScrape page)
     {
         var name = page.Samples.FirstOrDefault(sample => sample.Name == MetricNames.Info) is { Labels: not null } info
             ? info["service_name"]
@@ -81,20 +82,20 @@ internal sealed record Overview
     }
 
     // Excludes internal traffic between processes and health checks.
-    private static IEnumerable<(Sample Series, double Amount)> ForClients(CounterDeltas rise, string name) =>
-        from each in rise.Of(name)
+    private static IEnumerable<(Sample Series, double Amount)> GetClientRates(CounterDeltas rise, string name) =>
+        from each in rise.GetRates(name)
         let route = each.Series["http_route"]
         where !route.StartsWith("/internal", StringComparison.Ordinal)
             && !route.StartsWith("/health", StringComparison.Ordinal)
         select each;
 
-    private static IEnumerable<(Sample Series, double Amount)> DeathsOf(MemberPage page) =>
+    private static IEnumerable<(Sample Series, double Amount)> GetCrashes(MetricsScrape page) =>
         from sample in page.Samples
         where sample.Name == MetricNames.KernelDeaths && sample[Cause] != Retired && sample.Value > 0
         select (sample, sample.Value);
 
     // All processes report the same queue at slightly different times, so use the maximum rather than the sum.
-    private static LaneState? LaneOf(string lane, IReadOnlyList<MemberPage> pages)
+    private static LaneState? GetLaneState(string lane, IReadOnlyList<MetricsScrape> pages)
     {
         double? Longest(string name) => pages.SelectMany(page => page.Samples)
             .Where(sample => sample.Name == name && sample["lane"] == lane).Max(sample => (double?)sample.Value);
@@ -104,7 +105,7 @@ internal sealed record Overview
             : null;
     }
 
-    private static SortedDictionary<string, double> Sums(
+    private static SortedDictionary<string, double> SumByLabel(
         IEnumerable<(Sample Series, double Amount)> amounts, string label)
     {
         var sums = new SortedDictionary<string, double>(StringComparer.Ordinal);
@@ -143,7 +144,7 @@ internal sealed record MemberState
     public double? Kernels { get; init; }
 
     /// <summary>The number of kernel crashes since the process started.</summary>
-    public double? Deaths { get; init; }
+    public double? Crashes { get; init; }
 
     /// <summary>CPU usage in cores, excluding kernels.</summary>
     public double? Processors { get; init; }

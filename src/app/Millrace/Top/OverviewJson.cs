@@ -18,7 +18,7 @@ internal static class OverviewJson
             ["waiting"] = lane.Waiting,
             ["oldestSeconds"] = lane.OldestSeconds,
         })]),
-        ["kernelDeaths"] = Object(overview.Deaths),
+        ["kernelDeaths"] = Object(overview.Crashes),
         ["members"] = new JsonArray([.. overview.Members.Select(Member)]),
     }.ToJsonString(JsonSerializerOptions.Web);
 
@@ -30,7 +30,7 @@ internal static class OverviewJson
         ["requestsPerSecond"] = member.Requests,
         ["inHand"] = member.InFlight,
         ["kernels"] = member.Kernels,
-        ["kernelDeaths"] = member.Deaths,
+        ["kernelDeaths"] = member.Crashes,
         ["processors"] = member.Processors,
         ["memoryBytes"] = member.MemoryBytes,
     };

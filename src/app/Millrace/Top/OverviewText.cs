@@ -11,11 +11,11 @@ internal static class OverviewText
     private const int RoleWidth = 9;
     private const int MemberWidthMin = 32;
     private const int AddressMax = 60;
-    private const int SaidMax = 200;
+    private const int TextLengthMax = 200;
     private const double Megabyte = 1e6;
 
     /// <summary>Returns the lines of the overview, without line terminators.</summary>
-    public static IReadOnlyList<string> Lines(Overview overview)
+    public static IReadOnlyList<string> FormatLines(Overview overview)
     {
         var away = overview.Members.Count(member => member.Failure is not null);
         var lines = new List<string>
@@ -24,20 +24,20 @@ internal static class OverviewText
                 + (away == 0 ? "all responding" : Invariant($"{away} not responding")),
             "",
             Row("requests/s", overview.Requests is { } requests ? PerStatus(requests) : "- (after the next refresh)"),
-            Row("answered in", Invariant($"p50 {Time(overview.P50)}, p99 {Time(overview.P99)}")),
-            Row("kernels died", overview.Deaths.Count == 0 ? "0" : Counts(overview.Deaths, "0")),
+            Row("answered in", Invariant($"p50 {FormatDuration(overview.P50)}, p99 {FormatDuration(overview.P99)}")),
+            Row("kernels died", overview.Crashes.Count == 0 ? "0" : Counts(overview.Crashes, "0")),
         };
         if (overview.Queue.Count > 0)
         {
             lines.AddRange(["", Columns("lane", LabelWidth, "waiting", "oldest")]);
             lines.AddRange(overview.Queue.Select(lane => Columns(
-                lane.Lane, LabelWidth, Whole(lane.Waiting), Time(lane.OldestSeconds))));
+                lane.Lane, LabelWidth, FormatInteger(lane.Waiting), FormatDuration(lane.OldestSeconds))));
         }
         return [.. lines, "", .. MemberTable(overview.Members)];
     }
 
     /// <summary>Makes untrusted text safe for a terminal by truncating it and replacing control characters.</summary>
-    public static string Plain(string text, int lengthMax = SaidMax)
+    public static string Sanitize(string text, int lengthMax = TextLengthMax)
     {
         var plain = new StringBuilder();
         foreach (var rune in text.EnumerateRunes())
@@ -53,18 +53,19 @@ internal static class OverviewText
 
     private static IEnumerable<string> MemberTable(IReadOnlyList<MemberState> members)
     {
-        var names = members.Select(member => Plain(member.Role ?? "-", AddressMax).PadRight(RoleWidth)
-            + Plain(member.Address.GetLeftPart(UriPartial.Authority), AddressMax)).ToList();
+        var names = members.Select(member => Sanitize(member.Role ?? "-", AddressMax).PadRight(RoleWidth)
+            + Sanitize(member.Address.GetLeftPart(UriPartial.Authority), AddressMax)).ToList();
         var width = Math.Max(MemberWidthMin, names.Max(name => name.Length) + 1);
         yield return Columns(
             "member", width, "requests/s", "in hand", "kernels", "died", "processors", "memory");
         foreach (var (name, member) in names.Zip(members))
         {
             yield return member.Failure is { } failure
-                ? name.PadRight(width) + Plain(failure)
+                ? name.PadRight(width) + Sanitize(failure)
                 : Columns(
-                    name, width, Tenth(member.Requests), Whole(member.InFlight), Whole(member.Kernels),
-                    Whole(member.Deaths), Tenth(member.Processors),
+                    name, width, FormatDecimal(member.Requests), FormatInteger(member.InFlight),
+                    FormatInteger(member.Kernels),
+                    FormatInteger(member.Crashes), FormatDecimal(member.Processors),
                     member.MemoryBytes is { } bytes ? Invariant($"{bytes / Megabyte:N0} MB") : "-");
         }
     }
@@ -75,18 +76,18 @@ internal static class OverviewText
     private static string Counts(IReadOnlyDictionary<string, double> counts, string format) => string.Join(", ", counts
         .Where(count => count.Value > 0)
         .Select(count =>
-            $"{Plain(count.Key, AddressMax)}: {count.Value.ToString(format, CultureInfo.InvariantCulture)}"));
+            $"{Sanitize(count.Key, AddressMax)}: {count.Value.ToString(format, CultureInfo.InvariantCulture)}"));
 
     private static string Row(string label, string text) => label.PadRight(LabelWidth) + text;
 
     private static string Columns(string first, int width, params IEnumerable<string> others) =>
         first.PadRight(width) + string.Concat(others.Select(other => other.PadLeft(NumberWidth)));
 
-    private static string Whole(double? number) => number is { } known ? Invariant($"{known:N0}") : "-";
+    private static string FormatInteger(double? number) => number is { } known ? Invariant($"{known:N0}") : "-";
 
-    private static string Tenth(double? number) => number is { } known ? Invariant($"{known:N1}") : "-";
+    private static string FormatDecimal(double? number) => number is { } known ? Invariant($"{known:N1}") : "-";
 
-    private static string Time(double? seconds) => seconds switch
+    private static string FormatDuration(double? seconds) => seconds switch
     {
         null => "-",
         0 => "0 s",

@@ -13,9 +13,9 @@ internal static class Quantile
     /// <returns>
     /// Null if the histogram is empty, or the highest finite bound if the quantile exceeds that bound.
     /// </returns>
-    public static double? Of(double share, IReadOnlyDictionary<string, double> buckets)
+    public static double? Estimate(double share, IReadOnlyDictionary<string, double> buckets)
     {
-        var ordered = buckets.Select(bucket => (Bound: BoundOf(bucket.Key), Count: bucket.Value))
+        var ordered = buckets.Select(bucket => (Bound: ParseBound(bucket.Key), Count: bucket.Value))
             .Where(bucket => !double.IsNaN(bucket.Bound)).OrderBy(bucket => bucket.Bound).ToList();
         if (ordered.Count == 0 || ordered[^1].Count <= 0) return null;
         var rank = share * ordered[^1].Count;
@@ -30,7 +30,7 @@ internal static class Quantile
         return below;
     }
 
-    private static double BoundOf(string text) => text == "+Inf"
+    private static double ParseBound(string text) => text == "+Inf"
         ? double.PositiveInfinity
         : double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var bound) ? bound : double.NaN;
 }

@@ -14,7 +14,7 @@ internal static class TopCommand
         "--server", "URLs of the processes to monitor: each one's --metrics-urls if set, otherwise its --urls.",
         "http://127.0.0.1:8080");
 
-    private static readonly Option<int> Interval = RoleOptions.Whole(
+    private static readonly Option<int> Interval = RoleOptions.Integer(
         "--interval", "Refresh interval in seconds, from 1 to 60.", otherwise: 2, least: 1, most: 60);
 
     private static readonly Option<bool> Once = new("--once")
@@ -41,13 +41,13 @@ internal static class TopCommand
     {
         var (once, json) = (parsed.GetValue(Once), parsed.GetValue(Json));
         if (!once && !json && Console.IsOutputRedirected)
-            return RoleHost.Refuse("The output is not a terminal. Use --once for a text snapshot, or use --json.");
-        using var watch = new Watch(
+            return RoleHost.Fail("The output is not a terminal. Use --once for a text snapshot, or use --json.");
+        using var watch = new MetricsPoller(
             parsed.GetRequiredValue(Servers), TimeSpan.FromSeconds(parsed.GetValue(Interval)), TimeProvider.System);
         try
         {
             var first = await watch.NextAsync(cancellationToken);
-            if (first.Members.All(member => member.Failure is not null)) return Unheard(first);
+            if (first.Members.All(member => member.Failure is not null)) return ReportUnreachable(first);
             if (once || json) await PrintAsync(watch, json, once, cancellationToken);
             else await ShowAsync(first, watch, cancellationToken);
         }
@@ -58,28 +58,28 @@ internal static class TopCommand
         return ExitCode.Done;
     }
 
-    private static async Task PrintAsync(Watch watch, bool json, bool once, CancellationToken cancellationToken)
+    private static async Task PrintAsync(MetricsPoller watch, bool json, bool once, CancellationToken cancellationToken)
     {
         do
         {
             var overview = await watch.NextAsync(cancellationToken);
             Console.Out.WriteLine(
-                json ? OverviewJson.Write(overview) : string.Join('\n', OverviewText.Lines(overview)));
+                json ? OverviewJson.Write(overview) : string.Join('\n', OverviewText.FormatLines(overview)));
         }
         while (!once);
     }
 
-    private static async Task ShowAsync(Overview first, Watch watch, CancellationToken cancellationToken)
+    private static async Task ShowAsync(Overview first, MetricsPoller watch, CancellationToken cancellationToken)
     {
         using var screen = new Screen();
         for (var overview = first; ; overview = await watch.NextAsync(cancellationToken))
-            screen.Show(OverviewText.Lines(overview));
+            screen.Show(OverviewText.FormatLines(overview));
     }
 
-    private static int Unheard(Overview overview)
+    private static int ReportUnreachable(Overview overview)
     {
         foreach (var member in overview.Members)
-            Console.Error.WriteLine($"millrace: {member.Address} {OverviewText.Plain(member.Failure!)}");
+            Console.Error.WriteLine($"millrace: {member.Address} {OverviewText.Sanitize(member.Failure!)}");
         return ExitCode.Failed;
     }
 }

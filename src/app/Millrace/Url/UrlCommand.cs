@@ -12,7 +12,7 @@ namespace Millrace.Url;
 /// <summary>The <c>millrace url</c> command, which signs and explains image URLs.</summary>
 internal static class UrlCommand
 {
-    private const string NoKey = "No signing key is configured. Use --key and --salt, set IMGPROXY_KEY and "
+    private const string NoKeyMessage = "No signing key is configured. Use --key and --salt, set IMGPROXY_KEY and "
         + "IMGPROXY_SALT, or load the key from the settings with --data or --settings.";
 
     private static readonly Argument<string> Url = new("url")
@@ -56,56 +56,56 @@ internal static class UrlCommand
         };
     }
 
-    private static Task<int> RunAsync(ParseResult parsed, Func<PictureAddress, UrlTerms, int> run) =>
+    private static Task<int> RunAsync(ParseResult parsed, Func<ImageUrlParts, UrlCommandContext, int> run) =>
         RoleHost.GuardAsync(() =>
         {
-            var terms = Terms(parsed);
-            return Task.FromResult(run(PictureAddress.Split(parsed.GetRequiredValue(Url), terms.Rules), terms));
+            var terms = LoadContext(parsed);
+            return Task.FromResult(run(ImageUrlParts.Split(parsed.GetRequiredValue(Url), terms.Rules), terms));
         });
 
-    private static int Sign(PictureAddress address, UrlTerms terms)
+    private static int Sign(ImageUrlParts address, UrlCommandContext terms)
     {
-        if (terms.Pairs.Count == 0) return RoleHost.Refuse(NoKey);
-        if (address.Refusal(terms.Rules) is { } refusal) return RoleHost.Refuse(refusal.ToString());
+        if (terms.Pairs.Count == 0) return RoleHost.Fail(NoKeyMessage);
+        if (address.Validate(terms.Rules) is { } refusal) return RoleHost.Fail(refusal.ToString());
         var signature = UrlSignature.Sign(address.Path, terms.Pairs[0], terms.SignatureSize);
         Console.Out.WriteLine($"{address.Origin}{terms.Rules.PathPrefix}{address.Info}/{signature}{address.Path}");
         return ExitCode.Done;
     }
 
-    private static int Check(PictureAddress address, UrlTerms terms)
+    private static int Check(ImageUrlParts address, UrlCommandContext terms)
     {
-        var lines = UrlExplanation.Of(address, terms, TimeProvider.System).ToList();
+        var lines = UrlExplanation.Explain(address, terms, TimeProvider.System).ToList();
         var width = Math.Min(lines.Max(line => line.Part.Length), 32);
         foreach (var line in lines) Console.Out.WriteLine($"{line.Part.PadRight(width)}  {line.Meaning}");
         return lines.Exists(line => line.IsRefused) ? ExitCode.Failed : ExitCode.Done;
     }
 
-    private static UrlTerms Terms(ParseResult parsed)
+    private static UrlCommandContext LoadContext(ParseResult parsed)
     {
         var configuration = new ConfigurationManager();
         configuration.AddEnvironmentVariables();
-        if (SettingsOf(parsed) is { } file) Settings.AddFile(configuration, file);
+        if (GetSettingsPath(parsed) is { } file) Settings.AddFile(configuration, file);
         ImgproxyVariables.AddTo(configuration);
-        return new UrlTerms(UrlRules.Read(configuration), Pairs(parsed, configuration))
+        return new UrlCommandContext(UrlRules.Read(configuration), GetSigningPairs(parsed, configuration))
         {
             SignatureSize = configuration.GetValue("Pictures:SignatureSize", UrlSignature.BytesMax),
             Trusted = configuration.GetSection("Pictures:TrustedSignatures").Get<string[]>() ?? [],
         };
     }
 
-    private static string? SettingsOf(ParseResult parsed)
+    private static string? GetSettingsPath(ParseResult parsed)
     {
         if (parsed.GetValue(Data) is not { } data) return parsed.GetValue(SettingsFile)?.FullName;
         if (!data.Exists) throw new InvalidDataException($"--data: The directory '{data.FullName}' does not exist.");
-        var file = DataFolder.SettingsOf(data.FullName);
+        var file = DataDirectory.GetSettingsPath(data.FullName);
         return File.Exists(file) ? file : null;
     }
 
-    private static IReadOnlyList<UrlSigningPair> Pairs(ParseResult parsed, IConfiguration configuration)
+    private static IReadOnlyList<UrlSigningPair> GetSigningPairs(ParseResult parsed, IConfiguration configuration)
     {
         var (key, salt) = (parsed.GetValue(Key), parsed.GetValue(Salt));
         var pairs = key is null && salt is null
-            ? UrlRules.Pairs(configuration)
+            ? UrlRules.ReadSigningPairs(configuration)
             : [new UrlSigningPair("--key", key ?? "", salt ?? "")];
         return pairs.All(pair => IsHexadecimal(pair.Key) && IsHexadecimal(pair.Salt))
             ? pairs
@@ -117,7 +117,7 @@ internal static class UrlCommand
 }
 
 /// <summary>The rules and signing keys used to parse and sign URLs.</summary>
-internal sealed record UrlTerms(PictureUrlRules Rules, IReadOnlyList<UrlSigningPair> Pairs)
+internal sealed record UrlCommandContext(ImageUrlRules Rules, IReadOnlyList<UrlSigningPair> Pairs)
 {
     public int SignatureSize { get; init; } = UrlSignature.BytesMax;
 

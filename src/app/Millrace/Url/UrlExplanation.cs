@@ -17,14 +17,16 @@ internal static class UrlExplanation
     private const string Example = "/plain/https://example.com/a";
 
     /// <summary>Returns an explanation of each part in order, followed by the resulting request.</summary>
-    public static IEnumerable<UrlPart> Of(PictureAddress address, UrlTerms terms, TimeProvider time)
+    public static IEnumerable<UrlPart> Explain(ImageUrlParts address, UrlCommandContext terms, TimeProvider time)
     {
-        yield return Signature(address, terms);
+        yield return ExplainSignature(address, terms);
         var options = address.Path[1..].Split('/').TakeWhile((segment, at) =>
             segment.Contains(':', StringComparison.Ordinal) || (at == 0 && terms.Rules.OnlyPresets)).ToList();
-        var parts = options.ConvertAll(option => Option(option, address, terms.Rules));
+        var parts = options.ConvertAll(option => ExplainOption(option, address, terms.Rules));
         foreach (var part in parts) yield return part;
-        var outcome = address.Info.Length > 0 ? OfInfo(address, terms, time) : OfPicture(address, terms, time);
+        var outcome = address.Info.Length > 0
+            ? ExplainInfoRequest(address, terms, time)
+            : ExplainImageRequest(address, terms, time);
         foreach (var part in outcome)
         {
             // Skip the overall error if it was already reported for an option.
@@ -32,7 +34,7 @@ internal static class UrlExplanation
         }
     }
 
-    private static UrlPart Signature(PictureAddress address, UrlTerms terms)
+    private static UrlPart ExplainSignature(ImageUrlParts address, UrlCommandContext terms)
     {
         if (address.Signature is not { } signature) return new("signature", "none; add one with 'millrace url sign'");
         if (terms.Pairs.Count == 0 && terms.Trusted.Count == 0)
@@ -43,56 +45,58 @@ internal static class UrlExplanation
             : new(signature, "signature, invalid: it does not match any configured key and salt", IsRefused: true);
     }
 
-    private static UrlPart Option(string text, PictureAddress address, PictureUrlRules rules)
+    private static UrlPart ExplainOption(string text, ImageUrlParts address, ImageUrlRules rules)
     {
         var alone = address with { Signature = null, Path = "/" + text + Example };
-        if (alone.Refusal(rules) is { } refusal) return new(text, $"refused: {refusal}", IsRefused: true);
-        if (rules.OnlyPresets) return new(text, "presets: " + Presets(text, rules));
+        if (alone.Validate(rules) is { } refusal) return new(text, $"refused: {refusal}", IsRefused: true);
+        if (rules.OnlyPresets) return new(text, "presets: " + DescribePresets(text, rules));
         var name = text.Split(':')[0];
-        var option = address.Info.Length > 0 ? InfoOptions.Find(name)! : PictureOptions.Find(name)!;
+        var option = address.Info.Length > 0 ? InfoOptions.Find(name)! : UrlOptionCatalogue.Find(name)!;
         return new(text, option.Name == "preset"
-            ? $"{option.Name}: {Presets(text[(name.Length + 1)..], rules)}"
+            ? $"{option.Name}: {DescribePresets(text[(name.Length + 1)..], rules)}"
             : $"{option.Name}: {option.Description}");
     }
 
-    private static string Presets(string names, PictureUrlRules rules) =>
+    private static string DescribePresets(string names, ImageUrlRules rules) =>
         string.Join(", then ", names.Split(':').Select(name => $"{name} ({rules.Presets.GetValueOrDefault(name)})"));
 
-    private static IEnumerable<UrlPart> OfPicture(PictureAddress address, UrlTerms terms, TimeProvider time)
+    private static IEnumerable<UrlPart> ExplainImageRequest(
+        ImageUrlParts address, UrlCommandContext terms, TimeProvider time)
     {
-        var reading = PictureUrlReader.Read(new SignedPath("-", address.Path), terms.Rules);
-        if (reading.Url is not { } url) return [Refused(reading.Refusal!)];
+        var reading = ImageUrlReader.Read(new SignedPath("-", address.Path), terms.Rules);
+        if (reading.Url is not { } url) return [ExplainError(reading.Refusal!)];
         var format = url.Negotiable.Count > 0
-            ? $"{Names(url.Negotiable)} if the browser accepts it, else {url.Format?.Name() ?? "the source format"}"
+            ? $"{JoinNames(url.Negotiable)} if the browser accepts it, else {url.Format?.Name() ?? "the source format"}"
             : url.Format?.Name() ?? "the source format";
         // Format-specific options can be applied only if the output format is fixed.
-        var transform = url is { Negotiable.Count: 0, Format: { } one } ? url.For(one) : url.Transform;
+        var transform = url is { Negotiable.Count: 0, Format: { } one } ? url.GetTransformFor(one) : url.Transform;
         return
         [
             new("source", url.Source),
-            .. Expiry(url.ExpiresAt, time),
+            .. ExplainExpiry(url.ExpiresAt, time),
             new("format", url.IsRaw ? "the unprocessed source" : format),
             .. url.IsRaw ? Array.Empty<UrlPart>() : [new("by POST", $"/v1/images:convert?{transform}")],
         ];
     }
 
-    private static IEnumerable<UrlPart> OfInfo(PictureAddress address, UrlTerms terms, TimeProvider time)
+    private static IEnumerable<UrlPart> ExplainInfoRequest(
+        ImageUrlParts address, UrlCommandContext terms, TimeProvider time)
     {
-        var reading = PictureInfoReader.Read(new SignedPath("-", address.Path), terms.Rules);
+        var reading = InfoUrlReader.Read(new SignedPath("-", address.Path), terms.Rules);
         return reading.Url is { } url
-            ? [new("source", url.Source), .. Expiry(url.ExpiresAt, time), new("tells", $"{url.Parts}")]
-            : [Refused(reading.Refusal!)];
+            ? [new("source", url.Source), .. ExplainExpiry(url.ExpiresAt, time), new("tells", $"{url.Parts}")]
+            : [ExplainError(reading.Refusal!)];
     }
 
-    private static UrlPart Refused(PictureUrlRefusal refusal) => new(refusal.Option, $"refused: {refusal}", true);
+    private static UrlPart ExplainError(ImageUrlError refusal) => new(refusal.Option, $"refused: {refusal}", true);
 
-    private static IEnumerable<UrlPart> Expiry(DateTimeOffset? expires, TimeProvider time)
+    private static IEnumerable<UrlPart> ExplainExpiry(DateTimeOffset? expires, TimeProvider time)
     {
         if (expires is not { } end) yield break;
         var isOver = end <= time.GetUtcNow();
         yield return new("expires", $"{end:u}{(isOver ? ", which is in the past: refused" : "")}", isOver);
     }
 
-    private static string Names(IEnumerable<ImageFormat> formats) =>
+    private static string JoinNames(IEnumerable<ImageFormat> formats) =>
         string.Join(" or ", formats.Select(format => format.Name()));
 }

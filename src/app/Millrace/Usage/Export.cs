@@ -18,11 +18,11 @@ namespace Millrace.Usage;
 /// <summary>Exports usage to an external billing system.</summary>
 internal static class Export
 {
-    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RangeMax = TimeSpan.FromDays(400);
 
     /// <summary>Epochs that ended longer ago than this have delivered all their records.</summary>
-    private static readonly TimeSpan EndedFor = TimeSpan.FromDays(1);
+    private static readonly TimeSpan EpochLookback = TimeSpan.FromDays(1);
 
     /// <summary>Runs the export and prints any errors to stderr.</summary>
     /// <returns>An <see cref="ExitCode"/>.</returns>
@@ -32,44 +32,44 @@ internal static class Export
             var builder = Compose(arguments);
             if (arguments.IsByHour) AddSeals(builder);
             else AddLedger(builder);
-            if (Settings.Failures(builder.Services) is { Count: > 0 } failures) return RoleHost.Refuse([.. failures]);
+            if (Settings.Validate(builder.Services) is { Count: > 0 } failures) return RoleHost.Fail([.. failures]);
             await using var app = builder.Build();
-            if (await RefusalAsync(arguments, app.Services, cancellationToken) is { } refusal)
-                return RoleHost.Refuse(refusal);
+            if (await ValidateAsync(arguments, app.Services, cancellationToken) is { } refusal)
+                return RoleHost.Fail(refusal);
             try
             {
-                var rows = RowsOf(arguments, app.Services, cancellationToken);
-                return await TellAsync(arguments, rows, cancellationToken);
+                var rows = ReadRows(arguments, app.Services, cancellationToken);
+                return await ExportRowsAsync(arguments, rows, cancellationToken);
             }
-            catch (Exception exception) when (exception is TimeoutException or RefusedException)
+            catch (Exception exception) when (exception is TimeoutException or RequestRejectedException)
             {
                 // Events that were already sent remain valid. On a rerun, the receiver deduplicates them by ID.
-                RoleHost.Refuse(exception.Message);
+                RoleHost.Fail(exception.Message);
                 return ExitCode.Failed;
             }
         });
 
     private static WebApplicationBuilder Compose(ExportArguments arguments)
     {
-        var builder = Settings.Builder();
+        var builder = Settings.CreateBuilder();
         ConsoleLog.Use(builder.Logging, asJson: false, LogLevel.Warning);
         if (arguments.SettingsFile is { } file) Settings.AddFile(builder.Configuration, file.FullName);
         if (arguments.Data is not { } data) return builder;
         if (arguments.IsByHour)
         {
-            BillHost.AddFolder(builder.Configuration, data);
+            BillHost.AddDataDirectory(builder.Configuration, data);
             return builder;
         }
-        Settings.AddFile(builder.Configuration, DataFolder.SettingsOf(data.FullName), isOptional: true);
+        Settings.AddFile(builder.Configuration, DataDirectory.GetSettingsPath(data.FullName), isOptional: true);
         builder.Configuration.AddInMemoryCollection(
-            [new("Ledger:Sqlite:Folder", DataFolder.LedgerOf(data.FullName))]);
+            [new("Ledger:Sqlite:Folder", DataDirectory.GetLedgerPath(data.FullName))]);
         return builder;
     }
 
     private static void AddLedger(WebApplicationBuilder builder)
     {
         if (Ledgers.Add(builder)) return;
-        throw Settings.Missing(
+        throw Settings.CreateMissingException(
             builder.Configuration, "No usage ledger is configured. See Ledger:Kind in docs/reference/settings.md.");
     }
 
@@ -77,61 +77,64 @@ internal static class Export
     {
         if (!ObjectStores.Add(builder))
         {
-            throw Settings.Missing(
+            throw Settings.CreateMissingException(
                 builder.Configuration,
                 "No object store is configured. Sealed hours are read from it. Set the Storage section.");
         }
         builder.Services.AddSealedHours();
     }
 
-    private static IAsyncEnumerable<UsageRow> RowsOf(
+    private static IAsyncEnumerable<UsageRow> ReadRows(
         ExportArguments arguments, IServiceProvider services, CancellationToken cancellationToken)
     {
         IUsageRows source = arguments.IsByHour
             ? services.GetRequiredService<SealedHours>()
             : services.GetRequiredService<IUsageRows>();
-        var rows = source.RowsAsync(arguments.Tenant, arguments.From, arguments.To, cancellationToken);
+        var rows = source.ReadRowsAsync(arguments.Tenant, arguments.From, arguments.To, cancellationToken);
 
         // Stripe events have no lane or class, so combine each tenant's rows.
-        return arguments is { IsByHour: true, Form: "stripe" } ? SealedHours.TogetherAsync(rows) : rows;
+        return arguments is { IsByHour: true, Form: "stripe" } ? SealedHours.MergeByHourAsync(rows) : rows;
     }
 
     // Rows that arrive after a period was exported would never be sent, so only complete periods can be exported.
-    private static async Task<string?> RefusalAsync(
+    private static async Task<string?> ValidateAsync(
         ExportArguments arguments, IServiceProvider services, CancellationToken cancellationToken)
     {
         var now = services.GetRequiredService<TimeProvider>().GetUtcNow();
         if (arguments.From >= arguments.To) return "--from must be earlier than --to.";
         if (arguments.To - arguments.From > RangeMax) return "--from must be at most 400 days before --to.";
-        if (FormOf(arguments, []).AgeMax is { } age && now - arguments.From > age)
+        if (CreateFormat(arguments, []).AgeMax is { } age && now - arguments.From > age)
             return $"--from: {arguments.Form} does not accept events older than {age.TotalDays:0} days.";
         if (arguments.IsByHour)
-            return await UnsealedAsync(arguments, services.GetRequiredService<SealedHours>(), cancellationToken);
+            return await CheckHoursSealedAsync(
+                arguments, services.GetRequiredService<SealedHours>(), cancellationToken);
         return arguments.EvenIfIncomplete
             ? null
-            : await UntoldAsync(arguments, services.GetRequiredService<IUsageLedger>(), now, cancellationToken);
+            : await CheckLedgerCompleteAsync(
+                arguments, services.GetRequiredService<IUsageLedger>(), now, cancellationToken);
     }
 
-    private static async Task<string?> UntoldAsync(
+    private static async Task<string?> CheckLedgerCompleteAsync(
         ExportArguments arguments, IUsageLedger ledger, DateTimeOffset now, CancellationToken cancellationToken)
     {
-        var since = arguments.From < now - EndedFor ? arguments.From : now - EndedFor;
-        var epochs = await ledger.EpochsAsync(since, cancellationToken).ToListAsync(cancellationToken);
-        var freshness = UsageFreshness.Of(epochs, now);
+        var since = arguments.From < now - EpochLookback ? arguments.From : now - EpochLookback;
+        var epochs = await ledger.ListEpochsAsync(since, cancellationToken).ToListAsync(cancellationToken);
+        var freshness = UsageFreshness.Compute(epochs, now);
 
         // If all recorders have ended, for example because the server was stopped, no more rows can arrive.
-        var haveEnded = epochs.Count > 0 && freshness.Recorders == 0 && arguments.To <= now - UsageFreshness.Usual;
-        return haveEnded || freshness.CompleteUntil >= arguments.To ? null : Incomplete(freshness);
+        var haveEnded = epochs.Count > 0 && freshness.Recorders == 0
+            && arguments.To <= now - UsageFreshness.LagThreshold;
+        return haveEnded || freshness.CompleteUntil >= arguments.To ? null : FormatIncompleteError(freshness);
     }
 
-    private static async Task<string?> UnsealedAsync(
+    private static async Task<string?> CheckHoursSealedAsync(
         ExportArguments arguments, SealedHours hours, CancellationToken cancellationToken)
     {
         var hour = UsageGranularity.Hour.Length();
         if (Array.Exists([arguments.From, arguments.To], time => UsagePeriods.Floor(time, hour) != time))
             return "--by hour requires --from and --to to be on the hour in UTC.";
         if (arguments.EvenIfIncomplete) return null;
-        var until = await hours.CompleteUntilAsync(arguments.From, cancellationToken);
+        var until = await hours.GetCompleteUntilAsync(arguments.From, cancellationToken);
         if (until >= arguments.To) return null;
         var sealedUntil = until is { } time
             ? $"Hours are sealed only until {time.UtcDateTime:u}"
@@ -140,7 +143,7 @@ internal static class Export
             + "pending), or use --even-if-incomplete.";
     }
 
-    private static string Incomplete(UsageFreshness freshness)
+    private static string FormatIncompleteError(UsageFreshness freshness)
     {
         var until = freshness.CompleteUntil is { } time ? $"complete only until {time.UtcDateTime:u}" : "incomplete";
         var behind = freshness.Behind.Count == 0
@@ -149,12 +152,12 @@ internal static class Export
         return $"The usage ledger is {until}. Use an earlier --to, wait, or use --even-if-incomplete.{behind}";
     }
 
-    private static async Task<int> TellAsync(
+    private static async Task<int> ExportRowsAsync(
         ExportArguments arguments, IAsyncEnumerable<UsageRow> rows, CancellationToken cancellationToken)
     {
         var unknown = new SortedSet<string>(StringComparer.Ordinal);
-        var form = FormOf(arguments, unknown);
-        using var client = ClientOf(arguments);
+        var form = CreateFormat(arguments, unknown);
+        using var client = CreateClient(arguments);
         await using var target = client is null
             ? null
             : new ExportTarget(
@@ -163,7 +166,7 @@ internal static class Export
         var told = 0L;
         await foreach (var row in rows)
         {
-            if (form.Line(row) is not { } line) continue;
+            if (form.Serialize(row) is not { } line) continue;
             if (target is null) await Console.Out.WriteLineAsync(line.AsMemory(), cancellationToken);
             else await target.AddAsync(line, cancellationToken);
             told++;
@@ -173,15 +176,15 @@ internal static class Export
             string.Create(CultureInfo.InvariantCulture, $"millrace: {told} events were exported.").AsMemory(),
             cancellationToken);
         if (unknown.Count == 0) return ExitCode.Done;
-        RoleHost.Refuse([.. unknown.Select(tenant => $"--customers: Skipped tenant '{tenant}', which is not listed.")]);
+        RoleHost.Fail([.. unknown.Select(tenant => $"--customers: Skipped tenant '{tenant}', which is not listed.")]);
         return ExitCode.Failed;
     }
 
-    private static ExportFormat FormOf(ExportArguments arguments, SortedSet<string> unknown)
+    private static ExportFormat CreateFormat(ExportArguments arguments, SortedSet<string> unknown)
     {
         if (arguments.Form == "openmeter")
             return new OpenMeterFormat(arguments.EventName ?? "millrace.usage", arguments.Source);
-        var customers = CustomersOf(arguments);
+        var customers = ReadCustomers(arguments);
         string? CustomerOf(string tenant)
         {
             if (customers is null) return tenant;
@@ -189,10 +192,11 @@ internal static class Export
             return customer;
         }
 
-        return new StripeFormat(arguments.EventName ?? "millrace_billable", ValueOf(arguments.Value), CustomerOf);
+        return new StripeFormat(
+            arguments.EventName ?? "millrace_billable", GetValueSelector(arguments.Value), CustomerOf);
     }
 
-    private static Func<UsageSum, long> ValueOf(string name) => name switch
+    private static Func<UsageSum, long> GetValueSelector(string name) => name switch
     {
         "answers" => sum => sum.Answers,
         "bytes-in" => sum => sum.BytesIn,
@@ -201,7 +205,7 @@ internal static class Export
         _ => sum => sum.Billable,
     };
 
-    private static Dictionary<string, string>? CustomersOf(ExportArguments arguments)
+    private static Dictionary<string, string>? ReadCustomers(ExportArguments arguments)
     {
         if (arguments.Customers is not { } file) return null;
         try
@@ -217,10 +221,10 @@ internal static class Export
         }
     }
 
-    private static HttpClient? ClientOf(ExportArguments arguments)
+    private static HttpClient? CreateClient(ExportArguments arguments)
     {
         if (arguments.Post is not { } address) return null;
-        var client = new HttpClient { BaseAddress = address, Timeout = AnswerTimeout };
+        var client = new HttpClient { BaseAddress = address, Timeout = ResponseTimeout };
         if (arguments.TokenFile is { } file)
         {
             ReadableSecrets.Warn(file.FullName);

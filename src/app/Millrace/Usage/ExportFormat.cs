@@ -26,7 +26,7 @@ internal abstract class ExportFormat
     /// <summary>
     /// Serializes a row as one line of JSON without a line terminator. Returns null if the row produces no event.
     /// </summary>
-    public string? Line(UsageRow row)
+    public string? Serialize(UsageRow row)
     {
         var line = new ArrayBufferWriter<byte>(512);
         using (var json = new Utf8JsonWriter(line))
@@ -39,6 +39,6 @@ internal abstract class ExportFormat
     /// <returns>False if the row produces no event.</returns>
     protected abstract bool Write(Utf8JsonWriter json, UsageRow row);
 
-    protected static string Text(DateTimeOffset time) =>
+    protected static string FormatTime(DateTimeOffset time) =>
         time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 }

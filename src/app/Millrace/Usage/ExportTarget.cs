@@ -15,29 +15,29 @@ namespace Millrace.Usage;
 internal sealed class ExportTarget(
     HttpClient client, ExportFormat form, TimeSpan retryTimeout, TimeProvider time, Jitter jitter) : IAsyncDisposable
 {
-    private const int RefusalCharactersMax = 500;
-    private static readonly TimeSpan FirstWait = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan LastWait = TimeSpan.FromSeconds(20);
+    private const int ErrorLengthMax = 500;
+    private static readonly TimeSpan InitialDelay = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan MaxDelay = TimeSpan.FromSeconds(20);
 
     private readonly List<string> _waiting = new(form.BatchSize);
     private readonly List<Task> _posts = new(form.Concurrency);
     private readonly CancellationTokenSource _stop = new();
 
     /// <summary>Adds an event and sends the batch if it is full.</summary>
-    /// <exception cref="RefusedException">The receiver rejected an earlier batch.</exception>
+    /// <exception cref="RequestRejectedException">The receiver rejected an earlier batch.</exception>
     /// <exception cref="TimeoutException">An earlier batch was not accepted within the retry timeout.</exception>
     public async Task AddAsync(string line, CancellationToken cancellationToken)
     {
         _waiting.Add(line);
-        if (_waiting.Count == form.BatchSize) await BeginAsync(cancellationToken);
+        if (_waiting.Count == form.BatchSize) await StartPostAsync(cancellationToken);
     }
 
     /// <summary>Sends the remaining events and waits until all batches have been accepted.</summary>
     /// <inheritdoc cref="AddAsync"/>
     public async Task FlushAsync(CancellationToken cancellationToken)
     {
-        if (_waiting.Count > 0) await BeginAsync(cancellationToken);
-        while (_posts.Count > 0) await EndOneAsync();
+        if (_waiting.Count > 0) await StartPostAsync(cancellationToken);
+        while (_posts.Count > 0) await WaitForAnyPostAsync();
     }
 
     public async ValueTask DisposeAsync()
@@ -48,22 +48,22 @@ internal sealed class ExportTarget(
         _stop.Dispose();
     }
 
-    private async Task BeginAsync(CancellationToken cancellationToken)
+    private async Task StartPostAsync(CancellationToken cancellationToken)
     {
-        while (_posts.Count >= form.Concurrency) await EndOneAsync();
+        while (_posts.Count >= form.Concurrency) await WaitForAnyPostAsync();
         var body = form.BatchSize == 1 ? _waiting[0] : $"[{string.Join(',', _waiting)}]";
         _waiting.Clear();
-        _posts.Add(PostUntilAsync(Encoding.UTF8.GetBytes(body), cancellationToken));
+        _posts.Add(PostUntilDisposedAsync(Encoding.UTF8.GetBytes(body), cancellationToken));
     }
 
-    private async Task EndOneAsync()
+    private async Task WaitForAnyPostAsync()
     {
         var ended = await Task.WhenAny(_posts);
         _posts.Remove(ended);
         await ended;
     }
 
-    private async Task PostUntilAsync(byte[] body, CancellationToken cancellationToken)
+    private async Task PostUntilDisposedAsync(byte[] body, CancellationToken cancellationToken)
     {
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token);
         await PostAsync(body, linked.Token);
@@ -72,9 +72,9 @@ internal sealed class ExportTarget(
     private async Task PostAsync(byte[] body, CancellationToken cancellationToken)
     {
         var start = time.GetTimestamp();
-        for (var backoff = new Backoff(FirstWait, LastWait); ;)
+        for (var backoff = new Backoff(InitialDelay, MaxDelay); ;)
         {
-            var (trouble, asked) = await TryAsync(body, cancellationToken);
+            var (trouble, asked) = await PostOnceAsync(body, cancellationToken);
             if (trouble is null) return;
             var wait = backoff.Next();
             var pause = jitter.AtLeast(asked > wait ? asked.Value : wait);
@@ -89,7 +89,8 @@ internal sealed class ExportTarget(
     }
 
     /// <returns>The transient error and the requested retry delay, or nulls if the request succeeded.</returns>
-    private async Task<(string? Trouble, TimeSpan? Asked)> TryAsync(byte[] body, CancellationToken cancellationToken)
+    private async Task<(string? Trouble, TimeSpan? Asked)> PostOnceAsync(
+        byte[] body, CancellationToken cancellationToken)
     {
         try
         {
@@ -98,12 +99,12 @@ internal sealed class ExportTarget(
             using var answer = await client.PostAsync((Uri?)null, content, cancellationToken);
             if (answer.IsSuccessStatusCode) return (null, null);
             var asked = answer.Headers.RetryAfter?.Delta;
-            if (IsPassing(answer.StatusCode)) return ($"the server returned status {(int)answer.StatusCode}", asked);
+            if (IsTransient(answer.StatusCode)) return ($"the server returned status {(int)answer.StatusCode}", asked);
             var refusal = await answer.Content.ReadAsStringAsync(cancellationToken);
             if (form.IsDuplicate(refusal)) return (null, null);
-            throw new RefusedException(
+            throw new RequestRejectedException(
                 $"{client.BaseAddress} rejected the events with status {(int)answer.StatusCode}: "
-                + refusal[..Math.Min(refusal.Length, RefusalCharactersMax)]);
+                + refusal[..Math.Min(refusal.Length, ErrorLengthMax)]);
         }
         catch (HttpRequestException exception)
         {
@@ -116,6 +117,6 @@ internal sealed class ExportTarget(
     }
 
     // Stripe returns 409 when another request is modifying the same customer.
-    private static bool IsPassing(HttpStatusCode status) => status is HttpStatusCode.RequestTimeout
+    private static bool IsTransient(HttpStatusCode status) => status is HttpStatusCode.RequestTimeout
         or HttpStatusCode.Conflict or HttpStatusCode.TooManyRequests or >= HttpStatusCode.InternalServerError;
 }

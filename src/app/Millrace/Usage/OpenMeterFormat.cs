@@ -24,10 +24,10 @@ internal sealed class OpenMeterFormat(string type, string source) : ExportFormat
         json.WriteString("source", source);
         json.WriteString("type", type);
         json.WriteString("subject", row.Sum.Tenant);
-        json.WriteString("time", Text(row.Sum.Minute));
+        json.WriteString("time", FormatTime(row.Sum.Minute));
         json.WriteString("datacontenttype", "application/json");
         json.WriteStartObject("data");
-        json.WriteString("lane", Name(row.Sum.Lane));
+        json.WriteString("lane", GetLaneName(row.Sum.Lane));
         json.WriteString("class", row.Sum.Class.ToString().ToLowerInvariant());
         json.WriteNumber("answers", row.Sum.Answers);
         json.WriteNumber("billable", row.Sum.Billable);
@@ -39,5 +39,5 @@ internal sealed class OpenMeterFormat(string type, string source) : ExportFormat
         return true;
     }
 
-    private static string Name(Lane lane) => Enum.IsDefined(lane) ? lane.Name() : $"{lane:D}";
+    private static string GetLaneName(Lane lane) => Enum.IsDefined(lane) ? lane.Name() : $"{lane:D}";
 }

@@ -38,7 +38,7 @@ internal sealed class StripeFormat(string name, Func<UsageSum, long> value, Func
         json.WriteStartObject();
         json.WriteString("event_name", name);
         json.WriteString("identifier", row.Id);
-        json.WriteString("timestamp", Text(row.Sum.Minute));
+        json.WriteString("timestamp", FormatTime(row.Sum.Minute));
         json.WriteStartObject("payload");
         json.WriteString("stripe_customer_id", customer);
         json.WriteString("value", value(row.Sum).ToString(CultureInfo.InvariantCulture));

@@ -9,16 +9,18 @@ namespace Millrace.Usage;
 internal static class UsageCommand
 {
     private static readonly Option<DateTimeOffset> From =
-        Time("--from", "Start of the period, inclusive, for example 2026-11-25. UTC unless an offset is given.");
+        CreateTimeOption(
+            "--from", "Start of the period, inclusive, for example 2026-11-25. UTC unless an offset is given.");
 
     private static readonly Option<DateTimeOffset> To =
-        Time("--to", "End of the period, exclusive, for example 2026-11-25T12:00:00Z. UTC unless an offset is given.");
+        CreateTimeOption(
+            "--to", "End of the period, exclusive, for example 2026-11-25T12:00:00Z. UTC unless an offset is given.");
 
-    private static readonly Option<string> Form = OneOf(
+    private static readonly Option<string> Form = CreateChoiceOption(
         "--form", "Export format: openmeter (CloudEvents 1.0 for OpenMeter) or stripe (Stripe API v2 meter events).",
         null, "openmeter", "stripe");
 
-    private static readonly Option<string> By = OneOf(
+    private static readonly Option<string> By = CreateChoiceOption(
         "--by",
         "Granularity: row exports each usage ledger row (several per minute); hour exports the final totals of hours "
         + "sealed by 'millrace bill'. With --form stripe, hour produces one event per tenant and hour.",
@@ -65,7 +67,7 @@ internal static class UsageCommand
         DefaultValueFactory = _ => "/millrace",
     };
 
-    private static readonly Option<string> Value = OneOf(
+    private static readonly Option<string> Value = CreateChoiceOption(
         "--value", "Quantity to report to the Stripe meter. 'answers' is the number of responses.", "billable",
         "billable", "answers", "bytes-in", "bytes-out", "pixels");
 
@@ -80,7 +82,7 @@ internal static class UsageCommand
         Description = "Export the period even if some of its usage has not been recorded or sealed yet.",
     };
 
-    private static readonly Option<int> RetryTimeout = RoleOptions.Whole(
+    private static readonly Option<int> RetryTimeout = RoleOptions.Integer(
         "--patience", "Seconds to keep retrying a failed --post request, from 1 to 86400.", otherwise: 300, least: 1,
         most: 86_400);
 
@@ -120,7 +122,8 @@ internal static class UsageCommand
         RetryTimeout = TimeSpan.FromSeconds(parsed.GetValue(RetryTimeout)),
     };
 
-    private static Option<string> OneOf(string name, string description, string? otherwise, params string[] allowed)
+    private static Option<string> CreateChoiceOption(
+        string name, string description, string? otherwise, params string[] allowed)
     {
         var option = new Option<string>(name) { Description = description, Required = otherwise is null };
         if (otherwise is not null) option.DefaultValueFactory = _ => otherwise;
@@ -129,7 +132,7 @@ internal static class UsageCommand
     }
 
     // A time without an offset is interpreted as UTC, regardless of the local time zone.
-    private static Option<DateTimeOffset> Time(string name, string description) => new(name)
+    private static Option<DateTimeOffset> CreateTimeOption(string name, string description) => new(name)
     {
         Description = description,
         Required = true,

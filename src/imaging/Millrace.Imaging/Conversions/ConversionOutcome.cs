@@ -9,9 +9,9 @@ public sealed record ConversionOutcome(
     ConvertedImage? Image, ConversionFailure? Failure, string Reason, ConversionTiming Timing)
 {
     /// <summary>Creates a successful outcome.</summary>
-    public static ConversionOutcome Of(ConvertedImage image, ConversionTiming timing) => new(image, null, "", timing);
+    public static ConversionOutcome From(ConvertedImage image, ConversionTiming timing) => new(image, null, "", timing);
 
-    public static ConversionOutcome Of(ConversionFailure failure, string reason, ConversionTiming timing = default) =>
+    public static ConversionOutcome From(ConversionFailure failure, string reason, ConversionTiming timing = default) =>
         new(null, failure, reason, timing);
 }
 

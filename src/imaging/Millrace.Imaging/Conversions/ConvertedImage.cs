@@ -12,7 +12,7 @@ public sealed class ConvertedImage(
     Action? release) : IDisposable
 {
     private int _released;
-    private int _holders = 1;
+    private int _referenceCount = 1;
 
     /// <summary>The encoded output. Valid until this instance is disposed.</summary>
     public ReadOnlyMemory<byte> Bytes { get; } = bytes;
@@ -41,17 +41,18 @@ public sealed class ConvertedImage(
     public ConvertedImage Share()
     {
         ObjectDisposedException.ThrowIf(Volatile.Read(ref _released) != 0, this);
-        Interlocked.Increment(ref _holders);
-        return new ConvertedImage(Bytes, Format, Width, Height, Frames, Source, Leave) { IsDamaged = IsDamaged };
+        Interlocked.Increment(ref _referenceCount);
+        return new ConvertedImage(
+            Bytes, Format, Width, Height, Frames, Source, ReleaseReference) { IsDamaged = IsDamaged };
     }
 
     public void Dispose()
     {
-        if (Interlocked.Exchange(ref _released, 1) == 0) Leave();
+        if (Interlocked.Exchange(ref _released, 1) == 0) ReleaseReference();
     }
 
-    private void Leave()
+    private void ReleaseReference()
     {
-        if (Interlocked.Decrement(ref _holders) == 0) release?.Invoke();
+        if (Interlocked.Decrement(ref _referenceCount) == 0) release?.Invoke();
     }
 }

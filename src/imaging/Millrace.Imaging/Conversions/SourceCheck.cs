@@ -15,65 +15,66 @@ public static class SourceCheck
     /// The transform. Frame limits apply only to the frames that it uses, so the first frame can be extracted from an
     /// animation of any length.
     /// </param>
-    public static SourceVerdict Check(ReadOnlySpan<byte> source, Transform transform, ImageLimits limits) =>
-        CheckBytes(source, transform.FramesUsedMax, limits);
+    public static SourceCheckResult Check(ReadOnlySpan<byte> source, Transform transform, ImageLimits limits) =>
+        CheckBytes(source, transform.GetMaxDecodedFrames, limits);
 
     /// <summary>Checks a source image when the number of frames to decode is known without a transform.</summary>
     /// <param name="source">The complete encoded image.</param>
     /// <param name="framesUsedMax">The maximum number of frames to decode, at least 1.</param>
-    public static SourceVerdict Check(ReadOnlySpan<byte> source, int framesUsedMax, ImageLimits limits)
+    public static SourceCheckResult Check(ReadOnlySpan<byte> source, int framesUsedMax, ImageLimits limits)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(framesUsedMax, 1);
         return CheckBytes(source, _ => framesUsedMax, limits);
     }
 
-    private static SourceVerdict CheckBytes(
+    private static SourceCheckResult CheckBytes(
         ReadOnlySpan<byte> source, Func<ImageFormat, int> framesUsedMax, ImageLimits limits)
     {
         if (source.Length > limits.BytesMax)
         {
             return new(null, ConversionFailure.TooManyBytes,
-                Text($"The image has {source.Length:N0} bytes; at most {limits.BytesMax:N0} are allowed."));
+                FormatInvariant($"The image has {source.Length:N0} bytes; at most {limits.BytesMax:N0} are allowed."));
         }
         var probed = HeaderProbe.Read(source);
         return probed.Header is { } header
             ? Check(header, framesUsedMax(header.Format), limits)
-            : new(null, FailureOf(probed.Failure), probed.Reason);
+            : new(null, ToConversionFailure(probed.Failure), probed.Reason);
     }
 
     /// <summary>Checks an already parsed header against the pixel, frame and scan limits.</summary>
     /// <param name="framesUsedMax">The maximum number of frames to decode, at least 1.</param>
-    public static SourceVerdict Check(ImageHeader header, int framesUsedMax, ImageLimits limits)
+    public static SourceCheckResult Check(ImageHeader header, int framesUsedMax, ImageLimits limits)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(framesUsedMax, 1);
         var frames = Math.Min(header.Frames, framesUsedMax);
         if (header.PixelsPerFrame > limits.PixelsMax) return TooManyPixels(header, limits);
-        if (header.PixelsOf(frames) > limits.PixelsAllFramesMax) return TooManyPixelsInAll(header, frames, limits);
+        if (header.GetPixelCount(frames) > limits.PixelsAllFramesMax) return TooManyPixelsInAll(header, frames, limits);
         if (frames > limits.FramesMax)
         {
             return new(header, ConversionFailure.TooManyFrames,
-                Text($"The image has {frames:N0} frames; at most {limits.FramesMax:N0} are allowed."));
+                FormatInvariant($"The image has {frames:N0} frames; at most {limits.FramesMax:N0} are allowed."));
         }
         return header.Scans > limits.ScansMax
             ? new(header, ConversionFailure.TooManyScans,
-                Text($"The JPEG has {header.Scans:N0} scans; at most {limits.ScansMax:N0} are allowed."))
+                FormatInvariant($"The JPEG has {header.Scans:N0} scans; at most {limits.ScansMax:N0} are allowed."))
             : new(header, null, "");
     }
 
-    private static SourceVerdict TooManyPixels(ImageHeader header, ImageLimits limits) =>
+    private static SourceCheckResult TooManyPixels(ImageHeader header, ImageLimits limits) =>
         TooManyPixels(header, "", header.PixelsPerFrame, limits.PixelsMax);
 
-    private static SourceVerdict TooManyPixelsInAll(ImageHeader header, int frames, ImageLimits limits) =>
-        TooManyPixels(header, Text($"{frames:N0} × "), header.PixelsOf(frames), limits.PixelsAllFramesMax);
+    private static SourceCheckResult TooManyPixelsInAll(ImageHeader header, int frames, ImageLimits limits) =>
+        TooManyPixels(
+            header, FormatInvariant($"{frames:N0} × "), header.GetPixelCount(frames), limits.PixelsAllFramesMax);
 
-    private static SourceVerdict TooManyPixels(ImageHeader header, string frames, long pixels, long pixelsMax)
+    private static SourceCheckResult TooManyPixels(ImageHeader header, string frames, long pixels, long pixelsMax)
     {
-        var found = $"The image has {Millions(pixels)} pixels ({frames}{header.Width} × {header.Height})";
+        var found = $"The image has {FormatPixelCount(pixels)} pixels ({frames}{header.Width} × {header.Height})";
         return new(header, ConversionFailure.TooManyPixels,
-            $"{found}; at most {Millions(pixelsMax)} are allowed.");
+            $"{found}; at most {FormatPixelCount(pixelsMax)} are allowed.");
     }
 
-    private static ConversionFailure FailureOf(ProbeFailure? failure) => failure switch
+    private static ConversionFailure ToConversionFailure(ProbeFailure? failure) => failure switch
     {
         ProbeFailure.Empty => ConversionFailure.Empty,
         ProbeFailure.UnsupportedFormat => ConversionFailure.UnsupportedFormat,
@@ -84,10 +85,10 @@ public static class SourceCheck
     /// Formats a pixel count in millions with one decimal place. Counts below one million are written in full so that
     /// small limits do not appear as 0.0.
     /// </summary>
-    private static string Millions(long pixels) =>
-        pixels < 1_000_000 ? Text($"{pixels:N0}") : Text($"{pixels / 1_000_000.0:N1} million");
+    private static string FormatPixelCount(long pixels) =>
+        pixels < 1_000_000 ? FormatInvariant($"{pixels:N0}") : FormatInvariant($"{pixels / 1_000_000.0:N1} million");
 
-    private static string Text(FormattableString text) => FormattableString.Invariant(text);
+    private static string FormatInvariant(FormattableString text) => FormattableString.Invariant(text);
 }
 
 /// <summary>The result of <see cref="SourceCheck"/>.</summary>
@@ -96,4 +97,4 @@ public static class SourceCheck
 /// <param name="Reason">
 /// An error message for the client that states the actual value and the limit. Empty if the image is accepted.
 /// </param>
-public readonly record struct SourceVerdict(ImageHeader? Header, ConversionFailure? Failure, string Reason);
+public readonly record struct SourceCheckResult(ImageHeader? Header, ConversionFailure? Failure, string Reason);

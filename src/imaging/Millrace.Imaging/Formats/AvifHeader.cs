@@ -19,13 +19,13 @@ internal static class AvifHeader
     /// <summary>
     /// Returns whether the file type box lists avif or avis as its major brand or a compatible brand.
     /// </summary>
-    public static bool Recognises(ReadOnlySpan<byte> bytes) => NamesBrand(bytes, "avifavis"u8);
+    public static bool Matches(ReadOnlySpan<byte> bytes) => HasBrand(bytes, "avifavis"u8);
 
     /// <summary>Returns whether the file type box lists any of the given concatenated four-character brands.</summary>
-    public static bool NamesBrand(ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> brands)
+    public static bool HasBrand(ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> brands)
     {
-        if (!new ByteReader(bytes).Holds(4, "ftyp"u8)) return false;
-        var body = new BoxWalk(bytes, 1).TryNext(out var box) ? box.Body : [];
+        if (!new ByteReader(bytes).MatchesAt(4, "ftyp"u8)) return false;
+        var body = new BoxReader(bytes, 1).TryReadNext(out var box) ? box.Body : [];
         for (var i = 0; i < BrandsCap && (i * 4) + 4 <= body.Length; i++)
         {
             var brand = body.Slice(i * 4, 4);
@@ -43,43 +43,43 @@ internal static class AvifHeader
         {
             return TryFind(bytes, "moov"u8, out _)
                 ? ProbeOutcome.Unsupported($"An image sequence ({format.Title()}) without a still image")
-                : ProbeOutcome.CutShort(format);
+                : ProbeOutcome.Truncated(format);
         }
         var items = meta[4..];
         if (!TryFind(items, "iprp"u8, out var properties) || !TryFind(properties, "ipco"u8, out var all))
-            return ProbeOutcome.CutShort(format);
-        var sides = Sides(all, PrimaryProperties(items, properties));
+            return ProbeOutcome.Truncated(format);
+        var sides = ReadDimensions(all, FindPrimaryAssociations(items, properties));
         return sides is { Width: 0, Height: 0 }
             ? ProbeOutcome.Damaged($"The {format.Title()} header does not specify a width and height.")
-            : ProbeOutcome.Of(format, sides.Width, sides.Height);
+            : ProbeOutcome.Create(format, sides.Width, sides.Height);
     }
 
     /// <summary>
     /// Reads the color encoding from the code points of the primary item. Returns null if the encoding is sRGB,
     /// unspecified, or defined by an ICC profile.
     /// </summary>
-    public static ColorCoding? Color(ReadOnlySpan<byte> bytes)
+    public static ColorDescription? ReadColor(ReadOnlySpan<byte> bytes)
     {
         if (!TryFind(bytes, "meta"u8, out var meta) || meta.Length < 4) return null;
         var items = meta[4..];
         if (!TryFind(items, "iprp"u8, out var properties) || !TryFind(properties, "ipco"u8, out var all)) return null;
-        var associations = PrimaryProperties(items, properties);
-        var walk = new BoxWalk(all, BoxesCap);
-        ColorCoding? coding = null;
-        for (var index = 1; walk.TryNext(out var box); index++)
+        var associations = FindPrimaryAssociations(items, properties);
+        var walk = new BoxReader(all, BoxesCap);
+        ColorDescription? coding = null;
+        for (var index = 1; walk.TryReadNext(out var box); index++)
         {
-            if (!box.Is("colr"u8) || !associations.Contain(index)) continue;
-            if (!new ByteReader(box.Body).Holds(0, "nclx"u8)) return null;
-            coding = Coded(box.Body) ?? coding;
+            if (!box.Is("colr"u8) || !associations.Contains(index)) continue;
+            if (!new ByteReader(box.Body).MatchesAt(0, "nclx"u8)) return null;
+            coding = ReadCodePoints(box.Body) ?? coding;
         }
         return coding;
     }
 
-    private static ColorCoding? Coded(ReadOnlySpan<byte> points)
+    private static ColorDescription? ReadCodePoints(ReadOnlySpan<byte> points)
     {
         var reader = new ByteReader(points);
         return reader.TryUInt16(4, out var primaries) && reader.TryUInt16(6, out var transfer)
-            ? ColorCoding.Of(primaries, transfer)
+            ? ColorDescription.FromCodePoints(primaries, transfer)
             : null;
     }
 
@@ -87,17 +87,17 @@ internal static class AvifHeader
     /// Returns the largest dimensions among the associated properties, or among all properties if the item has no
     /// dimensions.
     /// </summary>
-    private static (uint Width, uint Height) Sides(ReadOnlySpan<byte> properties, Associations associations)
+    private static (uint Width, uint Height) ReadDimensions(ReadOnlySpan<byte> properties, Associations associations)
     {
         (uint Width, uint Height) own = default, any = default;
-        var walk = new BoxWalk(properties, BoxesCap);
-        for (var index = 1; walk.TryNext(out var box); index++)
+        var walk = new BoxReader(properties, BoxesCap);
+        for (var index = 1; walk.TryReadNext(out var box); index++)
         {
             if (!box.Is("ispe"u8)) continue;
             var reader = new ByteReader(box.Body);
             if (!reader.TryUInt32(4, out var width) || !reader.TryUInt32(8, out var height)) continue;
             any = Larger(any, (width, height));
-            if (associations.Contain(index)) own = Larger(own, (width, height));
+            if (associations.Contains(index)) own = Larger(own, (width, height));
         }
         return own == default ? any : own;
     }
@@ -105,11 +105,11 @@ internal static class AvifHeader
     private static (uint Width, uint Height) Larger((uint Width, uint Height) a, (uint Width, uint Height) b) =>
         (ulong)a.Width * a.Height >= (ulong)b.Width * b.Height && a != default ? a : b;
 
-    private static Associations PrimaryProperties(ReadOnlySpan<byte> items, ReadOnlySpan<byte> properties)
+    private static Associations FindPrimaryAssociations(ReadOnlySpan<byte> items, ReadOnlySpan<byte> properties)
     {
-        if (!TryFind(items, "pitm"u8, out var body) || !TryItemId(body, 4, out var primary)) return default;
-        var walk = new BoxWalk(properties, BoxesCap);
-        while (walk.TryNext(out var box))
+        if (!TryFind(items, "pitm"u8, out var body) || !TryReadItemId(body, 4, out var primary)) return default;
+        var walk = new BoxReader(properties, BoxesCap);
+        while (walk.TryReadNext(out var box))
         {
             if (box.Is("ipma"u8) && Associations.TryFind(box.Body, primary, out var found)) return found;
         }
@@ -117,7 +117,7 @@ internal static class AvifHeader
     }
 
     /// <summary>Reads an item ID, which has two bytes in version 0 of a box and four bytes in later versions.</summary>
-    private static bool TryItemId(ReadOnlySpan<byte> body, long offset, out uint id)
+    private static bool TryReadItemId(ReadOnlySpan<byte> body, long offset, out uint id)
     {
         var reader = new ByteReader(body);
         if (reader.TryByte(0, out var version) && version > 0) return reader.TryUInt32(offset, out id);
@@ -128,8 +128,8 @@ internal static class AvifHeader
 
     private static bool TryFind(ReadOnlySpan<byte> boxes, ReadOnlySpan<byte> kind, out ReadOnlySpan<byte> body)
     {
-        var walk = new BoxWalk(boxes, BoxesCap);
-        while (walk.TryNext(out var box))
+        var walk = new BoxReader(boxes, BoxesCap);
+        while (walk.TryReadNext(out var box))
         {
             if (!box.Is(kind)) continue;
             body = box.Body;
@@ -149,7 +149,7 @@ internal static class AvifHeader
         /// Returns whether the item has the property with the given one-based index. The top bit of each entry is a
         /// flag and is ignored.
         /// </summary>
-        public bool Contain(int index)
+        public bool Contains(int index)
         {
             if (!_wide)
             {
@@ -171,7 +171,7 @@ internal static class AvifHeader
                 ? (version == 0 ? 2 : 4, (flags & 1) != 0) : (2, false);
             found = default;
             long position = 8;
-            while (TryItemId(body, position, out var id) && reader.TryByte(position + idSize, out var count))
+            while (TryReadItemId(body, position, out var id) && reader.TryByte(position + idSize, out var count))
             {
                 var size = count * (wide ? 2 : 1);
                 found = new(reader.Slice(position + idSize + 1, size), wide);

@@ -14,29 +14,30 @@ internal static class BigTiffHeader
     private const ushort Long = 4;
     private const ushort LongLong = 16;
 
-    public static bool Recognises(ReadOnlySpan<byte> bytes) =>
+    public static bool Matches(ReadOnlySpan<byte> bytes) =>
         bytes.StartsWith("II+\0"u8) || bytes.StartsWith("MM\0+"u8);
 
     /// <summary>Reads the dimensions from the first directory and counts the remaining directories.</summary>
     public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
     {
         var reader = new ByteReader(bytes, littleEndian: bytes[0] == (byte)'I');
-        if (!reader.TryUInt64(8, out var first) || Next(reader, first) is not { } next)
-            return ProbeOutcome.CutShort(ImageFormat.Tiff);
-        if (Side(reader, first, WidthTag) is not { } width || Side(reader, first, HeightTag) is not { } height)
+        if (!reader.TryUInt64(8, out var first) || ReadNextOffset(reader, first) is not { } next)
+            return ProbeOutcome.Truncated(ImageFormat.Tiff);
+        if (ReadDimension(reader, first, WidthTag) is not { } width
+            || ReadDimension(reader, first, HeightTag) is not { } height)
             return ProbeOutcome.Damaged("The first page of the TIFF file does not specify a width or height.");
 
         // Stop at a backward offset, which could form a loop. No real file is known to use one.
         var pages = 1;
         for (var last = first; next > last && pages < HeaderProbe.FramesCap; pages++)
         {
-            if (Next(reader, next) is not { } following) break;
+            if (ReadNextOffset(reader, next) is not { } following) break;
             (last, next) = (next, following);
         }
-        return ProbeOutcome.Of(ImageFormat.Tiff, (long)width, (long)height, pages);
+        return ProbeOutcome.Create(ImageFormat.Tiff, (long)width, (long)height, pages);
     }
 
-    private static ulong? Side(ByteReader reader, ulong directory, ushort wanted)
+    private static ulong? ReadDimension(ByteReader reader, ulong directory, ushort wanted)
     {
         reader.TryUInt64((long)directory, out var entries);
         for (var i = 0; i < (int)entries; i++)
@@ -56,7 +57,7 @@ internal static class BigTiffHeader
     /// <summary>
     /// Returns the offset of the next directory, 0 after the last one, or null if this directory is incomplete.
     /// </summary>
-    private static ulong? Next(ByteReader reader, ulong directory) =>
+    private static ulong? ReadNextOffset(ByteReader reader, ulong directory) =>
         directory < (ulong)reader.Length && reader.TryUInt64((long)directory, out var entries) && entries <= EntriesCap
         && reader.TryUInt64((long)directory + 8 + ((long)entries * EntrySize), out var next) ? next : null;
 }

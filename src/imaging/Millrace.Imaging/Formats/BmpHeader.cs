@@ -10,20 +10,20 @@ internal static class BmpHeader
     /// <summary>
     /// Checks the signature. Two letters are not distinctive enough, so the DIB header size must also be valid.
     /// </summary>
-    public static bool Recognises(ReadOnlySpan<byte> bytes) =>
+    public static bool Matches(ReadOnlySpan<byte> bytes) =>
         bytes.StartsWith("BM"u8) && new ByteReader(bytes, littleEndian: true).TryUInt32(FileHeader, out var size)
         && size is OldHeader or (>= 16 and <= LongestHeader);
 
     public static ProbeOutcome Read(ReadOnlySpan<byte> bytes) =>
-        TrySides(new ByteReader(bytes, littleEndian: true), FileHeader, out var width, out var height)
-            ? ProbeOutcome.Of(ImageFormat.Bmp, width, height)
-            : ProbeOutcome.CutShort(ImageFormat.Bmp);
+        TryReadDimensions(new ByteReader(bytes, littleEndian: true), FileHeader, out var width, out var height)
+            ? ProbeOutcome.Create(ImageFormat.Bmp, width, height)
+            : ProbeOutcome.Truncated(ImageFormat.Bmp);
 
     /// <summary>Reads the dimensions from a DIB header. Returns false if the header is truncated.</summary>
     /// <param name="reader">A little-endian reader.</param>
     /// <param name="at">The offset of the header's size field.</param>
     /// <param name="height">The absolute height in pixels. Top-down bitmaps store a negative height.</param>
-    public static bool TrySides(ByteReader reader, long at, out long width, out long height)
+    public static bool TryReadDimensions(ByteReader reader, long at, out long width, out long height)
     {
         (width, height) = (0, 0);
         if (!reader.TryUInt32(at, out var size)) return false;

@@ -26,7 +26,7 @@ internal readonly ref struct ByteReader(ReadOnlySpan<byte> bytes, bool littleEnd
     }
 
     /// <summary>Returns whether the expected bytes appear at the given offset.</summary>
-    public bool Holds(long offset, ReadOnlySpan<byte> expected) => From(offset).StartsWith(expected);
+    public bool MatchesAt(long offset, ReadOnlySpan<byte> expected) => From(offset).StartsWith(expected);
 
     public bool TryByte(long offset, out byte value)
     {

@@ -18,20 +18,20 @@ internal static class GifHeader
     public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
     {
         var reader = new ByteReader(bytes, littleEndian: true);
-        if (reader.Length < ScreenEnd) return ProbeOutcome.CutShort(ImageFormat.Gif);
+        if (reader.Length < ScreenEnd) return ProbeOutcome.Truncated(ImageFormat.Gif);
         reader.TryUInt16(6, out var screenWidth);
         reader.TryUInt16(8, out var screenHeight);
         var frames = new Frames { Right = screenWidth, Bottom = screenHeight };
-        Walk(reader, ScreenEnd + PaletteSize(reader, ScreenFlags), ref frames);
+        ReadBlocks(reader, ScreenEnd + PaletteSize(reader, ScreenFlags), ref frames);
         return frames.Count == 0
             ? ProbeOutcome.Damaged("The GIF file contains no frames.")
-            : ProbeOutcome.Of(ImageFormat.Gif, frames.Right, frames.Bottom, frames.Count, frames.FirstInterlaced);
+            : ProbeOutcome.Create(ImageFormat.Gif, frames.Right, frames.Bottom, frames.Count, frames.FirstInterlaced);
     }
 
     /// <summary>
     /// Reads blocks until the trailer, an unknown block type, the end of the data or the frame limit.
     /// </summary>
-    private static void Walk(ByteReader reader, long position, ref Frames frames)
+    private static void ReadBlocks(ByteReader reader, long position, ref Frames frames)
     {
         while (frames.Count < HeaderProbe.FramesCap && reader.TryByte(position, out var kind))
         {

@@ -15,7 +15,7 @@ public static class GifRepair
 
     // A one-pixel frame with a transparent color. It is appended after the frames that are decoded, so it is never
     // shown.
-    private static readonly byte[] ClearFrame =
+    private static readonly byte[] TransparentFrame =
     [
         Extension, Control, 4, 1, 0, 0, 0, 0, Image, 0, 0, 0, 0, 1, 0, 1, 0, 0, 2, 2, 0x44, 1, 0, Trailer,
     ];
@@ -25,9 +25,10 @@ public static class GifRepair
     /// color if the image needs an alpha channel.
     /// </summary>
     /// <returns>A repaired copy, or the same array if no repair is needed.</returns>
-    public static byte[] Apply(byte[] gif) => Cleared(GifClearing.Apply(GifEnd.Apply(gif)));
+    public static byte[] Apply(byte[] gif) =>
+        AppendTransparentFrame(GifDisposalRepair.Apply(GifTerminatorRepair.Apply(gif)));
 
-    private static byte[] Cleared(byte[] gif)
+    private static byte[] AppendTransparentFrame(byte[] gif)
     {
         var reader = new ByteReader(gif, littleEndian: true);
         long position = ScreenEnd + GifHeader.PaletteSize(reader, Screen + 4);
@@ -35,12 +36,12 @@ public static class GifRepair
         while (frames.Count < HeaderProbe.FramesCap && reader.TryByte(position, out var kind) && kind != Trailer)
         {
             if (kind is not (Image or Extension)) return gif;
-            if (kind == Extension) frames.Note(reader, position);
+            if (kind == Extension) frames.ReadExtension(reader, position);
             else frames.Add(reader, position);
             if (frames.HasTransparency) return gif;
             position = GifHeader.SkipBlock(reader, position, kind == Image);
         }
-        return frames.HasGaps && position <= gif.Length ? [.. gif.AsSpan(0, (int)position), .. ClearFrame] : gif;
+        return frames.HasGaps && position <= gif.Length ? [.. gif.AsSpan(0, (int)position), .. TransparentFrame] : gif;
     }
 
     /// <summary>Tracks whether the frames read so far leave any part of the screen uncovered.</summary>
@@ -55,9 +56,9 @@ public static class GifRepair
         public bool HasTransparency;
         public bool HasGaps;
 
-        public void Note(ByteReader reader, long position)
+        public void ReadExtension(ByteReader reader, long position)
         {
-            if (!reader.Holds(position + 1, [Control]) || !reader.TryByte(position + 3, out var flags)) return;
+            if (!reader.MatchesAt(position + 1, [Control]) || !reader.TryByte(position + 3, out var flags)) return;
             HasTransparency |= (flags & 1) != 0;
             _disposal = (flags >> 2) & 7;
         }

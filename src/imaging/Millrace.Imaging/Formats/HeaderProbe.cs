@@ -21,7 +21,7 @@ public static class HeaderProbe
     /// <param name="bytes">
     /// The encoded image. If it is incomplete, only the frames and scans present are counted.
     /// </param>
-    public static ProbeOutcome Read(ReadOnlySpan<byte> bytes) => Recognise(bytes) switch
+    public static ProbeOutcome Read(ReadOnlySpan<byte> bytes) => DetectFormat(bytes) switch
     {
         _ when bytes.IsEmpty => new(null, ProbeFailure.Empty, "The image is empty."),
         ImageFormat.Jpeg => JpegHeader.Read(bytes),
@@ -29,7 +29,7 @@ public static class HeaderProbe
         ImageFormat.Webp => WebpHeader.Read(bytes),
         ImageFormat.Avif => AvifHeader.Read(bytes),
         ImageFormat.Gif => GifHeader.Read(bytes),
-        ImageFormat.Tiff when BigTiffHeader.Recognises(bytes) => BigTiffHeader.Read(bytes),
+        ImageFormat.Tiff when BigTiffHeader.Matches(bytes) => BigTiffHeader.Read(bytes),
         ImageFormat.Tiff => TiffHeader.Read(bytes),
         ImageFormat.Heic => HeicHeader.Read(bytes),
         ImageFormat.Jxl => JxlHeader.Read(bytes),
@@ -38,41 +38,41 @@ public static class HeaderProbe
         ImageFormat.Svg => SvgHeader.Read(bytes),
         ImageFormat.Psd => PsdHeader.Read(bytes),
         ImageFormat.Pdf => PdfHeader.Read(bytes),
-        _ => ProbeOutcome.Unsupported(OtherFormats.NameOf(bytes)),
+        _ => ProbeOutcome.Unsupported(UnsupportedFormats.Describe(bytes)),
     };
 
     /// <summary>
     /// Reads the color encoding declared in the header. Returns null if the image is sRGB or has an ICC profile.
     /// </summary>
     /// <param name="format">The format returned by <see cref="Read"/>.</param>
-    public static ColorCoding? ReadColor(ReadOnlySpan<byte> bytes, ImageFormat format) => format switch
+    public static ColorDescription? ReadColor(ReadOnlySpan<byte> bytes, ImageFormat format) => format switch
     {
-        ImageFormat.Png => PngHeader.Color(bytes),
-        ImageFormat.Avif => AvifHeader.Color(bytes),
+        ImageFormat.Png => PngHeader.ReadColor(bytes),
+        ImageFormat.Avif => AvifHeader.ReadColor(bytes),
         _ => null,
     };
 
     /// <summary>Returns whether a JPEG has 12-bit sample precision.</summary>
-    public static bool IsDeepJpeg(ReadOnlySpan<byte> bytes) => JpegHeader.IsDeep(bytes);
+    public static bool Is12BitJpeg(ReadOnlySpan<byte> bytes) => JpegHeader.Is12Bit(bytes);
 
     /// <summary>Detects the format from the magic bytes. Returns null if the format is not supported.</summary>
     /// <param name="bytes">The encoded image, or its first bytes.</param>
-    public static ImageFormat? Recognise(ReadOnlySpan<byte> bytes) => bytes switch
+    public static ImageFormat? DetectFormat(ReadOnlySpan<byte> bytes) => bytes switch
     {
         [0xFF, 0xD8, 0xFF, ..] => ImageFormat.Jpeg,
         [0x89, (byte)'P', (byte)'N', (byte)'G', 0x0D, 0x0A, 0x1A, 0x0A, ..] => ImageFormat.Png,
-        _ when bytes.StartsWith("RIFF"u8) && new ByteReader(bytes).Holds(8, "WEBP"u8) => ImageFormat.Webp,
+        _ when bytes.StartsWith("RIFF"u8) && new ByteReader(bytes).MatchesAt(8, "WEBP"u8) => ImageFormat.Webp,
         _ when bytes.StartsWith("GIF87a"u8) || bytes.StartsWith("GIF89a"u8) => ImageFormat.Gif,
         _ when bytes.StartsWith("II*\0"u8) || bytes.StartsWith("MM\0*"u8) => ImageFormat.Tiff,
-        _ when BigTiffHeader.Recognises(bytes) => ImageFormat.Tiff,
-        _ when AvifHeader.Recognises(bytes) => ImageFormat.Avif,
-        _ when HeicHeader.Recognises(bytes) => ImageFormat.Heic,
-        _ when JxlHeader.Recognises(bytes) => ImageFormat.Jxl,
-        _ when BmpHeader.Recognises(bytes) => ImageFormat.Bmp,
-        _ when IcoHeader.Recognises(bytes) => ImageFormat.Ico,
-        _ when PsdHeader.Recognises(bytes) => ImageFormat.Psd,
-        _ when PdfHeader.Recognises(bytes) => ImageFormat.Pdf,
-        _ when SvgHeader.Recognises(bytes) => ImageFormat.Svg,
+        _ when BigTiffHeader.Matches(bytes) => ImageFormat.Tiff,
+        _ when AvifHeader.Matches(bytes) => ImageFormat.Avif,
+        _ when HeicHeader.Matches(bytes) => ImageFormat.Heic,
+        _ when JxlHeader.Matches(bytes) => ImageFormat.Jxl,
+        _ when BmpHeader.Matches(bytes) => ImageFormat.Bmp,
+        _ when IcoHeader.Matches(bytes) => ImageFormat.Ico,
+        _ when PsdHeader.Matches(bytes) => ImageFormat.Psd,
+        _ when PdfHeader.Matches(bytes) => ImageFormat.Pdf,
+        _ when SvgHeader.Matches(bytes) => ImageFormat.Svg,
         _ => null,
     };
 }

@@ -7,7 +7,7 @@ namespace Millrace.Imaging.Formats;
 internal static class HeicHeader
 {
     private const int BoxesCap = 1024;
-    private const int CodedCap = 256;
+    private const int ConfigurationsCap = 256;
 
     // A tile may extend beyond the image. Phones use 512-pixel tiles, and other encoders use up to 2,048.
     private const long TilePixelsMax = 2_048 * 2_048;
@@ -15,14 +15,15 @@ internal static class HeicHeader
     /// <summary>
     /// Returns whether the file type box lists an HEVC image or sequence brand, or a generic HEIF brand.
     /// </summary>
-    public static bool Recognises(ReadOnlySpan<byte> bytes) =>
-        AvifHeader.NamesBrand(bytes, "heicheixheimheishevchevxhevmhevsmif1msf1"u8);
+    public static bool Matches(ReadOnlySpan<byte> bytes) =>
+        AvifHeader.HasBrand(bytes, "heicheixheimheishevchevxhevmhevsmif1msf1"u8);
 
     /// <summary>Reads the dimensions of the primary item.</summary>
     public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
     {
         var outcome = AvifHeader.Read(bytes, ImageFormat.Heic);
-        return outcome.Header is { } header && LargestCoded(bytes) > Math.Max(header.PixelsPerFrame * 2, TilePixelsMax)
+        return outcome.Header is { } header
+            && GetMaxEncodedPixels(bytes) > Math.Max(header.PixelsPerFrame * 2, TilePixelsMax)
             ? ProbeOutcome.Damaged("The HEIC header declares fewer pixels than the encoded image contains.")
             : outcome;
     }
@@ -30,18 +31,18 @@ internal static class HeicHeader
     /// <summary>
     /// Returns the largest pixel count in any decoder configuration (hvcC box), or 0 if there is none.
     /// </summary>
-    private static long LargestCoded(ReadOnlySpan<byte> bytes)
+    private static long GetMaxEncodedPixels(ReadOnlySpan<byte> bytes)
     {
-        var walk = new BoxWalk(bytes, BoxesCap);
-        while (walk.TryNext(out var box))
+        var walk = new BoxReader(bytes, BoxesCap);
+        while (walk.TryReadNext(out var box))
         {
             if (!box.Is("meta"u8)) continue;
             var rest = box.Body;
             var largest = 0L;
-            for (var i = 0; i < CodedCap && rest.IndexOf("hvcC"u8) is >= 0 and var at; i++)
+            for (var i = 0; i < ConfigurationsCap && rest.IndexOf("hvcC"u8) is >= 0 and var at; i++)
             {
                 rest = rest[(at + 4)..];
-                largest = Math.Max(largest, HevcSides.Pixels(rest));
+                largest = Math.Max(largest, HevcParameterSet.ReadPixelCount(rest));
             }
             return largest;
         }

@@ -11,7 +11,7 @@ internal static class IcoHeader
     private const int EntriesCap = 1024;
 
     /// <summary>Returns whether the data starts with an icon or cursor header that lists at least one image.</summary>
-    public static bool Recognises(ReadOnlySpan<byte> bytes) =>
+    public static bool Matches(ReadOnlySpan<byte> bytes) =>
         bytes is [0, 0, 1 or 2, 0, var few, var many, ..] && (few | many) != 0;
 
     public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
@@ -22,21 +22,21 @@ internal static class IcoHeader
         for (var i = 0; i < Math.Min((int)count, EntriesCap); i++)
         {
             if (!reader.TryUInt32(Directory + (i * EntrySize) + 12, out var at)) break;
-            var sides = Sides(bytes, reader, at);
+            var sides = ReadDimensions(bytes, reader, at);
             if (sides.Width * sides.Height > largest.Width * largest.Height) largest = sides;
         }
         return largest == default
-            ? ProbeOutcome.CutShort(ImageFormat.Ico)
-            : ProbeOutcome.Of(ImageFormat.Ico, largest.Width, largest.Height);
+            ? ProbeOutcome.Truncated(ImageFormat.Ico)
+            : ProbeOutcome.Create(ImageFormat.Ico, largest.Width, largest.Height);
     }
 
     // The stored height of a bitmap includes its mask, so it is twice the image height.
-    private static (long Width, long Height) Sides(ReadOnlySpan<byte> bytes, ByteReader reader, uint at)
+    private static (long Width, long Height) ReadDimensions(ReadOnlySpan<byte> bytes, ByteReader reader, uint at)
     {
         if (at >= bytes.Length) return default;
-        if (PngHeader.Read(bytes[(int)at..]).Header is { } png && reader.Holds(at + 1L, "PNG"u8))
+        if (PngHeader.Read(bytes[(int)at..]).Header is { } png && reader.MatchesAt(at + 1L, "PNG"u8))
             return (png.Width, png.Height);
-        return BmpHeader.TrySides(reader, at, out var width, out var height) && width > 0
+        return BmpHeader.TryReadDimensions(reader, at, out var width, out var height) && width > 0
             ? (width, height / 2)
             : default;
     }

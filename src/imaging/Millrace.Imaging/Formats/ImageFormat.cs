@@ -1,8 +1,8 @@
 namespace Millrace.Imaging.Formats;
 
 /// <summary>
-/// The supported input formats. <see cref="ImageFormats.Written"/> lists the output formats. The numeric values are
-/// stored and transmitted, so add new formats at the end.
+/// The supported input formats. <see cref="ImageFormats.OutputFormats"/> lists the output formats. The numeric values
+/// are stored and transmitted, so add new formats at the end.
 /// </summary>
 public enum ImageFormat
 {

@@ -9,7 +9,8 @@ public static class ImageFormats
     /// <summary>
     /// All output formats, in declaration order. HEIC and JPEG XL require their encoders to be installed.
     /// </summary>
-    public static IReadOnlyList<ImageFormat> Written { get; } = [.. All.Where(format => format <= ImageFormat.Jxl)];
+    public static IReadOnlyList<ImageFormat> OutputFormats { get; } =
+        [.. All.Where(format => format <= ImageFormat.Jxl)];
 
     /// <summary>The display names of all input formats, for use in messages: "JPEG, PNG, … and PDF".</summary>
     public static string Titles { get; } =
@@ -60,7 +61,7 @@ public static class ImageFormats
     /// Returns the default output format for a source format. Formats that can always be encoded keep their format. Of
     /// the others, photographic formats become JPEG and the rest become PNG.
     /// </summary>
-    public static ImageFormat AsWritten(this ImageFormat source) => source switch
+    public static ImageFormat ToOutputFormat(this ImageFormat source) => source switch
     {
         <= ImageFormat.Tiff => source,
         ImageFormat.Heic or ImageFormat.Jxl => ImageFormat.Jpeg,
@@ -72,24 +73,24 @@ public static class ImageFormats
         format is ImageFormat.Avif or ImageFormat.Heic or ImageFormat.Jxl;
 
     /// <summary>Returns whether the format supports transparency.</summary>
-    public static bool HoldsAlpha(this ImageFormat format) => format != ImageFormat.Jpeg;
+    public static bool SupportsAlpha(this ImageFormat format) => format != ImageFormat.Jpeg;
 
     /// <summary>Returns whether the format supports animated output for any animated source image.</summary>
-    public static bool HoldsAnimation(this ImageFormat format) => format is ImageFormat.Webp or ImageFormat.Gif;
+    public static bool SupportsAnimation(this ImageFormat format) => format is ImageFormat.Webp or ImageFormat.Gif;
 
     /// <summary>
     /// Returns whether output in this format preserves the animation of the given source format. PNG output is animated
     /// only if the source image is also a PNG, because clients that request PNG normally expect a still image.
     /// </summary>
-    public static bool HoldsAnimationOf(this ImageFormat format, ImageFormat source) =>
-        format.HoldsAnimation() || (format, source) is (ImageFormat.Png, ImageFormat.Png);
+    public static bool SupportsAnimationFrom(this ImageFormat format, ImageFormat source) =>
+        format.SupportsAnimation() || (format, source) is (ImageFormat.Png, ImageFormat.Png);
 
     /// <summary>Parses the name of an output format, ignoring case. Also accepts <c>jpg</c> and <c>tif</c>.</summary>
     public static ImageFormat? Parse(ReadOnlySpan<char> name)
     {
         if (name.Equals("jpg", StringComparison.OrdinalIgnoreCase)) return ImageFormat.Jpeg;
         if (name.Equals("tif", StringComparison.OrdinalIgnoreCase)) return ImageFormat.Tiff;
-        return Parse(name, Written);
+        return Parse(name, OutputFormats);
     }
 
     /// <summary>Parses the name of an input format.</summary>

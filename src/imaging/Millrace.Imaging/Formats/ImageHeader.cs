@@ -25,12 +25,12 @@ public sealed record ImageHeader(
     public long PixelsPerFrame => (long)Width * Height;
 
     /// <summary>The number of pixels in all frames. Saturates at <see cref="long.MaxValue"/>.</summary>
-    public long PixelsTotal => PixelsOf(Frames);
+    public long PixelsTotal => GetPixelCount(Frames);
 
     /// <summary>
     /// Returns the number of pixels in the given number of frames (at least 1). Saturates at
     /// <see cref="long.MaxValue"/>.
     /// </summary>
-    public long PixelsOf(int frames) =>
+    public long GetPixelCount(int frames) =>
         PixelsPerFrame > long.MaxValue / frames ? long.MaxValue : PixelsPerFrame * frames;
 }

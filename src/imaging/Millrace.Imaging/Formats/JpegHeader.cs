@@ -12,7 +12,7 @@ internal static class JpegHeader
     private const byte ProgressiveFrame = 0xC2;
     private const byte LosslessFrame = 0xC3;
     private const int BitsPerChannel = 8;
-    private const int DeepBits = 12;
+    private const int ExtendedPrecisionBits = 12;
 
     /// <summary>Reads up to the frame header, then counts the scans up to <see cref="HeaderProbe.ScansCap"/>.</summary>
     public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
@@ -23,42 +23,44 @@ internal static class JpegHeader
         {
             if (marker is StartOfScan or EndOfImage)
                 return ProbeOutcome.Damaged("The JPEG file has no frame header before its first scan.");
-            if (IsFrameHeader(marker)) return Frame(reader, marker, position);
-            if (!IsBare(marker)) position = Skip(reader, position);
+            if (IsFrameHeader(marker)) return ReadFrameHeader(reader, marker, position);
+            if (!IsStandaloneMarker(marker)) position = SkipSegment(reader, position);
         }
-        return ProbeOutcome.CutShort(ImageFormat.Jpeg);
+        return ProbeOutcome.Truncated(ImageFormat.Jpeg);
     }
 
     /// <summary>Returns whether the sample precision is 12 bits.</summary>
-    public static bool IsDeep(ReadOnlySpan<byte> bytes)
+    public static bool Is12Bit(ReadOnlySpan<byte> bytes)
     {
         var reader = new ByteReader(bytes);
         var position = 2;
         while (NextMarker(bytes, ref position) is { } marker and not (StartOfScan or EndOfImage))
         {
-            if (IsFrameHeader(marker)) return reader.TryByte(position + 2, out var bits) && bits == DeepBits;
-            if (!IsBare(marker)) position = Skip(reader, position);
+            if (IsFrameHeader(marker))
+                return reader.TryByte(position + 2, out var bits) && bits == ExtendedPrecisionBits;
+            if (!IsStandaloneMarker(marker)) position = SkipSegment(reader, position);
         }
         return false;
     }
 
-    private static ProbeOutcome Frame(ByteReader reader, byte marker, int position)
+    private static ProbeOutcome ReadFrameHeader(ByteReader reader, byte marker, int position)
     {
         if (!IsDecodable(marker)) return ProbeOutcome.Unsupported("Hierarchical or arithmetic-coded lossless JPEG");
         if (!reader.TryUInt16(position + 3, out var height) || !reader.TryUInt16(position + 5, out var width))
-            return ProbeOutcome.CutShort(ImageFormat.Jpeg);
-        if (reader.TryByte(position + 2, out var bits) && !IsReadWith(bits, marker))
-            return ProbeOutcome.UnsupportedKind($"JPEG with {bits} bits per channel", "save the image as 8-bit");
-        var scans = CountScans(reader, Skip(reader, position));
+            return ProbeOutcome.Truncated(ImageFormat.Jpeg);
+        if (reader.TryByte(position + 2, out var bits) && !IsSupportedPrecision(bits, marker))
+            return ProbeOutcome.UnsupportedVariant($"JPEG with {bits} bits per channel", "save the image as 8-bit");
+        var scans = CountScans(reader, SkipSegment(reader, position));
         if (scans == 0) return ProbeOutcome.Damaged("The JPEG file ends before its first scan.");
-        var outcome = ProbeOutcome.Of(ImageFormat.Jpeg, width, height, 1, marker is ProgressiveFrame or 0xCA, scans);
+        var outcome = ProbeOutcome.Create(
+            ImageFormat.Jpeg, width, height, 1, marker is ProgressiveFrame or 0xCA, scans);
         return marker == LosslessFrame && outcome.Header is { } header
             ? outcome with { Header = header with { Lossless = true } }
             : outcome;
     }
 
-    private static bool IsReadWith(byte bits, byte marker) =>
-        bits == BitsPerChannel || (bits == DeepBits && marker is ExtendedFrame or ProgressiveFrame);
+    private static bool IsSupportedPrecision(byte bits, byte marker) =>
+        bits == BitsPerChannel || (bits == ExtendedPrecisionBits && marker is ExtendedFrame or ProgressiveFrame);
 
     private static int CountScans(ByteReader reader, int position)
     {
@@ -67,7 +69,7 @@ internal static class JpegHeader
         while (scans < HeaderProbe.ScansCap && NextMarker(bytes, ref position) is { } marker and not EndOfImage)
         {
             if (marker == StartOfScan) scans++;
-            if (!IsBare(marker)) position = Skip(reader, position);
+            if (!IsStandaloneMarker(marker)) position = SkipSegment(reader, position);
         }
         return scans;
     }
@@ -94,12 +96,12 @@ internal static class JpegHeader
     /// Returns the position after a segment, or the end of the data if the segment is truncated. The segment length
     /// includes the length field.
     /// </summary>
-    private static int Skip(ByteReader reader, int position) => reader.TryUInt16(position, out var length)
+    private static int SkipSegment(ByteReader reader, int position) => reader.TryUInt16(position, out var length)
         ? Math.Min(position + Math.Max((int)length, 2), reader.Length)
         : reader.Length;
 
     /// <summary>Returns whether a marker stands alone, without a segment: RSTn, SOI or TEM.</summary>
-    internal static bool IsBare(byte marker) => marker is (>= 0xD0 and <= 0xD8) or 0x01;
+    internal static bool IsStandaloneMarker(byte marker) => marker is (>= 0xD0 and <= 0xD8) or 0x01;
 
     internal static bool IsFrameHeader(byte marker) => marker is >= 0xC0 and <= 0xCF and not (0xC4 or 0xC8 or 0xCC);
 

@@ -10,7 +10,7 @@ public static class JpegRepair
     private const int ApplicationBody = MarkerBytes + 2;
     private const int ScanLengthMin = 8;
     private const int FrameComponents = ApplicationBody + 5;
-    private const int ZerosOfAHole = 16;
+    private const int MinTrailingZeros = 16;
     private const byte Jfif = 0xE0;
     private const byte Adobe = 0xEE;
     private const int JfifVersion = ApplicationBody + 5;
@@ -29,9 +29,9 @@ public static class JpegRepair
         if (!ReadHeader(jpeg, kept, wrong)) return jpeg;
         var pixels = kept[^1].End.Value;
         var whole = jpeg.AsSpan(pixels);
-        var body = whole.EndsWith(new byte[ZerosOfAHole]) ? whole.TrimEnd((byte)0) : whole;
+        var body = whole.EndsWith(new byte[MinTrailingZeros]) ? whole.TrimEnd((byte)0) : whole;
         var hasEnd = body is [.., 0xFF, JpegHeader.EndOfImage];
-        KeepScans(jpeg, pixels..(pixels + body.Length), kept);
+        AddScanRanges(jpeg, pixels..(pixels + body.Length), kept);
         var isStraight = kept.Sum(range => range.End.Value - range.Start.Value) == pixels + body.Length;
         if (isStraight && wrong.Count == 0 && hasEnd) return jpeg;
 
@@ -50,26 +50,26 @@ public static class JpegRepair
         while (JpegHeader.NextMarker(jpeg, ref position) is { } marker and not JpegHeader.EndOfImage)
         {
             var start = position - MarkerBytes;
-            if (!TryPass(jpeg, marker, ref position)) return false;
+            if (!TrySkipSegment(jpeg, marker, ref position)) return false;
             kept.Add(start..position);
             if (JpegHeader.IsFrameHeader(marker))
             {
-                if (!IsWholeFrame(jpeg, start, position)) return false;
+                if (!HasValidFrameLength(jpeg, start, position)) return false;
                 frame = marker;
             }
-            if (marker == Jfif) JudgeVersion(jpeg, start, position, wrong);
-            if (marker == Adobe) adobe = TransformOf(jpeg, start, position) ?? adobe;
+            if (marker == Jfif) CheckJfifVersion(jpeg, start, position, wrong);
+            if (marker == Adobe) adobe = FindAdobeTransform(jpeg, start, position) ?? adobe;
             if (marker != JpegHeader.StartOfScan) continue;
-            JudgeTransform(jpeg, adobe, start, wrong);
-            if (frame is 0xC0 or 0xC1 or 0xC9) JudgeScans(jpeg, start, wrong);
+            CheckAdobeTransform(jpeg, adobe, start, wrong);
+            if (frame is 0xC0 or 0xC1 or 0xC9) CheckSpectralSelection(jpeg, start, wrong);
             return true;
         }
         return false;
     }
 
-    private static bool TryPass(byte[] jpeg, byte marker, ref int position)
+    private static bool TrySkipSegment(byte[] jpeg, byte marker, ref int position)
     {
-        if (JpegHeader.IsBare(marker)) return true;
+        if (JpegHeader.IsStandaloneMarker(marker)) return true;
         if (!new ByteReader(jpeg).TryUInt16(position, out var length) || length < 2) return false;
         position += length;
         return position <= jpeg.Length;
@@ -77,26 +77,26 @@ public static class JpegRepair
 
     // The length of a frame header must match its component count. Otherwise, the bytes after it may be part of the
     // header and must not be removed as stray bytes.
-    private static bool IsWholeFrame(byte[] jpeg, int start, int end) =>
+    private static bool HasValidFrameLength(byte[] jpeg, int start, int end) =>
         new ByteReader(jpeg).TryByte(start + FrameComponents, out var count) && end - start == FrameBytes(count);
 
-    private static void JudgeVersion(byte[] jpeg, int start, int end, List<(int At, byte Value)> wrong)
+    private static void CheckJfifVersion(byte[] jpeg, int start, int end, List<(int At, byte Value)> wrong)
     {
         var reader = new ByteReader(jpeg);
-        var isJfif = start + JfifVersion < end && reader.Holds(start + ApplicationBody, "JFIF\0"u8);
+        var isJfif = start + JfifVersion < end && reader.MatchesAt(start + ApplicationBody, "JFIF\0"u8);
         if (isJfif && reader.TryByte(start + JfifVersion, out var version) && version is 0 or > 2)
             wrong.Add((start + JfifVersion, 1));
     }
 
-    private static int? TransformOf(byte[] jpeg, int start, int end) =>
-        new ByteReader(jpeg).Holds(start + ApplicationBody, "Adobe"u8) && start + AdobeTransform < end
+    private static int? FindAdobeTransform(byte[] jpeg, int start, int end) =>
+        new ByteReader(jpeg).MatchesAt(start + ApplicationBody, "Adobe"u8) && start + AdobeTransform < end
             ? start + AdobeTransform
             : null;
 
     private static int FrameBytes(int components) => FrameComponents + 1 + (3 * components);
 
     // Replaces an unknown color transform with the one libjpeg assumes: YCbCr for three components, YCCK for four.
-    private static void JudgeTransform(byte[] jpeg, int adobe, int scan, List<(int At, byte Value)> wrong)
+    private static void CheckAdobeTransform(byte[] jpeg, int adobe, int scan, List<(int At, byte Value)> wrong)
     {
         var reader = new ByteReader(jpeg);
         if (!reader.TryByte(adobe, out var transform) || transform <= 2) return;
@@ -108,13 +108,13 @@ public static class JpegRepair
     /// Corrects the spectral selection of sequential scans, which must be 0 to 63. Samsung phones declare only the
     /// first coefficient. If the first scan is correct, the others are assumed to be correct too.
     /// </summary>
-    private static void JudgeScans(byte[] jpeg, int start, List<(int At, byte Value)> wrong)
+    private static void CheckSpectralSelection(byte[] jpeg, int start, List<(int At, byte Value)> wrong)
     {
         var position = start;
         var reader = new ByteReader(jpeg);
         while (JpegHeader.NextMarker(jpeg, ref position) is { } marker and not JpegHeader.EndOfImage)
         {
-            if (JpegHeader.IsBare(marker)) continue;
+            if (JpegHeader.IsStandaloneMarker(marker)) continue;
             if (!reader.TryUInt16(position, out var length)) return;
             var end = position + Math.Max((int)length, 2);
             if (marker == JpegHeader.StartOfScan && length >= ScanLengthMin && end <= jpeg.Length)
@@ -128,30 +128,30 @@ public static class JpegRepair
 
     // Any bytes after a scan header are entropy-coded data and are retained. Any other segment must be followed
     // directly by a marker, so bytes in between are removed.
-    private static void KeepScans(byte[] jpeg, Range scans, List<Range> kept)
+    private static void AddScanRanges(byte[] jpeg, Range scans, List<Range> kept)
     {
-        var hasFurther = HasFurtherScans(jpeg, kept);
+        var hasFurther = HasMultipleScans(jpeg, kept);
         var (start, end, last) = (scans.Start.Value, scans.Start.Value, scans.End.Value);
         var (position, isInScan) = (start, true);
         while (hasFurther && JpegHeader.NextMarker(jpeg, ref position) is { } marker and not JpegHeader.EndOfImage)
         {
-            if (JpegHeader.IsBare(marker)) continue;
+            if (JpegHeader.IsStandaloneMarker(marker)) continue;
             var at = position - MarkerBytes;
             if (!isInScan && at > end)
             {
                 kept.Add(start..end);
                 start = at;
             }
-            if (!TryPass(jpeg, marker, ref position) || position > last) break;
+            if (!TrySkipSegment(jpeg, marker, ref position) || position > last) break;
             (end, isInScan) = (position, marker == JpegHeader.StartOfScan);
         }
         kept.Add(start..last);
     }
 
     // Progressive and non-interleaved images have multiple scans. The last retained segment is the first scan header.
-    private static bool HasFurtherScans(byte[] jpeg, List<Range> kept) =>
+    private static bool HasMultipleScans(byte[] jpeg, List<Range> kept) =>
         kept.Exists(segment => jpeg[segment.Start.Value + 1] is 0xC2 or 0xCA)
-        || new ByteReader(jpeg).Holds(kept[^1].Start.Value + ApplicationBody, [1]);
+        || new ByteReader(jpeg).MatchesAt(kept[^1].Start.Value + ApplicationBody, [1]);
 
     private static byte[] Join(byte[] jpeg, List<Range> kept, ReadOnlySpan<byte> end)
     {

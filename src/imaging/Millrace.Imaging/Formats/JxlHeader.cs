@@ -16,66 +16,66 @@ internal static class JxlHeader
         [(0, 1), (1, 1), (12, 10), (4, 3), (3, 2), (16, 9), (5, 4), (2, 1)];
 
     /// <summary>Returns whether the data starts with the codestream signature or the container signature.</summary>
-    public static bool Recognises(ReadOnlySpan<byte> bytes) =>
+    public static bool Matches(ReadOnlySpan<byte> bytes) =>
         bytes is [0xFF, 0x0A, ..] || bytes.StartsWith((ReadOnlySpan<byte>)[0, 0, 0, 12, .. "JXL "u8]);
 
     public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
     {
-        var codestream = Codestream(bytes);
-        if (codestream.Length < 2) return ProbeOutcome.CutShort(ImageFormat.Jxl);
+        var codestream = FindCodestream(bytes);
+        if (codestream.Length < 2) return ProbeOutcome.Truncated(ImageFormat.Jxl);
         var bits = new BitReader(codestream[2..]);
-        var isSmall = bits.Take(1) == 1;
-        var height = Side(ref bits, isSmall);
-        var (across, down) = Ratios[bits.Take(3)];
-        var width = across == 0 ? Side(ref bits, isSmall) : height * across / down;
+        var isSmall = bits.ReadBits(1) == 1;
+        var height = ReadDimension(ref bits, isSmall);
+        var (across, down) = Ratios[bits.ReadBits(3)];
+        var width = across == 0 ? ReadDimension(ref bits, isSmall) : height * across / down;
         return bits.IsPastEnd
-            ? ProbeOutcome.CutShort(ImageFormat.Jxl)
-            : ProbeOutcome.Of(ImageFormat.Jxl, width, height);
+            ? ProbeOutcome.Truncated(ImageFormat.Jxl)
+            : ProbeOutcome.Create(ImageFormat.Jxl, width, height);
     }
 
     /// <summary>
     /// Returns whether the image may have extra channels, such as alpha. Also returns true if the channel count follows
     /// fields that this parser does not read.
     /// </summary>
-    public static bool HasMoreChannels(ReadOnlySpan<byte> bytes)
+    public static bool MayHaveExtraChannels(ReadOnlySpan<byte> bytes)
     {
-        var codestream = Codestream(bytes);
+        var codestream = FindCodestream(bytes);
         if (codestream.Length < 2) return true;
         var bits = new BitReader(codestream[2..]);
-        var isSmall = bits.Take(1) == 1;
-        Side(ref bits, isSmall);
-        if (bits.Take(3) == 0) Side(ref bits, isSmall);
-        var isUsual = bits.Take(1) == 1;
+        var isSmall = bits.ReadBits(1) == 1;
+        ReadDimension(ref bits, isSmall);
+        if (bits.ReadBits(3) == 0) ReadDimension(ref bits, isSmall);
+        var isUsual = bits.ReadBits(1) == 1;
         if (isUsual) return false;
-        if (bits.Take(1) == 1)
+        if (bits.ReadBits(1) == 1)
         {
             // Skip the orientation, then read the flags for intrinsic size, preview and animation.
-            bits.Take(3);
-            if (bits.Take(3) != 0) return true;
+            bits.ReadBits(3);
+            if (bits.ReadBits(3) != 0) return true;
         }
         SkipDepth(ref bits);
-        return bits.Take(2) != 0;
+        return bits.ReadBits(2) != 0;
     }
 
     private static void SkipDepth(ref BitReader bits)
     {
-        var hasPoint = bits.Take(1) == 1;
-        if (bits.Take(2) == 3) bits.Take(6);
-        if (hasPoint) bits.Take(4);
-        bits.Take(1);
+        var hasPoint = bits.ReadBits(1) == 1;
+        if (bits.ReadBits(2) == 3) bits.ReadBits(6);
+        if (hasPoint) bits.ReadBits(4);
+        bits.ReadBits(1);
     }
 
-    private static long Side(ref BitReader bits, bool isSmall) =>
-        isSmall ? (bits.Take(5) + 1) * 8 : bits.Take(SideBits[(int)bits.Take(2)]) + 1;
+    private static long ReadDimension(ref BitReader bits, bool isSmall) =>
+        isSmall ? (bits.ReadBits(5) + 1) * 8 : bits.ReadBits(SideBits[(int)bits.ReadBits(2)]) + 1;
 
     /// <summary>
     /// Finds the start of the codestream. A split codestream starts in the first jxlp box, after a four-byte index.
     /// </summary>
-    private static ReadOnlySpan<byte> Codestream(ReadOnlySpan<byte> bytes)
+    private static ReadOnlySpan<byte> FindCodestream(ReadOnlySpan<byte> bytes)
     {
         if (bytes is [0xFF, ..]) return bytes;
-        var walk = new BoxWalk(bytes, BoxesCap);
-        while (walk.TryNext(out var box))
+        var walk = new BoxReader(bytes, BoxesCap);
+        while (walk.TryReadNext(out var box))
         {
             if (box.Is("jxlc"u8)) return box.Body;
             if (box.Is("jxlp"u8)) return new ByteReader(box.Body).From(4);
@@ -91,7 +91,7 @@ internal static class JxlHeader
 
         public readonly bool IsPastEnd => _position > _bytes.Length * 8;
 
-        public long Take(int count)
+        public long ReadBits(int count)
         {
             long value = 0;
             for (var i = 0; i < count; i++, _position++)

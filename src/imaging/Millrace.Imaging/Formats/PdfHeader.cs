@@ -14,15 +14,15 @@ internal static class PdfHeader
     private const int LetterWidth = 612;
     private const int LetterHeight = 792;
 
-    public static bool Recognises(ReadOnlySpan<byte> bytes) => bytes.StartsWith("%PDF-"u8);
+    public static bool Matches(ReadOnlySpan<byte> bytes) => bytes.StartsWith("%PDF-"u8);
 
     public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
     {
-        var (width, height) = MediaBox(bytes) ?? (LetterWidth, LetterHeight);
-        return ProbeOutcome.Of(ImageFormat.Pdf, width, height);
+        var (width, height) = FindMediaBox(bytes) ?? (LetterWidth, LetterHeight);
+        return ProbeOutcome.Create(ImageFormat.Pdf, width, height);
     }
 
-    private static (long Width, long Height)? MediaBox(ReadOnlySpan<byte> bytes)
+    private static (long Width, long Height)? FindMediaBox(ReadOnlySpan<byte> bytes)
     {
         var name = bytes.IndexOf("/MediaBox"u8);
         if (name < 0) return null;

@@ -9,7 +9,7 @@ internal static class PngHeader
 {
     private const int HeaderEnd = 33;
     private const int Signature = 8;
-    private const int ChunkFrame = 12;
+    private const int ChunkOverhead = 12;
     private const int ChunksCap = 1024;
     private const double Scale = 100_000;
 
@@ -17,22 +17,22 @@ internal static class PngHeader
     public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
     {
         var reader = new ByteReader(bytes);
-        if (reader.Length < HeaderEnd) return ProbeOutcome.CutShort(ImageFormat.Png);
-        if (!reader.Holds(8, [0, 0, 0, 13, (byte)'I', (byte)'H', (byte)'D', (byte)'R']))
+        if (reader.Length < HeaderEnd) return ProbeOutcome.Truncated(ImageFormat.Png);
+        if (!reader.MatchesAt(8, [0, 0, 0, 13, (byte)'I', (byte)'H', (byte)'D', (byte)'R']))
             return ProbeOutcome.Damaged("The PNG file does not begin with an IHDR chunk.");
         reader.TryUInt32(16, out var width);
         reader.TryUInt32(20, out var height);
         reader.TryByte(28, out var interlace);
         return interlace > 1
             ? ProbeOutcome.Damaged("The PNG header specifies an invalid interlace method.")
-            : ProbeOutcome.Of(ImageFormat.Png, width, height, progressive: interlace == 1);
+            : ProbeOutcome.Create(ImageFormat.Png, width, height, progressive: interlace == 1);
     }
 
     /// <summary>
     /// Reads the color encoding from the chunks before the pixel data. Returns null if the encoding is sRGB,
     /// unspecified, or defined by an ICC profile. The order of precedence is cICP, iCCP, sRGB, and then gAMA with cHRM.
     /// </summary>
-    public static ColorCoding? Color(ReadOnlySpan<byte> bytes)
+    public static ColorDescription? ReadColor(ReadOnlySpan<byte> bytes)
     {
         var reader = new ByteReader(bytes);
         var isTold = false;
@@ -45,26 +45,26 @@ internal static class PngHeader
             var body = reader.Slice(position + 8, size);
             if (kind.SequenceEqual("IDAT"u8)) break;
             if (kind.SequenceEqual("cICP"u8) && body is [var points, var transfer, ..])
-                return ColorCoding.Of(points, transfer);
-            isTold |= TellsAll(kind);
-            if (kind.SequenceEqual("gAMA"u8)) gamma = Raised(body) ?? gamma;
-            if (kind.SequenceEqual("cHRM"u8)) primaries = Places(body);
-            position += ChunkFrame + (long)size;
+                return ColorDescription.FromCodePoints(points, transfer);
+            isTold |= OverridesGamma(kind);
+            if (kind.SequenceEqual("gAMA"u8)) gamma = ReadGamma(body) ?? gamma;
+            if (kind.SequenceEqual("cHRM"u8)) primaries = ReadChromaticities(body);
+            position += ChunkOverhead + (long)size;
         }
-        return isTold ? null : Corrected(gamma, primaries);
+        return isTold ? null : CreateGammaEncoding(gamma, primaries);
     }
 
-    private static ColorCoding? Corrected(double gamma, Chromaticities? primaries) =>
-        gamma == 0 ? null : ColorCoding.OfGamma(gamma, primaries);
+    private static ColorDescription? CreateGammaEncoding(double gamma, Chromaticities? primaries) =>
+        gamma == 0 ? null : ColorDescription.FromGamma(gamma, primaries);
 
-    private static bool TellsAll(ReadOnlySpan<byte> kind) =>
+    private static bool OverridesGamma(ReadOnlySpan<byte> kind) =>
         kind.SequenceEqual("iCCP"u8) || kind.SequenceEqual("sRGB"u8);
 
-    private static double? Raised(ReadOnlySpan<byte> body) =>
+    private static double? ReadGamma(ReadOnlySpan<byte> body) =>
         new ByteReader(body).TryUInt32(0, out var raised) ? raised / Scale : null;
 
     // The cHRM chunk stores the white point first.
-    private static Chromaticities? Places(ReadOnlySpan<byte> body)
+    private static Chromaticities? ReadChromaticities(ReadOnlySpan<byte> body)
     {
         var reader = new ByteReader(body);
         Span<double> places = stackalloc double[8];

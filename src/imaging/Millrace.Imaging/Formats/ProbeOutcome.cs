@@ -9,7 +9,7 @@ public readonly record struct ProbeOutcome(ImageHeader? Header, ProbeFailure? Fa
     /// <summary>
     /// Creates a successful result, or a failure if a dimension is less than 1 or does not fit in an int.
     /// </summary>
-    internal static ProbeOutcome Of(
+    internal static ProbeOutcome Create(
         ImageFormat format, long width, long height, int frames = 1, bool progressive = false, int scans = 1) =>
         width is < 1 or > int.MaxValue || height is < 1 or > int.MaxValue
             ? Damaged($"The {format.Title()} header declares invalid dimensions of {width} × {height} pixels.")
@@ -19,13 +19,13 @@ public readonly record struct ProbeOutcome(ImageHeader? Header, ProbeFailure? Fa
     internal static ProbeOutcome Damaged(string reason) => new(null, ProbeFailure.Damaged, reason);
 
     /// <summary>Creates a failure for a truncated header.</summary>
-    internal static ProbeOutcome CutShort(ImageFormat format) =>
+    internal static ProbeOutcome Truncated(ImageFormat format) =>
         Damaged($"The {format.Title()} header is truncated.");
 
     /// <summary>Creates a failure for an unsupported variant of a supported format.</summary>
     /// <param name="what">A description of the variant.</param>
     /// <param name="instead">The suggested fix, which follows a semicolon in the message.</param>
-    internal static ProbeOutcome UnsupportedKind(string what, string instead) =>
+    internal static ProbeOutcome UnsupportedVariant(string what, string instead) =>
         new(null, ProbeFailure.UnsupportedFormat, $"{what} is not supported; {instead}.");
 
     /// <summary>Creates a failure for an unsupported format.</summary>

@@ -4,14 +4,14 @@ namespace Millrace.Imaging.Formats;
 internal static class PsdHeader
 {
     /// <summary>Returns whether the data starts with the signature of a version 1 or version 2 document.</summary>
-    public static bool Recognises(ReadOnlySpan<byte> bytes) =>
+    public static bool Matches(ReadOnlySpan<byte> bytes) =>
         bytes.StartsWith("8BPS\0"u8) && bytes is [_, _, _, _, _, 1 or 2, ..];
 
     public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
     {
         var reader = new ByteReader(bytes);
         return reader.TryUInt32(14, out var height) && reader.TryUInt32(18, out var width) && reader.Length >= 26
-            ? ProbeOutcome.Of(ImageFormat.Psd, width, height)
-            : ProbeOutcome.CutShort(ImageFormat.Psd);
+            ? ProbeOutcome.Create(ImageFormat.Psd, width, height)
+            : ProbeOutcome.Truncated(ImageFormat.Psd);
     }
 }

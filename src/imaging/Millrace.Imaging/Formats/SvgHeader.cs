@@ -24,32 +24,33 @@ internal static class SvgHeader
     private static readonly (string Start, string End)[] Prolog = [("<!--", "-->"), ("<?", "?>"), ("<!", ">")];
 
     /// <summary>Returns whether the root element is <c>svg</c>.</summary>
-    public static bool Recognises(ReadOnlySpan<byte> bytes) => Root(bytes) is not null;
+    public static bool Matches(ReadOnlySpan<byte> bytes) => FindRootAttributes(bytes) is not null;
 
     public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
     {
-        var root = Root(bytes) ?? "";
-        var box = Attribute(root, "viewBox").Split([' ', ',', '\t', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries);
-        var (boxWidth, boxHeight) = box.Length == 4 ? (Number(box[2]), Number(box[3])) : (null, null);
-        var (width, height) = (Length(Attribute(root, "width")), Length(Attribute(root, "height")));
+        var root = FindRootAttributes(bytes) ?? "";
+        var box = GetAttribute(root, "viewBox").Split(
+            [' ', ',', '\t', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries);
+        var (boxWidth, boxHeight) = box.Length == 4 ? (ParseNumber(box[2]), ParseNumber(box[3])) : (null, null);
+        var (width, height) = (ParseLength(GetAttribute(root, "width")), ParseLength(GetAttribute(root, "height")));
         var ratio = boxWidth / boxHeight;
-        return ProbeOutcome.Of(
+        return ProbeOutcome.Create(
             ImageFormat.Svg,
-            Side(width ?? (height * ratio) ?? boxWidth ?? DefaultWidth),
-            Side(height ?? (width / ratio) ?? boxHeight ?? DefaultHeight));
+            ToDimension(width ?? (height * ratio) ?? boxWidth ?? DefaultWidth),
+            ToDimension(height ?? (width / ratio) ?? boxHeight ?? DefaultHeight));
     }
 
-    private static long Side(double length) => (long)Math.Clamp(Math.Ceiling(length), 1, uint.MaxValue);
+    private static long ToDimension(double length) => (long)Math.Clamp(Math.Ceiling(length), 1, uint.MaxValue);
 
     /// <summary>
     /// Returns the text after the name of the root element, or null if the root element is not <c>svg</c>.
     /// </summary>
-    private static string? Root(ReadOnlySpan<byte> bytes)
+    private static string? FindRootAttributes(ReadOnlySpan<byte> bytes)
     {
         var start = bytes.IndexOfAnyExcept(" \t\r\n"u8);
         if (start < 0 || bytes[start] is not ((byte)'<' or 0xEF or 0xFE or 0xFF)) return null;
-        var text = Text(bytes[..Math.Min(bytes.Length, Window)]).TrimStart('\uFEFF').TrimStart();
-        while (AfterProlog(text) is { } rest)
+        var text = DecodeText(bytes[..Math.Min(bytes.Length, Window)]).TrimStart('\uFEFF').TrimStart();
+        while (SkipPrologItem(text) is { } rest)
         {
             text = rest;
         }
@@ -59,14 +60,14 @@ internal static class SvgHeader
         return local.Equals("svg", StringComparison.OrdinalIgnoreCase) ? text[name..] : null;
     }
 
-    private static string Text(ReadOnlySpan<byte> window) => window switch
+    private static string DecodeText(ReadOnlySpan<byte> window) => window switch
     {
         [0xFF, 0xFE, ..] => Encoding.Unicode.GetString(window),
         [0xFE, 0xFF, ..] => Encoding.BigEndianUnicode.GetString(window),
         _ => Encoding.UTF8.GetString(window),
     };
 
-    private static string? AfterProlog(string text)
+    private static string? SkipPrologItem(string text)
     {
         foreach (var (start, end) in Prolog)
         {
@@ -82,7 +83,7 @@ internal static class SvgHeader
     }
 
     /// <summary>Returns the value of an attribute of the root element, or an empty string if it is missing.</summary>
-    private static string Attribute(string tag, string name)
+    private static string GetAttribute(string tag, string name)
     {
         var at = 0;
         while (tag.IndexOfAny(['=', '>'], at) is >= 0 and var equals && tag[equals] == '=')
@@ -97,18 +98,18 @@ internal static class SvgHeader
     }
 
     /// <summary>Converts a length to pixels. Returns null if the value is missing, invalid or a percentage.</summary>
-    private static double? Length(string text)
+    private static double? ParseLength(string text)
     {
         var trimmed = text.Trim();
         foreach (var (unit, pixels) in Units)
         {
             if (trimmed.EndsWith(unit, StringComparison.OrdinalIgnoreCase))
-                return Number(trimmed[..^unit.Length]) * pixels;
+                return ParseNumber(trimmed[..^unit.Length]) * pixels;
         }
         return null;
     }
 
-    private static double? Number(string text) =>
+    private static double? ParseNumber(string text) =>
         double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
         && number is > 0 and < uint.MaxValue ? number : null;
 }

@@ -18,21 +18,21 @@ internal static class TiffHeader
     {
         var reader = new ByteReader(bytes, littleEndian: bytes[0] == (byte)'I');
         if (!reader.TryUInt32(4, out var first) || !reader.TryUInt16(first, out var entries))
-            return ProbeOutcome.CutShort(ImageFormat.Tiff);
-        if (first + 2L + (entries * EntrySize) > reader.Length) return ProbeOutcome.CutShort(ImageFormat.Tiff);
-        if (Side(reader, first, entries, WidthTag) is not { } width) return Missing("width");
-        if (Side(reader, first, entries, HeightTag) is not { } height) return Missing("height");
-        if (Unsupported(TiffLayout.Read(bytes)) is { } kind)
-            return ProbeOutcome.UnsupportedKind(kind, "save the image as RGB with LZW, Deflate or no compression");
+            return ProbeOutcome.Truncated(ImageFormat.Tiff);
+        if (first + 2L + (entries * EntrySize) > reader.Length) return ProbeOutcome.Truncated(ImageFormat.Tiff);
+        if (ReadDimension(reader, first, entries, WidthTag) is not { } width) return MissingDimension("width");
+        if (ReadDimension(reader, first, entries, HeightTag) is not { } height) return MissingDimension("height");
+        if (DescribeUnsupported(TiffLayout.Read(bytes)) is { } kind)
+            return ProbeOutcome.UnsupportedVariant(kind, "save the image as RGB with LZW, Deflate or no compression");
         return CountPages(reader, first) is { } pages
-            ? ProbeOutcome.Of(ImageFormat.Tiff, width, height, pages)
+            ? ProbeOutcome.Create(ImageFormat.Tiff, width, height, pages)
             : ProbeOutcome.Damaged("The page directories of the TIFF file form a loop.");
     }
 
     /// <summary>
     /// Describes a feature that the bundled libtiff does not support, or returns null if the image is readable.
     /// </summary>
-    private static string? Unsupported(TiffLayout? layout) => layout switch
+    private static string? DescribeUnsupported(TiffLayout? layout) => layout switch
     {
         { Compression: 34712 or 33003 or 33005 } => "TIFF data compressed as JPEG 2000",
         { Compression: 34925 } => "TIFF data compressed with LZMA",
@@ -45,24 +45,24 @@ internal static class TiffHeader
         _ => null,
     };
 
-    private static ProbeOutcome Missing(string side) =>
+    private static ProbeOutcome MissingDimension(string side) =>
         ProbeOutcome.Damaged($"The first page of the TIFF file does not specify a {side}.");
 
     /// <summary>
     /// Returns the value of the first entry with the given tag, as libtiff does. Returns null if the tag is missing or
     /// is not an integer.
     /// </summary>
-    private static uint? Side(ByteReader reader, long directory, int entries, ushort wanted)
+    private static uint? ReadDimension(ByteReader reader, long directory, int entries, ushort wanted)
     {
         for (var i = 0; i < entries; i++)
         {
             var entry = directory + 2 + (i * EntrySize);
-            if (reader.TryUInt16(entry, out var tag) && tag == wanted) return Value(reader, entry);
+            if (reader.TryUInt16(entry, out var tag) && tag == wanted) return ReadValue(reader, entry);
         }
         return null;
     }
 
-    private static uint? Value(ByteReader reader, long entry)
+    private static uint? ReadValue(ByteReader reader, long entry)
     {
         reader.TryUInt16(entry + 2, out var type);
         if (type == Short && reader.TryUInt16(entry + 8, out var value)) return value;
@@ -78,7 +78,8 @@ internal static class TiffHeader
         var directory = first;
         var held = first;
         var pages = 1;
-        for (var next = Next(reader, directory); next != 0 && pages < HeaderProbe.FramesCap; next = Next(reader, next))
+        for (var next = ReadNextOffset(reader, directory); next != 0
+            && pages < HeaderProbe.FramesCap; next = ReadNextOffset(reader, next))
         {
             if (next == held) return null;
             if (int.IsPow2(pages++)) held = next;
@@ -87,7 +88,7 @@ internal static class TiffHeader
     }
 
     /// <summary>Returns the offset of the next directory, or 0 if there is none or it is truncated.</summary>
-    private static uint Next(ByteReader reader, uint directory) =>
+    private static uint ReadNextOffset(ByteReader reader, uint directory) =>
         reader.TryUInt16(directory, out var entries)
         && reader.TryUInt32(directory + 2L + (entries * EntrySize), out var next)
         && reader.TryUInt16(next, out _) ? next : 0;

@@ -4,7 +4,7 @@ namespace Millrace.Imaging.Formats;
 public sealed record TiffLayout
 {
     private const int EntrySize = 12;
-    private const int ValuePlace = 8;
+    private const int ValueOffset = 8;
     private const ushort Short = 3;
 
     /// <summary>The bit depth of the first channel (tag 258). Default: 1.</summary>
@@ -26,7 +26,7 @@ public sealed record TiffLayout
     public bool IsSubsampled { get; private init; } = true;
 
     /// <summary>Whether pixels have extra samples, such as alpha or selection masks.</summary>
-    public bool HasMoreChannels { get; private init; }
+    public bool HasExtraSamples { get; private init; }
 
     /// <summary>Whether the pixels are JPEG-compressed, in which case the decoder converts them to RGB.</summary>
     public bool IsJpeg => Compression is 6 or 7;
@@ -36,7 +36,7 @@ public sealed record TiffLayout
     /// </summary>
     public static TiffLayout? Read(ReadOnlySpan<byte> tiff)
     {
-        if (tiff.Length < 8 || BigTiffHeader.Recognises(tiff)) return null;
+        if (tiff.Length < 8 || BigTiffHeader.Matches(tiff)) return null;
         var reader = new ByteReader(tiff, littleEndian: tiff[0] == (byte)'I');
         if (!reader.TryUInt32(4, out var first) || !reader.TryUInt16(first, out var entries)) return null;
         var layout = new TiffLayout();
@@ -44,25 +44,25 @@ public sealed record TiffLayout
         {
             var entry = first + 2L + (i * EntrySize);
             if (!reader.TryUInt16(entry, out var tag) || !reader.TryUInt16(entry + 2, out var type)) return null;
-            if (type == Short && reader.TryUInt16(entry + ValuePlace, out var value))
-                layout = layout.With(reader, tag, value, entry + ValuePlace);
+            if (type == Short && reader.TryUInt16(entry + ValueOffset, out var value))
+                layout = layout.With(reader, tag, value, entry + ValueOffset);
         }
         return layout;
     }
 
     private TiffLayout With(ByteReader reader, ushort tag, ushort value, long place) => tag switch
     {
-        258 => this with { BitsPerSample = Bits(reader, value, place) },
+        258 => this with { BitsPerSample = ReadBitsPerSample(reader, value, place) },
         259 => this with { Compression = value },
         262 => this with { Photometric = (TiffPhotometric)value, PhotometricAt = (int)place },
         284 => this with { IsPlanar = value == 2 },
-        338 => this with { HasMoreChannels = true },
+        338 => this with { HasExtraSamples = true },
         530 => this with { IsSubsampled = value != 1 || !reader.TryUInt16(place + 2, out var down) || down != 1 },
         _ => this,
     };
 
     // More than two values do not fit in the entry, so the entry contains an offset instead.
-    private static int Bits(ByteReader reader, ushort value, long place) =>
+    private static int ReadBitsPerSample(ByteReader reader, ushort value, long place) =>
         reader.TryUInt32(place - 4, out var count) && count > 2
             && reader.TryUInt32(place, out var elsewhere) && reader.TryUInt16(elsewhere, out var first)
             ? first

@@ -8,7 +8,7 @@ namespace Millrace.Imaging.Formats;
 /// </summary>
 public static class WebpRepair
 {
-    private const int SizePlace = 4;
+    private const int SizeOffset = 4;
     private const int Head = 8;
 
     /// <summary>Sets the RIFF size to the actual size if the declared size is too large.</summary>
@@ -17,9 +17,9 @@ public static class WebpRepair
     {
         if (webp.Length <= Head) return webp;
         var size = (uint)(webp.Length - Head) & ~1u;
-        if (BinaryPrimitives.ReadUInt32LittleEndian(webp.AsSpan(SizePlace)) <= size) return webp;
+        if (BinaryPrimitives.ReadUInt32LittleEndian(webp.AsSpan(SizeOffset)) <= size) return webp;
         var repaired = webp.ToArray();
-        BinaryPrimitives.WriteUInt32LittleEndian(repaired.AsSpan(SizePlace), size);
+        BinaryPrimitives.WriteUInt32LittleEndian(repaired.AsSpan(SizeOffset), size);
         return repaired;
     }
 }

@@ -17,13 +17,13 @@ public static class Blurhash
     /// <param name="pixels">A small image. The cost is proportional to the number of pixels and components.</param>
     /// <param name="across">The number of horizontal components, 1 to 9.</param>
     /// <param name="down">The number of vertical components, 1 to 9.</param>
-    public static string Of(PixelView pixels, int across, int down)
+    public static string Encode(PixelView pixels, int across, int down)
     {
-        var light = Linear(pixels);
+        var light = ToLinear(pixels);
         var factors = new List<(double Red, double Green, double Blue)>();
         for (var y = 0; y < down; y++)
         {
-            for (var x = 0; x < across; x++) factors.Add(Factor(light, pixels.Width, pixels.Height, x, y));
+            for (var x = 0; x < across; x++) factors.Add(ComputeCoefficient(light, pixels.Width, pixels.Height, x, y));
         }
         var text = new StringBuilder();
         Write(text, across - 1 + (down - 1) * 9, 1);
@@ -33,30 +33,31 @@ public static class Blurhash
         var scale = varying.Count == 0 ? 0 : (int)Math.Clamp(Math.Floor(most * 166 - 0.5), 0, 82);
         Write(text, scale, 1);
         var (red, green, blue) = factors[0];
-        Write(text, (Gamma(red) << 16) + (Gamma(green) << 8) + Gamma(blue), 4);
+        Write(text, (ToSrgb(red) << 16) + (ToSrgb(green) << 8) + ToSrgb(blue), 4);
         foreach (var each in varying)
         {
             var limit = (scale + 1) / 166d;
-            var (r, g, b) = (Step(each.Red / limit), Step(each.Green / limit), Step(each.Blue / limit));
+            var (r, g, b) = (Quantize(each.Red / limit), Quantize(each.Green / limit), Quantize(each.Blue / limit));
             Write(text, (r * Steps + g) * Steps + b, 2);
         }
         return text.ToString();
     }
 
-    private static double[] Linear(PixelView pixels)
+    private static double[] ToLinear(PixelView pixels)
     {
         var light = new double[3 * pixels.Count];
         for (var i = 0; i < pixels.Count; i++)
         {
             var pixel = pixels[i];
-            light[3 * i] = Linear(pixel.R, pixel.A);
-            light[3 * i + 1] = Linear(pixel.G, pixel.A);
-            light[3 * i + 2] = Linear(pixel.B, pixel.A);
+            light[3 * i] = ToLinear(pixel.R, pixel.A);
+            light[3 * i + 1] = ToLinear(pixel.G, pixel.A);
+            light[3 * i + 2] = ToLinear(pixel.B, pixel.A);
         }
         return light;
     }
 
-    private static (double Red, double Green, double Blue) Factor(double[] light, int width, int height, int x, int y)
+    private static (double Red, double Green, double Blue) ComputeCoefficient(
+        double[] light, int width, int height, int x, int y)
     {
         var (red, green, blue) = (0d, 0d, 0d);
         for (var row = 0; row < height; row++)
@@ -75,20 +76,20 @@ public static class Blurhash
         return (red * scale, green * scale, blue * scale);
     }
 
-    private static double Linear(byte value, byte alpha)
+    private static double ToLinear(byte value, byte alpha)
     {
         var seen = (value * alpha + 255d * (255 - alpha)) / (255 * 255);
         return seen <= 0.04045 ? seen / 12.92 : Math.Pow((seen + 0.055) / 1.055, 2.4);
     }
 
-    private static int Gamma(double value)
+    private static int ToSrgb(double value)
     {
         var light = Math.Clamp(value, 0, 1);
         return (int)((light <= 0.0031308 ? light * 12.92 : 1.055 * Math.Pow(light, 1 / 2.4) - 0.055) * 255 + 0.5);
     }
 
     // The square root gives small values finer quantization steps.
-    private static int Step(double share) =>
+    private static int Quantize(double share) =>
         (int)Math.Clamp(Math.Floor(Math.Sign(share) * Math.Sqrt(Math.Abs(share)) * 9 + 9.5), 0, Steps - 1);
 
     private static void Write(StringBuilder text, int value, int length)

@@ -28,56 +28,56 @@ public static class DominantColors
 
     /// <summary>Returns the dominant colors by name.</summary>
     /// <param name="areAllMade">Whether to derive missing variants from the ones that were found.</param>
-    public static IReadOnlyDictionary<string, InfoColor> Of(PixelView pixels, bool areAllMade)
+    public static IReadOnlyDictionary<string, InfoColor> Compute(PixelView pixels, bool areAllMade)
     {
-        var swatches = Palette.Of(pixels, PaletteColors).Where(swatch => swatch.Color.A >= VisibleAlpha).ToList();
+        var swatches = Palette.Compute(pixels, PaletteColors).Where(swatch => swatch.Color.A >= VisibleAlpha).ToList();
         var most = swatches.Select(swatch => swatch.Pixels).DefaultIfEmpty(1).Max();
         var found = new Dictionary<string, Hsl>();
         foreach (var (name, saturation, lightness) in Targets)
         {
-            var fitting = swatches.Where(swatch => Hsl.Of(swatch.Color) is var color
-                && saturation.Has(color.Saturation) && lightness.Has(color.Lightness)).ToList();
+            var fitting = swatches.Where(swatch => Hsl.FromColor(swatch.Color) is var color
+                && saturation.Contains(color.Saturation) && lightness.Contains(color.Lightness)).ToList();
             if (fitting.Count == 0) continue;
             var best = fitting.MaxBy(swatch => Score(swatch, saturation, lightness, most));
             swatches.Remove(best);
-            found[name] = Hsl.Of(best.Color);
+            found[name] = Hsl.FromColor(best.Color);
         }
-        if (areAllMade && found.Count > 0) Complete(found);
+        if (areAllMade && found.Count > 0) AddMissingVariants(found);
         return found.ToDictionary(each => each.Key, each => each.Value.ToColor());
     }
 
     private static double Score(Swatch swatch, Tone saturation, Tone lightness, int most)
     {
-        var color = Hsl.Of(swatch.Color);
+        var color = Hsl.FromColor(swatch.Color);
         return SaturationWeight * (1 - Math.Abs(color.Saturation - saturation.Target))
             + LightnessWeight * (1 - Math.Abs(color.Lightness - lightness.Target))
             + PixelsWeight * swatch.Pixels / most;
     }
 
     // Derives each missing variant from a color in the same saturation range, or else from any color that was found.
-    private static void Complete(Dictionary<string, Hsl> found)
+    private static void AddMissingVariants(Dictionary<string, Hsl> found)
     {
         var known = found.ToList();
         foreach (var (name, saturation, lightness) in Targets)
         {
             if (found.ContainsKey(name)) continue;
-            var kin = known.FirstOrDefault(each => saturation.Has(each.Value.Saturation), known[0]).Value;
-            found[name] = new Hsl(kin.Hue, saturation.Nearest(kin.Saturation), lightness.Target);
+            var kin = known.FirstOrDefault(each => saturation.Contains(each.Value.Saturation), known[0]).Value;
+            found[name] = new Hsl(kin.Hue, saturation.Clamp(kin.Saturation), lightness.Target);
         }
     }
 
     /// <summary>An allowed range and the preferred value within it.</summary>
     private readonly record struct Tone(double Least, double Target, double Most)
     {
-        public bool Has(double value) => value >= Least && value <= Most;
+        public bool Contains(double value) => value >= Least && value <= Most;
 
-        public double Nearest(double value) => Math.Clamp(value, Least, Most);
+        public double Clamp(double value) => Math.Clamp(value, Least, Most);
     }
 
     /// <summary>A color as hue (0 to 6), saturation (0 to 1) and lightness (0 to 1).</summary>
     private readonly record struct Hsl(double Hue, double Saturation, double Lightness)
     {
-        public static Hsl Of(InfoColor color)
+        public static Hsl FromColor(InfoColor color)
         {
             var (red, green, blue) = (color.R / 255d, color.G / 255d, color.B / 255d);
             var (most, least) = (Math.Max(red, Math.Max(green, blue)), Math.Min(red, Math.Min(green, blue)));

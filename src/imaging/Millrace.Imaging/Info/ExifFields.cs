@@ -68,13 +68,13 @@ public static class ExifFields
         {
             if (!IsField(field)) continue;
             var name = field[(Prefix.Length + 2)..];
-            told[hasNames ? name : TitleOf(name)] = TextOf(shown);
+            told[hasNames ? name : GetTitle(name)] = ExtractValue(shown);
         }
         return told;
     }
 
     // libvips formats a field as "raw (text, type, 1 components, 8 bytes)". For ASCII fields, raw and text are equal.
-    private static string TextOf(string shown)
+    private static string ExtractValue(string shown)
     {
         var ascii = shown.LastIndexOf(Ascii, StringComparison.Ordinal);
         if (ascii >= 0) return shown[..((ascii - 1) / 2)].Trim();
@@ -85,7 +85,7 @@ public static class ExifFields
         return begin >= 0 && end > begin + 2 ? shown[(begin + 2)..end].Trim() : shown.Trim();
     }
 
-    private static string TitleOf(string name)
+    private static string GetTitle(string name)
     {
         if (Titles.TryGetValue(name, out var title)) return title;
         var words = new StringBuilder(name.Length + 4);

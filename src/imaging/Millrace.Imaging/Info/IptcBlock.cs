@@ -18,8 +18,8 @@ public sealed record IptcBlock(IReadOnlyDictionary<string, object> Fields, Photo
     private const byte Envelope = 1;
     private const byte Application = 2;
     private const byte CodedCharacters = 90;
-    private const ushort OfIptc = 0x0404;
-    private const ushort OfResolution = 0x03ED;
+    private const ushort IptcResourceId = 0x0404;
+    private const ushort ResolutionResourceId = 0x03ED;
 
     private static readonly Dictionary<byte, string> Names = new()
     {
@@ -63,17 +63,17 @@ public sealed record IptcBlock(IReadOnlyDictionary<string, object> Fields, Photo
         IReadOnlyDictionary<string, object>? fields = null;
         PhotoshopResolution? resolution = null;
         var rest = block[begin..];
-        while (NextResource(ref rest, out var id, out var content))
+        while (TryReadResource(ref rest, out var id, out var content))
         {
-            if (id == OfIptc) fields ??= ReadFields(content);
-            if (id == OfResolution) resolution ??= PhotoshopResolution.Read(content);
+            if (id == IptcResourceId) fields ??= ReadFields(content);
+            if (id == ResolutionResourceId) resolution ??= PhotoshopResolution.Read(content);
         }
         return new(fields ?? new Dictionary<string, object>(), resolution);
     }
 
     // Layout: "8BIM", ID, Pascal string name padded to an even length, content length, content padded to an even
     // length.
-    private static bool NextResource(ref ReadOnlySpan<byte> rest, out ushort id, out ReadOnlySpan<byte> content)
+    private static bool TryReadResource(ref ReadOnlySpan<byte> rest, out ushort id, out ReadOnlySpan<byte> content)
     {
         id = 0;
         content = [];
@@ -101,7 +101,7 @@ public sealed record IptcBlock(IReadOnlyDictionary<string, object> Fields, Photo
             data = data[(5 + length)..];
             if (record == Envelope && number == CodedCharacters) isUtf8 = content.SequenceEqual("\e%G"u8);
             if (record == Application && Names.TryGetValue(number, out var name))
-                Add(fields, name, Text(content, isUtf8), Repeated.Contains(number));
+                Add(fields, name, DecodeText(content, isUtf8), Repeated.Contains(number));
         }
         return fields;
     }
@@ -113,7 +113,7 @@ public sealed record IptcBlock(IReadOnlyDictionary<string, object> Fields, Photo
         else fields[name] = new List<string> { text };
     }
 
-    private static string Text(ReadOnlySpan<byte> content, bool isUtf8) =>
+    private static string DecodeText(ReadOnlySpan<byte> content, bool isUtf8) =>
         (isUtf8 || System.Text.Unicode.Utf8.IsValid(content) ? Encoding.UTF8 : Encoding.Latin1)
             .GetString(content).TrimEnd('\0', ' ');
 }
@@ -134,12 +134,13 @@ public sealed record PhotoshopResolution(
     internal static PhotoshopResolution? Read(ReadOnlySpan<byte> content) => content.Length < Length
         ? null
         : new(
-            Number(content), Number(content[8..]), Unit(content[4..]), Unit(content[12..]), Unit(content[6..]),
-            Unit(content[14..]));
+            ReadFixedPoint(content), ReadFixedPoint(content[8..]), ReadUnit(content[4..]), ReadUnit(content[12..]),
+            ReadUnit(content[6..]),
+            ReadUnit(content[14..]));
 
-    private static double Number(ReadOnlySpan<byte> content) =>
+    private static double ReadFixedPoint(ReadOnlySpan<byte> content) =>
         BinaryPrimitives.ReadUInt32BigEndian(content) / 65536d;
 
-    private static string Unit(ReadOnlySpan<byte> content) =>
+    private static string ReadUnit(ReadOnlySpan<byte> content) =>
         BinaryPrimitives.ReadUInt16BigEndian(content) is var unit && unit < Units.Length ? Units[unit] : "";
 }

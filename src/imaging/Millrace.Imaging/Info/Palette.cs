@@ -11,7 +11,7 @@ public static class Palette
     /// <summary>
     /// Returns up to <paramref name="colorsMax"/> colors with their pixel counts, most frequent first.
     /// </summary>
-    public static IReadOnlyList<Swatch> Of(PixelView pixels, int colorsMax)
+    public static IReadOnlyList<Swatch> Compute(PixelView pixels, int colorsMax)
     {
         var all = new InfoColor[pixels.Count];
         for (var i = 0; i < all.Length; i++)
@@ -19,13 +19,13 @@ public static class Palette
             // All fully transparent pixels count as one color.
             all[i] = pixels[i] is { A: > 0 } pixel ? pixel : default;
         }
-        var groups = new List<Group> { Group.Of(all) };
+        var groups = new List<Group> { Group.Create(all) };
         while (groups.Count < colorsMax)
         {
             var widest = groups.MaxBy(group => (long)group.Range * group.Pixels.Count)!;
             if (widest.Range == 0) break;
             groups.Remove(widest);
-            groups.AddRange(widest.Divide());
+            groups.AddRange(widest.Split());
         }
         return
         [
@@ -35,7 +35,7 @@ public static class Palette
         ];
     }
 
-    private static byte Channel(InfoColor color, int channel) => channel switch
+    private static byte GetChannel(InfoColor color, int channel) => channel switch
     {
         0 => color.R,
         1 => color.G,
@@ -49,7 +49,7 @@ public static class Palette
     /// <param name="Range">The range of values in that channel.</param>
     private sealed record Group(ArraySegment<InfoColor> Pixels, int Widest, int Range)
     {
-        public static Group Of(ArraySegment<InfoColor> pixels)
+        public static Group Create(ArraySegment<InfoColor> pixels)
         {
             var (widest, range) = (0, 0);
             for (var channel = 0; channel < Channels; channel++)
@@ -57,7 +57,7 @@ public static class Palette
                 var (least, most) = (byte.MaxValue, byte.MinValue);
                 foreach (var pixel in pixels)
                 {
-                    var value = Channel(pixel, channel);
+                    var value = GetChannel(pixel, channel);
                     (least, most) = (Math.Min(least, value), Math.Max(most, value));
                 }
                 if (most - least > range) (widest, range) = (channel, most - least);
@@ -66,15 +66,16 @@ public static class Palette
         }
 
         // Splits between two different values so that equal pixels stay in the same group.
-        public Group[] Divide()
+        public Group[] Split()
         {
-            Pixels.AsSpan().Sort((one, other) => Channel(one, Widest).CompareTo(Channel(other, Widest)));
-            var border = Channel(Pixels[Pixels.Count / 2], Widest);
+            Pixels.AsSpan().Sort((one, other) => GetChannel(one, Widest).CompareTo(GetChannel(other, Widest)));
+            var border = GetChannel(Pixels[Pixels.Count / 2], Widest);
             var cut = Pixels.Count / 2;
-            while (cut > 0 && Channel(Pixels[cut - 1], Widest) == border) cut--;
-            while (cut == 0 || (cut < Pixels.Count && Channel(Pixels[cut], Widest) == Channel(Pixels[cut - 1], Widest)))
+            while (cut > 0 && GetChannel(Pixels[cut - 1], Widest) == border) cut--;
+            while (cut == 0
+                || (cut < Pixels.Count && GetChannel(Pixels[cut], Widest) == GetChannel(Pixels[cut - 1], Widest)))
                 cut++;
-            return [Of(Pixels[..cut]), Of(Pixels[cut..])];
+            return [Create(Pixels[..cut]), Create(Pixels[cut..])];
         }
 
         public Swatch ToSwatch()

@@ -34,8 +34,9 @@ public readonly ref struct PixelView(ReadOnlySpan<byte> bytes, int width, int he
         if (count == 0) return null;
         return alpha == 0
             ? default(InfoColor)
-            : new(Rounded(red, alpha), Rounded(green, alpha), Rounded(blue, alpha), Rounded(alpha, count));
+            : new(DivideRounded(red, alpha), DivideRounded(green, alpha), DivideRounded(blue, alpha),
+                DivideRounded(alpha, count));
     }
 
-    private static byte Rounded(long sum, long count) => (byte)((sum + count / 2) / count);
+    private static byte DivideRounded(long sum, long count) => (byte)((sum + count / 2) / count);
 }

@@ -8,17 +8,17 @@ public static class Thumbhash
 {
     /// <summary>Computes the ThumbHash of an image.</summary>
     /// <param name="pixels">An image of at most 100 × 100 pixels, as the specification requires.</param>
-    public static byte[] Of(PixelView pixels)
+    public static byte[] Encode(PixelView pixels)
     {
         var average = Average(pixels, out var hasAlpha);
-        var (lightness, yellow, red, alpha) = Channels(pixels, average);
+        var (lightness, yellow, red, alpha) = SplitChannels(pixels, average);
         var (width, height) = (pixels.Width, pixels.Height);
         var finest = hasAlpha ? 5 : 7;
         var across = Side(width);
         var down = Side(height);
-        var l = Wave.Of(lightness, width, height, Math.Max(3, across), Math.Max(3, down));
-        var p = Wave.Of(yellow, width, height, 3, 3);
-        var q = Wave.Of(red, width, height, 3, 3);
+        var l = ChannelCoefficients.Compute(lightness, width, height, Math.Max(3, across), Math.Max(3, down));
+        var p = ChannelCoefficients.Compute(yellow, width, height, 3, 3);
+        var q = ChannelCoefficients.Compute(red, width, height, 3, 3);
         var isWide = width > height;
         var bytes = new List<byte>();
         Put(Round(63 * l.Constant) | Round(31.5 + 31.5 * p.Constant) << 6 | Round(31.5 + 31.5 * q.Constant) << 12
@@ -27,7 +27,7 @@ public static class Thumbhash
         List<double> varying = [.. l.Varying, .. p.Varying, .. q.Varying];
         if (hasAlpha)
         {
-            var a = Wave.Of(alpha, width, height, 5, 5);
+            var a = ChannelCoefficients.Compute(alpha, width, height, 5, 5);
             Put(Round(15 * a.Constant) | Round(15 * a.Scale) << 4, 1);
             varying.AddRange(a.Varying);
         }
@@ -59,7 +59,7 @@ public static class Thumbhash
     }
 
     // Transparent pixels are composited over the average color.
-    private static (double[] Lightness, double[] Yellow, double[] Red, double[] Alpha) Channels(
+    private static (double[] Lightness, double[] Yellow, double[] Red, double[] Alpha) SplitChannels(
         PixelView pixels, (double Red, double Green, double Blue) below)
     {
         var (lightness, yellow) = (new double[pixels.Count], new double[pixels.Count]);
@@ -80,16 +80,16 @@ public static class Thumbhash
     /// <param name="Constant">The DC coefficient, which is the channel's average.</param>
     /// <param name="Varying">The AC coefficients, normalized to the range 0 to 1, where 0.5 represents zero.</param>
     /// <param name="Scale">The largest AC magnitude before normalization.</param>
-    private sealed record Wave(double Constant, double[] Varying, double Scale)
+    private sealed record ChannelCoefficients(double Constant, double[] Varying, double Scale)
     {
-        public static Wave Of(double[] channel, int width, int height, int across, int down)
+        public static ChannelCoefficients Compute(double[] channel, int width, int height, int across, int down)
         {
             var (constant, varying) = (0d, new List<double>());
             for (var y = 0; y < down; y++)
             {
                 for (var x = 0; x * down < across * (down - y); x++)
                 {
-                    var factor = Factor(channel, width, height, x, y);
+                    var factor = ComputeCoefficient(channel, width, height, x, y);
                     if (x == 0 && y == 0) constant = factor;
                     else varying.Add(factor);
                 }
@@ -98,7 +98,7 @@ public static class Thumbhash
             return new(constant, [.. varying.Select(each => scale == 0 ? each : 0.5 + 0.5 / scale * each)], scale);
         }
 
-        private static double Factor(double[] channel, int width, int height, int x, int y)
+        private static double ComputeCoefficient(double[] channel, int width, int height, int x, int y)
         {
             var sum = 0d;
             for (var row = 0; row < height; row++)

@@ -33,7 +33,7 @@ public static class XmpFields
             using var reader = Open(xml);
             return XDocument.Load(reader).Descendants(Rdf + "Description")
                 .Where(each => each.Parent?.Name == Rdf + "RDF")
-                .Aggregate(new Dictionary<string, object>(), Take);
+                .Aggregate(new Dictionary<string, object>(), AddDescription);
         }
         catch (XmlException)
         {
@@ -56,9 +56,9 @@ public static class XmpFields
     private static XmlReader Open(byte[] xml) =>
         XmlReader.Create(new MemoryStream(xml, 0, xml.AsSpan().TrimEnd((byte)0).Length), Settings);
 
-    private static Dictionary<string, object> Take(Dictionary<string, object> found, XElement description)
+    private static Dictionary<string, object> AddDescription(Dictionary<string, object> found, XElement description)
     {
-        foreach (var (name, value) in Properties(description, depth: 0))
+        foreach (var (name, value) in ReadProperties(description, depth: 0))
         {
             // The namespace may be declared on the property element itself.
             var prefix = description.GetPrefixOfNamespace(name.Namespace)
@@ -70,7 +70,7 @@ public static class XmpFields
         return found;
     }
 
-    private static IEnumerable<(XName Name, object Value)> Properties(XElement element, int depth)
+    private static IEnumerable<(XName Name, object Value)> ReadProperties(XElement element, int depth)
     {
         foreach (var attribute in element.Attributes())
         {
@@ -78,19 +78,19 @@ public static class XmpFields
                 || attribute.Name.Namespace == XNamespace.Xml;
             if (!isMeta) yield return (attribute.Name, attribute.Value);
         }
-        foreach (var child in element.Elements()) yield return (child.Name, Value(child, depth + 1));
+        foreach (var child in element.Elements()) yield return (child.Name, ReadValue(child, depth + 1));
     }
 
-    private static object Value(XElement element, int depth)
+    private static object ReadValue(XElement element, int depth)
     {
         if (depth > DepthMax) return "";
         // The first language alternative is the default.
         if (element.Element(Rdf + "Alt") is { } languages)
-            return languages.Elements(Rdf + "li").Select(each => Value(each, depth + 1)).FirstOrDefault("");
+            return languages.Elements(Rdf + "li").Select(each => ReadValue(each, depth + 1)).FirstOrDefault("");
         if ((element.Element(Rdf + "Seq") ?? element.Element(Rdf + "Bag")) is { } list)
-            return list.Elements(Rdf + "li").Select(each => Value(each, depth + 1)).ToList();
+            return list.Elements(Rdf + "li").Select(each => ReadValue(each, depth + 1)).ToList();
         var structure = element.Element(Rdf + "Description") ?? element;
-        var properties = Properties(structure, depth).ToList();
+        var properties = ReadProperties(structure, depth).ToList();
         return properties.Count == 0
             ? element.Value
             : properties.GroupBy(each => each.Name.LocalName)

@@ -21,34 +21,35 @@ public static class KernelBuild
     private const string InstallJxl = "apt-get install libjxl0.7 (on Debian 13: libjxl0.11)";
 
     /// <summary>Returns the formats that all of the given builds can decode.</summary>
-    public static IReadOnlyList<ImageFormat> Read(IReadOnlyList<string> builds) =>
-        [.. ImageFormats.All.Where(format => builds.All(build => Reads(build, format)))];
+    public static IReadOnlyList<ImageFormat> GetInputFormats(IReadOnlyList<string> builds) =>
+        [.. ImageFormats.All.Where(format => builds.All(build => HasDecoder(build, format)))];
 
     /// <summary>Returns the formats that all of the given builds can encode.</summary>
-    public static IReadOnlyList<ImageFormat> Written(IReadOnlyList<string> builds) =>
-        [.. ImageFormats.Written.Where(format => CanWrite(builds, format))];
+    public static IReadOnlyList<ImageFormat> GetOutputFormats(IReadOnlyList<string> builds) =>
+        [.. ImageFormats.OutputFormats.Where(format => CanWrite(builds, format))];
 
     /// <summary>Returns whether all of the given builds can encode a format.</summary>
     public static bool CanWrite(IReadOnlyList<string> builds, ImageFormat format) =>
-        builds.All(build => Writes(build, format));
+        builds.All(build => HasEncoder(build, format));
 
     /// <summary>Returns the command that installs the decoder for a format.</summary>
     /// <exception cref="InvalidOperationException">The format needs no optional library.</exception>
-    public static string Install(ImageFormat format) => Parts.Single(part => part.Format == format).Install;
+    public static string GetDecoderInstallCommand(ImageFormat format) =>
+        Parts.Single(part => part.Format == format).Install;
 
     /// <summary>Returns the command that installs the encoder for a format.</summary>
     /// <exception cref="InvalidOperationException">The format needs no optional library.</exception>
-    public static string InstallEncoder(ImageFormat format) =>
+    public static string GetEncoderInstallCommand(ImageFormat format) =>
         Parts.Single(part => part.Format == format).InstallEncoder;
 
     /// <summary>Returns the error message for an output format whose encoder is not installed.</summary>
     /// <exception cref="InvalidOperationException">The format needs no optional library.</exception>
-    public static string NotWritten(ImageFormat format) =>
+    public static string GetMissingEncoderMessage(ImageFormat format) =>
         $"{format.Title()} output is not available on this server. The operator must install the encoder: "
-        + InstallEncoder(format) + ".";
+        + GetEncoderInstallCommand(format) + ".";
 
     /// <summary>Returns the token in a build string that indicates an optional encoder.</summary>
-    public static string WritesPart(ImageFormat format) => "writes " + format.Name();
+    public static string GetEncoderToken(ImageFormat format) => "writes " + format.Name();
 
     /// <summary>
     /// Writes the JSON property <c>formats</c>, which lists the input and output formats of the builds.
@@ -56,17 +57,17 @@ public static class KernelBuild
     public static void WriteFormats(Utf8JsonWriter writer, IReadOnlyList<string> builds)
     {
         writer.WriteStartObject("formats");
-        Write(writer, "read", Read(builds));
-        Write(writer, "written", Written(builds));
+        Write(writer, "read", GetInputFormats(builds));
+        Write(writer, "written", GetOutputFormats(builds));
         writer.WriteEndObject();
     }
 
-    private static bool Reads(string build, ImageFormat format) =>
+    private static bool HasDecoder(string build, ImageFormat format) =>
         Parts.All(part => part.Format != format || build.Contains(part.Part, StringComparison.Ordinal));
 
     // Older kernels can decode these formats but not encode them, so the library name alone is not sufficient.
-    private static bool Writes(string build, ImageFormat format) =>
-        Parts.All(part => part.Format != format || build.Contains(WritesPart(format), StringComparison.Ordinal));
+    private static bool HasEncoder(string build, ImageFormat format) =>
+        Parts.All(part => part.Format != format || build.Contains(GetEncoderToken(format), StringComparison.Ordinal));
 
     private static void Write(Utf8JsonWriter writer, string name, IReadOnlyList<ImageFormat> formats)
     {

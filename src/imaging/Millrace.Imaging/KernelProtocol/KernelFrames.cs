@@ -27,13 +27,13 @@ public static class KernelFrames
     public const int TextBytesMax = 8 * 1024;
 
     /// <summary>The separator between the transforms of a request. It never occurs in a canonical transform.</summary>
-    public const char TransformsEnd = '\n';
+    public const char TransformSeparator = '\n';
 }
 
 /// <summary>The header of a request. It is followed by the transforms, the source image and the watermark.</summary>
 /// <param name="Sequence">The request number for this kernel, starting at 1. Replies carry the same number.</param>
 /// <param name="TextBytes">
-/// The length of the canonical transforms, in UTF-8 and separated by <see cref="KernelFrames.TransformsEnd"/>.
+/// The length of the canonical transforms, in UTF-8 and separated by <see cref="KernelFrames.TransformSeparator"/>.
 /// </param>
 /// <param name="SourceBytes">The length of the encoded source image.</param>
 /// <param name="WatermarkBytes">The length of the encoded watermark, or 0 if there is none.</param>
@@ -84,7 +84,7 @@ public readonly record struct KernelReplyHeader(
     ulong Sequence, int Failure, int TextBytes, int ImageBytes,
     ImageFormat Format, int Width, int Height, int Frames, ImageHeader? Source)
 {
-    private const int DamagePlace = 60;
+    private const int DamagedFlagOffset = 60;
 
     /// <summary>Whether the source image had missing or corrupt pixel data.</summary>
     public bool IsDamaged { get; init; }
@@ -102,7 +102,7 @@ public readonly record struct KernelReplyHeader(
         BinaryPrimitives.WriteInt32LittleEndian(target[28..], Width);
         BinaryPrimitives.WriteInt32LittleEndian(target[32..], Height);
         BinaryPrimitives.WriteInt32LittleEndian(target[36..], Frames);
-        target[DamagePlace] = IsDamaged ? (byte)1 : (byte)0;
+        target[DamagedFlagOffset] = IsDamaged ? (byte)1 : (byte)0;
         if (Source is null) return;
         target[40] = 1;
         target[41] = (byte)Source.Format;
@@ -130,9 +130,9 @@ public readonly record struct KernelReplyHeader(
             BinaryPrimitives.ReadInt32LittleEndian(source[36..]),
             ReadSource(source))
         {
-            IsDamaged = source[DamagePlace] != 0,
+            IsDamaged = source[DamagedFlagOffset] != 0,
         };
-        return IsSound(header, imageBytesMax) ? header : null;
+        return IsValid(header, imageBytesMax) ? header : null;
     }
 
     private static ImageHeader? ReadSource(ReadOnlySpan<byte> source) => source[40] == 0
@@ -145,7 +145,7 @@ public readonly record struct KernelReplyHeader(
             source[42] != 0,
             BinaryPrimitives.ReadInt32LittleEndian(source[56..]));
 
-    private static bool IsSound(KernelReplyHeader header, long imageBytesMax)
+    private static bool IsValid(KernelReplyHeader header, long imageBytesMax)
     {
         var lengths = header.TextBytes is >= 0 and <= KernelFrames.TextBytesMax
             && header.ImageBytes >= 0 && header.ImageBytes <= imageBytesMax;

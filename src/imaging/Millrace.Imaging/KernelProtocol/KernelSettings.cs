@@ -23,9 +23,9 @@ public sealed record KernelSettings
     /// <summary>Formats the settings as positional command-line arguments.</summary>
     public IReadOnlyList<string> ToArguments() =>
     [
-        Text(Limits.BytesMax), Text(Limits.PixelsMax), Text(Limits.FramesMax), Text(Limits.PixelsAllFramesMax),
-        Text(Limits.ScansMax), Text(Limits.OutputPixelsMax), Text(Limits.OutputSideMax), Text(DataBytesMax),
-        Text(CpuSecondsMax), Text(Limits.MemoryBytesMax),
+        Format(Limits.BytesMax), Format(Limits.PixelsMax), Format(Limits.FramesMax), Format(Limits.PixelsAllFramesMax),
+        Format(Limits.ScansMax), Format(Limits.OutputPixelsMax), Format(Limits.OutputSideMax), Format(DataBytesMax),
+        Format(CpuSecondsMax), Format(Limits.MemoryBytesMax),
     ];
 
     /// <summary>
@@ -58,5 +58,5 @@ public sealed record KernelSettings
         };
     }
 
-    private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
+    private static string Format(long number) => number.ToString(CultureInfo.InvariantCulture);
 }

@@ -26,14 +26,14 @@ public static class SharedDecode
     /// <param name="transforms">The transforms of a job. Completed or invalid transforms are null.</param>
     /// <param name="first">The index of the transform to run next, which must not be null.</param>
     /// <returns>The indices in ascending order. Empty if the transform should run alone.</returns>
-    public static IReadOnlyList<int> With(ImageHeader source, IReadOnlyList<Transform?> transforms, int first)
+    public static IReadOnlyList<int> FindCompatible(ImageHeader source, IReadOnlyList<Transform?> transforms, int first)
     {
-        if (Key(source, transforms[first]!) is not { } key) return [];
+        if (GetSharingKey(source, transforms[first]!) is not { } key) return [];
         var left = KernelFrames.TextBytesMax - transforms[first]!.ToString().Length;
         var with = new List<int>();
         for (var number = first + 1; number < transforms.Count && with.Count < ResultsMax - 1; number++)
         {
-            if (transforms[number] is not { } other || Key(source, other) != key) continue;
+            if (transforms[number] is not { } other || GetSharingKey(source, other) != key) continue;
             left -= other.ToString().Length + 1;
             if (left < 0) break;
             with.Add(number);
@@ -42,7 +42,7 @@ public static class SharedDecode
     }
 
     /// <returns>The decoder's shrink factor, or null if the decoded pixels cannot be shared.</returns>
-    private static int? Key(ImageHeader source, Transform transform)
+    private static int? GetSharingKey(ImageHeader source, Transform transform)
     {
         // WebP is excluded because its decoder scales to the output size. GIF and TIFF are loaded by page.
         var isFit = source is { Format: ImageFormat.Jpeg or ImageFormat.Png or ImageFormat.Avif, Frames: 1 }
@@ -51,12 +51,13 @@ public static class SharedDecode
 
         // The header probe does not report the orientation, so check both.
         var turned = source with { Width = source.Height, Height = source.Width };
-        var (shrink, other) = (DecodeSize.Shrink(source, transform), DecodeSize.Shrink(turned, transform));
+        var (shrink, other) =
+            (DecodeSize.GetShrinkFactor(source, transform), DecodeSize.GetShrinkFactor(turned, transform));
         var pixels = source.PixelsPerFrame / (Math.Min(shrink, other) * Math.Min(shrink, other));
-        var result = Math.Max(ResultPixels(source, transform), ResultPixels(turned, transform));
+        var result = Math.Max(GetOutputPixelCount(source, transform), GetOutputPixelCount(turned, transform));
         return pixels <= PixelsMax && result <= ResultPixelsMax ? shrink : null;
     }
 
-    private static long ResultPixels(ImageHeader source, Transform transform) =>
-        Geometry.ResultSize(transform, source.Width, source.Height).Pixels;
+    private static long GetOutputPixelCount(ImageHeader source, Transform transform) =>
+        Geometry.GetResultSize(transform, source.Width, source.Height).Pixels;
 }

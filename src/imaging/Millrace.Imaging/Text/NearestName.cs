@@ -21,7 +21,7 @@ public static class NearestName
         if (wrong.Length is 0 or > LengthMax) return null;
         return known
             .Where(name => name.Length is > 0 and <= LengthMax)
-            .Select(name => (Name: name, Edits: Edits(wrong, name)))
+            .Select(name => (Name: name, Edits: GetEditDistance(wrong, name)))
             .Where(one => IsNear(wrong, one.Name, one.Edits))
             .OrderBy(one => one.Edits).ThenBy(one => one.Name, StringComparer.Ordinal)
             .Select(one => one.Name)
@@ -36,15 +36,15 @@ public static class NearestName
         Find(wrong, known) is { } name ? $" Did you mean '{name}'?" : "";
 
     private static bool IsNear(string wrong, string name, int edits) =>
-        edits <= Math.Max(wrong.Length, name.Length) / 3 || IsPart(wrong, name) || IsPart(name, wrong);
+        edits <= Math.Max(wrong.Length, name.Length) / 3 || IsSubstring(wrong, name) || IsSubstring(name, wrong);
 
-    private static bool IsPart(string part, string whole) =>
+    private static bool IsSubstring(string part, string whole) =>
         part.Length >= PartLengthMin && whole.Contains(part, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>
     /// Computes the edit distance, counting insertions, deletions, substitutions and adjacent transpositions.
     /// </summary>
-    internal static int Edits(string from, string to)
+    internal static int GetEditDistance(string from, string to)
     {
         var rows = new int[3][];
         for (var i = 0; i < rows.Length; i++) rows[i] = new int[to.Length + 1];
@@ -59,14 +59,16 @@ public static class NearestName
         now[0] = row;
         for (var column = 1; column <= to.Length; column++)
         {
-            var replaced = last[column - 1] + (Same(from[row - 1], to[column - 1]) ? 0 : 1);
+            var replaced = last[column - 1] + (EqualsIgnoreCase(from[row - 1], to[column - 1]) ? 0 : 1);
             now[column] = Math.Min(replaced, Math.Min(last[column], now[column - 1]) + 1);
             if (IsSwap(from, to, row, column)) now[column] = Math.Min(now[column], beforeLast[column - 2] + 1);
         }
     }
 
     private static bool IsSwap(string from, string to, int row, int column) =>
-        row > 1 && column > 1 && Same(from[row - 1], to[column - 2]) && Same(from[row - 2], to[column - 1]);
+        row > 1 && column > 1 && EqualsIgnoreCase(from[row - 1], to[column - 2])
+            && EqualsIgnoreCase(from[row - 2], to[column - 1]);
 
-    private static bool Same(char one, char other) => char.ToUpperInvariant(one) == char.ToUpperInvariant(other);
+    private static bool EqualsIgnoreCase(char one, char other) =>
+        char.ToUpperInvariant(one) == char.ToUpperInvariant(other);
 }

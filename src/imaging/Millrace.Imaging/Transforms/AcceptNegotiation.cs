@@ -35,62 +35,63 @@ public static class AcceptNegotiation
         string? accept, ImageFormat source, bool animated = false, bool photograph = false)
     {
         photograph |= source == ImageFormat.Jpeg;
-        var plain = Plain(source, animated, photograph);
+        var plain = GetFallbackFormat(source, animated, photograph);
         if (accept is null || accept.Length > AcceptLengthMax) return plain;
-        var weights = Weights(accept);
-        if (photograph && !animated) plain = Preferred(weights, plain);
+        var weights = ParseWeights(accept);
+        if (photograph && !animated) plain = PreferPngIfWeighted(weights, plain);
         var webp = weights.GetValueOrDefault(ImageFormat.Webp.MediaType());
         var avif = animated ? 0 : weights.GetValueOrDefault(ImageFormat.Avif.MediaType());
         var best = Math.Max(webp, avif);
-        if (best == 0 || best < PlainWeight(weights, plain)) return plain;
+        if (best == 0 || best < GetWeight(weights, plain)) return plain;
         return avif > webp ? ImageFormat.Avif : ImageFormat.Webp;
     }
 
     /// <summary>Returns whether the header explicitly lists a format with a weight above 0.</summary>
-    public static bool Names(string? accept, ImageFormat format) =>
-        accept is { Length: <= AcceptLengthMax } && Weights(accept).GetValueOrDefault(format.MediaType()) > 0;
+    public static bool Accepts(string? accept, ImageFormat format) =>
+        accept is { Length: <= AcceptLengthMax } && ParseWeights(accept).GetValueOrDefault(format.MediaType()) > 0;
 
-    private static ImageFormat Plain(ImageFormat source, bool animated, bool photograph) => source switch
+    private static ImageFormat GetFallbackFormat(ImageFormat source, bool animated, bool photograph) => source switch
     {
         _ when animated => ImageFormat.Gif,
         ImageFormat.Gif => source,
         _ => photograph ? ImageFormat.Jpeg : ImageFormat.Png,
     };
 
-    private static ImageFormat Preferred(Dictionary<string, int> weights, ImageFormat plain)
+    private static ImageFormat PreferPngIfWeighted(Dictionary<string, int> weights, ImageFormat plain)
     {
         var isNamed = weights.TryGetValue(ImageFormat.Png.MediaType(), out var png);
-        return isNamed && png > PlainWeight(weights, plain) ? ImageFormat.Png : plain;
+        return isNamed && png > GetWeight(weights, plain) ? ImageFormat.Png : plain;
     }
 
     // The most specific matching media range determines the weight.
-    private static int PlainWeight(Dictionary<string, int> weights, ImageFormat plain) =>
+    private static int GetWeight(Dictionary<string, int> weights, ImageFormat plain) =>
         weights.TryGetValue(plain.MediaType(), out var weight) || weights.TryGetValue("image/*", out weight)
             || weights.TryGetValue("*/*", out weight) ? weight : 0;
 
     // Returns the weight of each media range, in thousandths. If a range is repeated, the first entry applies.
-    private static Dictionary<string, int> Weights(string accept)
+    private static Dictionary<string, int> ParseWeights(string accept)
     {
         var weights = new Dictionary<string, int>(StringComparer.OrdinalIgnoreCase);
         foreach (var part in accept.Split(','))
         {
             var pieces = part.Split(';', StringSplitOptions.TrimEntries);
-            if (Weight(pieces.AsSpan(1)) is { } weight) weights.TryAdd(pieces[0], weight);
+            if (ParseWeight(pieces.AsSpan(1)) is { } weight) weights.TryAdd(pieces[0], weight);
         }
         return weights;
     }
 
     // Returns null if the weight is malformed, in which case the entry is ignored.
-    private static int? Weight(ReadOnlySpan<string> parameters)
+    private static int? ParseWeight(ReadOnlySpan<string> parameters)
     {
         foreach (var parameter in parameters)
         {
-            if (parameter.StartsWith("q=", StringComparison.OrdinalIgnoreCase)) return Thousandths(parameter.AsSpan(2));
+            if (parameter.StartsWith("q=", StringComparison.OrdinalIgnoreCase))
+                return ParseThousandths(parameter.AsSpan(2));
         }
         return WeightMax;
     }
 
-    private static int? Thousandths(ReadOnlySpan<char> text)
+    private static int? ParseThousandths(ReadOnlySpan<char> text)
     {
         if (text.Length is 0 or > 5) return null;
         var read = decimal.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var weight);

@@ -12,22 +12,22 @@ internal static class AutoQualityValue
 
     private static readonly ParameterValue<decimal> Targets = TransformValues.TenThousandths(0.0001m, 0.5m);
     private static readonly ParameterValue<decimal> Errors = TransformValues.TenThousandths(0, 0.5m);
-    private static readonly ParameterValue<int> Bytes = TransformValues.Whole(1, TransformValues.WholeMax);
-    private static readonly ParameterValue<int> Qualities = TransformValues.Whole(1, 100);
+    private static readonly ParameterValue<int> Bytes = TransformValues.Integer(1, TransformValues.IntegerMax);
+    private static readonly ParameterValue<int> Qualities = TransformValues.Integer(1, 100);
 
     public static ParameterValue<AutoQuality> Value { get; } = new(
         $"{Dssim},TARGET,MIN,MAX,ERROR (TARGET from 0.0001 to 0.5) or {Size},BYTES,MIN,MAX, where the quality bounds "
         + "MIN and MAX (1 to 100) and the tolerance ERROR are optional", Read);
 
-    public static string? Text(AutoQuality? value)
+    public static string? Format(AutoQuality? value)
     {
         if (value is null) return null;
         var isSize = value.Measure == QualityMeasure.Size;
-        var error = value.Error == AutoQuality.ErrorDefault ? null : TransformText.Factor(value.Error);
+        var error = value.Error == AutoQuality.ErrorDefault ? null : TransformSerializer.Factor(value.Error);
         string?[] parts =
         [
-            isSize ? Size : Dssim, TransformText.Factor(value.Target), TransformText.Number(value.Min),
-            TransformText.Number(value.Max), error,
+            isSize ? Size : Dssim, TransformSerializer.Factor(value.Target), TransformSerializer.Number(value.Min),
+            TransformSerializer.Number(value.Max), error,
         ];
         return string.Join(',', parts).TrimEnd(',');
     }
@@ -37,7 +37,7 @@ internal static class AutoQualityValue
         value = null!;
         var parts = text.Split(',');
         var isSize = parts[0] == Size;
-        if (!AreParts(parts, isSize)) return false;
+        if (!HasValidFields(parts, isSize)) return false;
         if (!ReadTarget(parts[1], isSize, out var target)) return false;
         if (!ReadQuality(parts, 2, out var min) || !ReadQuality(parts, 3, out var max) || min > max) return false;
         var error = AutoQuality.ErrorDefault;
@@ -46,7 +46,7 @@ internal static class AutoQualityValue
         return true;
     }
 
-    private static bool AreParts(string[] parts, bool isSize) =>
+    private static bool HasValidFields(string[] parts, bool isSize) =>
         (isSize || parts[0] == Dssim) && parts.Length >= 2 && parts[^1].Length > 0
         && parts.Length <= (isSize ? PartsMax - 1 : PartsMax);
 

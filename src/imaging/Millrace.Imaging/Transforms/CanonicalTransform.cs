@@ -14,18 +14,20 @@ public static class CanonicalTransform
     /// <summary>
     /// Returns the canonical form of a transform whose values are in range. The operation is idempotent.
     /// </summary>
-    public static Transform Of(Transform t) =>
-        Encoding(Marked(Colored(Placement.Of(Sized(Turned(Cropped(Trimmed(t))))))));
+    public static Transform Normalize(Transform t) =>
+        NormalizeEncoding(NormalizeWatermark(NormalizeColors(
+            Placement.Normalize(NormalizeSize(NormalizeOrientation(NormalizeCrop(NormalizeTrim(t))))))));
 
     /// <summary>
     /// Sets the output format and removes the options that the format does not support. The edge uses this method to
     /// resolve <see cref="OutputFormat.Auto"/>, so the result equals the transform of a request with an explicit
     /// format.
     /// </summary>
-    public static Transform For(Transform t, ImageFormat format) => Of(t with { Format = Named(format) });
+    public static Transform WithFormat(Transform t, ImageFormat format) =>
+        Normalize(t with { Format = ToOutputFormat(format) });
 
     /// <summary>Returns the explicit output format, or null for source and auto.</summary>
-    public static ImageFormat? Explicit(OutputFormat format) => format switch
+    public static ImageFormat? GetExplicitFormat(OutputFormat format) => format switch
     {
         OutputFormat.Jpeg => ImageFormat.Jpeg,
         OutputFormat.Png => ImageFormat.Png,
@@ -39,14 +41,14 @@ public static class CanonicalTransform
     };
 
     /// <summary>Returns whether a watermark gravity is anchored to an edge, so that a margin has an effect.</summary>
-    internal static bool NamesEdge(Gravity gravity) => !Placement.Compass(gravity).Focus
+    internal static bool IsEdgeAnchored(Gravity gravity) => !Placement.NormalizeGravity(gravity).Focus
         && (gravity.X, gravity.Y) != (Gravity.Center.X, Gravity.Center.Y);
 
     /// <summary>Returns whether the format is explicit and cannot produce an animation from any source.</summary>
     internal static bool IsStill(OutputFormat format) =>
-        Explicit(format) is { } named && !named.HoldsAnimationOf(named);
+        GetExplicitFormat(format) is { } named && !named.SupportsAnimationFrom(named);
 
-    internal static OutputFormat Named(ImageFormat format) => format switch
+    internal static OutputFormat ToOutputFormat(ImageFormat format) => format switch
     {
         ImageFormat.Jpeg => OutputFormat.Jpeg,
         ImageFormat.Png => OutputFormat.Png,
@@ -59,19 +61,19 @@ public static class CanonicalTransform
         _ => throw new ArgumentOutOfRangeException(nameof(format), format, null),
     };
 
-    private static Transform Cropped(Transform t)
+    private static Transform NormalizeCrop(Transform t)
     {
         if (t.CropRatio is not null)
-            return Placement.PlacesCrop(t) ? t : Cropped(t with { CropRatio = null });
+            return Placement.HasGravityCrop(t) ? t : NormalizeCrop(t with { CropRatio = null });
         if (t.Crop is not { } crop) return t;
-        var whole = new Extent(Geometry.Whole, IsShare: true);
+        var whole = new Extent(Geometry.FullScale, IsShare: true);
         var all = crop.Width == whole && crop.Height == whole && IsZero(crop.X) && IsZero(crop.Y);
         return all
             ? t with { Crop = null }
             : t with { Crop = crop with { X = ZeroInPixels(crop.X), Y = ZeroInPixels(crop.Y) } };
     }
 
-    private static Transform Trimmed(Transform t) =>
+    private static Transform NormalizeTrim(Transform t) =>
         t is { Trim: null } and not { TrimColor: null, TrimEqual: TrimAxes.None, TrimAnimations: true }
             ? t with { TrimColor = null, TrimEqual = TrimAxes.None, TrimAnimations = true }
             : t;
@@ -81,7 +83,7 @@ public static class CanonicalTransform
     private static Extent? ZeroInPixels(Extent? extent) => extent is { Value: 0 } ? new Extent(0) : extent;
 
     // Rotating and flipping yields one of eight orientations. A flip with a 180° rotation equals the opposite flip.
-    private static Transform Turned(Transform t) => (t.Flip, t.Rotate) switch
+    private static Transform NormalizeOrientation(Transform t) => (t.Flip, t.Rotate) switch
     {
         (Flip.Both, _) => t with { Flip = Flip.None, Rotate = (t.Rotate + 180) % 360 },
         (Flip.Horizontal, >= 180) => t with { Flip = Flip.Vertical, Rotate = t.Rotate - 180 },
@@ -89,24 +91,25 @@ public static class CanonicalTransform
         _ => t,
     };
 
-    private static Transform Sized(Transform t)
+    private static Transform NormalizeSize(Transform t)
     {
         t = t switch
         {
-            { Width: null, Height: null } => Boxless(t),
-            { Width: null } or { Height: null } => OneSided(t),
+            { Width: null, Height: null } => NormalizeWithoutSize(t),
+            { Width: null } or { Height: null } => NormalizeSingleDimension(t),
             { Fit: Fit.Inside, Extend: true } => t with { Fit = Fit.Contain },
             _ => t,
         };
-        return Folded(Extended(t.Enlarge ? Enlarged(t) : t));
+        return FoldDensity(NormalizeExtend(t.Enlarge ? NormalizeEnlarge(t) : t));
     }
 
-    private static Transform OneSided(Transform t) => t is { Fit: Fit.Stretch or Fit.Inside, ExtendRatio: false }
+    private static Transform NormalizeSingleDimension(Transform t) =>
+        t is { Fit: Fit.Stretch or Fit.Inside, ExtendRatio: false }
         ? t
         : t with { Fit = t.Fit == Fit.Stretch ? Fit.Stretch : Fit.Inside, ExtendRatio = false };
 
     // Fit.Contain already extends the canvas, and a canvas of the target size already has the target aspect ratio.
-    private static Transform Extended(Transform t) => t switch
+    private static Transform NormalizeExtend(Transform t) => t switch
     {
         { Fit: Fit.Contain, Extend: true } or { Fit: Fit.Contain, ExtendRatio: true } =>
             t with { Extend = false, ExtendRatio = false },
@@ -115,7 +118,7 @@ public static class CanonicalTransform
     };
 
     // If density affects only the target size, multiply the density into the width and height.
-    private static Transform Folded(Transform t)
+    private static Transform FoldDensity(Transform t)
     {
         var isBoxAlone = t.Padding == default && (t.Width ?? t.Height) is not null && t is
         {
@@ -123,16 +126,16 @@ public static class CanonicalTransform
             SideLimit: null,
         };
         var (width, height) = (t.Width * t.Density, t.Height * t.Density);
-        return t.Density > 1 && isBoxAlone && IsSide(width) && IsSide(height)
+        return t.Density > 1 && isBoxAlone && IsValidDimension(width) && IsValidDimension(height)
             ? t with { Width = (int?)width, Height = (int?)height, Density = 1 }
             : t;
     }
 
-    private static bool IsSide(decimal? side) =>
+    private static bool IsValidDimension(decimal? side) =>
         side is not { } length || (length <= Transform.SideMax && decimal.IsInteger(length));
 
     // Without a target size, a density above 1 has no effect unless enlarge or zoom is set.
-    private static Transform Boxless(Transform t)
+    private static Transform NormalizeWithoutSize(Transform t)
     {
         var density = t is { Enlarge: false, Zoom: null, Density: > 1 } ? 1 : t.Density;
         var enlarge = t.Enlarge && (t.Zoom is not null || density != 1);
@@ -150,7 +153,7 @@ public static class CanonicalTransform
     }
 
     // An enlarged image already reaches the target size, so extend has no effect. Fit.Auto can still leave a gap.
-    private static Transform Enlarged(Transform t) => t.Fit switch
+    private static Transform NormalizeEnlarge(Transform t) => t.Fit switch
     {
         Fit.Auto => t,
         Fit.CoverDown => t with { Fit = Fit.Cover, Extend = false },
@@ -158,24 +161,25 @@ public static class CanonicalTransform
         _ => t with { Extend = false },
     };
 
-    private static Transform Colored(Transform t)
+    private static Transform NormalizeColors(Transform t)
     {
         if (t.Background is { Alpha: 0 }) t = t with { Background = null };
         if (t.Tones == Tones.None) t = t with { Tones = null };
         return t.Jpeg == JpegDetails.None ? t with { Jpeg = null } : t;
     }
 
-    private static Transform Marked(Transform t)
+    private static Transform NormalizeWatermark(Transform t)
     {
         if (t.Watermark is not { } mark) return t;
-        var gravity = Placement.Compass(mark.Gravity);
-        return t with { Watermark = mark with { Gravity = gravity, Margin = NamesEdge(gravity) ? mark.Margin : 0 } };
+        var gravity = Placement.NormalizeGravity(mark.Gravity);
+        return t with { Watermark =
+            mark with { Gravity = gravity, Margin = IsEdgeAnchored(gravity) ? mark.Margin : 0 } };
     }
 
-    private static Transform Encoding(Transform t)
+    private static Transform NormalizeEncoding(Transform t)
     {
-        if (Explicit(t.Format) is not { } format) return t;
-        var has = EncodingDefaults.Abilities(format);
+        if (GetExplicitFormat(t.Format) is not { } format) return t;
+        var has = EncodingDefaults.GetCapabilities(format);
         var lossless = t.Lossless && has.Lossless;
         var hasQuality = has.Quality is not null && !lossless;
         var quality = hasQuality ? t.Quality : null;
@@ -186,7 +190,7 @@ public static class CanonicalTransform
         var palette = PaletteFor(t, format);
         var isSo = (quality, bytesMax, effort, progressive, lossless, frames, palette)
             == (t.Quality, t.BytesMax, t.Effort, t.Progressive, t.Lossless, t.FramesMax, t.Palette);
-        return Detailed(
+        return NormalizeEncoderOptions(
             isSo ? t : t with
             {
                 Quality = quality,
@@ -204,14 +208,14 @@ public static class CanonicalTransform
         format == ImageFormat.Png ? t.Palette : PaletteUse.Auto;
 
     // Removes the format-specific encoder options that the output format does not support.
-    private static Transform Detailed(Transform t, ImageFormat format)
+    private static Transform NormalizeEncoderOptions(Transform t, ImageFormat format)
     {
-        var alone = FormatSets.Of(format);
+        var alone = FormatSets.From(format);
         if (t.OrFormats != FormatSet.None)
             t = t with { OrFormats = alone == FormatSet.None ? FormatSet.None : t.OrFormats & ~alone };
         if (t is { AutoQuality: null, NearLossless: false, Subsampling: Subsampling.Auto, Jpeg: null, Colors: null })
             return t;
-        var hasQuality = EncodingDefaults.Abilities(format).Quality is not null && !t.Lossless;
+        var hasQuality = EncodingDefaults.GetCapabilities(format).Quality is not null && !t.Lossless;
         return t with
         {
             AutoQuality = hasQuality ? t.AutoQuality : null,

@@ -6,14 +6,14 @@ internal static class Compass
     private static readonly (string Name, Gravity Point)[] Points =
     [
         ("center", Gravity.Center),
-        ("north", At(5_000, 0)),
-        ("north-east", At(10_000, 0)),
-        ("east", At(10_000, 5_000)),
-        ("south-east", At(10_000, 10_000)),
-        ("south", At(5_000, 10_000)),
-        ("south-west", At(0, 10_000)),
-        ("west", At(0, 5_000)),
-        ("north-west", At(0, 0)),
+        ("north", CreatePoint(5_000, 0)),
+        ("north-east", CreatePoint(10_000, 0)),
+        ("east", CreatePoint(10_000, 5_000)),
+        ("south-east", CreatePoint(10_000, 10_000)),
+        ("south", CreatePoint(5_000, 10_000)),
+        ("south-west", CreatePoint(0, 10_000)),
+        ("west", CreatePoint(0, 5_000)),
+        ("north-west", CreatePoint(0, 0)),
     ];
 
     public static IReadOnlyList<string> Names { get; } = [.. Points.Select(p => p.Name)];
@@ -41,5 +41,5 @@ internal static class Compass
         return null;
     }
 
-    private static Gravity At(int x, int y) => new(GravityKind.Point, x, y);
+    private static Gravity CreatePoint(int x, int y) => new(GravityKind.Point, x, y);
 }

@@ -12,7 +12,7 @@ public static class DecodeSize
     /// The minimum ratio of the decoded size to the output size. A higher ratio improves quality but takes longer. The
     /// libvips thumbnail operation uses 2; sharp and imgproxy use 1.
     /// </summary>
-    private const double ReserveMin = 1.25;
+    private const double OversamplingMin = 1.25;
 
     private const int ShrinkMax = 8;
 
@@ -23,7 +23,7 @@ public static class DecodeSize
         Transform transform, int width, int height)
     {
         var turned = transform.Rotate is 90 or 270;
-        var plan = turned ? Geometry.Scale(transform, height, width) : Geometry.Scale(transform, width, height);
+        var plan = turned ? Geometry.PlanScale(transform, height, width) : Geometry.PlanScale(transform, width, height);
         return (plan, turned ? (plan.ScaledHeight, plan.ScaledWidth) : (plan.ScaledWidth, plan.ScaledHeight));
     }
 
@@ -31,18 +31,18 @@ public static class DecodeSize
     /// Returns the shrink-on-load factor: 1, 2, 4 or 8. EXIF orientation is ignored, so the actual factor for a rotated
     /// image can differ.
     /// </summary>
-    public static int Shrink(ImageHeader source, Transform transform)
+    public static int GetShrinkFactor(ImageHeader source, Transform transform)
     {
         if (source.Lossless || transform.Trim is not null || transform.Crop is not null) return 1;
         var scaled = PlanUpright(transform, source.Width, source.Height).Sides;
-        return Shrink(source.Format, (source.Width, source.Height), scaled);
+        return GetShrinkFactor(source.Format, (source.Width, source.Height), scaled);
     }
 
     /// <summary>Returns the shrink-on-load factor for scaling between two sizes: 1, 2, 4 or 8.</summary>
-    public static int Shrink(ImageFormat format, (int Width, int Height) from, (int Width, int Height) to)
+    public static int GetShrinkFactor(ImageFormat format, (int Width, int Height) from, (int Width, int Height) to)
     {
         if (format != ImageFormat.Jpeg) return 1;
-        var room = Math.Min((double)from.Width / to.Width, (double)from.Height / to.Height) / ReserveMin;
+        var room = Math.Min((double)from.Width / to.Width, (double)from.Height / to.Height) / OversamplingMin;
         var shrink = ShrinkMax;
         while (shrink > 1 && shrink > room) shrink /= 2;
         return shrink;

@@ -28,7 +28,7 @@ public enum JpegCoding
 /// <param name="Progressive">Whether progressive or interlaced output is supported.</param>
 /// <param name="Lossless">Whether the encoder has both a lossy and a lossless mode.</param>
 /// <param name="AlwaysLossless">Whether the output is always lossless, so the lossless option has no effect.</param>
-public sealed record EncodingAbilities(
+public sealed record EncoderCapabilities(
     int? Quality, int? Effort, bool Progressive = false, bool Lossless = false, bool AlwaysLossless = false);
 
 /// <summary>
@@ -44,32 +44,32 @@ public static class EncodingDefaults
     /// <summary>The maximum encoder effort (smallest output).</summary>
     public const int EffortMax = 9;
 
-    private static readonly EncodingAbilities Jpeg = new(Quality: 80, Effort: 3, Progressive: true);
-    private static readonly EncodingAbilities Png =
+    private static readonly EncoderCapabilities Jpeg = new(Quality: 80, Effort: 3, Progressive: true);
+    private static readonly EncoderCapabilities Png =
         new(Quality: null, Effort: 6, Progressive: true, AlwaysLossless: true);
 
     // At 1024 pixels, effort 3 takes 50 ms (75 KB), effort 0 takes 42 ms (91 KB) and effort 5 takes 97 ms (72 KB).
-    private static readonly EncodingAbilities Webp = new(Quality: 79, Effort: 3, Lossless: true);
+    private static readonly EncoderCapabilities Webp = new(Quality: 79, Effort: 3, Lossless: true);
 
     // At 1024 pixels, these settings take 83 ms (63 KB). Quality 60 has an SSIM of 0.963, close to 0.968 for JPEG
     // quality 80; quality 50 has 0.945. Effort 1 takes 2.5 times as long and saves 4%.
-    private static readonly EncodingAbilities Avif = new(Quality: 60, Effort: 0, Lossless: true);
+    private static readonly EncoderCapabilities Avif = new(Quality: 60, Effort: 0, Lossless: true);
 
     // At 300 pixels, effort 3 takes 78 ms (60 KB) and effort 6 takes 256 ms (56 KB).
-    private static readonly EncodingAbilities Gif = new(Quality: null, Effort: 3, Progressive: true);
-    private static readonly EncodingAbilities Tiff = new(Quality: null, Effort: null, AlwaysLossless: true);
+    private static readonly EncoderCapabilities Gif = new(Quality: null, Effort: 3, Progressive: true);
+    private static readonly EncoderCapabilities Tiff = new(Quality: null, Effort: null, AlwaysLossless: true);
 
     // At 1024 pixels, encoding takes 0.2 s, and the output is 53% of the size of a JPEG of similar quality. Effort 1
     // takes three times as long and saves 3%.
-    private static readonly EncodingAbilities Heic = new(Quality: 50, Effort: 0, Lossless: true);
+    private static readonly EncoderCapabilities Heic = new(Quality: 50, Effort: 0, Lossless: true);
 
     // At 1024 pixels, encoding takes 0.1 s, and the output is 73% of the size of a JPEG. Effort 5 takes twice as long
     // and saves 4%.
-    private static readonly EncodingAbilities Jxl = new(Quality: 86, Effort: 3, Lossless: true);
+    private static readonly EncoderCapabilities Jxl = new(Quality: 86, Effort: 3, Lossless: true);
 
     /// <summary>Returns the capabilities and defaults of a format's encoder.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The format is not an output format.</exception>
-    public static EncodingAbilities Abilities(ImageFormat format) => format switch
+    public static EncoderCapabilities GetCapabilities(ImageFormat format) => format switch
     {
         ImageFormat.Jpeg => Jpeg,
         ImageFormat.Png => Png,
@@ -96,16 +96,16 @@ public static class EncodingDefaults
         format == ImageFormat.Avif ? (40, 50) : (70, 80);
 
     /// <summary>Maps an effort, clamped to 0 to 9, to the WebP effort scale of 0 to 6.</summary>
-    public static int WebpEffort(int effort) => Clamped(effort) * 6 / EffortMax;
+    public static int WebpEffort(int effort) => ClampEffort(effort) * 6 / EffortMax;
 
     /// <summary>Maps an effort, clamped to 0 to 9, to the PNG compression level of 0 to 9.</summary>
-    public static int PngCompression(int effort) => Clamped(effort);
+    public static int PngCompression(int effort) => ClampEffort(effort);
 
     /// <summary>Maps an effort, clamped to 0 to 9, to the AVIF effort scale of 0 to 9.</summary>
-    public static int AvifEffort(int effort) => Clamped(effort);
+    public static int AvifEffort(int effort) => ClampEffort(effort);
 
     /// <summary>Maps an effort, clamped to 0 to 9, to the JPEG XL effort scale of 1 to 9.</summary>
-    public static int JxlEffort(int effort) => Math.Max(1, Clamped(effort));
+    public static int JxlEffort(int effort) => Math.Max(1, ClampEffort(effort));
 
     /// <summary>
     /// Maps a quality from 1 to 100 to a JPEG XL distance from 0 (lossless) to 25, with the same formula as the JPEG XL
@@ -119,7 +119,7 @@ public static class EncodingDefaults
     };
 
     /// <summary>Maps an effort, clamped to 0 to 9, to the GIF effort scale of 1 to 10.</summary>
-    public static int GifEffort(int effort) => Clamped(effort) + 1;
+    public static int GifEffort(int effort) => ClampEffort(effort) + 1;
 
     /// <summary>
     /// Maps an effort to a JPEG encoding mode: 0 to 2 is plain, 3 to 6 is optimized, and 7 to 9 is trellis.
@@ -131,5 +131,5 @@ public static class EncodingDefaults
         _ => Transforms.JpegCoding.Trellis,
     };
 
-    private static int Clamped(int effort) => Math.Clamp(effort, EffortMin, EffortMax);
+    private static int ClampEffort(int effort) => Math.Clamp(effort, EffortMin, EffortMax);
 }

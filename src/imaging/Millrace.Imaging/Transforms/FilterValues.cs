@@ -15,9 +15,9 @@ internal static class FilterValues
 
     private static readonly ParameterValue<decimal> Sigmas = TransformValues.Hundredths(0.3m, 100);
     private static readonly ParameterValue<decimal> Strength = TransformValues.TenThousandths(0.0001m, 1_000);
-    private static readonly ParameterValue<decimal> Place = TransformValues.TenThousandths(0, 1);
-    private static readonly ParameterValue<decimal> Side = TransformValues.TenThousandths(0.0001m, 1);
-    private static readonly ParameterValue<int> Degrees = TransformValues.Whole(0, 359);
+    private static readonly ParameterValue<decimal> Position = TransformValues.TenThousandths(0, 1);
+    private static readonly ParameterValue<decimal> AreaSize = TransformValues.TenThousandths(0.0001m, 1);
+    private static readonly ParameterValue<int> Degrees = TransformValues.Integer(0, 359);
 
     public static ParameterValue<Unsharp> Unsharp { get; } =
         new($"WEIGHT,DIVIDER or WEIGHT,DIVIDER,{Always}, where WEIGHT and DIVIDER are each {Strength.Allowed}",
@@ -33,36 +33,38 @@ internal static class FilterValues
     /// <summary>The description of the direction, start and stop fields, for error messages.</summary>
     public static string FadesAllowed => FadeAllowed;
 
-    public static string? Text(Unsharp? value) => value is null
+    public static string? Format(Unsharp? value) => value is null
         ? null
-        : $"{Number(value.Weight)},{Number(value.Divider)}{(value.Always ? "," + Always : "")}";
+        : $"{FormatNumber(value.Weight)},{FormatNumber(value.Divider)}{(value.Always ? "," + Always : "")}";
 
-    public static string? Text(ProgressiveBlur? value) =>
-        value is null ? null : $"{Number(value.Sigma)},{Text(value.Fade)}";
+    public static string? Format(ProgressiveBlur? value) =>
+        value is null ? null : $"{FormatNumber(value.Sigma)},{Format(value.Fade)}";
 
-    public static string? Text(BlurAreas? value) => value is null
+    public static string? Format(BlurAreas? value) => value is null
         ? null
-        : Number(value.Sigma) + string.Concat(value.Areas.Select(area =>
-            $",{Number(area.Left)},{Number(area.Top)},{Number(area.Width)},{Number(area.Height)}"));
+        : FormatNumber(value.Sigma) + string.Concat(value.Areas.Select(area =>
+            $",{FormatNumber(area.Left)},{FormatNumber(area.Top)},{FormatNumber(area.Width)},"
+                + $"{FormatNumber(area.Height)}"));
 
-    public static string Text(Fade fade)
+    public static string Format(Fade fade)
     {
         var name = Array.Find(Directions, direction => direction.Angle == fade.Angle).Name;
-        return $"{name ?? fade.Angle.ToString(CultureInfo.InvariantCulture)},{Number(fade.Start)},{Number(fade.Stop)}";
+        return $"{name ?? fade.Angle.ToString(CultureInfo.InvariantCulture)},{FormatNumber(fade.Start)},"
+            + $"{FormatNumber(fade.Stop)}";
     }
 
     /// <summary>Parses the direction, start and stop fields.</summary>
     public static bool ReadFade(ReadOnlySpan<string> parts, out Fade fade)
     {
         fade = default;
-        if (parts.Length != 3 || Angle(parts[0]) is not { } angle) return false;
-        if (!Place.Read(parts[1], out var start) || !Place.Read(parts[2], out var stop)) return false;
+        if (parts.Length != 3 || ParseAngle(parts[0]) is not { } angle) return false;
+        if (!Position.Read(parts[1], out var start) || !Position.Read(parts[2], out var stop)) return false;
         fade = new Fade(angle, start, stop);
         return start < stop;
     }
 
     /// <summary>Parses a direction name or a number of degrees. Returns null if the text is invalid.</summary>
-    public static int? Angle(string text)
+    public static int? ParseAngle(string text)
     {
         foreach (var direction in Directions)
         {
@@ -71,7 +73,7 @@ internal static class FilterValues
         return Degrees.Read(text, out var angle) ? angle : null;
     }
 
-    private static string Number(decimal value) => TransformText.Factor(value);
+    private static string FormatNumber(decimal value) => TransformSerializer.Factor(value);
 
     private static bool ReadUnsharp(string text, out Unsharp value)
     {
@@ -112,8 +114,8 @@ internal static class FilterValues
     private static bool ReadArea(ReadOnlySpan<string> parts, out SourceArea area)
     {
         area = default;
-        if (!Place.Read(parts[0], out var left) || !Place.Read(parts[1], out var top)) return false;
-        if (!Side.Read(parts[2], out var width) || !Side.Read(parts[3], out var height)) return false;
+        if (!Position.Read(parts[0], out var left) || !Position.Read(parts[1], out var top)) return false;
+        if (!AreaSize.Read(parts[2], out var width) || !AreaSize.Read(parts[3], out var height)) return false;
         area = new SourceArea(left, top, width, height);
         return true;
     }

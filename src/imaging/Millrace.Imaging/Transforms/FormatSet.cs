@@ -37,7 +37,7 @@ public static class FormatSets
         Members.Where(member => set.HasFlag(member.One)).Select(member => member.Format);
 
     /// <summary>Returns a set with one format, or an empty set if the format cannot be a candidate.</summary>
-    public static FormatSet Of(ImageFormat format)
+    public static FormatSet From(ImageFormat format)
     {
         // A loop avoids the delegate allocation that a predicate search would add to every image URL.
         foreach (var (one, member) in Members)
@@ -47,7 +47,7 @@ public static class FormatSets
         return FormatSet.None;
     }
 
-    internal static string? Text(FormatSet set) =>
+    internal static string? ToText(FormatSet set) =>
         set == FormatSet.None ? null : string.Join(',', set.Formats().Select(format => format.Name()));
 
     private static bool Read(string text, out FormatSet value)
@@ -55,7 +55,7 @@ public static class FormatSets
         value = FormatSet.None;
         foreach (var name in text.Split(','))
         {
-            var one = ImageFormats.Parse(name) is { } format ? Of(format) : FormatSet.None;
+            var one = ImageFormats.Parse(name) is { } format ? From(format) : FormatSet.None;
             if (one == FormatSet.None) return false;
             value |= one;
         }

@@ -10,27 +10,28 @@ public static class Geometry
     /// <summary>
     /// The value that represents 100% in <see cref="Extent.Value"/> and <see cref="Gravity"/> coordinates.
     /// </summary>
-    public const int Whole = 10_000;
+    public const int FullScale = 10_000;
 
     /// <summary>
     /// Returns the area that <see cref="Transform.Crop"/> keeps from an oriented and trimmed image, clipped to the
     /// image. Smart gravity is treated as the center.
     /// </summary>
     /// <returns>The whole image if there is no crop, or null if the crop area is entirely outside the image.</returns>
-    public static PixelRectangle? CropRegion(Transform t, int width, int height)
+    public static PixelRectangle? GetCropRegion(Transform t, int width, int height)
     {
         if (t.Crop is not { } crop) return new PixelRectangle(0, 0, width, height);
-        var cropWidth = Length(crop.Width, width);
-        var cropHeight = Length(crop.Height, height);
+        var cropWidth = ResolveLength(crop.Width, width);
+        var cropHeight = ResolveLength(crop.Height, height);
         if (crop.X is { } left && crop.Y is { } top)
         {
-            var (x, y) = (Offset(left, width), Offset(top, height));
+            var (x, y) = (ResolveCropOffset(left, width), ResolveCropOffset(top, height));
             if (x >= width || y >= height) return null;
             return new PixelRectangle(x, y, Math.Min(cropWidth, width - x), Math.Min(cropHeight, height - y));
         }
         (cropWidth, cropHeight) = (Math.Min(cropWidth, width), Math.Min(cropHeight, height));
-        if (t.CropRatio is { } ratio) (cropWidth, cropHeight) = InRatio(ratio, cropWidth, cropHeight, width, height);
-        var place = Place(t.CropGravity ?? t.Gravity, width, height, cropWidth, cropHeight);
+        if (t.CropRatio is { } ratio)
+            (cropWidth, cropHeight) = AdjustToRatio(ratio, cropWidth, cropHeight, width, height);
+        var place = GetPosition(t.CropGravity ?? t.Gravity, width, height, cropWidth, cropHeight);
         return new PixelRectangle(place.X, place.Y, cropWidth, cropHeight);
     }
 
@@ -40,10 +41,10 @@ public static class Geometry
     /// smaller of the target and the source on each axis. With only one target dimension, cover and fill behave like
     /// inside. Contain produces exactly the target size, and so does extend if both dimensions are set.
     /// </remarks>
-    public static ScalePlan Scale(Transform t, int width, int height)
+    public static ScalePlan PlanScale(Transform t, int width, int height)
     {
-        if (ScaleFactors.Decide(t)) return ScaleFactors.Plan(t, width, height);
-        var (scaledWidth, scaledHeight) = ScaledSize(t, width, height);
+        if (ScaleFactors.AreRequired(t)) return ScaleFactors.CreatePlan(t, width, height);
+        var (scaledWidth, scaledHeight) = GetScaledSize(t, width, height);
         var cover = t is { Fit: Fit.Cover, Width: not null, Height: not null };
         var cropWidth = cover ? Math.Min(scaledWidth, t.Width!.Value) : scaledWidth;
         var cropHeight = cover ? Math.Min(scaledHeight, t.Height!.Value) : scaledHeight;
@@ -63,21 +64,23 @@ public static class Geometry
     /// </summary>
     /// <param name="density">The multiplier for gravity offsets that are given in pixels.</param>
     /// <returns>Coordinates from 0 to the difference in size, or 0 if the inner rectangle is larger.</returns>
-    public static (int X, int Y) Place(
+    public static (int X, int Y) GetPosition(
         Gravity gravity, int outerWidth, int outerHeight, int innerWidth, int innerHeight, double density = 1) =>
-        (Place(gravity.X, gravity.Focus, Shift(gravity.OffsetX, outerWidth, density), outerWidth, innerWidth),
-            Place(gravity.Y, gravity.Focus, Shift(gravity.OffsetY, outerHeight, density), outerHeight, innerHeight));
+        (GetPosition(gravity.X, gravity.Focus, ResolveGravityOffset(gravity.OffsetX, outerWidth, density), outerWidth,
+            innerWidth),
+            GetPosition(gravity.Y, gravity.Focus, ResolveGravityOffset(gravity.OffsetY, outerHeight, density),
+                outerHeight, innerHeight));
 
     /// <summary>
     /// Returns the pixel count and dimensions of one output frame, including padding, for an oriented image of the
     /// given size. Returns zeros if the crop area is outside the image. Trimming is ignored, because its effect is
     /// known only after decoding.
     /// </summary>
-    public static (long Pixels, int Width, int Height) ResultSize(Transform t, int width, int height)
+    public static (long Pixels, int Width, int Height) GetResultSize(Transform t, int width, int height)
     {
-        if (CropRegion(t, width, height) is not { } region) return (0, 0, 0);
+        if (GetCropRegion(t, width, height) is not { } region) return (0, 0, 0);
         var turned = t.Rotate is 90 or 270;
-        var plan = Scale(t, turned ? region.Height : region.Width, turned ? region.Width : region.Height);
+        var plan = PlanScale(t, turned ? region.Height : region.Width, turned ? region.Width : region.Height);
         var resultWidth = Saturate((long)plan.CanvasWidth + plan.Padding.Left + plan.Padding.Right);
         var resultHeight = Saturate((long)plan.CanvasHeight + plan.Padding.Top + plan.Padding.Bottom);
         return ((long)resultWidth * resultHeight, resultWidth, resultHeight);
@@ -91,87 +94,91 @@ public static class Geometry
     /// <param name="height">The output height, including padding.</param>
     /// <param name="markWidth">The original width of the watermark image.</param>
     /// <param name="markHeight">The original height of the watermark image.</param>
-    public static PixelRectangle WatermarkRegion(Watermark mark, int width, int height, int markWidth, int markHeight)
+    public static PixelRectangle GetWatermarkRegion(
+        Watermark mark, int width, int height, int markWidth, int markHeight)
     {
-        var (left, roomWidth) = Room(mark.Gravity.X, mark, width);
-        var (top, roomHeight) = Room(mark.Gravity.Y, mark, height);
-        var wanted = mark.ScalePercent > 0 ? Math.Max(1, Scaled(width, mark.ScalePercent, 100)) : markWidth;
+        var (left, roomWidth) = GetAvailableRange(mark.Gravity.X, mark, width);
+        var (top, roomHeight) = GetAvailableRange(mark.Gravity.Y, mark, height);
+        var wanted = mark.ScalePercent > 0 ? Math.Max(1, ScaleLength(width, mark.ScalePercent, 100)) : markWidth;
         var fitting = new Transform
         {
             Width = Math.Min(wanted, roomWidth),
             Height = roomHeight,
             Enlarge = mark.ScalePercent > 0,
         };
-        var (scaledWidth, scaledHeight) = ScaledSize(fitting, markWidth, markHeight);
-        var (x, y) = Place(mark.Gravity, roomWidth, roomHeight, scaledWidth, scaledHeight);
+        var (scaledWidth, scaledHeight) = GetScaledSize(fitting, markWidth, markHeight);
+        var (x, y) = GetPosition(mark.Gravity, roomWidth, roomHeight, scaledWidth, scaledHeight);
         return new PixelRectangle(left + x, top + y, scaledWidth, scaledHeight);
     }
 
-    private static (int Width, int Height) ScaledSize(Transform t, int width, int height) => (t.Width, t.Height) switch
+    private static (int Width, int Height) GetScaledSize(Transform t, int width, int height) =>
+        (t.Width, t.Height) switch
     {
         (null, null) => (width, height),
-        ({ } boxWidth, null) => ByWidth(t, boxWidth, width, height),
-        (null, { } boxHeight) => ByHeight(t, boxHeight, width, height),
+        ({ } boxWidth, null) => ScaleToWidth(t, boxWidth, width, height),
+        (null, { } boxHeight) => ScaleToHeight(t, boxHeight, width, height),
         ({ } boxWidth, { } boxHeight) when t.Fit == Fit.Fill =>
             t.Enlarge ? (boxWidth, boxHeight) : (Math.Min(boxWidth, width), Math.Min(boxHeight, height)),
         ({ } boxWidth, { } boxHeight) =>
             // Inside uses the smaller of the two scale factors, and cover uses the larger.
             (long)boxWidth * height <= (long)boxHeight * width == (t.Fit != Fit.Cover)
-                ? ByWidth(t, boxWidth, width, height)
-                : ByHeight(t, boxHeight, width, height),
+                ? ScaleToWidth(t, boxWidth, width, height)
+                : ScaleToHeight(t, boxHeight, width, height),
     };
 
-    private static (int Width, int Height) ByWidth(Transform t, int boxWidth, int width, int height) =>
-        boxWidth > width && !t.Enlarge ? (width, height) : (boxWidth, Scaled(height, boxWidth, width));
+    private static (int Width, int Height) ScaleToWidth(Transform t, int boxWidth, int width, int height) =>
+        boxWidth > width && !t.Enlarge ? (width, height) : (boxWidth, ScaleLength(height, boxWidth, width));
 
-    private static (int Width, int Height) ByHeight(Transform t, int boxHeight, int width, int height) =>
-        boxHeight > height && !t.Enlarge ? (width, height) : (Scaled(width, boxHeight, height), boxHeight);
+    private static (int Width, int Height) ScaleToHeight(Transform t, int boxHeight, int width, int height) =>
+        boxHeight > height && !t.Enlarge ? (width, height) : (ScaleLength(width, boxHeight, height), boxHeight);
 
-    private static (int Width, int Height) InRatio(CropRatio ratio, int width, int height, int widthMax, int heightMax)
+    private static (int Width, int Height) AdjustToRatio(
+        CropRatio ratio, int width, int height, int widthMax, int heightMax)
     {
         var wanted = (double)ratio.Value;
         if (ratio.Grows)
         {
             // Expand the area to the aspect ratio, then clip it to the image.
-            (width, height) = (Math.Max(width, Side(height * wanted)), Math.Max(height, Side(width / wanted)));
+            (width, height) =
+                (Math.Max(width, RoundDimension(height * wanted)), Math.Max(height, RoundDimension(width / wanted)));
             (width, height) = (Math.Min(width, widthMax), Math.Min(height, heightMax));
         }
-        return (Math.Min(width, Side(height * wanted)), Math.Min(height, Side(width / wanted)));
+        return (Math.Min(width, RoundDimension(height * wanted)), Math.Min(height, RoundDimension(width / wanted)));
     }
 
-    private static int Side(double length) =>
+    private static int RoundDimension(double length) =>
         (int)Math.Clamp(Math.Round(length, MidpointRounding.AwayFromZero), 1, int.MaxValue);
 
-    private static int Length(Extent extent, int side) =>
-        extent.IsShare ? Scaled(side, extent.Value, Whole) : extent.Value;
+    private static int ResolveLength(Extent extent, int side) =>
+        extent.IsShare ? ScaleLength(side, extent.Value, FullScale) : extent.Value;
 
     // Round down, so that an offset below 100% is always inside the image.
-    private static int Offset(Extent extent, int side) => !extent.IsShare ? extent.Value
-        : extent.Value >= Whole ? side
-        : (int)((long)side * extent.Value / Whole);
+    private static int ResolveCropOffset(Extent extent, int side) => !extent.IsShare ? extent.Value
+        : extent.Value >= FullScale ? side
+        : (int)((long)side * extent.Value / FullScale);
 
-    private static int Shift(Extent offset, int outer, double density) => (int)Math.Round(
-        offset.IsShare ? (double)outer * offset.Value / Whole : offset.Value * density);
+    private static int ResolveGravityOffset(Extent offset, int outer, double density) => (int)Math.Round(
+        offset.IsShare ? (double)outer * offset.Value / FullScale : offset.Value * density);
 
     // A positive offset moves away from the anchored edge.
-    private static int Place(int point, bool focus, int shift, int outer, int inner)
+    private static int GetPosition(int point, bool focus, int shift, int outer, int inner)
     {
         var room = Math.Max(0L, (long)outer - inner);
         var place = focus
-            ? ((2L * outer * point) - ((long)inner * Whole)) / (2L * Whole)
-            : room * point / Whole;
-        return (int)Math.Clamp(point == Whole ? place - shift : place + shift, 0, room);
+            ? ((2L * outer * point) - ((long)inner * FullScale)) / (2L * FullScale)
+            : room * point / FullScale;
+        return (int)Math.Clamp(point == FullScale ? place - shift : place + shift, 0, room);
     }
 
     // The margin applies only at an edge selected by a compass point, not to a focus point or a centered axis.
-    private static (int Start, int Length) Room(int point, Watermark mark, int side)
+    private static (int Start, int Length) GetAvailableRange(int point, Watermark mark, int side)
     {
-        var named = !mark.Gravity.Focus && point is 0 or Whole;
+        var named = !mark.Gravity.Focus && point is 0 or FullScale;
         var margin = named ? Math.Min(mark.Margin, side - 1) : 0;
         return (point == 0 ? margin : 0, side - margin);
     }
 
-    private static int Scaled(int side, int numerator, int denominator) =>
+    private static int ScaleLength(int side, int numerator, int denominator) =>
         Math.Max(1, Saturate(((2L * side * numerator) + denominator) / (2L * denominator)));
 
     private static int Saturate(long value) => (int)Math.Min(value, int.MaxValue);

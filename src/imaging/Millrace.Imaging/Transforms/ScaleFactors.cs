@@ -13,13 +13,13 @@ internal readonly record struct ScaleFactors(double X, double Y, double Density)
     /// Returns whether the transform needs floating-point scale factors. Otherwise, <see cref="Geometry"/> uses integer
     /// arithmetic.
     /// </summary>
-    public static bool Decide(Transform t) => t.Fit > Fit.Fill || t.ExtendRatio || t.Density != 1
+    public static bool AreRequired(Transform t) => t.Fit > Fit.Fill || t.ExtendRatio || t.Density != 1
         || t.SideLimit is not null || t.Zoom is not null || t.MinWidth is not null || t.MinHeight is not null;
 
     // The dimensions are those of the image after cropping and rotation.
-    private static ScaleFactors Of(Transform t, int width, int height)
+    private static ScaleFactors Compute(Transform t, int width, int height)
     {
-        var (x, y) = ToBox(t, width, height);
+        var (x, y) = GetFitFactors(t, width, height);
         if (t.Zoom is { } zoom) (x, y) = (x * (double)zoom.X, y * (double)zoom.Y);
         var density = (double)t.Density;
         if (!t.Enlarge)
@@ -35,45 +35,47 @@ internal readonly record struct ScaleFactors(double X, double Y, double Density)
     }
 
     /// <summary>Calculates the image sizes for the steps from scaling through padding.</summary>
-    public static ScalePlan Plan(Transform t, int width, int height)
+    public static ScalePlan CreatePlan(Transform t, int width, int height)
     {
-        var factors = Of(t, width, height);
-        var plan = factors.Sizes(t, width, height);
+        var factors = Compute(t, width, height);
+        var plan = factors.ComputeSizes(t, width, height);
         var longest = Math.Max(
             (long)plan.CanvasWidth + plan.Padding.Left + plan.Padding.Right,
             (long)plan.CanvasHeight + plan.Padding.Top + plan.Padding.Bottom);
         if (t.SideLimit is not { } limit || longest <= limit) return plan;
         var down = (double)limit / longest;
-        return new ScaleFactors(factors.X * down, factors.Y * down, factors.Density * down).Sizes(t, width, height);
+        return new ScaleFactors(factors.X * down, factors.Y * down, factors.Density * down).ComputeSizes(
+            t, width, height);
     }
 
     // Round to four decimal places first, because floating-point error can leave an exact half slightly too low.
-    private static int Side(double length) =>
+    private static int RoundDimension(double length) =>
         (int)Math.Clamp(Math.Round(Math.Round(length, 4), MidpointRounding.AwayFromZero), 1, int.MaxValue);
 
-    private ScalePlan Sizes(Transform t, int width, int height)
+    private ScalePlan ComputeSizes(Transform t, int width, int height)
     {
-        var (scaledWidth, scaledHeight) = (Side(width * X), Side(height * Y));
-        var boxWidth = Box(t.Width, t.Zoom?.X);
-        var boxHeight = Box(t.Height, t.Zoom?.Y);
+        var (scaledWidth, scaledHeight) = (RoundDimension(width * X), RoundDimension(height * Y));
+        var boxWidth = ScaleTarget(t.Width, t.Zoom?.X);
+        var boxHeight = ScaleTarget(t.Height, t.Zoom?.Y);
         var (cropWidth, cropHeight) = t.Fit == Fit.CoverDown
-            ? Within(scaledWidth, scaledHeight, boxWidth!.Value, boxHeight!.Value)
+            ? GetInscribedSize(scaledWidth, scaledHeight, boxWidth!.Value, boxHeight!.Value)
             : (Math.Min(scaledWidth, boxWidth ?? int.MaxValue), Math.Min(scaledHeight, boxHeight ?? int.MaxValue));
-        var (canvasWidth, canvasHeight) = Canvas(t, cropWidth, cropHeight, boxWidth, boxHeight);
+        var (canvasWidth, canvasHeight) = GetCanvasSize(t, cropWidth, cropHeight, boxWidth, boxHeight);
         return new ScalePlan(scaledWidth, scaledHeight, cropWidth, cropHeight, canvasWidth, canvasHeight)
         {
             Density = Density,
-            Padding = Padded(t.Padding),
+            Padding = ScalePadding(t.Padding),
         };
     }
 
-    private static (int Width, int Height) Canvas(Transform t, int width, int height, int? boxWidth, int? boxHeight)
+    private static (int Width, int Height) GetCanvasSize(
+        Transform t, int width, int height, int? boxWidth, int? boxHeight)
     {
         if (t.Extend || t.Fit == Fit.Contain) return (Math.Max(width, boxWidth ?? 1), Math.Max(height, boxHeight ?? 1));
-        return t.ExtendRatio ? Around(width, height, boxWidth!.Value, boxHeight!.Value) : (width, height);
+        return t.ExtendRatio ? GetEnclosingSize(width, height, boxWidth!.Value, boxHeight!.Value) : (width, height);
     }
 
-    private static (double X, double Y) ToBox(Transform t, int width, int height)
+    private static (double X, double Y) GetFitFactors(Transform t, int width, int height)
     {
         var x = (double)(t.Width ?? width) / width;
         var y = (double)(t.Height ?? height) / height;
@@ -84,32 +86,34 @@ internal readonly record struct ScaleFactors(double X, double Y, double Density)
             { Height: null } => (x, x),
             { Fit: Fit.Fill, Enlarge: false } => (Math.Min(1, x), Math.Min(1, y)),
             { Fit: Fit.Fill } => (x, y),
-            _ when Covers(t, width, height) => (Math.Max(x, y), Math.Max(x, y)),
+            _ when UsesCover(t, width, height) => (Math.Max(x, y), Math.Max(x, y)),
             _ => (Math.Min(x, y), Math.Min(x, y)),
         };
     }
 
-    private static bool Covers(Transform t, int width, int height) => t.Fit is Fit.Cover or Fit.CoverDown
+    private static bool UsesCover(Transform t, int width, int height) => t.Fit is Fit.Cover or Fit.CoverDown
         || (t.Fit == Fit.Auto && width >= height == t.Width >= t.Height);
 
     // Returns the largest area with the target aspect ratio that fits within both the image and the target size.
-    private static (int Width, int Height) Within(int width, int height, int boxWidth, int boxHeight)
+    private static (int Width, int Height) GetInscribedSize(int width, int height, int boxWidth, int boxHeight)
     {
         var excess = Math.Max(1, Math.Max((double)boxWidth / width, (double)boxHeight / height));
-        return (Math.Min(width, Side(boxWidth / excess)), Math.Min(height, Side(boxHeight / excess)));
+        return (Math.Min(width, RoundDimension(boxWidth / excess)),
+            Math.Min(height, RoundDimension(boxHeight / excess)));
     }
 
     // Returns the smallest canvas with the target aspect ratio that contains the image.
-    private static (int Width, int Height) Around(int width, int height, int boxWidth, int boxHeight)
+    private static (int Width, int Height) GetEnclosingSize(int width, int height, int boxWidth, int boxHeight)
     {
         var scale = Math.Max((double)width / boxWidth, (double)height / boxHeight);
-        return (Math.Max(width, Side(boxWidth * scale)), Math.Max(height, Side(boxHeight * scale)));
+        return (Math.Max(width, RoundDimension(boxWidth * scale)), Math.Max(height, RoundDimension(boxHeight * scale)));
     }
 
-    private int? Box(int? side, decimal? zoom) =>
-        side is { } length ? Side(length * Density * (double)(zoom ?? 1)) : null;
+    private int? ScaleTarget(int? side, decimal? zoom) =>
+        side is { } length ? RoundDimension(length * Density * (double)(zoom ?? 1)) : null;
 
-    private Padding Padded(Padding p) => new(Border(p.Top), Border(p.Right), Border(p.Bottom), Border(p.Left));
+    private Padding ScalePadding(Padding p) =>
+        new(ScaleBorder(p.Top), ScaleBorder(p.Right), ScaleBorder(p.Bottom), ScaleBorder(p.Left));
 
-    private int Border(int length) => (int)Math.Round(length * Density, MidpointRounding.AwayFromZero);
+    private int ScaleBorder(int length) => (int)Math.Round(length * Density, MidpointRounding.AwayFromZero);
 }

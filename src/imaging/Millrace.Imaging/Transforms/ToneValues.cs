@@ -3,44 +3,48 @@ namespace Millrace.Imaging.Transforms;
 /// <summary>Parses and formats the comma-separated values of the color adjustment parameters.</summary>
 internal static class ToneValues
 {
-    private const string Share = "from 0.0001 to 1 with at most four decimal places";
+    private const string FractionAllowed = "from 0.0001 to 1 with at most four decimal places";
 
     private static readonly ParameterValue<decimal> Opacity = TransformValues.TenThousandths(0.0001m, 1);
 
     public static ParameterValue<Monochrome> Monochrome { get; } =
-        new($"INTENSITY,COLOR, where INTENSITY is {Share} and COLOR is a hex color (rrggbb)", ReadMonochrome);
+        new($"INTENSITY,COLOR, where INTENSITY is {FractionAllowed} and COLOR is a hex color (rrggbb)", ReadMonochrome);
 
     public static ParameterValue<Duotone> Duotone { get; } =
-        new($"INTENSITY,DARK,LIGHT, where INTENSITY is {Share}, and DARK and LIGHT are hex colors (rrggbb)",
+        new($"INTENSITY,DARK,LIGHT, where INTENSITY is {FractionAllowed}, and DARK and LIGHT are hex colors (rrggbb)",
             ReadDuotone);
 
     public static ParameterValue<Colorize> Colorize { get; } =
-        new($"OPACITY,COLOR or OPACITY,COLOR,keep-alpha, where OPACITY is {Share} and COLOR is a hex color (rrggbb)",
+        new(
+            $"OPACITY,COLOR or OPACITY,COLOR,keep-alpha, where OPACITY is {FractionAllowed} and COLOR is a hex color "
+                + $"(rrggbb)",
             ReadColorize);
 
     public static ParameterValue<Gradient> Gradient { get; } = new(
-        $"OPACITY,COLOR,DIRECTION,START,STOP, where OPACITY is {Share}, COLOR is a hex color (rrggbb), "
+        $"OPACITY,COLOR,DIRECTION,START,STOP, where OPACITY is {FractionAllowed}, COLOR is a hex color (rrggbb), "
         + $"{FilterValues.FadesAllowed}", ReadGradient);
 
-    public static string? Text(Monochrome? value) =>
-        value is { } v ? $"{TransformText.Factor(v.Intensity)},{TransformText.Color(v.Color)}" : null;
+    public static string? Format(Monochrome? value) =>
+        value is { } v ? $"{TransformSerializer.Factor(v.Intensity)},{TransformSerializer.Color(v.Color)}" : null;
 
-    public static string? Text(Duotone? value) => value is { } v
-        ? $"{TransformText.Factor(v.Intensity)},{TransformText.Color(v.Dark)},{TransformText.Color(v.Light)}"
+    public static string? Format(Duotone? value) => value is { } v
+        ? $"{TransformSerializer.Factor(v.Intensity)},{TransformSerializer.Color(v.Dark)},"
+            + $"{TransformSerializer.Color(v.Light)}"
         : null;
 
-    public static string? Text(Colorize? value) => value is { } v
-        ? $"{TransformText.Factor(v.Opacity)},{TransformText.Color(v.Color)}{(v.KeepsAlpha ? ",keep-alpha" : "")}"
+    public static string? Format(Colorize? value) => value is { } v
+        ? $"{TransformSerializer.Factor(v.Opacity)},{TransformSerializer.Color(v.Color)}"
+            + $"{(v.KeepsAlpha ? ",keep-alpha" : "")}"
         : null;
 
-    public static string? Text(Gradient? value) => value is { } v
-        ? $"{TransformText.Factor(v.Opacity)},{TransformText.Color(v.Color)},{FilterValues.Text(v.Fade)}"
+    public static string? Format(Gradient? value) => value is { } v
+        ? $"{TransformSerializer.Factor(v.Opacity)},{TransformSerializer.Color(v.Color)},{FilterValues.Format(v.Fade)}"
         : null;
 
     private static bool ReadMonochrome(string text, out Monochrome value)
     {
         var parts = text.Split(',');
-        var read = ReadStart(parts, out var intensity, out var color) && parts.Length == 2;
+        var read = ReadOpacityAndColor(parts, out var intensity, out var color) && parts.Length == 2;
         value = new Monochrome(intensity, color);
         return read;
     }
@@ -49,7 +53,7 @@ internal static class ToneValues
     {
         var parts = text.Split(',');
         var light = default(Color);
-        var read = ReadStart(parts, out var intensity, out var dark) && parts.Length == 3
+        var read = ReadOpacityAndColor(parts, out var intensity, out var dark) && parts.Length == 3
             && ReadColor(parts[2], out light);
         value = new Duotone(intensity, dark, light);
         return read;
@@ -58,7 +62,7 @@ internal static class ToneValues
     private static bool ReadColorize(string text, out Colorize value)
     {
         var parts = text.Split(',');
-        var read = ReadStart(parts, out var opacity, out var color)
+        var read = ReadOpacityAndColor(parts, out var opacity, out var color)
             && (parts.Length == 2 || (parts.Length == 3 && parts[2] == "keep-alpha"));
         value = new Colorize(opacity, color, parts.Length == 3);
         return read;
@@ -68,13 +72,13 @@ internal static class ToneValues
     {
         value = default;
         var parts = text.Split(',');
-        if (!ReadStart(parts, out var opacity, out var color)) return false;
+        if (!ReadOpacityAndColor(parts, out var opacity, out var color)) return false;
         if (!FilterValues.ReadFade(parts.AsSpan(2), out var fade)) return false;
         value = new Gradient(opacity, color, fade);
         return true;
     }
 
-    private static bool ReadStart(string[] parts, out decimal share, out Color color)
+    private static bool ReadOpacityAndColor(string[] parts, out decimal share, out Color color)
     {
         (share, color) = (0, default);
         return parts.Length > 1 && Opacity.Read(parts[0], out share) && ReadColor(parts[1], out color);

@@ -258,12 +258,12 @@ public sealed record Transform
     /// The encoded metadata request for an info transform, or null for a normal conversion. No query parameter sets
     /// this property.
     /// </summary>
-    public string? Told { get; init; }
+    public string? InfoQuery { get; init; }
 
     /// <summary>Creates a transform that returns image metadata instead of an image.</summary>
     /// <param name="what">The encoded metadata request, consisting of letters, digits and hyphens.</param>
-    public static Transform Telling(string what) => None with { Format = OutputFormat.Jpeg, Told = what };
+    public static Transform ForInfo(string what) => None with { Format = OutputFormat.Jpeg, InfoQuery = what };
 
     /// <summary>Returns the canonical text: a query string of the non-default parameters, in a fixed order.</summary>
-    public override string ToString() => TransformText.Write(this);
+    public override string ToString() => TransformSerializer.Write(this);
 }

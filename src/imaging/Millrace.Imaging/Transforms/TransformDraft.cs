@@ -25,51 +25,56 @@ internal sealed record TransformDraft
     /// <summary>The watermark options. The source is empty if the request has no <c>watermark</c> parameter.</summary>
     public Watermark Watermark { get; init; } = new("");
 
-    public bool HasBox => Transform.Width is not null || Transform.Height is not null;
+    public bool HasWidthOrHeight => Transform.Width is not null || Transform.Height is not null;
 
-    public bool HasWholeBox => Transform.Width is not null && Transform.Height is not null;
+    public bool HasWidthAndHeight => Transform.Width is not null && Transform.Height is not null;
 
     /// <summary>Returns the draft with its lengths converted to device pixels.</summary>
-    public TransformDraft Folded() => Dpr == 1 ? this : this with
+    public TransformDraft ApplyDpr() => Dpr == 1 ? this : this with
     {
         Transform = Transform with
         {
-            Width = Transform.Width is { } width ? Device(width) : null,
-            Height = Transform.Height is { } height ? Device(height) : null,
-            MinWidth = Transform.MinWidth is { } minWidth ? Device(minWidth) : null,
-            MinHeight = Transform.MinHeight is { } minHeight ? Device(minHeight) : null,
-            Padding = Device(Transform.Padding),
-            Gravity = Device(Transform.Gravity),
+            Width = Transform.Width is { } width ? ToDevicePixels(width) : null,
+            Height = Transform.Height is { } height ? ToDevicePixels(height) : null,
+            MinWidth = Transform.MinWidth is { } minWidth ? ToDevicePixels(minWidth) : null,
+            MinHeight = Transform.MinHeight is { } minHeight ? ToDevicePixels(minHeight) : null,
+            Padding = ToDevicePixels(Transform.Padding),
+            Gravity = ToDevicePixels(Transform.Gravity),
             // Crop offsets are in source pixels, so dpr does not apply to them.
             CropGravity = Transform.CropGravity ?? Transform.Gravity,
-            ExtendGravity = Transform.ExtendGravity is { } gravity ? Device(gravity) : null,
+            ExtendGravity = Transform.ExtendGravity is { } gravity ? ToDevicePixels(gravity) : null,
         },
         Watermark = Watermark with
         {
-            Margin = Device(Watermark.Margin),
-            Gravity = Device(Watermark.Gravity),
-            Size = Watermark.Size is { } size ? new MarkSize(Device(size.Width), Device(size.Height)) : null,
-            Tiles = Watermark.Tiles is { } gaps ? new MarkGaps(Device(gaps.X), Device(gaps.Y)) : null,
+            Margin = ToDevicePixels(Watermark.Margin),
+            Gravity = ToDevicePixels(Watermark.Gravity),
+            Size = Watermark.Size is { } size
+                ? new WatermarkSize(ToDevicePixels(size.Width), ToDevicePixels(size.Height))
+                : null,
+            Tiles = Watermark.Tiles is { } gaps
+                ? new WatermarkGaps(ToDevicePixels(gaps.X), ToDevicePixels(gaps.Y))
+                : null,
         },
     };
 
     /// <summary>Builds the canonical transform. The draft must have no conflicting parameters.</summary>
     public Transform ToTransform()
     {
-        var folded = Folded();
-        return CanonicalTransform.Of(folded.Transform with
+        var folded = ApplyDpr();
+        return CanonicalTransform.Normalize(folded.Transform with
         {
             FramesMax = FirstFrame ? 1 : Transform.FramesMax,
             Watermark = Watermark.Source.Length > 0 ? folded.Watermark : null,
         });
     }
 
-    private Gravity Device(Gravity gravity) =>
-        gravity with { OffsetX = Device(gravity.OffsetX), OffsetY = Device(gravity.OffsetY) };
+    private Gravity ToDevicePixels(Gravity gravity) =>
+        gravity with { OffsetX = ToDevicePixels(gravity.OffsetX), OffsetY = ToDevicePixels(gravity.OffsetY) };
 
-    private Extent Device(Extent extent) => extent.IsShare ? extent : new Extent(Device(extent.Value));
+    private Extent ToDevicePixels(Extent extent) => extent.IsShare ? extent : new Extent(ToDevicePixels(extent.Value));
 
-    private Padding Device(Padding p) => new(Device(p.Top), Device(p.Right), Device(p.Bottom), Device(p.Left));
+    private Padding ToDevicePixels(Padding p) =>
+        new(ToDevicePixels(p.Top), ToDevicePixels(p.Right), ToDevicePixels(p.Bottom), ToDevicePixels(p.Left));
 
-    private int Device(int length) => (int)decimal.Round(length * Dpr, MidpointRounding.AwayFromZero);
+    private int ToDevicePixels(int length) => (int)decimal.Round(length * Dpr, MidpointRounding.AwayFromZero);
 }

@@ -14,7 +14,7 @@ public static partial class TransformParameters
         ("fill", (Fit.Fill, false)), ("stretch", (Fit.Stretch, false)), ("cover-down", (Fit.CoverDown, false)),
         ("auto", (Fit.Auto, false)), ("scale-down", (Fit.Inside, true)));
 
-    private static readonly ParameterChoice<int> Turns = new(("0", 0), ("90", 90), ("180", 180), ("270", 270));
+    private static readonly ParameterChoice<int> Rotations = new(("0", 0), ("90", 90), ("180", 180), ("270", 270));
 
     private static readonly ParameterChoice<Flip> Flips = new(
         ("none", Flip.None), ("horizontal", Flip.Horizontal), ("vertical", Flip.Vertical), ("both", Flip.Both));
@@ -56,7 +56,9 @@ public static partial class TransformParameters
     /// <summary>All parameters, in the order in which they appear in the canonical text.</summary>
     public static IReadOnlyList<TransformParameter> All { get; } =
     [
-        .. Size(), .. Source(), .. Shape(), .. Look(), .. Tone(), .. Mark(), .. MarkLayout(), .. Encode(), .. Details(),
+        .. CreateSizeParameters(), .. CreateSourceParameters(), .. CreateGeometryParameters(),
+        .. CreateEffectParameters(), .. CreateFilterParameters(), .. CreateWatermarkParameters(),
+        .. CreateWatermarkLayoutParameters(), .. CreateOutputParameters(), .. CreateEncoderParameters(),
     ];
 
     private static readonly FrozenDictionary<string, TransformParameter> ByName =
@@ -65,11 +67,12 @@ public static partial class TransformParameters
     /// <summary>Finds a parameter by its case-sensitive name. Returns null if the name is unknown.</summary>
     public static TransformParameter? Find(string name) => ByName.GetValueOrDefault(name);
 
-    private static string ByFormat(Func<EncodingAbilities, int?> ability) => string.Join(", ", ImageFormats.Written
-        .Where(format => ability(EncodingDefaults.Abilities(format)) is not null)
-        .Select(format => $"{format.Name()} {ability(EncodingDefaults.Abilities(format))}"));
+    private static string DescribeDefaultsByFormat(Func<EncoderCapabilities, int?> ability) =>
+        string.Join(", ", ImageFormats.OutputFormats
+        .Where(format => ability(EncodingDefaults.GetCapabilities(format)) is not null)
+        .Select(format => $"{format.Name()} {ability(EncodingDefaults.GetCapabilities(format))}"));
 
-    private static TransformParameter Of<T>(
+    private static TransformParameter Create<T>(
         string name, ParameterValue<T> value, string description, string fallback, string example,
         Func<TransformDraft, T, TransformDraft> set, Func<Transform, string?> write) =>
         new(name, value.Allowed, value.Choices, description, fallback, example)
@@ -88,6 +91,6 @@ public static partial class TransformParameters
     private static Func<TransformDraft, T, TransformDraft> SetJpeg<T>(Func<JpegDetails, T, JpegDetails> set) =>
         Set<T>((transform, value) => transform with { Jpeg = set(transform.Jpeg ?? JpegDetails.None, value) });
 
-    private static Func<TransformDraft, T, TransformDraft> SetMark<T>(Func<Watermark, T, Watermark> set) =>
+    private static Func<TransformDraft, T, TransformDraft> SetWatermark<T>(Func<Watermark, T, Watermark> set) =>
         (draft, value) => draft with { Watermark = set(draft.Watermark, value) };
 }

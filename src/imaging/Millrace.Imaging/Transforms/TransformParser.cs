@@ -20,7 +20,7 @@ public static class TransformParser
     private static readonly string[] Names = [.. TransformParameters.All.Select(parameter => parameter.Name)];
 
     // Parameter names from other image services, used to suggest the Millrace equivalent.
-    private static readonly FrozenDictionary<string, string> Elsewhere = new Dictionary<string, string>
+    private static readonly FrozenDictionary<string, string> ForeignNames = new Dictionary<string, string>
     {
         ["w"] = "width",
         ["h"] = "height",
@@ -43,21 +43,22 @@ public static class TransformParser
     /// <summary>
     /// Parses a percent-encoded query string. The leading '?' is optional, and '+' is decoded as a space.
     /// </summary>
-    public static TransformParsing Parse(string query)
+    public static TransformParseResult Parse(string query)
     {
-        if (query.Length > QueryLengthMax) return TooLong("query", query);
+        if (query.Length > QueryLengthMax) return RejectTooLong("query", query);
         var decoded = new List<KeyValuePair<string, string>>();
-        foreach (var (name, value) in QueryText.Split(query))
+        foreach (var (name, value) in QueryStringParser.Split(query))
         {
-            if (QueryText.Decode(name) is not { } plainName || QueryText.Decode(value) is not { } plainValue)
-                return Refused(name, value, AllowedEncoding);
+            if (QueryStringParser.Decode(name) is not { } plainName
+                || QueryStringParser.Decode(value) is not { } plainValue)
+                return Reject(name, value, AllowedEncoding);
             decoded.Add(new(plainName, plainValue));
         }
         return Parse(decoded);
     }
 
     /// <summary>Parses decoded name-value pairs, in any order.</summary>
-    public static TransformParsing Parse(IEnumerable<KeyValuePair<string, string>> parameters)
+    public static TransformParseResult Parse(IEnumerable<KeyValuePair<string, string>> parameters)
     {
         var draft = TransformDraft.Empty;
         var given = new Dictionary<string, string>(StringComparer.Ordinal);
@@ -65,28 +66,28 @@ public static class TransformParser
         foreach (var (name, value) in parameters)
         {
             length += name.Length + value.Length;
-            if (length > QueryLengthMax) return TooLong(name, value);
-            if (TransformParameters.Find(name) is not { } parameter) return Unknown(name, value);
-            if (!given.TryAdd(name, value)) return Refused(name, value, "each parameter only once");
-            if (parameter.Read(draft, value) is not { } read) return Refused(name, value, parameter.Allowed);
+            if (length > QueryLengthMax) return RejectTooLong(name, value);
+            if (TransformParameters.Find(name) is not { } parameter) return RejectUnknown(name, value);
+            if (!given.TryAdd(name, value)) return Reject(name, value, "each parameter only once");
+            if (parameter.Read(draft, value) is not { } read) return Reject(name, value, parameter.Allowed);
             draft = read;
         }
-        return TransformContradictions.Find(draft, given) is { } refusal
+        return TransformConflicts.Find(draft, given) is { } refusal
             ? new(null, refusal)
             : new(draft.ToTransform(), null);
     }
 
-    private static TransformParsing Unknown(string name, string value)
+    private static TransformParseResult RejectUnknown(string name, string value)
     {
-        var meant = Elsewhere.GetValueOrDefault(name) ?? NearestName.Find(name, Names);
+        var meant = ForeignNames.GetValueOrDefault(name) ?? NearestName.Find(name, Names);
         var allowed = (meant is null ? "one" : $"{meant}, or any other") + " of the parameters "
             + string.Join(", ", Names);
-        return new(null, TransformRefusal.Of(name, value, allowed) with { IsUnknown = true, Meant = meant });
+        return new(null, TransformError.Create(name, value, allowed) with { IsUnknown = true, Suggestion = meant });
     }
 
-    private static TransformParsing TooLong(string name, string value) =>
-        Refused(name, value, $"at most {QueryLengthMax} characters in total");
+    private static TransformParseResult RejectTooLong(string name, string value) =>
+        Reject(name, value, $"at most {QueryLengthMax} characters in total");
 
-    private static TransformParsing Refused(string name, string value, string allowed) =>
-        new(null, TransformRefusal.Of(name, value, allowed));
+    private static TransformParseResult Reject(string name, string value, string allowed) =>
+        new(null, TransformError.Create(name, value, allowed));
 }

@@ -8,10 +8,10 @@ internal static class TransformPlacement
 {
     /// <summary>Returns whether the main gravity affects the output.</summary>
     public static bool UsesGravity(Transform t) =>
-        CropsToBox(t) || (PlacesCrop(t) && t.CropGravity is null) || (Extends(t) && t.ExtendGravity is null);
+        CropsToBox(t) || (HasGravityCrop(t) && t.CropGravity is null) || (Extends(t) && t.ExtendGravity is null);
 
     /// <summary>Returns whether the source crop is positioned by gravity instead of explicit offsets.</summary>
-    public static bool PlacesCrop(Transform t) => t.Crop is { X: null };
+    public static bool HasGravityCrop(Transform t) => t.Crop is { X: null };
 
     /// <summary>Returns whether the transform can extend the canvas.</summary>
     public static bool Extends(Transform t) => t.Extend || t.ExtendRatio || t.Fit == Fit.Contain;
@@ -19,12 +19,12 @@ internal static class TransformPlacement
     /// <summary>
     /// Returns the transform with normalized gravity settings. Settings that have no effect are removed.
     /// </summary>
-    public static Transform Of(Transform t)
+    public static Transform Normalize(Transform t)
     {
-        var (crop, extension) = (OfCrop(t), OfExtension(t));
-        var shared = CropsToBox(t) ? Compass(t.Gravity) : crop ?? extension ?? Gravity.Center;
+        var (crop, extension) = (GetCropGravity(t), GetExtendGravity(t));
+        var shared = CropsToBox(t) ? NormalizeGravity(t.Gravity) : crop ?? extension ?? Gravity.Center;
         var ownCrop = crop == shared ? null : crop;
-        var ownExtension = extension == OnCanvas(shared) ? null : extension;
+        var ownExtension = extension == ToCanvasGravity(shared) ? null : extension;
         // Most transforms are already normalized. Skipping the copy saves a 300-byte allocation per request.
         return (shared, ownCrop, ownExtension) == (t.Gravity, t.CropGravity, t.ExtendGravity)
             ? t
@@ -34,21 +34,23 @@ internal static class TransformPlacement
     /// <summary>
     /// Converts a focus point to the equivalent compass point if both coordinates are at an edge or the center.
     /// </summary>
-    public static Gravity Compass(Gravity gravity) => gravity.Kind == GravityKind.Smart
+    public static Gravity NormalizeGravity(Gravity gravity) => gravity.Kind == GravityKind.Smart
         ? Gravity.Smart
-        : gravity with { Focus = !(OnCompass(gravity.X) && OnCompass(gravity.Y)) };
+        : gravity with { Focus = !(IsCompassCoordinate(gravity.X) && IsCompassCoordinate(gravity.Y)) };
 
-    private static Gravity? OfCrop(Transform t) => PlacesCrop(t) ? Compass(t.CropGravity ?? t.Gravity) : null;
+    private static Gravity? GetCropGravity(Transform t) =>
+        HasGravityCrop(t) ? NormalizeGravity(t.CropGravity ?? t.Gravity) : null;
 
-    private static Gravity? OfExtension(Transform t) => Extends(t) ? OnCanvas(t.ExtendGravity ?? t.Gravity) : null;
+    private static Gravity? GetExtendGravity(Transform t) =>
+        Extends(t) ? ToCanvasGravity(t.ExtendGravity ?? t.Gravity) : null;
 
     // Smart gravity has no content to analyze on an empty canvas, so the image is centered.
-    private static Gravity OnCanvas(Gravity gravity) =>
-        gravity.Kind == GravityKind.Smart ? Gravity.Center : Compass(gravity);
+    private static Gravity ToCanvasGravity(Gravity gravity) =>
+        gravity.Kind == GravityKind.Smart ? Gravity.Center : NormalizeGravity(gravity);
 
     // A minimum width or height can make the image exceed the target size, and the excess is cropped.
     private static bool CropsToBox(Transform t) => t.Fit is Fit.Cover or Fit.CoverDown or Fit.Auto
         || ((t.MinWidth is not null || t.MinHeight is not null) && (t.Width is not null || t.Height is not null));
 
-    private static bool OnCompass(int point) => point is 0 or Geometry.Whole / 2 or Geometry.Whole;
+    private static bool IsCompassCoordinate(int point) => point is 0 or Geometry.FullScale / 2 or Geometry.FullScale;
 }

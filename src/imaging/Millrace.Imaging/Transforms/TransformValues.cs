@@ -13,13 +13,13 @@ internal static class TransformValues
     public const int FramesMax = 1_000;
 
     /// <summary>The largest integer that a parameter accepts.</summary>
-    public const int WholeMax = 999_999_999;
+    public const int IntegerMax = 999_999_999;
 
     private const string ExtentAllowed = "pixels (1 to 65535) or a percentage of the image size (0.01% to 100%)";
     private const string Offsets = "one of these names with offsets in pixels or percent (NAME,X,Y)";
     private const int DigitsMax = 9;
 
-    public static ParameterValue<bool> Switch { get; } =
+    public static ParameterValue<bool> Flag { get; } =
         new ParameterChoice<bool>(("true", true), ("false", false), ("1", true), ("0", false)).Value;
 
     public static ParameterValue<Gravity> Point { get; } =
@@ -28,8 +28,8 @@ internal static class TransformValues
     public static ParameterValue<Gravity> Gravity { get; } =
         new($"{string.Join(", ", Compass.Names)}, {Offsets}, smart or a focus point X%,Y%", ReadGravity);
 
-    public static ParameterValue<Gravity> Placed { get; } =
-        new($"{string.Join(", ", Compass.Names)}, {Offsets}, or a focus point X%,Y%", ReadPlaced);
+    public static ParameterValue<Gravity> Position { get; } =
+        new($"{string.Join(", ", Compass.Names)}, {Offsets}, or a focus point X%,Y%", ReadPosition);
 
     public static ParameterValue<Zoom?> Zoom { get; } =
         new("a number from 0.01 to 100 with at most four decimal places, or two such numbers as X,Y", ReadZoom);
@@ -56,13 +56,13 @@ internal static class TransformValues
         new("an integer from 1 to 255, true (threshold 10) or false (disabled)", ReadTrim);
 
     public static ParameterValue<int> Pixelate { get; } = new("0 (disabled) or an integer from 2 to 1000",
-        (string text, out int value) => TryWhole(text, 0, 1000, out value) && value != 1);
+        (string text, out int value) => TryParseInteger(text, 0, 1000, out value) && value != 1);
 
-    public static ParameterValue<int> Signed(int max) => new($"an integer from -{max} to {max}",
+    public static ParameterValue<int> SignedInteger(int max) => new($"an integer from -{max} to {max}",
         (string text, out int value) =>
         {
             var isNegative = text.StartsWith('-');
-            var read = TryWhole(isNegative ? text[1..] : text, 0, max, out value);
+            var read = TryParseInteger(isNegative ? text[1..] : text, 0, max, out value);
             if (isNegative) value = -value;
             return read;
         })
@@ -70,8 +70,8 @@ internal static class TransformValues
         Range = new(-max, max, IsWhole: true),
     };
 
-    public static ParameterValue<int> Whole(int min, int max) => new($"an integer from {min} to {max}",
-        (string text, out int value) => TryWhole(text, min, max, out value))
+    public static ParameterValue<int> Integer(int min, int max) => new($"an integer from {min} to {max}",
+        (string text, out int value) => TryParseInteger(text, min, max, out value))
     {
         Range = new(min, max, IsWhole: true),
     };
@@ -104,10 +104,10 @@ internal static class TransformValues
     private static bool ReadGravity(string text, out Gravity value)
     {
         value = Transforms.Gravity.Smart;
-        return text == "smart" || ReadPlaced(text, out value);
+        return text == "smart" || ReadPosition(text, out value);
     }
 
-    private static bool ReadPlaced(string text, out Gravity value)
+    private static bool ReadPosition(string text, out Gravity value)
     {
         var parts = text.Split(',');
         if (parts.Length != 3 || Compass.Find(parts[0]) is not { } named) return ReadPoint(text, out value);
@@ -138,7 +138,8 @@ internal static class TransformValues
         }
         value = Transforms.Gravity.Center;
         var parts = text.Split(',');
-        if (parts.Length != 2 || !TryShare(parts[0], out var x) || !TryShare(parts[1], out var y)) return false;
+        if (parts.Length != 2 || !TryParsePercentage(parts[0], out var x) || !TryParsePercentage(parts[1], out var y))
+            return false;
         value = new Gravity(GravityKind.Point, x, y, Focus: true);
         return true;
     }
@@ -148,12 +149,12 @@ internal static class TransformValues
         value = null;
         var parts = text.Split(',');
         if (parts.Length is not (2 or 4)) return false;
-        if (!TryExtent(parts[^2], 1, Geometry.Whole, out var width)) return false;
-        if (!TryExtent(parts[^1], 1, Geometry.Whole, out var height)) return false;
+        if (!TryExtent(parts[^2], 1, Geometry.FullScale, out var width)) return false;
+        if (!TryExtent(parts[^1], 1, Geometry.FullScale, out var height)) return false;
         value = new Crop(null, null, width, height);
         if (parts.Length == 2) return true;
-        if (!TryExtent(parts[0], 0, Geometry.Whole - 1, out var x)) return false;
-        if (!TryExtent(parts[1], 0, Geometry.Whole - 1, out var y)) return false;
+        if (!TryExtent(parts[0], 0, Geometry.FullScale - 1, out var x)) return false;
+        if (!TryExtent(parts[1], 0, Geometry.FullScale - 1, out var y)) return false;
         value = value with { X = x, Y = y };
         return true;
     }
@@ -166,7 +167,7 @@ internal static class TransformValues
         var sides = new int[4];
         for (var i = 0; i < sides.Length; i++)
         {
-            if (!TryWhole(parts[i % parts.Length], 0, BorderMax, out sides[i])) return false;
+            if (!TryParseInteger(parts[i % parts.Length], 0, BorderMax, out sides[i])) return false;
         }
         value = new Padding(sides[0], sides[1], sides[2], sides[3]);
         return true;
@@ -206,7 +207,7 @@ internal static class TransformValues
     {
         value = text == "true" ? 10 : null;
         if (text is "true" or "false") return true;
-        var read = TryWhole(text, 1, 255, out var threshold);
+        var read = TryParseInteger(text, 1, 255, out var threshold);
         value = read ? threshold : null;
         return read;
     }
@@ -216,8 +217,8 @@ internal static class TransformValues
     {
         var isShare = text.EndsWith('%');
         var read = isShare
-            ? TryShare(text, out var length, shareMax)
-            : TryWhole(text, min, Transform.SideMax, out length);
+            ? TryParsePercentage(text, out var length, shareMax)
+            : TryParseInteger(text, min, Transform.SideMax, out length);
         value = new Extent(length, isShare);
         return read && length >= min;
     }
@@ -225,13 +226,13 @@ internal static class TransformValues
     private static bool TryOffset(string text, out Extent value)
     {
         var isNegative = text.StartsWith('-');
-        var read = TryExtent(isNegative ? text[1..] : text, 0, Geometry.Whole, out value);
+        var read = TryExtent(isNegative ? text[1..] : text, 0, Geometry.FullScale, out value);
         value = value.Value == 0 ? default : value with { Value = isNegative ? -value.Value : value.Value };
         return read;
     }
 
     // Returns the percentage in ten-thousandths, so 12.5% becomes 1250.
-    private static bool TryShare(string text, out int value, int max = Geometry.Whole)
+    private static bool TryParsePercentage(string text, out int value, int max = Geometry.FullScale)
     {
         value = 0;
         return text.EndsWith('%') && TryHundredths(text[..^1], out value) && value <= max;
@@ -257,14 +258,14 @@ internal static class TransformValues
         var point = text.IndexOf('.', StringComparison.Ordinal);
         var whole = point < 0 ? text : text[..point];
         var decimals = point < 0 ? "0" : text[(point + 1)..];
-        var read = TryWhole(whole, 0, 100_000, out value);
-        if (!read || decimals.Length > 2 || !TryWhole(decimals, 0, 99, out var fraction)) return false;
+        var read = TryParseInteger(whole, 0, 100_000, out value);
+        if (!read || decimals.Length > 2 || !TryParseInteger(decimals, 0, 99, out var fraction)) return false;
         value = (value * 100) + (decimals.Length == 1 ? fraction * 10 : fraction);
         return true;
     }
 
     // Check for digits first, because int.TryParse also accepts trailing null characters.
-    private static bool TryWhole(string text, int min, int max, out int value)
+    private static bool TryParseInteger(string text, int min, int max, out int value)
     {
         value = 0;
         if (text.Length is 0 or > DigitsMax || !text.All(char.IsAsciiDigit)) return false;

@@ -42,10 +42,10 @@ public sealed record Watermark(string Source)
     /// The size that the watermark is scaled up or down to fit, or null to use <see cref="ScalePercent"/>. Any part
     /// outside the output is clipped.
     /// </summary>
-    public MarkSize? Size { get; init; }
+    public WatermarkSize? Size { get; init; }
 
     /// <summary>The gaps between tiles, or null if the watermark is not tiled.</summary>
-    public MarkGaps? Tiles { get; init; }
+    public WatermarkGaps? Tiles { get; init; }
 
     /// <summary>The clockwise rotation, from 0 to 359 degrees. Default: 0.</summary>
     public int Rotate { get; init; }
@@ -60,9 +60,9 @@ public sealed record Watermark(string Source)
 /// The bounding box of a watermark. Each dimension is in device pixels or a percentage of the output size, up to 1000%.
 /// A dimension of 0 is unconstrained. If both are 0, the watermark keeps its original size.
 /// </summary>
-public readonly record struct MarkSize(Extent Width, Extent Height);
+public readonly record struct WatermarkSize(Extent Width, Extent Height);
 
 /// <summary>
 /// The horizontal and vertical gaps between watermark tiles, in device pixels or as a percentage of the output size.
 /// </summary>
-public readonly record struct MarkGaps(Extent X, Extent Y);
+public readonly record struct WatermarkGaps(Extent X, Extent Y);

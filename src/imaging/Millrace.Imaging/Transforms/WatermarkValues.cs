@@ -7,29 +7,29 @@ namespace Millrace.Imaging.Transforms;
 internal static class WatermarkValues
 {
     private const string Own = "own";
-    private const int ShareMax = 10 * Geometry.Whole;
+    private const int FractionMax = 10 * Geometry.FullScale;
 
     public static ParameterValue<string> Source { get; } = new(
         $"upload, sha256:HASH (64 hex digits) or text:TEXT, where TEXT has up to {Watermark.TextLengthMax} characters "
         + $"and can contain the Pango markup tags {WatermarkMarkup.Allowed}", ReadSource);
 
-    public static ParameterValue<MarkSize> Size { get; } = new(
+    public static ParameterValue<WatermarkSize> Size { get; } = new(
         $"{Own} (the original size) or W,H, each in pixels (1 to 65535) or as a percentage of the output size (0.01% "
         + "to 1000%); one of W and H can be 0 to leave that dimension unconstrained",
         ReadSize);
 
-    public static ParameterValue<MarkGaps> Gaps { get; } = new(
+    public static ParameterValue<WatermarkGaps> Gaps { get; } = new(
         "X,Y, each in pixels (0 to 65535) or as a percentage of the output size (0.01% to 1000%)", ReadGaps);
 
-    public static string? Text(MarkSize? size) => size switch
+    public static string? Format(WatermarkSize? size) => size switch
     {
         null => null,
         { Width.Value: 0, Height.Value: 0 } => Own,
-        { } s => $"{TransformText.Length(s.Width)},{TransformText.Length(s.Height)}",
+        { } s => $"{TransformSerializer.Length(s.Width)},{TransformSerializer.Length(s.Height)}",
     };
 
-    public static string? Text(MarkGaps? gaps) =>
-        gaps is { } g ? $"{TransformText.Length(g.X)},{TransformText.Length(g.Y)}" : null;
+    public static string? Format(WatermarkGaps? gaps) =>
+        gaps is { } g ? $"{TransformSerializer.Length(g.X)},{TransformSerializer.Length(g.Y)}" : null;
 
     /// <summary>
     /// Returns whether watermark text is valid: within the length limit, well-formed Unicode, without control
@@ -54,19 +54,19 @@ internal static class WatermarkValues
         return true;
     }
 
-    private static bool ReadSize(string text, out MarkSize value)
+    private static bool ReadSize(string text, out WatermarkSize value)
     {
         value = default;
         if (text == Own) return true;
         var read = ReadPair(text, out var width, out var height);
-        value = new MarkSize(width, height);
+        value = new WatermarkSize(width, height);
         return read && (width.Value > 0 || height.Value > 0);
     }
 
-    private static bool ReadGaps(string text, out MarkGaps value)
+    private static bool ReadGaps(string text, out WatermarkGaps value)
     {
         var read = ReadPair(text, out var x, out var y);
-        value = new MarkGaps(x, y);
+        value = new WatermarkGaps(x, y);
         return read;
     }
 
@@ -80,7 +80,7 @@ internal static class WatermarkValues
     // Normalize 0% to 0 pixels, so that both have the same canonical text.
     private static bool Read(string text, out Extent value)
     {
-        var read = TransformValues.TryExtent(text, 0, ShareMax, out value);
+        var read = TransformValues.TryExtent(text, 0, FractionMax, out value);
         if (value.Value == 0) value = default;
         return read;
     }

@@ -24,26 +24,26 @@ internal sealed class ApplicationSegments
     public ReadOnlyMemory<byte> Profile { get; private set; }
 
     /// <summary>Whether a JFIF or Adobe segment declares the components to be YCbCr.</summary>
-    public bool NameYcc { get; private set; }
+    public bool DeclaresYCbCr { get; private set; }
 
     /// <summary>Parses a segment.</summary>
     /// <param name="code">The marker code.</param>
     /// <param name="body">The segment data after the length field.</param>
     /// <returns>False if the segment is malformed or not supported by the fast path.</returns>
-    public bool Take(byte code, ReadOnlyMemory<byte> body)
+    public bool TryParse(byte code, ReadOnlyMemory<byte> body)
     {
         var bytes = body.Span;
         switch (code)
         {
             case Jfif when bytes.StartsWith("JFIF\0"u8):
-                NameYcc = true;
+                DeclaresYCbCr = true;
                 return bytes.Length >= JfifLength && bytes[5] == 1;
             case Exif when bytes.StartsWith("Exif\0"u8):
-                return TakeExif(bytes);
+                return TryParseExif(bytes);
             case Profiles when bytes.StartsWith("ICC_PROFILE\0"u8):
-                return TakeProfile(body);
+                return TryParseProfile(body);
             case Adobe when bytes.StartsWith("Adobe"u8):
-                NameYcc = true;
+                DeclaresYCbCr = true;
                 return bytes.Length >= AdobeLength && bytes[AdobeLength - 1] == AdobeYcc;
             default:
                 return true;
@@ -51,7 +51,7 @@ internal sealed class ApplicationSegments
     }
 
     // Only single-segment profiles are supported. A larger profile cannot be sRGB.
-    private bool TakeProfile(ReadOnlyMemory<byte> body)
+    private bool TryParseProfile(ReadOnlyMemory<byte> body)
     {
         const int head = 14;
         if (!Profile.IsEmpty || body.Length <= head || body.Span[12] != 1 || body.Span[13] != 1) return false;
@@ -59,17 +59,17 @@ internal sealed class ApplicationSegments
         return true;
     }
 
-    private bool TakeExif(ReadOnlySpan<byte> body)
+    private bool TryParseExif(ReadOnlySpan<byte> body)
     {
         const int head = 6;
         if (_hasExif || body.Length <= head || body[head - 1] != 0) return false;
         _hasExif = true;
         var tiff = body[head..];
         var isLittle = tiff.StartsWith("II*\0"u8);
-        return (isLittle || tiff.StartsWith("MM\0*"u8)) && TakeFields(new ByteReader(tiff, isLittle));
+        return (isLittle || tiff.StartsWith("MM\0*"u8)) && TryParseFields(new ByteReader(tiff, isLittle));
     }
 
-    private bool TakeFields(ByteReader tiff)
+    private bool TryParseFields(ByteReader tiff)
     {
         const int tag = 0x0112, entry = 12;
         if (!tiff.TryUInt32(4, out var first) || !tiff.TryUInt16(first, out var count)) return false;
@@ -78,13 +78,13 @@ internal sealed class ApplicationSegments
         {
             if (!tiff.TryUInt16(at, out var name) || !tiff.TryUInt32(at + 8, out _)) return false;
             if (name != tag) continue;
-            if (isFound || !TakeOrientation(tiff, at)) return false;
+            if (isFound || !TryParseOrientation(tiff, at)) return false;
             isFound = true;
         }
         return true;
     }
 
-    private bool TakeOrientation(ByteReader tiff, long at)
+    private bool TryParseOrientation(ByteReader tiff, long at)
     {
         const int isShort = 3, last = 8;
         _ = tiff.TryUInt16(at + 2, out var type);

@@ -6,12 +6,12 @@ namespace Millrace.Jpeg.Codec;
 internal readonly record struct BitString(int Bits, int Length)
 {
     /// <summary>Returns the concatenation of this bit string and another.</summary>
-    public BitString Then(BitString next) => new((Bits << next.Length) | next.Bits, Length + next.Length);
+    public BitString Append(BitString next) => new((Bits << next.Length) | next.Bits, Length + next.Length);
 
     /// <summary>
     /// Appends the low <paramref name="size"/> bits of a value, or of the value minus one if it is negative (T.81
     /// F.1.2).
     /// </summary>
-    public BitString ThenSigned(int value, int size) =>
+    public BitString AppendSigned(int value, int size) =>
         new((Bits << size) | ((value + (value >> 31)) & ((1 << size) - 1)), Length + size);
 }

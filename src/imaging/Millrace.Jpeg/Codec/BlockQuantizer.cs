@@ -13,7 +13,7 @@ internal sealed class BlockQuantizer
     private const int Side = Component.BlockSide;
 
     // Adding 1.5 × 2^23 leaves no mantissa bits for a fraction, which rounds identically on every processor.
-    private const float NoFraction = 12_582_912;
+    private const float RoundingConstant = 12_582_912;
 
     private static readonly double[] Scales =
         [.. Enumerable.Range(0, Side).Select(k => k == 0 ? Math.Sqrt(Side) : 4 * Math.Cos(k * Math.PI / 16))];
@@ -31,10 +31,11 @@ internal sealed class BlockQuantizer
     }
 
     /// <summary>Maps a zigzag index to the index at which <see cref="Quantize"/> stores that coefficient.</summary>
-    public static byte[] Places { get; } = [.. Zigzag.Places.Select(place => (byte)Transposed(place))];
+    public static byte[] CoefficientIndices { get; } =
+        [.. Zigzag.NaturalOrder.Select(place => (byte)Transposed(place))];
 
     // Maps a column and a bit mask of its eight coefficients to the equivalent mask in zigzag order.
-    private static ulong[] ZigzagMasks { get; } = MakeZigzagMasks();
+    private static ulong[] ZigzagMasks { get; } = BuildZigzagMasks();
 
     /// <summary>
     /// Computes the quantized coefficients of a block. With 8-bit samples, they always fit a baseline JPEG.
@@ -50,7 +51,7 @@ internal sealed class BlockQuantizer
         _rows.Transpose(ref _columns);
         Transform(ref _columns);
         var target = MemoryMarshal.Cast<short, Vector128<short>>(coefficients)[..Side];
-        var (masks, zeros, magic) = (ZigzagMasks, 1UL, Vector256.Create(NoFraction));
+        var (masks, zeros, magic) = (ZigzagMasks, 1UL, Vector256.Create(RoundingConstant));
         for (var x = 0; x < Side; x++)
         {
             var whole = ((_columns[x] * _factors[x]) + magic).AsInt32() - magic.AsInt32();
@@ -83,12 +84,12 @@ internal sealed class BlockQuantizer
 
     private static int Transposed(int place) => (place % Side * Side) + (place / Side);
 
-    private static ulong[] MakeZigzagMasks()
+    private static ulong[] BuildZigzagMasks()
     {
         var masks = new ulong[Side << Side];
-        for (var number = 0; number < Places.Length; number++)
+        for (var number = 0; number < CoefficientIndices.Length; number++)
         {
-            var (column, row) = Math.DivRem((int)Places[number], Side);
+            var (column, row) = Math.DivRem((int)CoefficientIndices[number], Side);
             for (var mask = 0; mask < 1 << Side; mask++)
                 masks[(column << Side) + mask] |= (ulong)((mask >> row) & 1) << number;
         }

@@ -14,7 +14,7 @@ internal sealed class BlockTokens : IDisposable
     public const int Tables = 4;
 
     private const int BlockTokensMax = Component.BlockSize + 1;
-    private const int LongRun = 0xF0;
+    private const int ZeroRunSymbol = 0xF0;
     private const int ZerosMax = 15;
     private const int Symbols = 256;
 
@@ -32,7 +32,7 @@ internal sealed class BlockTokens : IDisposable
     /// <summary>
     /// Returns the symbol frequencies of a table, plus the extra element that <see cref="OptimalCodes"/> needs.
     /// </summary>
-    public int[] Frequencies(int table) => [.. _frequencies.AsSpan(table * Symbols, Symbols), 0];
+    public int[] GetFrequencies(int table) => [.. _frequencies.AsSpan(table * Symbols, Symbols), 0];
 
     /// <summary>Adds the symbols of a block.</summary>
     /// <param name="isColor">Whether the block belongs to Cb or Cr.</param>
@@ -42,19 +42,19 @@ internal sealed class BlockTokens : IDisposable
     public void Add(bool isColor, int difference, ReadOnlySpan<short> coefficients, ulong nonZero)
     {
         if (_count > _tokens.Length - BlockTokensMax) Grow();
-        var (tokens, count, places) = (_tokens, _count, BlockQuantizer.Places);
+        var (tokens, count, places) = (_tokens, _count, BlockQuantizer.CoefficientIndices);
         var ac = (isColor ? 3 : 1) * Symbols;
-        tokens[count++] = Token(ac - Symbols, difference);
+        tokens[count++] = CreateToken(ac - Symbols, difference);
         var before = 0;
         for (; nonZero != 0; nonZero &= nonZero - 1)
         {
             var at = BitOperations.TrailingZeroCount(nonZero);
             var zeros = at - before - 1;
-            for (; zeros > ZerosMax; zeros -= ZerosMax + 1) tokens[count++] = Token(ac | LongRun, 0);
-            tokens[count++] = Token(ac | (zeros << 4), coefficients[places[at]]);
+            for (; zeros > ZerosMax; zeros -= ZerosMax + 1) tokens[count++] = CreateToken(ac | ZeroRunSymbol, 0);
+            tokens[count++] = CreateToken(ac | (zeros << 4), coefficients[places[at]]);
             before = at;
         }
-        if (before < Component.BlockSize - 1) tokens[count++] = Token(ac, 0);
+        if (before < Component.BlockSize - 1) tokens[count++] = CreateToken(ac, 0);
         _count = count;
     }
 
@@ -65,14 +65,14 @@ internal sealed class BlockTokens : IDisposable
     {
         Span<BitString> all = stackalloc BitString[Tables * Symbols];
         for (var i = 0; i < codes.Length * Symbols; i++)
-            all[i] = codes[i / Symbols][i % Symbols].Then(new BitString(0, i & 0xF));
+            all[i] = codes[i / Symbols][i % Symbols].Append(new BitString(0, i & 0xF));
         for (var first = 0; first < _count; first += Component.BlockSize)
         {
-            if (!writer.HasBlockRoom()) return false;
+            if (!writer.TryReserveBlock()) return false;
             foreach (var token in _tokens.AsSpan(first, Math.Min(Component.BlockSize, _count - first)))
             {
                 var code = all[token & CodeMask];
-                writer.Put(new BitString(code.Bits | (token >> ValueAt), code.Length));
+                writer.WriteBits(new BitString(code.Bits | (token >> ValueAt), code.Length));
             }
         }
         return true;
@@ -82,9 +82,9 @@ internal sealed class BlockTokens : IDisposable
 
     // Creates a token and increments the frequency of its symbol.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private int Token(int tableAndRun, int value)
+    private int CreateToken(int tableAndRun, int value)
     {
-        var size = SequentialWriter.Size(value);
+        var size = SequentialWriter.GetCategory(value);
         _frequencies[tableAndRun | size]++;
         return tableAndRun | size | (((value + (value >> 31)) & ((1 << size) - 1)) << ValueAt);
     }

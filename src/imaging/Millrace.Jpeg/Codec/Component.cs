@@ -17,7 +17,7 @@ internal sealed class Component
     /// <param name="down">The vertical sampling factor, 1 to 4.</param>
     /// <param name="stepsNumber">The quantization table selector.</param>
     public Component(byte id, int across, int down, int stepsNumber) =>
-        (Id, Across, Down, StepsNumber) = (id, across, down, stepsNumber);
+        (Id, Across, Down, QuantizationSelector) = (id, across, down, stepsNumber);
 
     public byte Id { get; }
 
@@ -25,7 +25,7 @@ internal sealed class Component
 
     public int Down { get; }
 
-    public int StepsNumber { get; }
+    public int QuantizationSelector { get; }
 
     /// <summary>The width in blocks, excluding padding blocks.</summary>
     public int Width { get; private set; }
@@ -48,7 +48,7 @@ internal sealed class Component
     public ulong[] NonZero { get; private set; } = [];
 
     /// <summary>A bit mask of the coefficients whose values are needed. Refinement is skipped for the others.</summary>
-    public ulong Wanted { get; set; } = ulong.MaxValue;
+    public ulong RequiredMask { get; set; } = ulong.MaxValue;
 
     /// <summary>
     /// For each coefficient, the lowest bit position covered by the scans so far, or -1 if there is none.
@@ -56,19 +56,19 @@ internal sealed class Component
     public int[] Precision { get; } = [.. Enumerable.Repeat(-1, BlockSize)];
 
     /// <summary>Computes the dimensions in blocks and allocates the arrays for one MCU row.</summary>
-    public void Measure(int width, int height, int acrossMax, int downMax)
+    public void Allocate(int width, int height, int acrossMax, int downMax)
     {
-        Width = Divided(width * Across, BlockSide * acrossMax);
-        Height = Divided(height * Down, BlockSide * downMax);
-        Stride = Divided(width, BlockSide * acrossMax) * Across;
+        Width = DivideRoundingUp(width * Across, BlockSide * acrossMax);
+        Height = DivideRoundingUp(height * Down, BlockSide * downMax);
+        Stride = DivideRoundingUp(width, BlockSide * acrossMax) * Across;
         Dc = new short[Stride * Down];
         Ac = new short[Stride * Down * BlockSize];
         NonZero = new ulong[Stride * Down];
     }
 
     /// <summary>Returns the AC coefficients of a block in the current row.</summary>
-    public Span<short> AcOf(int block) => Ac.AsSpan(block * BlockSize, BlockSize);
+    public Span<short> GetAc(int block) => Ac.AsSpan(block * BlockSize, BlockSize);
 
     /// <summary>Divides and rounds up.</summary>
-    public static int Divided(int length, int by) => (length + by - 1) / by;
+    public static int DivideRoundingUp(int length, int by) => (length + by - 1) / by;
 }

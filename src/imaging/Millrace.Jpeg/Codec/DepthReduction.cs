@@ -10,8 +10,8 @@ internal sealed class DepthReduction
 {
     private const double Factor = 1 << 4;
     private const int StepMax = byte.MaxValue;
-    private const int AcMax = (1 << BlockCodes.AcSizeMax) - 1;
-    private const int DcMax = 1 << (BlockCodes.DcSizeMax - 1);
+    private const int AcMax = (1 << StandardHuffmanCodes.AcSizeMax) - 1;
+    private const int DcMax = 1 << (StandardHuffmanCodes.DcSizeMax - 1);
 
     private readonly Component _component;
     private readonly double[] _factors = new double[Component.BlockSize];
@@ -20,11 +20,11 @@ internal sealed class DepthReduction
     public DepthReduction(Component component, ushort[] steps)
     {
         _component = component;
-        for (var i = 0; i < steps.Length; i++) _factors[i] = steps[i] / (Factor * Step(steps[i]));
+        for (var i = 0; i < steps.Length; i++) _factors[i] = steps[i] / (Factor * ReduceStep(steps[i]));
     }
 
     /// <summary>Returns the 8-bit quantization table for the output, in DQT order.</summary>
-    public static byte[] StepsOf(ushort[] steps) => [.. steps.Select(Step)];
+    public static byte[] ReduceTable(ushort[] steps) => [.. steps.Select(ReduceStep)];
 
     /// <summary>Rescales the current MCU row in place. Call this method after all scans have decoded the row.</summary>
     public void Apply()
@@ -32,7 +32,7 @@ internal sealed class DepthReduction
         for (var block = 0; block < _component.Dc.Length; block++)
         {
             _component.Dc[block] = (short)Math.Clamp(Math.Round(_component.Dc[block] * _factors[0]), -DcMax, DcMax - 1);
-            var coefficients = _component.AcOf(block);
+            var coefficients = _component.GetAc(block);
             ref var nonZero = ref _component.NonZero[block];
             for (var left = nonZero; left != 0; left &= left - 1)
             {
@@ -43,5 +43,5 @@ internal sealed class DepthReduction
         }
     }
 
-    private static byte Step(ushort wide) => (byte)Math.Clamp(Math.Round(wide / Factor), 1, StepMax);
+    private static byte ReduceStep(ushort wide) => (byte)Math.Clamp(Math.Round(wide / Factor), 1, StepMax);
 }

@@ -11,13 +11,13 @@ internal sealed class HuffmanTable
     private const int LengthMax = 16;
 
     private const int SymbolsMax = 256;
-    private const int LookBits = 9;
+    private const int LookupBits = 9;
 
     /// <summary>The result for an invalid code: length 16 and symbol 0.</summary>
     private const int NoCode = LengthMax << 8;
 
     // Each entry is (length << 8) | symbol, or 0 if the code is longer than the lookup.
-    private readonly ushort[] _brief = new ushort[1 << LookBits];
+    private readonly ushort[] _shortCodes = new ushort[1 << LookupBits];
 
     // For each code length: the exclusive upper bound of its codes, left-aligned to 16 bits, and the offset that
     // converts a code to a symbol index.
@@ -31,7 +31,7 @@ internal sealed class HuffmanTable
     public bool HasFailed { get; private set; }
 
     /// <summary>Whether every symbol is a valid DC magnitude category (at most 15).</summary>
-    public bool FitsDc => Array.TrueForAll(_symbols, symbol => symbol <= 15);
+    public bool IsValidForDc => Array.TrueForAll(_symbols, symbol => symbol <= 15);
 
     /// <summary>Creates a table from its DHT representation.</summary>
     /// <param name="counts">The number of codes of each length from 1 to 16 bits.</param>
@@ -49,7 +49,7 @@ internal sealed class HuffmanTable
             table._offsets[length] = index - code;
             for (var i = 0; i < counts[length - 1]; i++, code++, index++)
             {
-                if (length <= LookBits) table.AddBrief(code, length, symbols[index]);
+                if (length <= LookupBits) table.AddShortCode(code, length, symbols[index]);
             }
             if (counts[length - 1] > 0 && code >= 1 << length) return null;
             table._ends[length] = code << (LengthMax - length);
@@ -60,10 +60,10 @@ internal sealed class HuffmanTable
 
     /// <summary>Reads the next symbol. The reader must have at least 16 bits buffered.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public int Read(ref ScanBits bits)
+    public int Read(ref ScanBitReader bits)
     {
-        var found = Find(bits.Ahead);
-        if (found == 0) found = Failed();
+        var found = Find(bits.Lookahead);
+        if (found == 0) found = MarkFailed();
         bits.Skip(found >> 8);
         return found & 0xFF;
     }
@@ -75,22 +75,22 @@ internal sealed class HuffmanTable
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public int Find(int ahead)
     {
-        int found = _brief[ahead >> (LengthMax - LookBits)];
-        return found == 0 ? Long(ahead) : found;
+        int found = _shortCodes[ahead >> (LengthMax - LookupBits)];
+        return found == 0 ? FindLongCode(ahead) : found;
     }
 
-    private void AddBrief(int code, int length, byte symbol)
+    private void AddShortCode(int code, int length, byte symbol)
     {
-        var first = code << (LookBits - length);
-        if (first >= _brief.Length) return;
-        var span = 1 << (LookBits - length);
-        _brief.AsSpan(first, Math.Min(span, _brief.Length - first)).Fill((ushort)((length << 8) | symbol));
+        var first = code << (LookupBits - length);
+        if (first >= _shortCodes.Length) return;
+        var span = 1 << (LookupBits - length);
+        _shortCodes.AsSpan(first, Math.Min(span, _shortCodes.Length - first)).Fill((ushort)((length << 8) | symbol));
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private int Long(int ahead)
+    private int FindLongCode(int ahead)
     {
-        for (var length = LookBits + 1; length <= LengthMax; length++)
+        for (var length = LookupBits + 1; length <= LengthMax; length++)
         {
             if (ahead >= _ends[length]) continue;
             var index = (ahead >> (LengthMax - length)) + _offsets[length];
@@ -100,7 +100,7 @@ internal sealed class HuffmanTable
         return 0;
     }
 
-    private int Failed()
+    private int MarkFailed()
     {
         HasFailed = true;
         return NoCode;

@@ -12,13 +12,13 @@ internal sealed class HuffmanTables
     private readonly HuffmanTable?[] _ac = new HuffmanTable?[TablesMax];
 
     /// <summary>Returns the DC table with the given selector, or null if it is not defined.</summary>
-    public HuffmanTable? Dc(int number) => _dc.ElementAtOrDefault(number);
+    public HuffmanTable? GetDcTable(int number) => _dc.ElementAtOrDefault(number);
 
     /// <summary>Returns the AC table with the given selector, or null if it is not defined.</summary>
-    public HuffmanTable? Ac(int number) => _ac.ElementAtOrDefault(number);
+    public HuffmanTable? GetAcTable(int number) => _ac.ElementAtOrDefault(number);
 
     /// <summary>Parses the body of a DHT segment. Returns false if it is invalid.</summary>
-    public bool Take(ReadOnlySpan<byte> body)
+    public bool TryParse(ReadOnlySpan<byte> body)
     {
         while (!body.IsEmpty)
         {

@@ -16,7 +16,7 @@ internal interface IPlanarFrame
     ApplicationSegments Applications { get; }
 
     /// <summary>Returns the quantization table of a component, in zigzag order.</summary>
-    ushort[] StepsOf(int component);
+    ushort[] GetQuantizationTable(int component);
 
     /// <summary>Decodes each component into its target. Can be called only once.</summary>
     /// <returns>False if the data is invalid. The caller then falls back to libjpeg.</returns>

@@ -9,5 +9,5 @@ internal interface IScan
     bool Decode(int row);
 
     /// <summary>Returns whether all data was consumed and every Huffman code was valid.</summary>
-    bool HasEndedWell();
+    bool IsComplete();
 }

@@ -6,12 +6,12 @@ namespace Millrace.Jpeg.Codec;
 /// One block position in the MCUs of a sequential scan, with its coefficients for eight MCUs. The blocks form a
 /// circular list that the entropy decoder follows.
 /// </summary>
-internal sealed class McuBlock(int component, int x, int y, CoefficientCodes codes)
+internal sealed class McuBlock(int component, int x, int y, CoefficientLookup codes)
 {
-    private const int PlaceMask = BlockGroup.Length - 1;
-    private const int LastPlace = BlockGroup.Length - BlockGroup.Mcus;
+    private const int IndexMask = BlockGroup.Length - 1;
+    private const int LastCoefficientIndex = BlockGroup.Length - BlockGroup.Mcus;
 
-    private readonly CoefficientCodes _codes = codes;
+    private readonly CoefficientLookup _codes = codes;
     private McuBlock? _next;
     private int _mcusToNext;
     private BlockGroup _group;
@@ -40,41 +40,41 @@ internal sealed class McuBlock(int component, int x, int y, CoefficientCodes cod
     /// <param name="mcu">The index of the first MCU within the group.</param>
     /// <param name="end">The exclusive end index, at most 8.</param>
     /// <returns>False if the data is invalid.</returns>
-    public bool ReadMcus(ref CodedBits source, ReadOnlySpan<byte> data, int mcu, int end)
+    public bool ReadMcus(ref UnstuffedBitReader source, ReadOnlySpan<byte> data, int mcu, int end)
     {
         var bits = source;
         for (var block = this; mcu < end; mcu += block._mcusToNext, block = block._next!)
         {
             var (table, at) = (block._codes, mcu - BlockGroup.Mcus);
-            ref readonly var step = ref table.FromDc(bits);
+            ref readonly var step = ref table.PeekDc(bits);
             while (true)
             {
                 bits.Fill(data);
-                if (at + step.ToLast < LastPlace)
+                if (at + step.ToLast < LastCoefficientIndex)
                 {
-                    step = ref block.PutAndLook(step, table, ref bits, ref at);
-                    if (at + step.ToLast < LastPlace)
+                    step = ref block.StoreAndPeek(step, table, ref bits, ref at);
+                    if (at + step.ToLast < LastCoefficientIndex)
                     {
-                        step = ref block.PutAndLook(step, table, ref bits, ref at);
-                        if (at + step.ToLast < LastPlace)
+                        step = ref block.StoreAndPeek(step, table, ref bits, ref at);
+                        if (at + step.ToLast < LastCoefficientIndex)
                         {
-                            step = ref block.PutAndLook(step, table, ref bits, ref at);
+                            step = ref block.StoreAndPeek(step, table, ref bits, ref at);
                             continue;
                         }
                     }
                 }
-                if ((uint)(at + step.ToLast - CodedStep.EndOfBlock) < LastPlace)
+                if ((uint)(at + step.ToLast - DecodeStep.EndOfBlock) < LastCoefficientIndex)
                 {
-                    block.Put(step, ref bits, ref at);
+                    block.Store(step, ref bits, ref at);
                     break;
                 }
                 // Slow path for a long code, or for the last coefficient of a block, where the lookup may have read
                 // into the next block.
                 bits.Fill(data);
-                block.Put(table.Single(bits.Ahead, isDc: at < 0), ref bits, ref at);
-                if ((at & ~CodedStep.EndOfBlock) > PlaceMask) return false;
-                if (at >= LastPlace) break;
-                step = ref table.FromAc(bits);
+                block.Store(table.DecodeSymbol(bits.Lookahead, isDc: at < 0), ref bits, ref at);
+                if ((at & ~DecodeStep.EndOfBlock) > IndexMask) return false;
+                if (at >= LastCoefficientIndex) break;
+                step = ref table.PeekAc(bits);
             }
         }
         source = bits;
@@ -82,20 +82,20 @@ internal sealed class McuBlock(int component, int x, int y, CoefficientCodes cod
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private ref readonly CodedStep PutAndLook(
-        scoped in CodedStep step, CoefficientCodes table, scoped ref CodedBits bits, scoped ref int at)
+    private ref readonly DecodeStep StoreAndPeek(
+        scoped in DecodeStep step, CoefficientLookup table, scoped ref UnstuffedBitReader bits, scoped ref int at)
     {
-        Put(step, ref bits, ref at);
-        return ref table.FromAc(bits);
+        Store(step, ref bits, ref at);
+        return ref table.PeekAc(bits);
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private void Put(in CodedStep step, ref CodedBits bits, ref int at)
+    private void Store(in DecodeStep step, ref UnstuffedBitReader bits, ref int at)
     {
         var first = at + step.ToFirst;
         at += step.ToLast;
         bits.Skip(step.Bits);
-        _group[first & PlaceMask] = step.First;
-        _group[at & PlaceMask] = step.Last;
+        _group[first & IndexMask] = step.First;
+        _group[at & IndexMask] = step.Last;
     }
 }

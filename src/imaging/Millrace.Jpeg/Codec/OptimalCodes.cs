@@ -6,32 +6,32 @@ internal static class OptimalCodes
     /// <summary>
     /// The required length of the frequency array: 256 symbols plus one that reserves the all-ones code.
     /// </summary>
-    public const int Room = 257;
+    public const int FrequencyCount = 257;
 
     private const int LengthMax = 16;
-    private const int LengthBefore = 48;
+    private const int UnlimitedLengthMax = 48;
 
     /// <param name="frequencies">
     /// The frequency of each symbol. The last element is set to 1 to reserve the all-ones code.
     /// </param>
-    public static HuffmanCodes Of(int[] frequencies)
+    public static HuffmanCodes Build(int[] frequencies)
     {
-        frequencies[Room - 1] = 1;
-        var lengths = Lengths(frequencies);
-        var counts = new int[LengthBefore + 1];
+        frequencies[FrequencyCount - 1] = 1;
+        var lengths = ComputeCodeLengths(frequencies);
+        var counts = new int[UnlimitedLengthMax + 1];
         foreach (var length in lengths) counts[length]++;
         counts[0] = 0;
-        Shorten(counts);
-        var symbols = Enumerable.Range(0, Room - 1).Where(symbol => lengths[symbol] > 0)
+        LimitCodeLengths(counts);
+        var symbols = Enumerable.Range(0, FrequencyCount - 1).Where(symbol => lengths[symbol] > 0)
             .OrderBy(symbol => lengths[symbol]).Select(symbol => (byte)symbol);
         return new HuffmanCodes([.. counts.Skip(1).Take(LengthMax).Select(count => (byte)count)], [.. symbols]);
     }
 
     // Uses the two-queue method: leaves are sorted by frequency, and internal nodes are created in order of increasing
     // weight.
-    private static int[] Lengths(int[] frequencies)
+    private static int[] ComputeCodeLengths(int[] frequencies)
     {
-        var leaves = Enumerable.Range(0, Room).Where(symbol => frequencies[symbol] > 0)
+        var leaves = Enumerable.Range(0, FrequencyCount).Where(symbol => frequencies[symbol] > 0)
             .OrderBy(symbol => frequencies[symbol]).ThenByDescending(symbol => symbol).ToArray();
         var (weights, parents) = (new long[2 * leaves.Length], new int[2 * leaves.Length]);
         for (var i = 0; i < leaves.Length; i++) weights[i] = frequencies[leaves[i]];
@@ -42,7 +42,7 @@ internal static class OptimalCodes
             weights[made] = weights[one] + weights[other];
             (parents[one], parents[other]) = (made, made);
         }
-        var (depths, lengths) = (new int[2 * leaves.Length], new int[Room]);
+        var (depths, lengths) = (new int[2 * leaves.Length], new int[FrequencyCount]);
         for (var i = (2 * leaves.Length) - 3; i >= 0; i--) depths[i] = depths[parents[i]] + 1;
         for (var i = 0; i < leaves.Length; i++) lengths[leaves[i]] = depths[i];
         return lengths;
@@ -51,9 +51,9 @@ internal static class OptimalCodes
             leaf < leaves.Length && (node == made || weights[leaf] <= weights[node]) ? leaf++ : node++;
     }
 
-    private static void Shorten(int[] counts)
+    private static void LimitCodeLengths(int[] counts)
     {
-        for (var length = LengthBefore; length > LengthMax; length--)
+        for (var length = UnlimitedLengthMax; length > LengthMax; length--)
         {
             while (counts[length] > 0)
             {

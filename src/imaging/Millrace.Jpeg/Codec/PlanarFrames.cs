@@ -10,7 +10,7 @@ internal static class PlanarFrames
     /// Returns whether the fast path supports the sampling factors. It supports grayscale, and three components with
     /// chroma subsampled by at most 2 in each direction.
     /// </summary>
-    public static bool IsOrdinary(IReadOnlyList<(int Across, int Down)> sampling)
+    public static bool IsSupportedSampling(IReadOnlyList<(int Across, int Down)> sampling)
     {
         var most = sampling.Count == 1 ? GraySamplingMax : SamplingMax;
         var (across, down) = sampling[0];
@@ -23,10 +23,10 @@ internal static class PlanarFrames
     /// decide, as in libjpeg.
     /// </summary>
     /// <param name="numbers">The component identifiers.</param>
-    public static bool IsYcc(ApplicationSegments applications, IEnumerable<byte> numbers) =>
-        applications.NameYcc || numbers.SequenceEqual<byte>([1, 2, 3]);
+    public static bool IsYCbCr(ApplicationSegments applications, IEnumerable<byte> numbers) =>
+        applications.DeclaresYCbCr || numbers.SequenceEqual<byte>([1, 2, 3]);
 
-    public static (int Across, int Down) Mcus(IPlanarFrame frame) => (
-        Component.Divided(frame.Width, Component.BlockSide * frame.Sampling[0].Across),
-        Component.Divided(frame.Height, Component.BlockSide * frame.Sampling[0].Down));
+    public static (int Across, int Down) CountMcus(IPlanarFrame frame) => (
+        Component.DivideRoundingUp(frame.Width, Component.BlockSide * frame.Sampling[0].Across),
+        Component.DivideRoundingUp(frame.Height, Component.BlockSide * frame.Sampling[0].Down));
 }

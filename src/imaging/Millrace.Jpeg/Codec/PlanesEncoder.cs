@@ -11,10 +11,10 @@ internal sealed class PlanesEncoder
     /// <summary>An upper bound on the encoded bytes per pixel, at quality 100 without chroma subsampling.</summary>
     private const int PixelBytesMax = 12;
 
-    private static readonly HuffmanCodes[] Plain =
+    private static readonly HuffmanCodes[] StandardCodes =
     [
-        BlockCodes.Luminance.DcCodes, BlockCodes.Luminance.AcCodes,
-        BlockCodes.Chrominance.DcCodes, BlockCodes.Chrominance.AcCodes,
+        StandardHuffmanCodes.Luminance.DcCodes, StandardHuffmanCodes.Luminance.AcCodes,
+        StandardHuffmanCodes.Chrominance.DcCodes, StandardHuffmanCodes.Chrominance.AcCodes,
     ];
 
     private readonly Plane[] _planes;
@@ -28,7 +28,7 @@ internal sealed class PlanesEncoder
     {
         (_planes, _sampling) = (planes, planes.Length == 1 ? 1 : sampling);
         var tables = Enumerable.Range(0, Math.Min(2, planes.Length));
-        _steps = [.. tables.Select(i => QuantizationTables.Of(i > 0, quality))];
+        _steps = [.. tables.Select(i => QuantizationTables.Create(i > 0, quality))];
         _quantizers = [.. _steps.Select(steps => new BlockQuantizer(steps))];
         _predicted = new int[planes.Length];
     }
@@ -42,25 +42,26 @@ internal sealed class PlanesEncoder
     {
         var encoder = new PlanesEncoder(planes, sampling, quality);
         var (width, height) = (planes[0].Width, planes[0].Height);
-        using var tokens = new BlockTokens(Blocks(width) * Blocks(height) * 2);
+        using var tokens = new BlockTokens(CountBlocks(width) * CountBlocks(height) * 2);
         encoder.Quantize(tokens);
         var bytesMax = Math.Min(((long)width * height * PixelBytesMax) + (64 * Overhead), Array.MaxLength);
         var writer = new SequentialWriter(Overhead + (width * height / 2), (int)bytesMax);
         var codes = Enumerable.Range(0, 2 * encoder._steps.Length)
-            .Select(i => optimised ? OptimalCodes.Of(tokens.Frequencies(i)) : Plain[i]).ToArray();
-        var isWritten = writer.Append(encoder.Headers(codes)) && tokens.Write(codes, writer) && writer.EndScan()
+            .Select(i => optimised ? OptimalCodes.Build(tokens.GetFrequencies(i)) : StandardCodes[i]).ToArray();
+        var isWritten = writer.Append(encoder.BuildHeaders(codes)) && tokens.Write(codes, writer) && writer.EndScan()
             && writer.Append([0xFF, 0xD9]);
         if (!isWritten) throw new InvalidOperationException("The encoded JPEG exceeded its maximum possible size.");
         return writer.ToArray();
     }
 
-    private static int Blocks(int length) => Component.Divided(length, Side);
+    private static int CountBlocks(int length) => Component.DivideRoundingUp(length, Side);
 
     private void Quantize(BlockTokens tokens)
     {
         foreach (var plane in _planes) plane.RepeatEdges();
         var mcu = Side * _sampling;
-        var (across, down) = (Component.Divided(_planes[0].Width, mcu), Component.Divided(_planes[0].Height, mcu));
+        var (across, down) =
+            (Component.DivideRoundingUp(_planes[0].Width, mcu), Component.DivideRoundingUp(_planes[0].Height, mcu));
         for (var row = 0; row < down; row++)
         {
             for (var column = 0; column < across; column++)
@@ -86,31 +87,33 @@ internal sealed class PlanesEncoder
         }
     }
 
-    private byte[] Headers(HuffmanCodes[] codes)
+    private byte[] BuildHeaders(HuffmanCodes[] codes)
     {
         var (width, height) = (_planes[0].Width, _planes[0].Height);
         var count = (byte)_planes.Length;
         var sampling = (byte)((_sampling << 4) | _sampling);
-        byte[] steps = [.. _steps.SelectMany((one, i) => Zigzag.Places.Select(place => one[place]).Prepend((byte)i))];
+        byte[] steps =
+            [.. _steps.SelectMany((one, i) => Zigzag.NaturalOrder.Select(place => one[place]).Prepend((byte)i))];
         byte[] tables = [.. codes.SelectMany((one, i) => one.Table.Prepend((byte)(((i & 1) << 4) | (i >> 1))))];
-        var frame = _planes.SelectMany((_, i) => new[] { (byte)(i + 1), i == 0 ? sampling : (byte)0x11, Choice(i, 1) });
-        var scan = _planes.SelectMany((_, i) => new[] { (byte)(i + 1), Choice(i, 0x11) });
+        var frame = _planes.SelectMany(
+            (_, i) => new[] { (byte)(i + 1), i == 0 ? sampling : (byte)0x11, GetTableSelector(i, 1) });
+        var scan = _planes.SelectMany((_, i) => new[] { (byte)(i + 1), GetTableSelector(i, 0x11) });
         return
         [
             0xFF, 0xD8,
-            .. Segment(0xDB, steps),
-            .. Segment(0xC0,
+            .. BuildSegment(0xDB, steps),
+            .. BuildSegment(0xC0,
             [
                 8, (byte)(height >> 8), (byte)height, (byte)(width >> 8), (byte)width, count,
                 .. frame,
             ]),
-            .. Segment(0xC4, tables),
-            .. Segment(0xDA, [count, .. scan, 0, Component.BlockSize - 1, 0]),
+            .. BuildSegment(0xC4, tables),
+            .. BuildSegment(0xDA, [count, .. scan, 0, Component.BlockSize - 1, 0]),
         ];
     }
 
-    private static byte Choice(int component, byte color) => component == 0 ? (byte)0 : color;
+    private static byte GetTableSelector(int component, byte color) => component == 0 ? (byte)0 : color;
 
-    private static byte[] Segment(byte code, byte[] body) =>
+    private static byte[] BuildSegment(byte code, byte[] body) =>
         [0xFF, code, (byte)((body.Length + 2) >> 8), (byte)(body.Length + 2), .. body];
 }

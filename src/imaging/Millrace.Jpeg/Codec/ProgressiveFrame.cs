@@ -36,9 +36,9 @@ internal sealed class ProgressiveFrame : IPlanarFrame
     private readonly HuffmanTables _tables = new();
     private readonly QuantizationSegments _steps = new();
     private readonly List<IScan> _scans = [];
-    private readonly List<Range> _kept = [];
+    private readonly List<Range> _headerSegments = [];
     private int _position;
-    private int _partMcus;
+    private int _restartInterval;
     private bool _isSequential;
 
     private ProgressiveFrame(byte[] bytes) => _bytes = bytes;
@@ -50,13 +50,13 @@ internal sealed class ProgressiveFrame : IPlanarFrame
     public IReadOnlyList<IScan> Scans => _scans;
 
     /// <summary>The segments before the first scan, except DHT and DRI.</summary>
-    public IReadOnlyList<Range> Kept => _kept;
+    public IReadOnlyList<Range> HeaderSegments => _headerSegments;
 
     /// <summary>The file offset of the SOFn marker code.</summary>
-    public int FrameCode { get; private set; }
+    public int FrameMarkerOffset { get; private set; }
 
     /// <summary>Whether the sample precision is 12 bits instead of 8.</summary>
-    public bool IsDeep { get; private set; }
+    public bool Is12Bit { get; private set; }
 
     public int Width { get; private set; }
 
@@ -85,22 +85,22 @@ internal sealed class ProgressiveFrame : IPlanarFrame
     }
 
     /// <summary>Returns the quantization table of a component, or null if it is not defined.</summary>
-    public ushort[]? StepsOf(Component component) => _steps[component.StepsNumber];
+    public ushort[]? GetQuantizationTable(Component component) => _steps[component.QuantizationSelector];
 
-    public ushort[] StepsOf(int component) => StepsOf(Components[component])!;
+    public ushort[] GetQuantizationTable(int component) => GetQuantizationTable(Components[component])!;
 
-    public bool Decode(ScaledComponent[] targets) => ProgressivePlanes.Decode(this, targets);
+    public bool Decode(ScaledComponent[] targets) => ProgressiveDecoder.Decode(this, targets);
 
     private bool Read()
     {
         if (!_bytes.AsSpan().StartsWith<byte>([0xFF, StartOfImage])) return false;
         _position = 2;
-        while (NextCode() is { } code)
+        while (ReadMarker() is { } code)
         {
             if (code == EndOfImage)
             {
-                if (!IsWhole()) return false;
-                IsPlanar &= ArePlanes();
+                if (!IsComplete()) return false;
+                IsPlanar &= CanDecodePlanes();
                 return true;
             }
             if (_position + 2 > _bytes.Length) return false;
@@ -109,50 +109,50 @@ internal sealed class ProgressiveFrame : IPlanarFrame
             var segment = new Range(_position - 2, _position + length);
             var body = _bytes.AsSpan(_position + 2, length - 2);
             _position += length;
-            if (!Take(code, segment, body)) return false;
-            IsPlanar &= code == QuantizationTables ? _steps.Take(body)
-                : Applications.Take(code, _bytes.AsMemory(segment)[4..]);
+            if (!TryParseSegment(code, segment, body)) return false;
+            IsPlanar &= code == QuantizationTables ? _steps.TryParse(body)
+                : Applications.TryParse(code, _bytes.AsMemory(segment)[4..]);
         }
         return false;
     }
 
-    private byte? NextCode() =>
+    private byte? ReadMarker() =>
         _position + 2 <= _bytes.Length && _bytes[_position++] == 0xFF ? _bytes[_position++] : null;
 
-    private bool ArePlanes() => !IsDeep && !_steps.AreWide && PlanarFrames.IsOrdinary(Sampling)
-        && (Components.Length == 1 || PlanarFrames.IsYcc(Applications, Components.Select(one => one.Id)))
-        && Components.All(one => StepsOf(one) is not null);
+    private bool CanDecodePlanes() => !Is12Bit && !_steps.Has16BitTables && PlanarFrames.IsSupportedSampling(Sampling)
+        && (Components.Length == 1 || PlanarFrames.IsYCbCr(Applications, Components.Select(one => one.Id)))
+        && Components.All(one => GetQuantizationTable(one) is not null);
 
-    private bool IsWhole() =>
+    private bool IsComplete() =>
         _scans.Count > 0 && Array.TrueForAll(Components, one => !one.Precision.AsSpan().ContainsAnyExcept(0))
-        && (!IsDeep || Array.TrueForAll(Components, one => StepsOf(one) is not null));
+        && (!Is12Bit || Array.TrueForAll(Components, one => GetQuantizationTable(one) is not null));
 
-    private bool Take(byte code, Range segment, ReadOnlySpan<byte> body)
+    private bool TryParseSegment(byte code, Range segment, ReadOnlySpan<byte> body)
     {
-        if (code == HuffmanTables) return _tables.Take(body);
-        if (code == StartOfScan) return TakeScan(body);
+        if (code == HuffmanTables) return _tables.TryParse(body);
+        if (code == StartOfScan) return TryParseScan(body);
         if (_scans.Count > 0) return false;
-        if (code == RestartInterval) return TakeRestart(body);
-        _kept.Add(segment);
+        if (code == RestartInterval) return TryParseRestartInterval(body);
+        _headerSegments.Add(segment);
         if (code is not (StartOfFrame or SequentialFrame))
             return code is QuantizationTables or Comment or (>= FirstApplication and <= LastApplication);
-        (FrameCode, _isSequential) = (segment.Start.Value + 1, code == SequentialFrame);
-        return Components.Length == 0 && TakeFrame(body);
+        (FrameMarkerOffset, _isSequential) = (segment.Start.Value + 1, code == SequentialFrame);
+        return Components.Length == 0 && TryParseFrameHeader(body);
     }
 
-    private bool TakeRestart(ReadOnlySpan<byte> body)
+    private bool TryParseRestartInterval(ReadOnlySpan<byte> body)
     {
         if (body.Length != 2) return false;
-        _partMcus = BinaryPrimitives.ReadUInt16BigEndian(body);
+        _restartInterval = BinaryPrimitives.ReadUInt16BigEndian(body);
         return true;
     }
 
-    private bool TakeFrame(ReadOnlySpan<byte> body)
+    private bool TryParseFrameHeader(ReadOnlySpan<byte> body)
     {
         const int fixedLength = 6, eachLength = 3, shallow = 8, deep = 12;
         if (body.Length < fixedLength || body[0] is not (shallow or deep)) return false;
-        IsDeep = body[0] == deep;
-        if (_isSequential && !IsDeep) return false;
+        Is12Bit = body[0] == deep;
+        if (_isSequential && !Is12Bit) return false;
         var height = BinaryPrimitives.ReadUInt16BigEndian(body[1..]);
         var width = BinaryPrimitives.ReadUInt16BigEndian(body[3..]);
         var count = body[5];
@@ -165,36 +165,36 @@ internal sealed class ProgressiveFrame : IPlanarFrame
             Components[i] = new Component(each[0], each[1] >> 4, each[1] & 0xF, each[2]);
         }
         (Width, Height, Sampling) = (width, height, [.. Components.Select(one => (one.Across, one.Down))]);
-        return Measure(width, height);
+        return TryAllocateComponents(width, height);
     }
 
-    private bool Measure(int width, int height)
+    private bool TryAllocateComponents(int width, int height)
     {
         if (Components.Any(one => one.Across is 0 or > SamplingMax || one.Down is 0 or > SamplingMax)) return false;
         if (Components.DistinctBy(one => one.Id).Count() < Components.Length) return false;
         if (Components.Length > 1 && Components.Sum(one => one.Across * one.Down) > McuBlocksMax) return false;
         var (across, down) = (Components.Max(one => one.Across), Components.Max(one => one.Down));
-        McusAcross = Component.Divided(width, Component.BlockSide * across);
-        McusDown = Component.Divided(height, Component.BlockSide * down);
+        McusAcross = Component.DivideRoundingUp(width, Component.BlockSide * across);
+        McusDown = Component.DivideRoundingUp(height, Component.BlockSide * down);
         foreach (var component in Components)
         {
-            component.Measure(width, height, across, down);
+            component.Allocate(width, height, across, down);
         }
         return true;
     }
 
-    private bool TakeScan(ReadOnlySpan<byte> body)
+    private bool TryParseScan(ReadOnlySpan<byte> body)
     {
-        if (_scans.Count == ScansMax || ComponentsOf(body) is not { } components) return false;
-        if (_isSequential) return TakeSequential(components, body);
+        if (_scans.Count == ScansMax || ParseScanComponents(body) is not { } components) return false;
+        if (_isSequential) return TryAddSequentialScan(components, body);
         var header = new ScanHeader(components, body[^3], body[^2], body[^1] >> 4, body[^1] & 0xF);
-        if (!header.Follows() || TablesOf(header, body) is not { } tables) return false;
-        if (_partMcus > 0 || CodedParts() is not [var coded]) return false;
+        if (!header.TryAdvanceProgression() || GetHuffmanTables(header, body) is not { } tables) return false;
+        if (_restartInterval > 0 || ReadRestartIntervals() is not [var coded]) return false;
         _scans.Add(new ProgressiveScan(header, tables, coded, McusAcross));
         return true;
     }
 
-    private Component[]? ComponentsOf(ReadOnlySpan<byte> body)
+    private Component[]? ParseScanComponents(ReadOnlySpan<byte> body)
     {
         var count = body.IsEmpty ? 0 : body[0];
         if (count == 0 || body.Length != 4 + (2 * count)) return null;
@@ -209,7 +209,7 @@ internal sealed class ProgressiveFrame : IPlanarFrame
         return components;
     }
 
-    private bool TakeSequential(Component[] components, ReadOnlySpan<byte> body)
+    private bool TryAddSequentialScan(Component[] components, ReadOnlySpan<byte> body)
     {
         ReadOnlySpan<byte> wholeBlocks = [0, Component.BlockSize - 1, 0];
         if (!body.EndsWith(wholeBlocks)) return false;
@@ -217,18 +217,19 @@ internal sealed class ProgressiveFrame : IPlanarFrame
         for (var i = 0; i < components.Length; i++)
         {
             var choice = body[2 + (2 * i)];
-            if (_tables.Dc(choice >> 4) is not { FitsDc: true } first || _tables.Ac(choice & 0xF) is not { } others)
+            if (_tables.GetDcTable(choice >> 4) is not { IsValidForDc: true } first
+                || _tables.GetAcTable(choice & 0xF) is not { } others)
                 return false;
             if (components[i].Precision.Contains(0)) return false;
             (dc[i], ac[i]) = (first, others);
             components[i].Precision.AsSpan().Clear();
         }
-        if (CodedParts() is not { } parts) return false;
-        _scans.Add(new SequentialScan(components, dc, ac, parts, _partMcus, McusAcross));
+        if (ReadRestartIntervals() is not { } parts) return false;
+        _scans.Add(new SequentialScan(components, dc, ac, parts, _restartInterval, McusAcross));
         return true;
     }
 
-    private HuffmanTable[]? TablesOf(ScanHeader header, ReadOnlySpan<byte> body)
+    private HuffmanTable[]? GetHuffmanTables(ScanHeader header, ReadOnlySpan<byte> body)
     {
         // DC refinement bits are not Huffman-coded.
         if (header is { IsDc: true, IsRefinement: true }) return [];
@@ -236,15 +237,15 @@ internal sealed class ProgressiveFrame : IPlanarFrame
         for (var i = 0; i < tables.Length; i++)
         {
             var choice = body[2 + (2 * i)];
-            var table = header.IsDc ? _tables.Dc(choice >> 4) : _tables.Ac(choice & 0xF);
-            if (table is null || (header.IsDc && !table.FitsDc)) return null;
+            var table = header.IsDc ? _tables.GetDcTable(choice >> 4) : _tables.GetAcTable(choice & 0xF);
+            if (table is null || (header.IsDc && !table.IsValidForDc)) return null;
             tables[i] = table;
         }
         return tables;
     }
 
     /// <summary>Reads the entropy-coded data up to the next marker, split into restart intervals.</summary>
-    private List<ReadOnlyMemory<byte>>? CodedParts()
+    private List<ReadOnlyMemory<byte>>? ReadRestartIntervals()
     {
         var parts = new List<ReadOnlyMemory<byte>>();
         var start = _position;
@@ -254,7 +255,7 @@ internal sealed class ProgressiveFrame : IPlanarFrame
             if (found < 0 || _position + found + 1 >= _bytes.Length) return null;
             _position += found;
             var marker = _bytes[_position + 1];
-            var isRestart = _partMcus > 0 && marker == FirstRestart + (parts.Count % Restarts);
+            var isRestart = _restartInterval > 0 && marker == FirstRestart + (parts.Count % Restarts);
             if (marker != 0) parts.Add(_bytes.AsMemory(start, _position - start));
             if (marker != 0 && !isRestart) return parts;
             _position += 2;

@@ -13,18 +13,18 @@ namespace Millrace.Jpeg.Codec;
 internal sealed class ProgressiveScan(
     ScanHeader header, HuffmanTable[] tables, ReadOnlyMemory<byte> data, int mcusAcross) : IScan
 {
-    private const int LongRun = 15;
+    private const int ZeroRunLength = 15;
 
     // Some encoders leave a few stray bytes between scans. Viewers ignore them, but libjpeg may warn about corrupt
     // data.
     private const int StrayMax = 8;
 
     private readonly int[] _predicted = new int[header.Components.Length];
-    private readonly Place[] _mcu = [.. header.Components.SelectMany(Places)];
-    private ScanBits _bits;
+    private readonly DcLocation[] _mcu = [.. header.Components.SelectMany(GetDcLocations)];
+    private ScanBitReader _bits;
 
     // The remaining length of the current EOB run, including the current block.
-    private int _emptyBlocks;
+    private int _eobRun;
 
     public bool Decode(int row)
     {
@@ -36,28 +36,28 @@ internal sealed class ProgressiveScan(
             var (first, count) = (i * component.Stride, component.Width);
             var isSound = (header.IsDc, header.IsRefinement) switch
             {
-                (true, _) => DecodeDc([new Place(component.Dc, 0, first, 1)], count),
+                (true, _) => DecodeDc([new DcLocation(component.Dc, 0, first, 1)], count),
                 (_, true) => RefineAc(component, first, count),
-                _ => FirstAc(component, first, count),
+                _ => DecodeFirstAc(component, first, count),
             };
             if (!isSound) return false;
         }
         return true;
     }
 
-    public bool HasEndedWell() =>
-        _emptyBlocks == 0 && _bits.IsUsedUp(data.Length, StrayMax)
+    public bool IsComplete() =>
+        _eobRun == 0 && _bits.IsAtEnd(data.Length, StrayMax)
         && Array.TrueForAll(tables, table => !table.HasFailed);
 
-    private static IEnumerable<Place> Places(Component component, int index) =>
+    private static IEnumerable<DcLocation> GetDcLocations(Component component, int index) =>
         from down in Enumerable.Range(0, component.Down)
         from across in Enumerable.Range(0, component.Across)
-        select new Place(component.Dc, index, (down * component.Stride) + across, component.Across);
+        select new DcLocation(component.Dc, index, (down * component.Stride) + across, component.Across);
 
-    private bool DecodeDc(ReadOnlySpan<Place> places, int count) =>
-        header.IsRefinement ? RefineDc(places, count) : FirstDc(places, count);
+    private bool DecodeDc(ReadOnlySpan<DcLocation> places, int count) =>
+        header.IsRefinement ? RefineDc(places, count) : DecodeFirstDc(places, count);
 
-    private bool FirstDc(ReadOnlySpan<Place> places, int count)
+    private bool DecodeFirstDc(ReadOnlySpan<DcLocation> places, int count)
     {
         var coded = data.Span;
         var bits = _bits;
@@ -68,7 +68,7 @@ internal sealed class ProgressiveScan(
                 bits.Fill(coded);
                 var size = tables[place.Index].Read(ref bits);
                 ref var predicted = ref _predicted[place.Index];
-                predicted += bits.TakeSigned(size);
+                predicted += bits.ReadSigned(size);
                 if (predicted is < short.MinValue or > short.MaxValue) return false;
                 place.Dc[place.First + (i * place.Step)] = (short)(predicted << header.Lowest);
             }
@@ -77,7 +77,7 @@ internal sealed class ProgressiveScan(
         return bits.Count >= 0;
     }
 
-    private bool RefineDc(ReadOnlySpan<Place> places, int count)
+    private bool RefineDc(ReadOnlySpan<DcLocation> places, int count)
     {
         var coded = data.Span;
         var bits = _bits;
@@ -86,19 +86,19 @@ internal sealed class ProgressiveScan(
             foreach (ref readonly var place in places)
             {
                 bits.Fill(coded);
-                place.Dc[place.First + (i * place.Step)] |= (short)(bits.Take(1) << header.Lowest);
+                place.Dc[place.First + (i * place.Step)] |= (short)(bits.ReadBits(1) << header.Lowest);
             }
         }
         _bits = bits;
         return bits.Count >= 0;
     }
 
-    private bool FirstAc(Component component, int first, int count)
+    private bool DecodeFirstAc(Component component, int first, int count)
     {
         var coded = data.Span;
         var (bits, table) = (_bits, tables[0]);
         var (last, lowest) = (header.Last, header.Lowest);
-        var (end, empty) = (first + count, _emptyBlocks);
+        var (end, empty) = (first + count, _eobRun);
         for (var block = first; block < end; block++)
         {
             if (empty > 0)
@@ -108,36 +108,36 @@ internal sealed class ProgressiveScan(
                 block += skipped - 1;
                 continue;
             }
-            var coefficients = component.AcOf(block);
+            var coefficients = component.GetAc(block);
             var nonZero = 0UL;
             for (var k = header.First; k <= last; k++)
             {
                 bits.Fill(coded);
                 var symbol = table.Read(ref bits);
                 var (run, size) = (symbol >> 4, symbol & 0xF);
-                if (size == 0 && run < LongRun)
+                if (size == 0 && run < ZeroRunLength)
                 {
-                    empty = (1 << run) + bits.Take(run) - 1;
+                    empty = (1 << run) + bits.ReadBits(run) - 1;
                     break;
                 }
                 k += run;
                 if (size == 0) continue;
                 if (k > last) return false;
-                coefficients[k] = (short)(bits.TakeSigned(size) << lowest);
+                coefficients[k] = (short)(bits.ReadSigned(size) << lowest);
                 nonZero |= 1UL << k;
             }
             component.NonZero[block] |= nonZero;
         }
-        (_bits, _emptyBlocks) = (bits, empty);
+        (_bits, _eobRun) = (bits, empty);
         return bits.Count >= 0;
     }
 
     private bool RefineAc(Component component, int first, int count)
     {
         var coded = data.Span;
-        var band = Upto(header.Last) & (ulong.MaxValue << header.First);
+        var band = MaskThrough(header.Last) & (ulong.MaxValue << header.First);
         var masks = component.NonZero.AsSpan(0, first + count);
-        var empty = _emptyBlocks;
+        var empty = _eobRun;
         for (var block = first; block < masks.Length; block++)
         {
             if (empty == 0)
@@ -147,9 +147,10 @@ internal sealed class ProgressiveScan(
                 continue;
             }
             empty--;
-            if ((masks[block] & band) != 0) Correct(ref _bits, coded, component, block, masks[block] & band);
+            if ((masks[block] & band) != 0)
+                ApplyCorrectionBits(ref _bits, coded, component, block, masks[block] & band);
         }
-        _emptyBlocks = empty;
+        _eobRun = empty;
         return _bits.Count >= 0;
     }
 
@@ -164,18 +165,18 @@ internal sealed class ProgressiveScan(
             var symbol = table.Read(ref bits);
             var (run, size) = (symbol >> 4, symbol & 0xF);
             var passed = band;
-            if (size == 0 && run < LongRun)
+            if (size == 0 && run < ZeroRunLength)
             {
-                empty = (1 << run) + bits.Take(run) - 1;
+                empty = (1 << run) + bits.ReadBits(run) - 1;
             }
             else
             {
                 var next = NthBit(band & ~nonZero, run);
                 passed &= next ^ (next - 1);
                 if (size > (next == 0 ? 0 : 1)) return -1;
-                if (size == 1) Begin(component, block, next, bits.Take(1));
+                if (size == 1) SetNewCoefficient(component, block, next, bits.ReadBits(1));
             }
-            Correct(ref bits, coded, component, block, nonZero & passed);
+            ApplyCorrectionBits(ref bits, coded, component, block, nonZero & passed);
             band ^= passed;
         }
         _bits = bits;
@@ -183,7 +184,7 @@ internal sealed class ProgressiveScan(
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private void Begin(Component component, int block, ulong bit, int sign)
+    private void SetNewCoefficient(Component component, int block, ulong bit, int sign)
     {
         var place = (block * Component.BlockSize) + BitOperations.TrailingZeroCount(bit);
         component.Ac[place] = (short)(((2 * sign) - 1) << header.Lowest);
@@ -200,20 +201,21 @@ internal sealed class ProgressiveScan(
         return mask & (0 - mask);
     }
 
-    private static ulong Upto(int last) => ulong.MaxValue >> (Component.BlockSize - 1 - last);
+    private static ulong MaskThrough(int last) => ulong.MaxValue >> (Component.BlockSize - 1 - last);
 
     /// <summary>Reads one correction bit for each coefficient in the mask.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private void Correct(ref ScanBits bits, ReadOnlySpan<byte> coded, Component component, int block, ulong which)
+    private void ApplyCorrectionBits(
+        ref ScanBitReader bits, ReadOnlySpan<byte> coded, Component component, int block, ulong which)
     {
-        for (; (which & component.Wanted) != 0; which &= which - 1)
+        for (; (which & component.RequiredMask) != 0; which &= which - 1)
         {
             if (bits.Count <= 0) bits.Fill(coded);
 
             // Avoid branching on the bit because its value is unpredictable.
             var place = (block * Component.BlockSize) + BitOperations.TrailingZeroCount(which);
             ref var coefficient = ref component.Ac[place];
-            coefficient += (short)(((coefficient >> 15) | 1) * (bits.Take(1) << header.Lowest));
+            coefficient += (short)(((coefficient >> 15) | 1) * (bits.ReadBits(1) << header.Lowest));
         }
         bits.Discard(BitOperations.PopCount(which), coded);
     }
@@ -221,5 +223,5 @@ internal sealed class ProgressiveScan(
     /// <summary>
     /// The location of a block's DC coefficient in the first MCU, and the distance to the same block in the next MCU.
     /// </summary>
-    private readonly record struct Place(short[] Dc, int Index, int First, int Step);
+    private readonly record struct DcLocation(short[] Dc, int Index, int First, int Step);
 }

@@ -13,10 +13,10 @@ internal sealed class QuantizationSegments
     public ushort[]? this[int number] => _steps.ElementAtOrDefault(number);
 
     /// <summary>Whether any table has 16-bit elements, which are intended for 12-bit samples.</summary>
-    public bool AreWide { get; private set; }
+    public bool Has16BitTables { get; private set; }
 
     /// <summary>Parses the body of a DQT segment. Returns false if it is invalid.</summary>
-    public bool Take(ReadOnlySpan<byte> body)
+    public bool TryParse(ReadOnlySpan<byte> body)
     {
         while (!body.IsEmpty)
         {
@@ -28,7 +28,7 @@ internal sealed class QuantizationSegments
                 steps[i] = size == 1 ? body[1 + i] : BinaryPrimitives.ReadUInt16BigEndian(body[(1 + (2 * i))..]);
             if (steps.AsSpan().Contains<ushort>(0)) return false;
             _steps[number] = steps;
-            AreWide |= size > 1;
+            Has16BitTables |= size > 1;
             body = body[length..];
         }
         return true;

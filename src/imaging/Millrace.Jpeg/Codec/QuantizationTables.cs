@@ -22,7 +22,7 @@ internal static class QuantizationTables
     /// <summary>Returns a quantization table in row-major order.</summary>
     /// <param name="isColor">True for the chrominance table, false for the luminance table.</param>
     /// <param name="quality">The JPEG quality, 1 to 100.</param>
-    public static byte[] Of(bool isColor, int quality)
+    public static byte[] Create(bool isColor, int quality)
     {
         var percent = quality < 50 ? 5000 / quality : 200 - (2 * quality);
         return [.. (isColor ? Chrominance : Luminance)

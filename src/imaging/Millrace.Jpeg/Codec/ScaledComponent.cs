@@ -22,7 +22,7 @@ internal sealed class ScaledComponent : IDisposable
         _used = new (int, int, float)[side * side];
         for (var number = 0; number < Component.BlockSize; number++)
         {
-            var (row, column) = Math.DivRem((int)Zigzag.Places[number], Component.BlockSide);
+            var (row, column) = Math.DivRem((int)Zigzag.NaturalOrder[number], Component.BlockSide);
             if (row >= side || column >= side) continue;
             // The DC coefficient is eight times the block average.
             _used[(row * side) + column] = (number, (row * Scaler.Stride) + column, steps[number] / 8f);
@@ -40,7 +40,7 @@ internal sealed class ScaledComponent : IDisposable
     /// <param name="firstMcu">The index of the group's first MCU, a multiple of 8.</param>
     /// <param name="x">The block's column within its MCU.</param>
     /// <param name="y">The block's row within its MCU.</param>
-    public void Take(ref BlockGroup blocks, int firstMcu, int x, int y)
+    public void Dequantize(ref BlockGroup blocks, int firstMcu, int x, int y)
     {
         var source = MemoryMarshal.Cast<short, Vector128<short>>((Span<short>)blocks);
         var target = Scaler.Input[((firstMcu / BlockGroup.Mcus * _mcuWidth) + (((y * Scaler.Stride) + x) * _side))..];

@@ -20,9 +20,9 @@ internal sealed record ScanHeader(Component[] Components, int First, int Last, i
     /// Records the precision that this scan adds. Returns false if the scan does not continue a valid progression, in
     /// which case the file is left to libjpeg.
     /// </summary>
-    public bool Follows()
+    public bool TryAdvanceProgression()
     {
-        if (!HasBounds()) return false;
+        if (!HasValidRanges()) return false;
         foreach (var component in Components)
         {
             var precision = component.Precision.AsSpan();
@@ -34,7 +34,7 @@ internal sealed record ScanHeader(Component[] Components, int First, int Last, i
         return true;
     }
 
-    private bool HasBounds() =>
+    private bool HasValidRanges() =>
         Lowest <= LowestMax && (!IsRefinement || Before == Lowest + 1)
         && (IsDc ? Last == 0 : Components.Length == 1 && First <= Last && Last < Component.BlockSize);
 }

@@ -13,10 +13,10 @@ internal sealed class SequentialComponent(byte id, int across, int down, int ste
 
     public int Down => down;
 
-    public int StepsNumber => stepsNumber;
+    public int QuantizationSelector => stepsNumber;
 
     /// <summary>The quantization table in zigzag order.</summary>
-    public ushort[] Steps { get; private set; } = [];
+    public ushort[] QuantizationTable { get; private set; } = [];
 
     /// <summary>The Huffman table for DC coefficients.</summary>
     public HuffmanTable? Dc { get; private set; }
@@ -25,8 +25,9 @@ internal sealed class SequentialComponent(byte id, int across, int down, int ste
     public HuffmanTable? Ac { get; private set; }
 
     /// <summary>Returns a copy with one block per MCU, for a non-interleaved scan.</summary>
-    public SequentialComponent Alone() => new(id, 1, 1, stepsNumber);
+    public SequentialComponent AsNonInterleaved() => new(id, 1, 1, stepsNumber);
 
     /// <summary>Sets the tables that are in effect at the start of the scan.</summary>
-    public void Use(ushort[] steps, HuffmanTable dc, HuffmanTable ac) => (Steps, Dc, Ac) = (steps, dc, ac);
+    public void SetTables(ushort[] steps, HuffmanTable dc, HuffmanTable ac) =>
+        (QuantizationTable, Dc, Ac) = (steps, dc, ac);
 }

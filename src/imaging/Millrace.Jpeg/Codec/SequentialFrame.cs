@@ -36,7 +36,7 @@ internal sealed class SequentialFrame : IPlanarFrame
     public int RestartInterval { get; private set; }
 
     /// <summary>The data after the scan header.</summary>
-    public ReadOnlyMemory<byte> Coded { get; private set; }
+    public ReadOnlyMemory<byte> ScanData { get; private set; }
 
     public ApplicationSegments Applications { get; } = new();
 
@@ -49,9 +49,9 @@ internal sealed class SequentialFrame : IPlanarFrame
         return frame.Read() ? frame : null;
     }
 
-    public ushort[] StepsOf(int component) => Components[component].Steps;
+    public ushort[] GetQuantizationTable(int component) => Components[component].QuantizationTable;
 
-    public bool Decode(ScaledComponent[] targets) => SequentialPlanes.Decode(this, targets);
+    public bool Decode(ScaledComponent[] targets) => SequentialDecoder.Decode(this, targets);
 
     private bool Read()
     {
@@ -66,32 +66,32 @@ internal sealed class SequentialFrame : IPlanarFrame
             position += 2 + length;
             if (code == StartOfScan)
             {
-                Coded = _bytes.AsMemory(position);
-                return TakeScan(body.Span);
+                ScanData = _bytes.AsMemory(position);
+                return TryParseScanHeader(body.Span);
             }
-            if (!Take(code, body)) return false;
+            if (!TryParseSegment(code, body)) return false;
         }
         return false;
     }
 
-    private bool Take(byte code, ReadOnlyMemory<byte> body) => code switch
+    private bool TryParseSegment(byte code, ReadOnlyMemory<byte> body) => code switch
     {
-        HuffmanSegment => _tables.Take(body.Span),
-        QuantizationSegment => _steps.Take(body.Span) && !_steps.AreWide,
-        RestartSegment => TakeRestart(body.Span),
-        Baseline or Extended => Components.Length == 0 && TakeFrame(body.Span),
-        >= FirstApplication and <= LastApplication => Applications.Take(code, body),
+        HuffmanSegment => _tables.TryParse(body.Span),
+        QuantizationSegment => _steps.TryParse(body.Span) && !_steps.Has16BitTables,
+        RestartSegment => TryParseRestartInterval(body.Span),
+        Baseline or Extended => Components.Length == 0 && TryParseFrameHeader(body.Span),
+        >= FirstApplication and <= LastApplication => Applications.TryParse(code, body),
         _ => code == Comment,
     };
 
-    private bool TakeRestart(ReadOnlySpan<byte> body)
+    private bool TryParseRestartInterval(ReadOnlySpan<byte> body)
     {
         if (body.Length != 2) return false;
         RestartInterval = BinaryPrimitives.ReadUInt16BigEndian(body);
         return true;
     }
 
-    private bool TakeFrame(ReadOnlySpan<byte> body)
+    private bool TryParseFrameHeader(ReadOnlySpan<byte> body)
     {
         const int fixedLength = 6, eachLength = 3, precision = 8;
         if (body.Length < fixedLength || body[0] != precision) return false;
@@ -99,39 +99,42 @@ internal sealed class SequentialFrame : IPlanarFrame
         Width = BinaryPrimitives.ReadUInt16BigEndian(body[3..]);
         var count = body[5];
         if (Width == 0 || Height == 0 || count is not (1 or 3)) return false;
-        return body.Length == fixedLength + (count * eachLength) && TakeComponents(body[fixedLength..], count);
+        return body.Length == fixedLength + (count * eachLength) && TryParseComponents(body[fixedLength..], count);
     }
 
-    private bool TakeComponents(ReadOnlySpan<byte> all, int count)
+    private bool TryParseComponents(ReadOnlySpan<byte> all, int count)
     {
         Components = new SequentialComponent[count];
         for (var i = 0; i < count; i++, all = all[3..])
             Components[i] = new SequentialComponent(all[0], all[1] >> 4, all[1] & 0xF, all[2]);
         Sampling = [.. Components.Select(one => (one.Across, one.Down))];
-        if (!PlanarFrames.IsOrdinary(Sampling) || Components.DistinctBy(one => one.Id).Count() < count) return false;
+        if (!PlanarFrames.IsSupportedSampling(Sampling) || Components.DistinctBy(one => one.Id).Count() < count)
+            return false;
 
         // A single component is never interleaved, so its declared sampling factors are ignored.
-        if (count == 1) (Components[0], Sampling) = (Components[0].Alone(), [(1, 1)]);
+        if (count == 1) (Components[0], Sampling) = (Components[0].AsNonInterleaved(), [(1, 1)]);
         return true;
     }
 
-    private bool TakeScan(ReadOnlySpan<byte> body)
+    private bool TryParseScanHeader(ReadOnlySpan<byte> body)
     {
         ReadOnlySpan<byte> wholeBlocks = [0, Component.BlockSize - 1, 0];
         if (Components.Length == 0 || body.Length != 4 + (2 * Components.Length)) return false;
         if (body[0] != Components.Length || !body.EndsWith(wholeBlocks)) return false;
         for (var i = 0; i < Components.Length; i++)
         {
-            if (body[1 + (2 * i)] != Components[i].Id || !TakeTables(Components[i], body[2 + (2 * i)])) return false;
+            if (body[1 + (2 * i)] != Components[i].Id || !TryAssignTables(Components[i], body[2 + (2 * i)]))
+                return false;
         }
-        return Components.Length == 1 || PlanarFrames.IsYcc(Applications, Components.Select(one => one.Id));
+        return Components.Length == 1 || PlanarFrames.IsYCbCr(Applications, Components.Select(one => one.Id));
     }
 
-    private bool TakeTables(SequentialComponent component, byte choice)
+    private bool TryAssignTables(SequentialComponent component, byte choice)
     {
-        if (_tables.Dc(choice >> 4) is not { } dc || _tables.Ac(choice & 0xF) is not { } ac) return false;
-        if (_steps[component.StepsNumber] is not { } steps) return false;
-        component.Use(steps, dc, ac);
+        if (_tables.GetDcTable(choice >> 4) is not { } dc || _tables.GetAcTable(choice & 0xF) is not { } ac)
+            return false;
+        if (_steps[component.QuantizationSelector] is not { } steps) return false;
+        component.SetTables(steps, dc, ac);
         return true;
     }
 }

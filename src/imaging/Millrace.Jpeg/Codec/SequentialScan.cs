@@ -11,10 +11,10 @@ internal sealed class SequentialScan(
     Component[] components, HuffmanTable[] dc, HuffmanTable[] ac, IReadOnlyList<ReadOnlyMemory<byte>> parts,
     int partMcus, int mcusAcross) : IScan
 {
-    private const int LongRun = 0xF0;
+    private const int ZeroRunSymbol = 0xF0;
 
     private readonly int[] _predicted = new int[components.Length];
-    private ScanBits _bits;
+    private ScanBitReader _bits;
     private int _part;
     private int _mcus;
 
@@ -33,17 +33,17 @@ internal sealed class SequentialScan(
         for (var i = 0; i < rows * component.Width; i++)
         {
             var block = (i / component.Width * component.Stride) + (i % component.Width);
-            if (!Begin() || !DecodeBlock(0, block)) return false;
+            if (!BeginMcu() || !DecodeBlock(0, block)) return false;
         }
         return true;
     }
 
-    public bool HasEndedWell() => _part == parts.Count - 1 && _bits.IsUsedUp(parts[_part].Length)
+    public bool IsComplete() => _part == parts.Count - 1 && _bits.IsAtEnd(parts[_part].Length)
         && Array.TrueForAll(dc, table => !table.HasFailed) && Array.TrueForAll(ac, table => !table.HasFailed);
 
     private bool DecodeMcu(int mcu)
     {
-        if (!Begin()) return false;
+        if (!BeginMcu()) return false;
         for (var i = 0; i < components.Length; i++)
         {
             var component = components[i];
@@ -60,10 +60,10 @@ internal sealed class SequentialScan(
     }
 
     // Advances to the next restart interval if the current one is complete.
-    private bool Begin()
+    private bool BeginMcu()
     {
         if (partMcus == 0 || _mcus++ < partMcus) return true;
-        if (!_bits.IsUsedUp(parts[_part].Length) || ++_part == parts.Count) return false;
+        if (!_bits.IsAtEnd(parts[_part].Length) || ++_part == parts.Count) return false;
         (_bits, _mcus) = (default, 1);
         Array.Clear(_predicted);
         return true;
@@ -75,19 +75,19 @@ internal sealed class SequentialScan(
         var data = parts[_part].Span;
         bits.Fill(data);
         ref var predicted = ref _predicted[index];
-        if (dc[index].Read(ref bits) is > 0 and var size) predicted += bits.TakeSigned(size);
+        if (dc[index].Read(ref bits) is > 0 and var size) predicted += bits.ReadSigned(size);
         if (predicted is < short.MinValue or > short.MaxValue) return false;
         component.Dc[block] = (short)predicted;
-        var coefficients = component.AcOf(block);
+        var coefficients = component.GetAc(block);
         for (var k = 1; k < Component.BlockSize; k++)
         {
             bits.Fill(data);
             var symbol = ac[index].Read(ref bits);
-            if ((symbol & 0xF) == 0 && symbol != LongRun) break;
+            if ((symbol & 0xF) == 0 && symbol != ZeroRunSymbol) break;
             k += symbol >> 4;
-            if (symbol == LongRun) continue;
+            if (symbol == ZeroRunSymbol) continue;
             if (k >= Component.BlockSize) return false;
-            coefficients[k] = (short)bits.TakeSigned(symbol & 0xF);
+            coefficients[k] = (short)bits.ReadSigned(symbol & 0xF);
             component.NonZero[block] |= 1UL << k;
         }
         _bits = bits;

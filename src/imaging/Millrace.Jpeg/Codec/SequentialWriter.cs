@@ -4,7 +4,9 @@ using System.Runtime.CompilerServices;
 
 namespace Millrace.Jpeg.Codec;
 
-/// <summary>Writes marker segments and the blocks of a sequential scan, using <see cref="BlockCodes"/>.</summary>
+/// <summary>
+/// Writes marker segments and the blocks of a sequential scan, using <see cref="StandardHuffmanCodes"/>.
+/// </summary>
 /// <param name="expectedBytes">The initial buffer capacity.</param>
 /// <param name="bytesMax">The maximum output size in bytes.</param>
 internal sealed class SequentialWriter(int expectedBytes, int bytesMax)
@@ -28,7 +30,7 @@ internal sealed class SequentialWriter(int expectedBytes, int bytesMax)
     /// <summary>Appends raw bytes. Returns false if the size limit is reached.</summary>
     public bool Append(ReadOnlySpan<byte> bytes)
     {
-        if (!HasRoom(bytes.Length)) return false;
+        if (!TryReserve(bytes.Length)) return false;
         bytes.CopyTo(_bytes.AsSpan(_length));
         _length += bytes.Length;
         return true;
@@ -36,12 +38,12 @@ internal sealed class SequentialWriter(int expectedBytes, int bytesMax)
 
     /// <summary>Appends a block that has only a DC coefficient.</summary>
     /// <returns>False if the value is out of range or the size limit is reached.</returns>
-    public bool AppendFlat(int difference, BlockCodes codes)
+    public bool AppendDcOnly(int difference, StandardHuffmanCodes codes)
     {
-        if (!HasBlockRoom()) return false;
-        var size = Size(difference);
-        if (size > BlockCodes.DcSizeMax) return false;
-        Put(codes.Dc(difference, size).Then(codes.EndOfBlock));
+        if (!TryReserveBlock()) return false;
+        var size = GetCategory(difference);
+        if (size > StandardHuffmanCodes.DcSizeMax) return false;
+        WriteBits(codes.EncodeDc(difference, size).Append(codes.EndOfBlock));
         return true;
     }
 
@@ -50,12 +52,12 @@ internal sealed class SequentialWriter(int expectedBytes, int bytesMax)
     /// <param name="coefficients">The coefficients in zigzag order. The DC coefficient is ignored.</param>
     /// <param name="nonZero">A bit mask of the nonzero AC coefficients. At least one bit must be set.</param>
     /// <returns>False if a value is out of range or the size limit is reached.</returns>
-    public bool AppendBlock(int difference, Span<short> coefficients, ulong nonZero, BlockCodes codes)
+    public bool AppendBlock(int difference, Span<short> coefficients, ulong nonZero, StandardHuffmanCodes codes)
     {
-        if (!HasBlockRoom()) return false;
-        var dcSize = Size(difference);
-        if (dcSize > BlockCodes.DcSizeMax) return false;
-        Put(codes.Dc(difference, dcSize));
+        if (!TryReserveBlock()) return false;
+        var dcSize = GetCategory(difference);
+        if (dcSize > StandardHuffmanCodes.DcSizeMax) return false;
+        WriteBits(codes.EncodeDc(difference, dcSize));
         var before = 0;
         for (; nonZero != 0; nonZero &= nonZero - 1)
         {
@@ -63,25 +65,25 @@ internal sealed class SequentialWriter(int expectedBytes, int bytesMax)
             var zeros = at - before - 1;
             for (; zeros > ZerosMax; zeros -= ZerosMax + 1)
             {
-                Put(codes.LongRun);
+                WriteBits(codes.ZeroRun);
             }
             int value = coefficients[at];
             coefficients[at] = 0;
-            var size = Size(value);
-            if (size is 0 or > BlockCodes.AcSizeMax) return false;
-            Put(codes.Ac(zeros, value, size));
+            var size = GetCategory(value);
+            if (size is 0 or > StandardHuffmanCodes.AcSizeMax) return false;
+            WriteBits(codes.EncodeAc(zeros, value, size));
             before = at;
         }
-        if (before < Component.BlockSize - 1) Put(codes.EndOfBlock);
+        if (before < Component.BlockSize - 1) WriteBits(codes.EndOfBlock);
         return true;
     }
 
     /// <summary>Pads the last byte with 1 bits and flushes the pending bits.</summary>
     public bool EndScan()
     {
-        if (!HasRoom(2 * sizeof(ulong))) return false;
+        if (!TryReserve(2 * sizeof(ulong))) return false;
         var padding = _free & 7;
-        Put(new BitString((1 << padding) - 1, padding));
+        WriteBits(new BitString((1 << padding) - 1, padding));
         for (; _free < Width; _free += 8)
         {
             AppendStuffed((byte)(_pending >> (Width - 8 - _free)));
@@ -90,15 +92,15 @@ internal sealed class SequentialWriter(int expectedBytes, int bytesMax)
     }
 
     /// <summary>Ensures capacity for one block. Returns false if the size limit is reached.</summary>
-    public bool HasBlockRoom() => _length <= _bytes.Length - BlockBytesMax || HasRoom(BlockBytesMax);
+    public bool TryReserveBlock() => _length <= _bytes.Length - BlockBytesMax || TryReserve(BlockBytesMax);
 
     /// <summary>Returns the magnitude category of a value, which is the bit length of its absolute value.</summary>
-    public static int Size(int value) =>
+    public static int GetCategory(int value) =>
         (Width / 2) - BitOperations.LeadingZeroCount((uint)((value ^ (value >> 31)) - (value >> 31)));
 
-    /// <summary>Appends bits. The caller must first ensure capacity with <see cref="HasBlockRoom"/>.</summary>
+    /// <summary>Appends bits. The caller must first ensure capacity with <see cref="TryReserveBlock"/>.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public void Put(BitString bits)
+    public void WriteBits(BitString bits)
     {
         _free -= bits.Length;
         if (_free >= 0)
@@ -132,7 +134,7 @@ internal sealed class SequentialWriter(int expectedBytes, int bytesMax)
         if (value == 0xFF) _bytes[_length++] = 0;
     }
 
-    private bool HasRoom(int bytes)
+    private bool TryReserve(int bytes)
     {
         var needed = (long)_length + bytes;
         if (needed > bytesMax) return false;

@@ -4,7 +4,7 @@ namespace Millrace.Jpeg.Codec;
 internal static class Zigzag
 {
     /// <summary>Maps a zigzag index to a row-major index in the block.</summary>
-    public static byte[] Places { get; } =
+    public static byte[] NaturalOrder { get; } =
     [
         0, 1, 8, 16, 9, 2, 3, 10, 17, 24, 32, 25, 18, 11, 4, 5,
         12, 19, 26, 33, 40, 48, 41, 34, 27, 20, 13, 6, 7, 14, 21, 28,

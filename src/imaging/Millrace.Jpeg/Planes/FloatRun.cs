@@ -14,7 +14,7 @@ internal struct FloatRun
     public const int Length = Vectors * FloatSquare.Side;
 
     /// <summary>The JPEG level shift of 128, plus 0.5 for rounding.</summary>
-    private const float Middle = 128.5f;
+    private const float LevelShift = 128.5f;
 
     private Vector256<float> _first;
 
@@ -44,11 +44,12 @@ internal struct FloatRun
     /// <summary>Writes 32 samples: level-shifted, rounded and clamped.</summary>
     public readonly void WriteSamples(Span<byte> target)
     {
-        Packing.ToBytes(Words(this[0]), Words(this[1])).CopyTo(target);
-        Packing.ToBytes(Words(this[2]), Words(this[3])).CopyTo(target[(Length / 2)..]);
+        Packing.ToBytes(ToWords(this[0]), ToWords(this[1])).CopyTo(target);
+        Packing.ToBytes(ToWords(this[2]), ToWords(this[3])).CopyTo(target[(Length / 2)..]);
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static Vector128<short> Words(Vector256<float> values) => Packing.ToWords(
-        Vector256.ConvertToInt32Native(Vector256.MinNative(values + Vector256.Create(Middle), Vector256.Create(255f))));
+    private static Vector128<short> ToWords(Vector256<float> values) => Packing.ToWords(
+        Vector256.ConvertToInt32Native(
+            Vector256.MinNative(values + Vector256.Create(LevelShift), Vector256.Create(255f))));
 }

@@ -21,7 +21,7 @@ internal readonly record struct McuLayout(int Mcus, int Width, int Height)
 /// <summary>
 /// The scaling parameters of a plane. <c>Side</c> is the number of frequencies used per block in each direction.
 /// </summary>
-internal sealed record Scaling(int Side, McuLayout Layout, Taps Across, Taps Down);
+internal sealed record Scaling(int Side, McuLayout Layout, FilterTaps Across, FilterTaps Down);
 
 /// <summary>
 /// Produces a scaled plane directly from DCT coefficients as they are decoded. A ring buffer contains the input rows
@@ -32,8 +32,8 @@ internal sealed class PlaneScaler : IDisposable
 {
     private const int Side = FloatSquare.Side;
 
-    private readonly Taps _across;
-    private readonly Taps _down;
+    private readonly FilterTaps _across;
+    private readonly FilterTaps _down;
     private readonly McuLayout _layout;
     private readonly int _ringRows;
     private readonly RunBuffer _ring;
@@ -46,7 +46,7 @@ internal sealed class PlaneScaler : IDisposable
     public PlaneScaler(Scaling scaling)
     {
         var (_, layout, across, down) = scaling;
-        (_layout, _across, _down, _ringRows) = (layout, across, down, RingRows(layout, down));
+        (_layout, _across, _down, _ringRows) = (layout, across, down, ComputeRingRows(layout, down));
         Stride = layout.Runs * FloatRun.Vectors;
         _ring = new RunBuffer(_ringRows * layout.Runs);
         _columns = new RunBuffer(layout.Vectors * Side);
@@ -59,7 +59,8 @@ internal sealed class PlaneScaler : IDisposable
     public int Stride { get; }
 
     /// <summary>Returns the working memory that a scaler needs in bytes, excluding the output.</summary>
-    public static long BufferBytes(Scaling scaling) => (RingRows(scaling.Layout, scaling.Down) + (long)FloatRun.Length)
+    public static long GetBufferSize(Scaling scaling) =>
+        (ComputeRingRows(scaling.Layout, scaling.Down) + (long)FloatRun.Length)
         * scaling.Layout.Runs * FloatRun.Length * sizeof(float);
 
     /// <summary>
@@ -71,9 +72,9 @@ internal sealed class PlaneScaler : IDisposable
         _inputStart = _rowsIn % _ringRows * _layout.Runs;
         while (Math.Min(Side, _down.Length - _rowsOut) is > 0 and var rows && _down.End(_rowsOut + rows - 1) <= _rowsIn)
         {
-            FilterDown(rows);
+            FilterVertically(rows);
             _rowsOut += rows;
-            if (_rowsOut % FloatRun.Length == 0 || _rowsOut == _down.Length) FilterAcross();
+            if (_rowsOut % FloatRun.Length == 0 || _rowsOut == _down.Length) FilterHorizontally();
         }
     }
 
@@ -99,7 +100,7 @@ internal sealed class PlaneScaler : IDisposable
     }
 
     // Returns a ring buffer height that covers all MCU rows needed by any group of eight output rows.
-    private static int RingRows(McuLayout layout, Taps down)
+    private static int ComputeRingRows(McuLayout layout, FilterTaps down)
     {
         var most = 0;
         for (var top = 0; top < down.Length; top += Side)
@@ -110,7 +111,7 @@ internal sealed class PlaneScaler : IDisposable
         return most * layout.Height;
     }
 
-    private void FilterDown(int rows)
+    private void FilterVertically(int rows)
     {
         var (runs, vectors) = (_layout.Runs, _layout.Vectors);
         var ring = _ring.Runs;
@@ -137,7 +138,7 @@ internal sealed class PlaneScaler : IDisposable
         for (var mcu = 0; mcu < Side; mcu++) target[mcu * width][part] = columns[mcu];
     }
 
-    private void FilterAcross()
+    private void FilterHorizontally()
     {
         var top = (_rowsOut - 1) & -FloatRun.Length;
         FloatRun sum = default;

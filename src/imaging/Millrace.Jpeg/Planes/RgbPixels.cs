@@ -14,7 +14,7 @@ internal static class RgbPixels
     /// <param name="planes">
     /// The planes. The chroma planes have either the full size or half the width and height.
     /// </param>
-    public static byte[] Of(Plane[] planes)
+    public static byte[] FromPlanes(Plane[] planes)
     {
         var luma = planes[0];
         var rowBytes = luma.Width * planes.Length;
@@ -26,7 +26,7 @@ internal static class RgbPixels
             var row = luma.RowAt(y)[..luma.Stride];
             if (planes.Length > 1)
             {
-                Mix(row, planes[1].RowAt(y >> shift), planes[2].RowAt(y >> shift), shift, mixed);
+                ConvertRow(row, planes[1].RowAt(y >> shift), planes[2].RowAt(y >> shift), shift, mixed);
                 row = mixed;
             }
             row[..rowBytes].CopyTo(pixels.AsSpan(y * rowBytes));
@@ -34,7 +34,7 @@ internal static class RgbPixels
         return pixels;
     }
 
-    private static void Mix(
+    private static void ConvertRow(
         ReadOnlySpan<byte> luma, ReadOnlySpan<byte> blue, ReadOnlySpan<byte> red, int shift, Span<byte> target)
     {
         for (var x = 0; x < luma.Length; x += Step)
@@ -42,8 +42,9 @@ internal static class RgbPixels
             var y = Read(luma[x..], 0) + Vector256.Create(0.5f);
             var cb = Read(blue[(x >> shift)..], shift) - Vector256.Create(128f);
             var cr = Read(red[(x >> shift)..], shift) - Vector256.Create(128f);
-            var redGreen = Packing.ToBytes(Words(y + (cr * 1.402f)), Words(y - (cb * 0.344136f) - (cr * 0.714136f)));
-            Interleave(redGreen, Packing.ToBytes(Words(y + (cb * 1.772f)), default), target[(3 * x)..]);
+            var redGreen = Packing.ToBytes(
+                ToWords(y + (cr * 1.402f)), ToWords(y - (cb * 0.344136f) - (cr * 0.714136f)));
+            Interleave(redGreen, Packing.ToBytes(ToWords(y + (cb * 1.772f)), default), target[(3 * x)..]);
         }
     }
 
@@ -58,19 +59,19 @@ internal static class RgbPixels
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static Vector128<short> Words(Vector256<float> values) =>
+    private static Vector128<short> ToWords(Vector256<float> values) =>
         Packing.ToWords(Vector256.ConvertToInt32Native(values));
 
     // Writes 24 bytes, plus four extra bytes that the next pixels overwrite.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static void Interleave(Vector128<byte> redGreen, Vector128<byte> blue, Span<byte> target)
     {
-        Four(redGreen, blue).CopyTo(target);
-        Four((redGreen.AsUInt64() >> 32).AsByte(), (blue.AsUInt64() >> 32).AsByte()).CopyTo(target[12..]);
+        InterleaveFour(redGreen, blue).CopyTo(target);
+        InterleaveFour((redGreen.AsUInt64() >> 32).AsByte(), (blue.AsUInt64() >> 32).AsByte()).CopyTo(target[12..]);
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static Vector128<byte> Four(Vector128<byte> redGreen, Vector128<byte> blue) =>
+    private static Vector128<byte> InterleaveFour(Vector128<byte> redGreen, Vector128<byte> blue) =>
         Vector128.Shuffle(redGreen, Vector128.Create(0, 8, None, 1, 9, None, 2, 10, None, 3, 11, None, 0, 0, 0, 0))
         | Vector128.Shuffle(
             blue, Vector128.Create(None, None, 0, None, None, 1, None, None, 2, None, None, 3, 0, 0, 0, 0));

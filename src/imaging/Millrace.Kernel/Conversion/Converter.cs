@@ -8,7 +8,6 @@ using Millrace.Kernel.Encode;
 using Millrace.Kernel.Operations;
 using Millrace.Kernel.Pixels;
 using NetVips;
-using Source = Millrace.Kernel.Decode.Source;
 
 namespace Millrace.Kernel.Conversion;
 
@@ -20,7 +19,7 @@ namespace Millrace.Kernel.Conversion;
 /// The decode cache shared by all results of this source image, or null for a single result.
 /// </param>
 internal delegate ConvertedImage? ConvertPlanes(
-    byte[] bytes, ImageHeader header, Transform transform, SharedPixels? pixels);
+    byte[] bytes, ImageHeader header, Transform transform, DecodeCache? pixels);
 
 /// <summary>
 /// Converts one image in the current process. Limits are checked against the header before any pixels are decoded.
@@ -29,13 +28,13 @@ internal delegate ConvertedImage? ConvertPlanes(
 internal sealed class Converter
 {
     // Phrases in decoder errors that indicate a valid but unsupported file.
-    private static readonly string[] Unreadable =
+    private static readonly string[] UnsupportedPhrases =
     [
         "not supported", "unsupported", "not implemented", "not configured", "samples out of range",
         "whole number of bytes",
     ];
 
-    private static readonly ConversionOutcome Damaged = ConversionOutcome.Of(
+    private static readonly ConversionOutcome Damaged = ConversionOutcome.From(
         ConversionFailure.Damaged, "The image is damaged: its pixel data is truncated or cannot be decoded.");
 
     private readonly ImageLimits _limits;
@@ -53,10 +52,10 @@ internal sealed class Converter
     /// <param name="pixels">
     /// The decode cache shared by all results of this source image, or null for a single result.
     /// </param>
-    public ConversionOutcome Convert(ConversionRequest request, SharedPixels? pixels = null)
+    public ConversionOutcome Convert(ConversionRequest request, DecodeCache? pixels = null)
     {
         var check = SourceCheck.Check(request.Source.Span, request.Transform, _limits);
-        if (check.Failure is { } refused) return ConversionOutcome.Of(refused, check.Reason);
+        if (check.Failure is { } refused) return ConversionOutcome.From(refused, check.Reason);
         var outcome = Convert(request, check.Header!, pixels, keepsDamaged: false);
         return request.Transform.KeepsDamaged && outcome.Failure == ConversionFailure.Damaged
             ? Convert(request, check.Header!, pixels: null, keepsDamaged: true)
@@ -64,91 +63,92 @@ internal sealed class Converter
     }
 
     private ConversionOutcome Convert(
-        ConversionRequest request, ImageHeader header, SharedPixels? pixels, bool keepsDamaged)
+        ConversionRequest request, ImageHeader header, DecodeCache? pixels, bool keepsDamaged)
     {
         try
         {
-            TiffWarnings.HaveDamage = false;
-            var outcome = Make(request, header, pixels, keepsDamaged);
-            return TiffWarnings.HaveDamage && !keepsDamaged ? Damaged : outcome;
+            TiffWarnings.DamageDetected = false;
+            var outcome = RunPipeline(request, header, pixels, keepsDamaged);
+            return TiffWarnings.DamageDetected && !keepsDamaged ? Damaged : outcome;
         }
-        catch (UnreadableException exception)
+        catch (ImageDecodeException exception)
         {
-            return ConversionOutcome.Of(exception.Failure, exception.Reason);
+            return ConversionOutcome.From(exception.Failure, exception.Reason);
         }
         catch (VipsException exception)
         {
-            return Failed(exception);
+            return ToFailureOutcome(exception);
         }
     }
 
-    private ConversionOutcome Make(
-        ConversionRequest request, ImageHeader header, SharedPixels? pixels, bool keepsDamaged)
+    private ConversionOutcome RunPipeline(
+        ConversionRequest request, ImageHeader header, DecodeCache? pixels, bool keepsDamaged)
     {
         var transform = request.Transform;
-        if (transform.Told is { } told) return ImageInspector.Tell(Bytes(request.Source), header, told);
-        if (TransformRefusal(transform, header) is { } impossible) return impossible;
-        var bytes = Bytes(request.Source);
+        if (transform.InfoQuery is { } told) return ImageInspector.Inspect(GetArray(request.Source), header, told);
+        if (CheckTransform(transform, header) is { } impossible) return impossible;
+        var bytes = GetArray(request.Source);
         if (!keepsDamaged && _convertPlanes(bytes, header, transform, pixels) is { } resized)
-            return ConversionOutcome.Of(resized, default);
-        var frames = Math.Min(header.Frames, transform.FramesMadeMax(header.Format));
-        var likely = transform.ResultFormat(header.Format);
-        var decoder = ConverterMemory.OfDecoder(header);
-        if (MemoryRefusal(decoder, ConversionFailure.TooManyPixels) is { } tooLarge) return tooLarge;
-        using var source = Source.Open(bytes, header, transform, frames, pixels, keepsDamaged);
+            return ConversionOutcome.From(resized, default);
+        var frames = Math.Min(header.Frames, transform.GetMaxOutputFrames(header.Format));
+        var likely = transform.GetOutputFormat(header.Format);
+        var decoder = ConverterMemory.EstimateDecoder(header);
+        if (CheckMemory(decoder, ConversionFailure.TooManyPixels) is { } tooLarge) return tooLarge;
+        using var source = SourceImage.Open(bytes, header, transform, frames, pixels, keepsDamaged);
         var held = ConverterMemory.Estimate(source, transform, likely, resultPixels: 0);
-        var refused = SizeRefusal(source) ?? MemoryRefusal(held, ConversionFailure.TooManyPixels);
+        var refused = CheckSourceSize(source) ?? CheckMemory(held, ConversionFailure.TooManyPixels);
         if (refused is not null) return refused;
 
         using var picture = Scaler.Scale(
-            source, transform, plan => ResultRefusal(source, transform, likely, plan), out var refusal);
+            source, transform, plan => CheckOutputSize(source, transform, likely, plan), out var refusal);
         if (picture is null) return refusal!;
         Effects.Apply(picture, transform);
-        var format = Encoder.Leading(picture, transform, likely);
+        var format = Encoder.ChooseBackgroundFormat(picture, transform, likely);
         Backdrop.Apply(picture, transform, format);
-        return LayWatermark(picture, request, keepsDamaged)
+        return ApplyWatermark(picture, request, keepsDamaged)
             ?? Encode(picture, transform, format, header, keepsDamaged);
     }
 
-    private static ConversionOutcome? TransformRefusal(Transform transform, ImageHeader header) =>
-        WriteRefusal(transform, header) ?? PageRefusal(transform, header);
+    private static ConversionOutcome? CheckTransform(Transform transform, ImageHeader header) =>
+        CheckOutputFormat(transform, header) ?? CheckPage(transform, header);
 
-    private static ConversionOutcome? WriteRefusal(Transform transform, ImageHeader header) =>
-        transform.ResultFormat(header.Format) is var format && !ForeignFormats.CanWrite(format)
-            ? ConversionOutcome.Of(ConversionFailure.TransformImpossible, KernelBuild.NotWritten(format))
+    private static ConversionOutcome? CheckOutputFormat(Transform transform, ImageHeader header) =>
+        transform.GetOutputFormat(header.Format) is var format && !ExternalCodecs.CanWrite(format)
+            ? ConversionOutcome.From(
+                ConversionFailure.TransformImpossible, KernelBuild.GetMissingEncoderMessage(format))
             : null;
 
-    private static ConversionOutcome? PageRefusal(Transform transform, ImageHeader header) =>
-        transform.PagesUsed(header)?.First >= header.Frames
-            ? ConversionOutcome.Of(
+    private static ConversionOutcome? CheckPage(Transform transform, ImageHeader header) =>
+        transform.GetPageRange(header)?.First >= header.Frames
+            ? ConversionOutcome.From(
                 ConversionFailure.TransformImpossible,
                 $"Page {transform.Page} does not exist. The image has {header.Frames} page(s), numbered from 0.")
             : null;
 
-    private ConversionOutcome? LayWatermark(Picture picture, ConversionRequest request, bool keepsDamaged)
+    private ConversionOutcome? ApplyWatermark(WorkingImage picture, ConversionRequest request, bool keepsDamaged)
     {
         if (request.Transform.Watermark is not { } watermark) return null;
         // Decode the source image first so that any later failure can be attributed to the watermark.
         picture.Materialize();
-        if (TiffWarnings.HaveDamage && !keepsDamaged) return Damaged;
-        TiffWarnings.HaveDamage = false;
+        if (TiffWarnings.DamageDetected && !keepsDamaged) return Damaged;
+        TiffWarnings.DamageDetected = false;
         ImageHeader? header = null;
         if (!watermark.IsText)
         {
             var check = SourceCheck.Check(request.Watermark.Span, framesUsedMax: 1, _limits);
             if (check.Header is null || check.Failure is not null)
             {
-                return ConversionOutcome.Of(
+                return ConversionOutcome.From(
                     ConversionFailure.WatermarkUnreadable, "Invalid watermark. " + check.Reason);
             }
             header = check.Header;
         }
         try
         {
-            using var overlay = WatermarkLayer.Load(picture, watermark, Bytes(request.Watermark), header);
-            if (!TiffWarnings.HaveDamage)
+            using var overlay = WatermarkLayer.Load(picture, watermark, GetArray(request.Watermark), header);
+            if (!TiffWarnings.DamageDetected)
             {
-                WatermarkLayer.Lay(picture, overlay);
+                WatermarkLayer.Apply(picture, overlay);
                 return null;
             }
         }
@@ -156,8 +156,8 @@ internal sealed class Converter
         {
             // The failure is reported below.
         }
-        TiffWarnings.HaveDamage = false;
-        return ConversionOutcome.Of(
+        TiffWarnings.DamageDetected = false;
+        return ConversionOutcome.From(
             ConversionFailure.WatermarkUnreadable,
             watermark.IsText
                 ? "The watermark text cannot be rendered. The markup may be invalid (write & as &amp;), the text may "
@@ -166,7 +166,7 @@ internal sealed class Converter
     }
 
     private static ConversionOutcome Encode(
-        Picture picture, Transform transform, ImageFormat format, ImageHeader header, bool isDamaged)
+        WorkingImage picture, Transform transform, ImageFormat format, ImageHeader header, bool isDamaged)
     {
         var (width, height) = (picture.Width, picture.Height);
         var (bytes, made) = Encoder.Encode(picture, transform, format);
@@ -174,17 +174,18 @@ internal sealed class Converter
         {
             IsDamaged = isDamaged,
         };
-        return ConversionOutcome.Of(image, default);
+        return ConversionOutcome.From(image, default);
     }
 
-    private ConversionOutcome? SizeRefusal(Source source)
+    private ConversionOutcome? CheckSourceSize(SourceImage source)
     {
         var header = new ImageHeader(ImageFormat.Jpeg, source.Width, source.Height, source.Frames);
         var check = SourceCheck.Check(header, source.Frames, _limits);
-        return check.Failure is { } failure ? ConversionOutcome.Of(failure, check.Reason) : null;
+        return check.Failure is { } failure ? ConversionOutcome.From(failure, check.Reason) : null;
     }
 
-    private ConversionOutcome? ResultRefusal(Source source, Transform transform, ImageFormat format, ScalePlan plan)
+    private ConversionOutcome? CheckOutputSize(
+        SourceImage source, Transform transform, ImageFormat format, ScalePlan plan)
     {
         var width = (long)plan.CanvasWidth + plan.Padding.Left + plan.Padding.Right;
         var height = (long)plan.CanvasHeight + plan.Padding.Top + plan.Padding.Bottom;
@@ -200,39 +201,39 @@ internal sealed class Converter
             return TooLarge($"The output would be {found}. The limit for {format.Title()} is {allowed}.");
         }
         var bytes = ConverterMemory.Estimate(source, transform, format, pixels);
-        return MemoryRefusal(bytes, ConversionFailure.OutputTooLarge);
+        return CheckMemory(bytes, ConversionFailure.OutputTooLarge);
     }
 
-    private ConversionOutcome? MemoryRefusal(long bytes, ConversionFailure failure)
+    private ConversionOutcome? CheckMemory(long bytes, ConversionFailure failure)
     {
         if (bytes <= _limits.MemoryBytesMax) return null;
         var found = FormattableString.Invariant($"The conversion needs about {bytes / 1e9:0.0} GB of memory; ");
         var allowed = FormattableString.Invariant($"the limit is {_limits.MemoryBytesMax / 1e9:0.0} GB. ");
-        return ConversionOutcome.Of(
+        return ConversionOutcome.From(
             failure, found + allowed + "Request a smaller size or another format, or remove the crop.");
     }
 
     private static ConversionOutcome TooLarge(string reason) =>
-        ConversionOutcome.Of(ConversionFailure.OutputTooLarge, reason);
+        ConversionOutcome.From(ConversionFailure.OutputTooLarge, reason);
 
-    private static ConversionOutcome Failed(VipsException exception)
+    private static ConversionOutcome ToFailureOutcome(VipsException exception)
     {
-        if (Says(exception, "out of memory"))
+        if (MessageContains(exception, "out of memory"))
         {
-            return ConversionOutcome.Of(
+            return ConversionOutcome.From(
                 ConversionFailure.KernelOutOfMemory, "The conversion exceeded the memory limit for one image.");
         }
-        return Unreadable.Any(words => Says(exception, words))
-            ? ConversionOutcome.Of(
+        return UnsupportedPhrases.Any(words => MessageContains(exception, words))
+            ? ConversionOutcome.From(
                 ConversionFailure.UnsupportedFormat,
                 "The image uses an unsupported pixel format or compression. Save it again with standard settings.")
             : Damaged;
     }
 
-    private static bool Says(VipsException exception, string words) =>
+    private static bool MessageContains(VipsException exception, string words) =>
         exception.Message.Contains(words, StringComparison.OrdinalIgnoreCase);
 
-    private static byte[] Bytes(ReadOnlyMemory<byte> memory) =>
+    private static byte[] GetArray(ReadOnlyMemory<byte> memory) =>
         MemoryMarshal.TryGetArray(memory, out var segment)
         && segment.Offset == 0 && segment.Count == segment.Array!.Length
             ? segment.Array

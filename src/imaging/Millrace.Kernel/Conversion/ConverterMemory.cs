@@ -38,7 +38,7 @@ internal static class ConverterMemory
     /// Estimates the bytes needed by a decoder outside libvips. Returns 0 for formats that libvips decodes, and for
     /// vector formats, whose pixel size is not known yet.
     /// </summary>
-    public static long OfDecoder(ImageHeader header) =>
+    public static long EstimateDecoder(ImageHeader header) =>
         header.Format is <= ImageFormat.Tiff or ImageFormat.Svg or ImageFormat.Pdf
             ? 0
             : header.PixelsPerFrame * Foreign;
@@ -47,48 +47,49 @@ internal static class ConverterMemory
     /// <param name="source">The source image, opened for this transform.</param>
     /// <param name="format">The output format.</param>
     /// <param name="resultPixels">The total number of pixels in all output frames.</param>
-    public static long Estimate(Source source, Transform transform, ImageFormat format, long resultPixels)
+    public static long Estimate(SourceImage source, Transform transform, ImageFormat format, long resultPixels)
     {
         var pixels = (long)source.Width * source.Height;
         // Random access loads all frames. Sequential access loads one frame, or only a few rows for most formats.
         var isSmart = transform.Crop is not null
             && (transform.CropGravity ?? transform.Gravity).Kind == GravityKind.Smart;
         var isTurned = source.IsOriented && (transform.Crop is not null || resultPixels >= pixels);
-        var held = transform.Trim is not null || isSmart || isTurned || source.IsPart
-            ? pixels * source.Frames * Whole(source.PixelBytes)
-            : (pixels * OfSource(source.Header, source.PixelBytes)) + Cropped(source, transform);
+        var held = transform.Trim is not null || isSmart || isTurned || source.IsPageSelection
+            ? pixels * source.Frames * GetBufferedBytesPerPixel(source.PixelBytes)
+            : (pixels * GetSourceBytesPerPixel(source.Header, source.PixelBytes)) + GetCropBytes(source, transform);
         var encoding = transform.OrFormats.Formats().Prepend(format)
-            .Max(each => OfResult(each, transform.Lossless, source.HasAlpha));
-        return held + (resultPixels * (encoding + Beside(source, transform)));
+            .Max(each => GetOutputBytesPerPixel(each, transform.Lossless, source.HasAlpha));
+        return held + (resultPixels * (encoding + GetExtraBytesPerPixel(source, transform)));
     }
 
     // Returns the bytes per output pixel that are needed in addition to the encoder's memory.
-    private static int Beside(Source source, Transform transform)
+    private static int GetExtraBytesPerPixel(SourceImage source, Transform transform)
     {
         var isEncodedAgain = transform.OrFormats != FormatSet.None || transform.AutoQuality is not null
             || transform.BytesMax is not null;
         // A watermark that can cover the whole image is composited onto a copy.
         var isCovered = transform.Watermark is { Tiles: not null } or { Size: not null };
-        return (isEncodedAgain ? Held : 0) + (isCovered ? 2 * Held : 0) + (source.IsDeep ? 2 * Held : 0);
+        return (isEncodedAgain ? Held : 0) + (isCovered ? 2 * Held : 0) + (source.IsHighBitDepth ? 2 * Held : 0);
     }
 
     // Returns the size in bytes of the cropped region of all frames.
-    private static long Cropped(Source source, Transform transform) =>
-        transform.Crop is not null && Geometry.CropRegion(transform, source.Width, source.Height) is { } region
+    private static long GetCropBytes(SourceImage source, Transform transform) =>
+        transform.Crop is not null && Geometry.GetCropRegion(transform, source.Width, source.Height) is { } region
             ? (long)region.Width * region.Height * source.Frames * source.PixelBytes
             : 0;
 
     // Adds 50% because a step can hold its input while it produces its output.
-    private static int Whole(int pixelBytes) => ((pixelBytes * 3) + 1) / 2;
+    private static int GetBufferedBytesPerPixel(int pixelBytes) => ((pixelBytes * 3) + 1) / 2;
 
-    private static int OfSource(ImageHeader header, int pixelBytes) => header switch
+    private static int GetSourceBytesPerPixel(ImageHeader header, int pixelBytes) => header switch
     {
         { Format: ImageFormat.Avif } => pixelBytes + Planes,
         { Format: ImageFormat.Jpeg or ImageFormat.Tiff } or { Format: ImageFormat.Png, Progressive: false } => Streamed,
-        _ => Whole(pixelBytes),
+        _ => GetBufferedBytesPerPixel(pixelBytes),
     };
 
-    private static int OfResult(ImageFormat format, bool isLossless, bool hasAlpha) => (format, isLossless) switch
+    private static int GetOutputBytesPerPixel(ImageFormat format, bool isLossless, bool hasAlpha) =>
+        (format, isLossless) switch
     {
         (ImageFormat.Avif, true) => LosslessAvif,
         (ImageFormat.Avif, _) => hasAlpha ? TransparentAvif : Avif,

@@ -6,7 +6,6 @@ using Millrace.Kernel.Decode;
 using Millrace.Kernel.Operations;
 using Millrace.Kernel.Pixels;
 using NetVips;
-using Source = Millrace.Kernel.Decode.Source;
 
 namespace Millrace.Kernel.Conversion;
 
@@ -29,51 +28,53 @@ internal static class ImageInspector
     };
 
     /// <summary>A transform that requests all metadata, used by <see cref="WarmUp"/>.</summary>
-    public static string Everything { get; } = Transform.Telling($"{new InfoRequest(AllParts, 8, 4, 3)}").ToString();
+    public static string FullInfoTransform { get; } = Transform.ForInfo(
+        $"{new InfoRequest(AllParts, 8, 4, 3)}").ToString();
 
     /// <summary>Returns the requested metadata as JSON.</summary>
     /// <param name="bytes">The encoded image.</param>
     /// <param name="told">A serialized <see cref="InfoRequest"/>.</param>
     /// <exception cref="VipsException">The image is damaged.</exception>
-    public static ConversionOutcome Tell(byte[] bytes, ImageHeader header, string told)
+    public static ConversionOutcome Inspect(byte[] bytes, ImageHeader header, string told)
     {
         if (InfoRequest.Read(told) is not { } request)
         {
-            return ConversionOutcome.Of(
+            return ConversionOutcome.From(
                 ConversionFailure.TransformImpossible, "The image info request is invalid.");
         }
-        var (readable, inner) = ForeignFormats.Open(bytes, header, Small, framesUsed: 1);
+        var (readable, inner) = ExternalCodecs.Open(bytes, header, Small, framesUsed: 1);
         using var image = Image.NewFromBuffer(readable, access: Enums.Access.Sequential);
         var found = Read(image, request);
         if (request.Parts.HasFlag(InfoParts.Transparency))
             found = found with { HasTransparency = IsTransparent(readable) };
-        if (request.NeedsPixels) found = Look(readable, inner, request, found);
+        if (request.NeedsPixels) found = AnalyzePixels(readable, inner, request, found);
         var json = found.ToBytes();
-        return ConversionOutcome.Of(
+        return ConversionOutcome.From(
             new ConvertedImage(json, ImageFormat.Jpeg, header.Width, header.Height, 1, header, null), default);
     }
 
-    private static ImageFacts Read(Image image, InfoRequest request)
+    private static ImageMetadata Read(Image image, InfoRequest request)
     {
         var has = request.Parts.HasFlag;
-        return new ImageFacts
+        return new ImageMetadata
         {
             Orientation = image.Contains("orientation") && image.Get("orientation") is int turn ? turn : 1,
-            ColorSpace = has(InfoParts.ColorSpace) ? NameOf(image.Interpretation) : null,
+            ColorSpace = has(InfoParts.ColorSpace) ? GetColorSpaceName(image.Interpretation) : null,
             Bands = has(InfoParts.Bands) ? image.Bands : null,
             SampleFormat = has(InfoParts.SampleFormat) ? image.Format.ToString().ToLowerInvariant() : null,
             HasAlpha = has(InfoParts.Alpha) ? image.HasAlpha() : null,
             Exif = has(InfoParts.Exif)
                 ? image.GetFields().Where(ExifFields.IsField).ToDictionary(name => name, name => $"{image.Get(name)}")
                 : null,
-            Iptc = has(InfoParts.Iptc) ? Block(image, IptcField) : null,
-            Xmp = has(InfoParts.Xmp) ? Block(image, XmpField) : null,
+            Iptc = has(InfoParts.Iptc) ? GetBlob(image, IptcField) : null,
+            Xmp = has(InfoParts.Xmp) ? GetBlob(image, XmpField) : null,
         };
     }
 
-    private static ImageFacts Look(byte[] bytes, ImageHeader header, InfoRequest request, ImageFacts found)
+    private static ImageMetadata AnalyzePixels(
+        byte[] bytes, ImageHeader header, InfoRequest request, ImageMetadata found)
     {
-        using var source = Source.Open(bytes, header, Small, framesUsed: 1);
+        using var source = SourceImage.Open(bytes, header, Small, framesUsed: 1);
         using var picture = Scaler.Scale(source, Small, _ => null, out _)!;
         picture.Apply(Colors.ToRgb);
         picture.Apply(Colors.WithAlpha);
@@ -83,14 +84,14 @@ internal static class ImageInspector
         return found with
         {
             Palette = request.PaletteMax > 0
-                ? [.. Palette.Of(pixels, request.PaletteMax).Select(each => each.Color)]
+                ? [.. Palette.Compute(pixels, request.PaletteMax).Select(each => each.Color)]
                 : null,
             Average = has(InfoParts.Average) ? pixels.Average(has(InfoParts.OpaqueAverage)) : null,
             DominantColors = has(InfoParts.DominantColors)
-                ? DominantColors.Of(pixels, has(InfoParts.AllDominantColors))
+                ? DominantColors.Compute(pixels, has(InfoParts.AllDominantColors))
                 : null,
-            Blurhash = request.BlurhashX > 0 ? Blurhash.Of(pixels, request.BlurhashX, request.BlurhashY) : null,
-            Thumbhash = has(InfoParts.Thumbhash) ? Thumbhash.Of(pixels) : null,
+            Blurhash = request.BlurhashX > 0 ? Blurhash.Encode(pixels, request.BlurhashX, request.BlurhashY) : null,
+            Thumbhash = has(InfoParts.Thumbhash) ? Thumbhash.Encode(pixels) : null,
         };
     }
 
@@ -102,9 +103,9 @@ internal static class ImageInspector
         return alpha.Min() < (image.Format == Enums.BandFormat.Ushort ? ushort.MaxValue : byte.MaxValue);
     }
 
-    private static string NameOf(Enums.Interpretation space) =>
+    private static string GetColorSpaceName(Enums.Interpretation space) =>
         space == Enums.Interpretation.Bw ? "b-w" : space.ToString().ToLowerInvariant();
 
-    private static byte[]? Block(Image image, string field) =>
+    private static byte[]? GetBlob(Image image, string field) =>
         image.Contains(field) ? image.Get(field) as byte[] : null;
 }

@@ -39,27 +39,28 @@ internal static class WarmUp
     {
         // Load fonts before rendering any SVG. This sets the resolution, and a later change would unload all fonts.
         Fonts.Load();
-        ForeignFormats.Load();
-        var samples = ImageFormats.Written.Where(ForeignFormats.CanWrite).ToDictionary(format => format, Sample);
+        ExternalCodecs.Load();
+        var samples = ImageFormats.OutputFormats.Where(ExternalCodecs.CanWrite).ToDictionary(
+            format => format, CreateSample);
         var mark = samples[ImageFormat.Png];
         foreach (var (format, sample) in samples)
         {
-            if (ForeignFormats.CanRead(format)) Convert(converter, sample, mark, "width=20&format=jpeg");
+            if (ExternalCodecs.CanRead(format)) Convert(converter, sample, mark, "width=20&format=jpeg");
             // The encoders outside libvips already ran when the sample was created and need no further warm-up.
             if (format <= ImageFormat.Tiff)
                 Convert(converter, samples[ImageFormat.Jpeg], mark, "width=20&format=" + format.Name());
-            Fail(converter, sample[..(sample.Length / 2)]);
+            ConvertInvalid(converter, sample[..(sample.Length / 2)]);
         }
         foreach (var text in Transforms)
         {
             Convert(converter, samples[ImageFormat.Jpeg], mark, text);
         }
-        if (CopyrightNotices.OfXmp(Notice) is null)
+        if (CopyrightNotices.FilterXmp(Notice) is null)
             throw new InvalidOperationException("Warm-up failed: the sample XMP copyright notice was not recognized.");
-        Convert(converter, mark, mark, ImageInspector.Everything);
+        Convert(converter, mark, mark, ImageInspector.FullInfoTransform);
         LoadReferences();
-        Fail(converter, []);
-        Fail(converter, "plain text"u8.ToArray());
+        ConvertInvalid(converter, []);
+        ConvertInvalid(converter, "plain text"u8.ToArray());
         ConverterMemory.Release();
     }
 
@@ -71,7 +72,7 @@ internal static class WarmUp
     }
 
     // Error paths need warm-up too, because exception handling loads a large part of the runtime.
-    private static void Fail(Converter converter, byte[] bytes) =>
+    private static void ConvertInvalid(Converter converter, byte[] bytes) =>
         _ = converter.Convert(new ConversionRequest(bytes, Parse("width=20")));
 
     // Loads all referenced assemblies for rare code paths that the warm-up does not cover. Native AOT does not need
@@ -83,7 +84,7 @@ internal static class WarmUp
         Assembly[] users =
         [
             typeof(WarmUp).Assembly, typeof(ConversionRequest).Assembly, typeof(Image).Assembly,
-            typeof(JpegPicture).Assembly, .. ForeignFormats.Assemblies,
+            typeof(JpegResizer).Assembly, .. ExternalCodecs.Assemblies,
         ];
         foreach (var reference in users.SelectMany(user => user.GetReferencedAssemblies()))
         {
@@ -91,15 +92,15 @@ internal static class WarmUp
         }
     }
 
-    private static Transform Parse(string text) => TransformText.Read(text).Transform
+    private static Transform Parse(string text) => TransformSerializer.Read(text).Transform
         ?? throw new InvalidOperationException($"The warm-up transform '{text}' is invalid.");
 
-    private static byte[] Sample(ImageFormat format)
+    private static byte[] CreateSample(ImageFormat format)
     {
         using var noise = Image.Gaussnoise(Side, Side, sigma: 40, mean: 128);
         using var rgb = noise.Bandjoin(noise, noise);
         using var typed = rgb.Copy(interpretation: Enums.Interpretation.Srgb);
-        using var picture = new Picture(typed.Cast(Enums.BandFormat.Uchar), frames: 1);
+        using var picture = new WorkingImage(typed.Cast(Enums.BandFormat.Uchar), frames: 1);
         return Encoder.Encode(picture, Transform.None, format).Bytes;
     }
 }

@@ -26,14 +26,14 @@ internal static class AnimatedPng
             var canvas = (long)animation.CanvasWidth * animation.CanvasHeight * Rgba;
             if (canvas * frames > Array.MaxLength)
             {
-                throw UnreadableException.Unsupported(
+                throw ImageDecodeException.Unsupported(
                     "The animated PNG is too large to decode. Request only its first frame.");
             }
             var (pixels, delays) = (new byte[canvas * frames], new int[frames]);
             for (var i = 0; i < frames; i++)
             {
                 if (!animation.TryDecodeNextFrame(pixels.AsSpan((int)(canvas * i), (int)canvas), out var frame))
-                    throw UnreadableException.Damaged("PNG");
+                    throw ImageDecodeException.Damaged("PNG");
                 delays[i] = (int)frame.Delay.TotalMilliseconds;
             }
             using var image = Image.NewFromMemory(
@@ -48,7 +48,7 @@ internal static class AnimatedPng
         }
         catch (InvalidDataException)
         {
-            throw UnreadableException.Damaged("PNG");
+            throw ImageDecodeException.Damaged("PNG");
         }
     }
 

@@ -21,13 +21,13 @@ internal static class BoxedExif
         var from = (long)BinaryPrimitives.ReadUInt32BigEndian(box) + Offset;
         if (from >= box.Length) return null;
         var exif = box[(int)from..];
-        Straighten(exif);
+        ResetOrientation(exif);
         return exif;
     }
 
     /// <summary>Sets the orientation tag to 1 in place.</summary>
     /// <param name="exif">The Exif data starting at its TIFF header.</param>
-    public static void Straighten(Span<byte> exif)
+    public static void ResetOrientation(Span<byte> exif)
     {
         if (exif.Length < 8) return;
         var isLittle = exif[0] == (byte)'I';
@@ -35,17 +35,17 @@ internal static class BoxedExif
             ? BinaryPrimitives.ReadUInt32LittleEndian(exif[4..])
             : BinaryPrimitives.ReadUInt32BigEndian(exif[4..]);
         if (at + 2 > exif.Length) return;
-        var entries = UInt16(exif[(int)at..], isLittle);
+        var entries = ReadUInt16(exif[(int)at..], isLittle);
         for (at += 2; entries > 0 && at + EntryBytes <= exif.Length; entries--, at += EntryBytes)
         {
             var entry = exif.Slice((int)at, EntryBytes);
-            if (UInt16(entry, isLittle) != Orientation) continue;
+            if (ReadUInt16(entry, isLittle) != Orientation) continue;
             (entry[8], entry[9]) = isLittle ? ((byte)1, (byte)0) : ((byte)0, (byte)1);
             return;
         }
     }
 
-    private static ushort UInt16(ReadOnlySpan<byte> bytes, bool isLittle) => isLittle
+    private static ushort ReadUInt16(ReadOnlySpan<byte> bytes, bool isLittle) => isLittle
         ? BinaryPrimitives.ReadUInt16LittleEndian(bytes)
         : BinaryPrimitives.ReadUInt16BigEndian(bytes);
 }

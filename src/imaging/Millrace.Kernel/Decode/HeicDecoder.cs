@@ -24,9 +24,9 @@ internal static unsafe class HeicDecoder
     {
         if (!CanDecode)
         {
-            throw UnreadableException.Unsupported(
+            throw ImageDecodeException.Unsupported(
                 "HEIC input is not available on this server. The operator must install libheif 1.15 or later with "
-                + "an HEVC decoder: " + KernelBuild.Install(ImageFormat.Heic) + ".");
+                + "an HEVC decoder: " + KernelBuild.GetDecoderInstallCommand(ImageFormat.Heic) + ".");
         }
         var context = heif_context_alloc();
         nint handle = 0;
@@ -40,7 +40,7 @@ internal static unsafe class HeicDecoder
                 var pixels = (long)heif_image_handle_get_width(handle) * heif_image_handle_get_height(handle);
                 return pixels is > 0 && pixels <= pixelsMax
                     ? Decode(handle)
-                    : throw UnreadableException.Damaged("HEIC");
+                    : throw ImageDecodeException.Damaged("HEIC");
             }
             finally
             {
@@ -62,9 +62,9 @@ internal static unsafe class HeicDecoder
         Check(outcome);
         try
         {
-            return IsAsStated(image, handle)
-                ? Write(image, hasAlpha ? 4 : 3, isDeep, Notes(handle, image))
-                : throw UnreadableException.Damaged("HEIC");
+            return HasDeclaredSize(image, handle)
+                ? Write(image, hasAlpha ? 4 : 3, isDeep, ReadMetadata(handle, image))
+                : throw ImageDecodeException.Damaged("HEIC");
         }
         finally
         {
@@ -73,16 +73,16 @@ internal static unsafe class HeicDecoder
     }
 
     // Older libheif versions return the encoded size even if it differs from the declared size.
-    private static bool IsAsStated(nint image, nint handle) =>
+    private static bool HasDeclaredSize(nint image, nint handle) =>
         heif_image_get_width(image, ChannelInterleaved) == heif_image_handle_get_width(handle)
         && heif_image_get_height(image, ChannelInterleaved) == heif_image_handle_get_height(handle);
 
-    private static byte[] Write(nint image, int channels, bool isDeep, PictureNotes notes)
+    private static byte[] Write(nint image, int channels, bool isDeep, EmbeddedMetadata notes)
     {
         var width = heif_image_get_width(image, ChannelInterleaved);
         var height = heif_image_get_height(image, ChannelInterleaved);
         var plane = heif_image_get_plane_readonly(image, ChannelInterleaved, out var stride);
-        using var png = new PlainPng(width, height, channels, isDeep ? 16 : 8, notes);
+        using var png = new UncompressedPngWriter(width, height, channels, isDeep ? 16 : 8, notes);
         var bits = heif_image_get_bits_per_pixel_range(image, ChannelInterleaved);
         for (var y = 0; y < height; y++)
         {
@@ -105,19 +105,19 @@ internal static unsafe class HeicDecoder
         }
     }
 
-    private static PictureNotes Notes(nint handle, nint image)
+    private static EmbeddedMetadata ReadMetadata(nint handle, nint image)
     {
-        var profile = Profile(handle);
-        return new PictureNotes
+        var profile = ReadProfile(handle);
+        return new EmbeddedMetadata
         {
             Profile = profile,
-            Coding = profile is null ? Coding(handle, image) : null,
-            Exif = BoxedExif.Read(Metadata(handle, "Exif")),
-            Xmp = Metadata(handle, "mime"),
+            Coding = profile is null ? ReadCodePoints(handle, image) : null,
+            Exif = BoxedExif.Read(ReadMetadataBlock(handle, "Exif")),
+            Xmp = ReadMetadataBlock(handle, "mime"),
         };
     }
 
-    private static byte[]? Profile(nint handle)
+    private static byte[]? ReadProfile(nint handle)
     {
         var size = heif_image_handle_get_raw_color_profile_size(handle);
         if (size is 0 or > MetadataBytesMax) return null;
@@ -129,7 +129,7 @@ internal static unsafe class HeicDecoder
     }
 
     // If the container has no color information, use the information in the HEVC bitstream.
-    private static (byte Primaries, byte Transfer)? Coding(nint handle, nint image)
+    private static (byte Primaries, byte Transfer)? ReadCodePoints(nint handle, nint image)
     {
         NclxProfile* found = null;
         if (heif_image_handle_get_nclx_color_profile(handle, &found).Code != 0)
@@ -142,7 +142,7 @@ internal static unsafe class HeicDecoder
             : null;
     }
 
-    private static byte[]? Metadata(nint handle, string kind)
+    private static byte[]? ReadMetadataBlock(nint handle, string kind)
     {
         if (heif_image_handle_get_list_of_metadata_block_IDs(handle, kind, out var id, 1) < 1) return null;
         var size = heif_image_handle_get_metadata_size(handle, id);
@@ -154,13 +154,13 @@ internal static unsafe class HeicDecoder
         }
     }
 
-    private static void Check(Outcome outcome)
+    private static void Check(HeifError outcome)
     {
         if (outcome.Code == 0) return;
         throw outcome.Code is UnsupportedFiletype or UnsupportedFeature or PluginLoading
-            ? new UnreadableException(
+            ? new ImageDecodeException(
                 ConversionFailure.UnsupportedFormat,
                 "This HEIC variant is not supported. Save the image as JPEG or as HEVC-encoded HEIC.")
-            : UnreadableException.Damaged("HEIC");
+            : ImageDecodeException.Damaged("HEIC");
     }
 }

@@ -48,7 +48,7 @@ internal static unsafe partial class HeifLibrary
 
     /// <summary>The heif_error struct that libheif functions return.</summary>
     [StructLayout(LayoutKind.Sequential)]
-    public readonly struct Outcome(nint message)
+    public readonly struct HeifError(nint message)
     {
         public readonly int Code;
         public readonly int Detail;
@@ -59,7 +59,7 @@ internal static unsafe partial class HeifLibrary
     private static partial nint heif_get_version();
 
     [LibraryImport(Library)]
-    private static partial Outcome heif_init(nint parameters);
+    private static partial HeifError heif_init(nint parameters);
 
     [LibraryImport(Library)]
     private static partial int heif_have_decoder_for_format(int format);
@@ -77,11 +77,11 @@ internal static unsafe partial class HeifLibrary
     public static partial void heif_context_set_max_decoding_threads(nint context, int threads);
 
     [LibraryImport(Library)]
-    public static partial Outcome heif_context_read_from_memory_without_copy(
+    public static partial HeifError heif_context_read_from_memory_without_copy(
         nint context, byte* bytes, nuint size, nint options);
 
     [LibraryImport(Library)]
-    public static partial Outcome heif_context_get_primary_image_handle(nint context, out nint handle);
+    public static partial HeifError heif_context_get_primary_image_handle(nint context, out nint handle);
 
     [LibraryImport(Library)]
     public static partial void heif_image_handle_release(nint handle);
@@ -102,13 +102,13 @@ internal static unsafe partial class HeifLibrary
     public static partial nuint heif_image_handle_get_raw_color_profile_size(nint handle);
 
     [LibraryImport(Library)]
-    public static partial Outcome heif_image_handle_get_raw_color_profile(nint handle, byte* profile);
+    public static partial HeifError heif_image_handle_get_raw_color_profile(nint handle, byte* profile);
 
     [LibraryImport(Library)]
-    public static partial Outcome heif_image_handle_get_nclx_color_profile(nint handle, NclxProfile** profile);
+    public static partial HeifError heif_image_handle_get_nclx_color_profile(nint handle, NclxProfile** profile);
 
     [LibraryImport(Library)]
-    public static partial Outcome heif_image_get_nclx_color_profile(nint image, NclxProfile** profile);
+    public static partial HeifError heif_image_get_nclx_color_profile(nint image, NclxProfile** profile);
 
     [LibraryImport(Library)]
     public static partial void heif_nclx_color_profile_free(NclxProfile* profile);
@@ -121,10 +121,10 @@ internal static unsafe partial class HeifLibrary
     public static partial nuint heif_image_handle_get_metadata_size(nint handle, uint id);
 
     [LibraryImport(Library)]
-    public static partial Outcome heif_image_handle_get_metadata(nint handle, uint id, byte* data);
+    public static partial HeifError heif_image_handle_get_metadata(nint handle, uint id, byte* data);
 
     [LibraryImport(Library)]
-    public static partial Outcome heif_decode_image(
+    public static partial HeifError heif_decode_image(
         nint handle, out nint image, int colorspace, int chroma, byte* options);
 
     [LibraryImport(Library)]

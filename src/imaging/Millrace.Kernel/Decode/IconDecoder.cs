@@ -18,7 +18,7 @@ internal static class IconDecoder
         }
         catch (InvalidDataException)
         {
-            throw UnreadableException.Damaged("BMP");
+            throw ImageDecodeException.Damaged("BMP");
         }
     }
 
@@ -32,13 +32,14 @@ internal static class IconDecoder
         }
         catch (InvalidDataException)
         {
-            throw UnreadableException.Damaged("ICO");
+            throw ImageDecodeException.Damaged("ICO");
         }
     }
 
     private static byte[] Write(int width, int height, int channels, byte[] pixels, byte[]? profile)
     {
-        using var png = new PlainPng(width, height, channels, 8, new PictureNotes { Profile = profile });
+        using var png = new UncompressedPngWriter(
+            width, height, channels, 8, new EmbeddedMetadata { Profile = profile });
         for (var y = 0; y < height; y++) png.Add(pixels.AsSpan(y * png.RowBytes, png.RowBytes));
         return png.Finish();
     }

@@ -18,9 +18,9 @@ internal static unsafe class JxlDecoder
     {
         if (!IsInstalled)
         {
-            throw UnreadableException.Unsupported(
+            throw ImageDecodeException.Unsupported(
                 "JPEG XL input is not available on this server. The operator must install libjxl 0.7 or later: "
-                + KernelBuild.Install(ImageFormat.Jxl) + ".");
+                + KernelBuild.GetDecoderInstallCommand(ImageFormat.Jxl) + ".");
         }
         var decoder = JxlDecoderCreate(0);
         fixed (byte* start = bytes)
@@ -43,7 +43,7 @@ internal static unsafe class JxlDecoder
     {
         var information = stackalloc int[InfoFields];
         void* pixels = null;
-        var notes = PictureNotes.None;
+        var notes = EmbeddedMetadata.None;
         PixelFormat format = default;
         try
         {
@@ -57,7 +57,7 @@ internal static unsafe class JxlDecoder
                             information[ColorChannels] + (information[AlphaBits] > 0 ? 1 : 0), information[Bits] > 8);
                         break;
                     case ColorEncoding:
-                        notes = Notes(decoder, bytes);
+                        notes = ReadMetadata(decoder, bytes);
                         break;
                     case NeedImageBuffer when JxlDecoderImageOutBufferSize(decoder, format, out var size) == Success:
                         pixels = NativeMemory.Alloc(size);
@@ -66,7 +66,7 @@ internal static unsafe class JxlDecoder
                     case FullImage:
                         return Write((byte*)pixels, information, format, notes);
                     default:
-                        throw UnreadableException.Damaged("JPEG XL");
+                        throw ImageDecodeException.Damaged("JPEG XL");
                 }
             }
         }
@@ -76,21 +76,21 @@ internal static unsafe class JxlDecoder
         }
     }
 
-    private static PictureNotes Notes(nint decoder, byte[] bytes)
+    private static EmbeddedMetadata ReadMetadata(nint decoder, byte[] bytes)
     {
-        var coding = Coding(decoder);
-        return new PictureNotes
+        var coding = ReadHdrCodePoints(decoder);
+        return new EmbeddedMetadata
         {
-            Profile = coding is null ? Profile(decoder, ProfileBytesMax) : null,
+            Profile = coding is null ? ReadIccProfile(decoder, ProfileBytesMax) : null,
             Coding = coding,
-            Exif = BoxedExif.Read(JxlNotes.Find(bytes, "Exif"u8)),
-            Xmp = JxlNotes.Find(bytes, "xml "u8),
+            Exif = BoxedExif.Read(JxlMetadata.Find(bytes, "Exif"u8)),
+            Xmp = JxlMetadata.Find(bytes, "xml "u8),
         };
     }
 
-    private static byte[] Write(byte* pixels, int* information, PixelFormat format, PictureNotes notes)
+    private static byte[] Write(byte* pixels, int* information, PixelFormat format, EmbeddedMetadata notes)
     {
-        using var png = new PlainPng(
+        using var png = new UncompressedPngWriter(
             information[Width], information[Height], format.Channels, information[Bits] > 8 ? 16 : 8,
             notes);
         for (var y = 0; y < information[Height]; y++)

@@ -27,8 +27,8 @@ internal static unsafe partial class JxlLibrary
 
     // A function that was added in libjxl 0.7, used to detect encoder support.
     private const string EncoderCall = "JxlEncoderSetFrameDistance";
-    private const int Older = 7;
-    private const int Newer = 20;
+    private const int OldestMinorVersion = 7;
+    private const int NewestMinorVersion = 20;
     private const int ProfileWithoutFormat = 9_000;
     private const int Pq = 16;
     private const int Hlg = 18;
@@ -57,7 +57,7 @@ internal static unsafe partial class JxlLibrary
     public static void Load()
     {
         if (IsInstalled) return;
-        for (var version = Newer; version >= Older && !IsInstalled; version--)
+        for (var version = NewestMinorVersion; version >= OldestMinorVersion && !IsInstalled; version--)
         {
             NativeLibrary.TryLoad($"libjxl.so.0.{version}", out Loaded);
         }
@@ -68,7 +68,7 @@ internal static unsafe partial class JxlLibrary
     /// <summary>
     /// Returns the ICC profile of the decoded pixels. libjxl 0.9 removed an unused parameter from these functions.
     /// </summary>
-    public static byte[]? Profile(nint decoder, int bytesMax)
+    public static byte[]? ReadIccProfile(nint decoder, int bytesMax)
     {
         var isNewer = JxlDecoderVersion() >= ProfileWithoutFormat;
         nuint size;
@@ -90,7 +90,7 @@ internal static unsafe partial class JxlLibrary
     /// Returns the ITU-T H.273 code points of an HDR image, or null for other images. ICC profiles are not used for HDR
     /// because readers interpret them inconsistently.
     /// </summary>
-    public static (byte Primaries, byte Transfer)? Coding(nint decoder)
+    public static (byte Primaries, byte Transfer)? ReadHdrCodePoints(nint decoder)
     {
         var colors = default(Colors);
         var status = JxlDecoderVersion() >= ProfileWithoutFormat

@@ -8,7 +8,7 @@ namespace Millrace.Kernel.Decode;
 /// </summary>
 internal static class PsdDecoder
 {
-    private const int Inks = 4;
+    private const int CmykChannels = 4;
     private const int PaletteColors = 256;
     private const string ProfileField = "icc-profile-data";
 
@@ -18,25 +18,26 @@ internal static class PsdDecoder
         var file = new PsdFile(bytes);
         var colors = file.Colors switch
         {
-            PsdColors.Bitmap when file.Bits == 1 => 1,
-            PsdColors.Gray or PsdColors.Duotone when file.Bits is 8 or 16 => 1,
-            PsdColors.Indexed when file.Bits == 8 => 1,
-            PsdColors.Rgb when file.Bits is 8 or 16 => 3,
-            PsdColors.Cmyk when file.Bits == 8 => Inks,
-            _ => throw UnreadableException.Unsupported(
+            PsdColorMode.Bitmap when file.Bits == 1 => 1,
+            PsdColorMode.Gray or PsdColorMode.Duotone when file.Bits is 8 or 16 => 1,
+            PsdColorMode.Indexed when file.Bits == 8 => 1,
+            PsdColorMode.Rgb when file.Bits is 8 or 16 => 3,
+            PsdColorMode.Cmyk when file.Bits == 8 => CmykChannels,
+            _ => throw ImageDecodeException.Unsupported(
                 "The PSD color mode or bit depth is not supported. Save it as RGB with 8 or 16 bits per channel."),
         };
-        if (file.Channels < colors) throw UnreadableException.Damaged("PSD");
-        return colors == Inks ? Printed(file) : Shown(file, colors);
+        if (file.Channels < colors) throw ImageDecodeException.Damaged("PSD");
+        return colors == CmykChannels ? DecodeCmykToTiff(file) : DecodeToPng(file, colors);
     }
 
-    private static byte[] Shown(PsdFile file, int colors)
+    private static byte[] DecodeToPng(PsdFile file, int colors)
     {
-        var hasAlpha = file.HasAlpha && file.Channels > colors && file.Colors is (PsdColors.Gray or PsdColors.Rgb);
+        var hasAlpha = file.HasAlpha && file.Channels > colors && file.Colors is (PsdColorMode.Gray
+            or PsdColorMode.Rgb);
         var channels = colors + (hasAlpha ? 1 : 0);
-        using var png = new PlainPng(
-            file.Width, file.Height, file.Colors == PsdColors.Indexed ? 3 : channels, file.Bits == 16 ? 16 : 8,
-            new PictureNotes { Profile = file.Profile });
+        using var png = new UncompressedPngWriter(
+            file.Width, file.Height, file.Colors == PsdColorMode.Indexed ? 3 : channels, file.Bits == 16 ? 16 : 8,
+            new EmbeddedMetadata { Profile = file.Profile });
         var row = new byte[png.RowBytes];
         var channel = new byte[file.RowBytes];
         for (var y = 0; y < file.Height; y++)
@@ -44,7 +45,7 @@ internal static class PsdDecoder
             for (var i = 0; i < channels; i++)
             {
                 file.Read(i, y, channel);
-                Place(file, channel, row, i, channels);
+                CopyChannel(file, channel, row, i, channels);
             }
             if (hasAlpha && file.Bits == 8) Unmatte(row, channels);
             png.Add(row);
@@ -52,29 +53,29 @@ internal static class PsdDecoder
         return png.Finish();
     }
 
-    private static void Place(PsdFile file, ReadOnlySpan<byte> channel, Span<byte> row, int at, int channels)
+    private static void CopyChannel(PsdFile file, ReadOnlySpan<byte> channel, Span<byte> row, int at, int channels)
     {
-        if (file.Colors == PsdColors.Bitmap) Spread(channel, row);
-        else if (file.Colors == PsdColors.Indexed) Look(file, channel, row);
-        else Weave(channel, row, at, channels, file.Bits / 8);
+        if (file.Colors == PsdColorMode.Bitmap) ExpandBits(channel, row);
+        else if (file.Colors == PsdColorMode.Indexed) ExpandPalette(file, channel, row);
+        else Interleave(channel, row, at, channels, file.Bits / 8);
     }
 
-    private static byte[] Printed(PsdFile file)
+    private static byte[] DecodeCmykToTiff(PsdFile file)
     {
-        var pixels = new byte[(long)file.Width * file.Height * Inks];
+        var pixels = new byte[(long)file.Width * file.Height * CmykChannels];
         var channel = new byte[file.RowBytes];
         for (var y = 0; y < file.Height; y++)
         {
-            var row = pixels.AsSpan(y * file.Width * Inks, file.Width * Inks);
-            for (var i = 0; i < Inks; i++)
+            var row = pixels.AsSpan(y * file.Width * CmykChannels, file.Width * CmykChannels);
+            for (var i = 0; i < CmykChannels; i++)
             {
                 file.Read(i, y, channel);
-                Weave(channel, row, i, Inks, 1);
+                Interleave(channel, row, i, CmykChannels, 1);
             }
             // Photoshop stores CMYK inverted, with 255 meaning no ink.
             for (var i = 0; i < row.Length; i++) row[i] = (byte)~row[i];
         }
-        using var image = Image.NewFromMemory(pixels, file.Width, file.Height, Inks, Enums.BandFormat.Uchar);
+        using var image = Image.NewFromMemory(pixels, file.Width, file.Height, CmykChannels, Enums.BandFormat.Uchar);
         using var typed = image.Copy(interpretation: Enums.Interpretation.Cmyk);
         using var profiled = file.Profile is { } profile
             ? typed.Mutate(mutable => mutable.Set(GValue.BlobType, ProfileField, profile))
@@ -82,7 +83,7 @@ internal static class PsdDecoder
         return profiled.TiffsaveBuffer(compression: Enums.ForeignTiffCompression.None, keep: Enums.ForeignKeep.Icc);
     }
 
-    private static void Weave(ReadOnlySpan<byte> channel, Span<byte> row, int at, int channels, int bytes)
+    private static void Interleave(ReadOnlySpan<byte> channel, Span<byte> row, int at, int channels, int bytes)
     {
         for (var (from, to) = (0, at * bytes); from < channel.Length; from += bytes, to += channels * bytes)
         {
@@ -92,12 +93,12 @@ internal static class PsdDecoder
     }
 
     // Expands 1-bit pixels to bytes. A set bit is black.
-    private static void Spread(ReadOnlySpan<byte> bits, Span<byte> row)
+    private static void ExpandBits(ReadOnlySpan<byte> bits, Span<byte> row)
     {
         for (var x = 0; x < row.Length; x++) row[x] = (byte)((bits[x / 8] >> (7 - (x % 8)) & 1) == 1 ? 0 : 255);
     }
 
-    private static void Look(PsdFile file, ReadOnlySpan<byte> numbers, Span<byte> row)
+    private static void ExpandPalette(PsdFile file, ReadOnlySpan<byte> numbers, Span<byte> row)
     {
         for (var x = 0; x < numbers.Length; x++)
         {

@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 namespace Millrace.Kernel.Decode;
 
 /// <summary>The color mode of a Photoshop document.</summary>
-internal enum PsdColors
+internal enum PsdColorMode
 {
     Bitmap = 0,
     Gray = 1,
@@ -28,33 +28,34 @@ internal sealed class PsdFile
     private readonly int _pixelsAt;
     private readonly int[]? _packedAt;
 
-    /// <exception cref="UnreadableException">The file is truncated or uses an unsupported compression.</exception>
+    /// <exception cref="ImageDecodeException">The file is truncated or uses an unsupported compression.</exception>
     public PsdFile(byte[] bytes)
     {
         _bytes = bytes;
         _isLarge = bytes[5] == 2;
-        Channels = UInt16(12);
-        Height = Int32(14);
-        Width = Int32(18);
-        Bits = UInt16(22);
-        Colors = (PsdColors)UInt16(24);
-        var resources = After(HeaderBytes, isWide: false);
-        if (Colors == PsdColors.Indexed)
+        Channels = ReadUInt16(12);
+        Height = ReadInt32(14);
+        Width = ReadInt32(18);
+        Bits = ReadUInt16(22);
+        Colors = (PsdColorMode)ReadUInt16(24);
+        var resources = SkipSection(HeaderBytes, isWide: false);
+        if (Colors == PsdColorMode.Indexed)
         {
             Palette = resources - HeaderBytes - 4 >= PaletteBytes
                 ? bytes[(HeaderBytes + 4)..resources]
-                : throw UnreadableException.Damaged("PSD");
+                : throw ImageDecodeException.Damaged("PSD");
         }
-        var layers = After(resources, isWide: false);
-        Profile = Resource(resources + 4, layers);
+        var layers = SkipSection(resources, isWide: false);
+        Profile = FindProfileResource(resources + 4, layers);
         // A negative layer count means that the first extra channel is the alpha channel of the flattened image.
         var sizeBytes = _isLarge ? 8 : 4;
-        HasAlpha = Size(layers, _isLarge) > sizeBytes + 2 && (short)UInt16(layers + (2 * sizeBytes)) < 0;
-        _pixelsAt = After(layers, _isLarge) + 2;
+        HasAlpha = ReadSectionLength(layers, _isLarge) > sizeBytes + 2
+            && (short)ReadUInt16(layers + (2 * sizeBytes)) < 0;
+        _pixelsAt = SkipSection(layers, _isLarge) + 2;
         RowBytes = (int)(((long)Width * Bits + 7) / 8);
-        var packing = UInt16(_pixelsAt - 2);
-        if (packing > 1) throw UnreadableException.Unsupported("ZIP-compressed PSD image data is not supported.");
-        if (packing == 1) _packedAt = PackedRows();
+        var packing = ReadUInt16(_pixelsAt - 2);
+        if (packing > 1) throw ImageDecodeException.Unsupported("ZIP-compressed PSD image data is not supported.");
+        if (packing == 1) _packedAt = ReadRowOffsets();
     }
 
     public int Width { get; }
@@ -66,7 +67,7 @@ internal sealed class PsdFile
     /// <summary>The bits per channel: 1, 8, 16 or 32.</summary>
     public int Bits { get; }
 
-    public PsdColors Colors { get; }
+    public PsdColorMode Colors { get; }
 
     public bool HasAlpha { get; }
 
@@ -90,7 +91,7 @@ internal sealed class PsdFile
         if (_packedAt is not null) Unpack(_packedAt[number], _packedAt[number + 1], row);
         else if (_pixelsAt + ((number + 1L) * RowBytes) is var end && end <= _bytes.Length)
             _bytes.AsSpan((int)(end - RowBytes), RowBytes).CopyTo(row);
-        else throw UnreadableException.Damaged("PSD");
+        else throw ImageDecodeException.Damaged("PSD");
     }
 
     // Decodes PackBits, in which each count introduces either literal bytes or a repeated byte.
@@ -108,33 +109,33 @@ internal sealed class PsdFile
             if (count >= 0) at += length;
             filled += length;
         }
-        if (filled < row.Length) throw UnreadableException.Damaged("PSD");
+        if (filled < row.Length) throw ImageDecodeException.Damaged("PSD");
     }
 
     // Converts the table of compressed row lengths to start offsets, followed by the end offset of the last row.
-    private int[] PackedRows()
+    private int[] ReadRowOffsets()
     {
         var (rows, width) = ((long)Channels * Height, _isLarge ? 4 : 2);
         var at = _pixelsAt + (rows * width);
-        if (at > _bytes.Length) throw UnreadableException.Damaged("PSD");
+        if (at > _bytes.Length) throw ImageDecodeException.Damaged("PSD");
         var starts = new int[rows + 1];
         for (var i = 0; i < rows; i++)
         {
             starts[i] = (int)at;
-            at += _isLarge ? Int32(_pixelsAt + (i * 4)) : UInt16(_pixelsAt + (i * 2));
-            if (at > _bytes.Length || at < starts[i]) throw UnreadableException.Damaged("PSD");
+            at += _isLarge ? ReadInt32(_pixelsAt + (i * 4)) : ReadUInt16(_pixelsAt + (i * 2));
+            if (at > _bytes.Length || at < starts[i]) throw ImageDecodeException.Damaged("PSD");
         }
         starts[rows] = (int)at;
         return starts;
     }
 
-    private byte[]? Resource(int at, int end)
+    private byte[]? FindProfileResource(int at, int end)
     {
         while (at + 12 <= end)
         {
             var name = (_bytes[at + 6] / 2 * 2) + 2;
             if (at + 10 + name > end) return null;
-            var (id, size, body) = (UInt16(at + 4), Int32(at + 6 + name), at + 10 + name);
+            var (id, size, body) = (ReadUInt16(at + 4), ReadInt32(at + 6 + name), at + 10 + name);
             if (size < 0 || size > end - body) return null;
             if (id == ProfileResource) return _bytes[body..(body + size)];
             at = body + size + (size % 2);
@@ -143,24 +144,24 @@ internal sealed class PsdFile
     }
 
     // Returns the position after a length-prefixed section.
-    private int After(int at, bool isWide)
+    private int SkipSection(int at, bool isWide)
     {
-        var size = Size(at, isWide);
+        var size = ReadSectionLength(at, isWide);
         var end = at + (isWide ? 8 : 4) + size;
-        return size >= 0 && end + 2 <= _bytes.Length ? (int)end : throw UnreadableException.Damaged("PSD");
+        return size >= 0 && end + 2 <= _bytes.Length ? (int)end : throw ImageDecodeException.Damaged("PSD");
     }
 
-    private long Size(int at, bool isWide) => isWide
+    private long ReadSectionLength(int at, bool isWide) => isWide
         ? at + 8 <= _bytes.Length
             ? Math.Min(BinaryPrimitives.ReadInt64BigEndian(_bytes.AsSpan(at)), int.MaxValue)
-            : throw UnreadableException.Damaged("PSD")
-        : (uint)Int32(at);
+            : throw ImageDecodeException.Damaged("PSD")
+        : (uint)ReadInt32(at);
 
-    private int Int32(int at) => at + 4 <= _bytes.Length
+    private int ReadInt32(int at) => at + 4 <= _bytes.Length
         ? BinaryPrimitives.ReadInt32BigEndian(_bytes.AsSpan(at))
-        : throw UnreadableException.Damaged("PSD");
+        : throw ImageDecodeException.Damaged("PSD");
 
-    private int UInt16(int at) => at + 2 <= _bytes.Length
+    private int ReadUInt16(int at) => at + 2 <= _bytes.Length
         ? BinaryPrimitives.ReadUInt16BigEndian(_bytes.AsSpan(at))
-        : throw UnreadableException.Damaged("PSD");
+        : throw ImageDecodeException.Damaged("PSD");
 }

@@ -20,11 +20,11 @@ internal static class ToneCurves
     private const double C2 = 2413 / 128.0;
     private const double C3 = 2392 / 128.0;
 
-    public static double Light(ColorCoding coding, double number) => coding.Curve switch
+    public static double ToLinear(ColorDescription coding, double number) => coding.Curve switch
     {
         TransferCurve.Power => Math.Pow(number, coding.Exponent),
-        TransferCurve.Pq => Pressed(FromPq(number)),
-        TransferCurve.Hlg => Pressed(FromHlg(number)),
+        TransferCurve.Pq => ToneMap(FromPq(number)),
+        TransferCurve.Hlg => ToneMap(FromHlg(number)),
         _ => number <= 0.04045 ? number / 12.92 : Math.Pow((number + 0.055) / 1.055, 2.4),
     };
 
@@ -47,7 +47,7 @@ internal static class ToneCurves
         return Peak * Math.Pow(scene, HlgSystemGamma);
     }
 
-    private static double Pressed(double light)
+    private static double ToneMap(double light)
     {
         var peak = ToPq(Peak);
         var number = Math.Min(ToPq(light) / peak, 1);

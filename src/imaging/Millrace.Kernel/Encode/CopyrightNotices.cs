@@ -19,8 +19,8 @@ internal static class CopyrightNotices
     private const int Resource = 0x0404;
 
     // The IPTC-IIM 4.2 datasets to retain: By-line, Credit, Source and Copyright Notice, plus Coded Character Set.
-    private static readonly byte[] Kept = [80, 110, 115, 116];
-    private static readonly byte[] Letters = [1, 90];
+    private static readonly byte[] RetainedDatasets = [80, 110, 115, 116];
+    private static readonly byte[] CharacterSetDataset = [1, 90];
 
     private static readonly XNamespace Rdf = "http://www.w3.org/1999/02/22-rdf-syntax-ns#";
     private static readonly XNamespace Meta = "adobe:ns:meta/";
@@ -35,10 +35,10 @@ internal static class CopyrightNotices
     /// <summary>
     /// Returns an IPTC block with only the copyright fields, in the same container format, or null if there are none.
     /// </summary>
-    public static byte[]? OfIptc(ReadOnlySpan<byte> block)
+    public static byte[]? FilterIptc(ReadOnlySpan<byte> block)
     {
         var isWrapped = block.StartsWith(Photoshop3);
-        var kept = Records(isWrapped ? Unwrapped(block) : block);
+        var kept = FilterRecords(isWrapped ? FindIptcResource(block) : block);
         if (kept is null || !isWrapped) return kept;
         byte[] head = [.. Photoshop3, .. Block, Resource >> 8, Resource & 0xFF, 0, 0, 0, 0, 0, 0];
         BinaryPrimitives.WriteInt32BigEndian(head.AsSpan(head.Length - 4), kept.Length);
@@ -48,7 +48,7 @@ internal static class CopyrightNotices
     /// <summary>
     /// Returns an XMP packet with only the copyright fields, or null if there are none or the packet is invalid.
     /// </summary>
-    public static byte[]? OfXmp(ReadOnlySpan<byte> packet)
+    public static byte[]? FilterXmp(ReadOnlySpan<byte> packet)
     {
         if (packet.Length > BytesMax) return null;
         try
@@ -56,7 +56,7 @@ internal static class CopyrightNotices
             var settings = new XmlReaderSettings { DtdProcessing = DtdProcessing.Prohibit, XmlResolver = null };
             using var text = new MemoryStream(packet.TrimEnd((byte)0).ToArray());
             using var reader = XmlReader.Create(text, settings);
-            var kept = Statements(XDocument.Load(reader));
+            var kept = FindNotices(XDocument.Load(reader));
             if (kept.Length == 0) return null;
             var about = new XElement(Rdf + "Description", new XAttribute(Rdf + "about", ""), kept);
             var document = new XElement(Meta + "xmpmeta", new XElement(Rdf + "RDF", about));
@@ -68,7 +68,7 @@ internal static class CopyrightNotices
         }
     }
 
-    private static object[] Statements(XDocument document)
+    private static object[] FindNotices(XDocument document)
     {
         var descriptions = document.Descendants(Rdf + "Description").ToList();
         return
@@ -83,7 +83,7 @@ internal static class CopyrightNotices
         || name == Photoshop + "Credit" || name == Photoshop + "Source";
 
     // Returns the IPTC resource from a block of Photoshop image resources.
-    private static ReadOnlySpan<byte> Unwrapped(ReadOnlySpan<byte> block)
+    private static ReadOnlySpan<byte> FindIptcResource(ReadOnlySpan<byte> block)
     {
         var left = block[Photoshop3.Length..];
         while (left.StartsWith(Block) && left.Length > 7)
@@ -100,7 +100,7 @@ internal static class CopyrightNotices
         return [];
     }
 
-    private static byte[]? Records(ReadOnlySpan<byte> records)
+    private static byte[]? FilterRecords(ReadOnlySpan<byte> records)
     {
         var kept = new List<byte>();
         var hasNotice = false;
@@ -108,8 +108,8 @@ internal static class CopyrightNotices
         {
             var length = RecordHeader + BinaryPrimitives.ReadUInt16BigEndian(records[3..]);
             if (length > records.Length) break;
-            var isNotice = records[1] == Application && Kept.Contains(records[2]);
-            if (isNotice || records[1..3].SequenceEqual(Letters)) kept.AddRange(records[..length]);
+            var isNotice = records[1] == Application && RetainedDatasets.Contains(records[2]);
+            if (isNotice || records[1..3].SequenceEqual(CharacterSetDataset)) kept.AddRange(records[..length]);
             hasNotice |= isNotice;
             records = records[length..];
         }

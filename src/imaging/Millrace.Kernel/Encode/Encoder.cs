@@ -15,9 +15,10 @@ internal static class Encoder
     /// <summary>
     /// Encodes in the given format. If the transform allows several formats, returns the smallest result.
     /// </summary>
-    public static (byte[] Bytes, ImageFormat Format) Encode(Picture picture, Transform transform, ImageFormat format)
+    public static (byte[] Bytes, ImageFormat Format) Encode(
+        WorkingImage picture, Transform transform, ImageFormat format)
     {
-        picture.Apply(source => SourceMetadata.Reduce(source, transform.Metadata));
+        picture.Apply(source => SourceMetadata.Filter(source, transform.Metadata));
         if (transform.Dpi is { } dpi)
             picture.Apply(image => image.Copy(xres: dpi / MillimetresPerInch, yres: dpi / MillimetresPerInch));
         // The palette check reads the pixels before the PNG encoder does, so they must be in memory.
@@ -26,8 +27,8 @@ internal static class Encoder
         if (transform.OrFormats == FormatSet.None) return (EncodeOne(picture, transform, format), format);
         return transform.OrFormats.Formats().Prepend(format)
             .Distinct()
-            .Where(each => each.HoldsAlpha() || !picture.Image.HasAlpha())
-            .Where(each => picture.Frames == 1 || each == format || each.HoldsAnimation())
+            .Where(each => each.SupportsAlpha() || !picture.Image.HasAlpha())
+            .Where(each => picture.Frames == 1 || each == format || each.SupportsAnimation())
             .Where(each => Math.Max(picture.Width, picture.Height) <= each.SideMax())
             .Select(each => (Bytes: EncodeOne(picture, transform, each), Format: each))
             .MinBy(each => each.Bytes.Length);
@@ -37,21 +38,21 @@ internal static class Encoder
     /// Returns the format that determines the default background. If the image has transparent pixels and several
     /// formats are allowed, this is the first format that supports alpha.
     /// </summary>
-    public static ImageFormat Leading(Picture picture, Transform transform, ImageFormat format)
+    public static ImageFormat ChooseBackgroundFormat(WorkingImage picture, Transform transform, ImageFormat format)
     {
         if (transform.OrFormats == FormatSet.None || !picture.Image.HasAlpha()) return format;
         picture.Materialize();
         using var alpha = picture.Image.ExtractBand(picture.Image.Bands - 1);
         if (alpha.Min() < byte.MaxValue)
-            return transform.OrFormats.Formats().Prepend(format).First(each => each.HoldsAlpha());
+            return transform.OrFormats.Formats().Prepend(format).First(each => each.SupportsAlpha());
         picture.Apply(image => image.ExtractBand(0, n: image.Bands - 1));
         return format;
     }
 
-    private static byte[] EncodeOne(Picture picture, Transform transform, ImageFormat format)
+    private static byte[] EncodeOne(WorkingImage picture, Transform transform, ImageFormat format)
     {
         var (defaultQuality, defaultEffort) =
-            (EncodingDefaults.Abilities(format).Quality, EncodingDefaults.Abilities(format).Effort);
+            (EncodingDefaults.GetCapabilities(format).Quality, EncodingDefaults.GetCapabilities(format).Effort);
         if (format == ImageFormat.Png && picture.Frames > 1)
             return AnimatedPng.Encode(picture.Image, picture.Frames, transform.Effort ?? defaultEffort ?? 0);
         // Not all HEIC decoders support grayscale images.
@@ -61,48 +62,48 @@ internal static class Encoder
             return Encode(picture.Image, transform, format, quality);
         // Decode once, because the quality search encodes several times.
         picture.Materialize();
-        return QualityChoice.Encode(
+        return QualitySearch.Encode(
             picture, transform, EncodingDefaults.QualityRange(format), quality.Value,
             tried => Encode(picture.Image, transform, format, tried));
     }
 
     private static byte[] Encode(Image image, Transform transform, ImageFormat format, int? quality)
     {
-        var keep = Keep(transform, image);
-        var effort = transform.Effort ?? EncodingDefaults.Abilities(format).Effort ?? 0;
+        var keep = GetKeepFlags(transform, image);
+        var effort = transform.Effort ?? EncodingDefaults.GetCapabilities(format).Effort ?? 0;
         return format switch
         {
-            ImageFormat.Jpeg => Jpeg(image, transform, quality, effort, keep),
-            ImageFormat.Png => Png(image, transform, effort, keep),
+            ImageFormat.Jpeg => EncodeJpeg(image, transform, quality, effort, keep),
+            ImageFormat.Png => EncodePng(image, transform, effort, keep),
             ImageFormat.Webp => image.WebpsaveBuffer(
                 q: quality, lossless: transform.Lossless, nearLossless: transform.NearLossless && !transform.Lossless,
                 effort: EncodingDefaults.WebpEffort(effort), keep: keep),
             ImageFormat.Avif => image.HeifsaveBuffer(
                 q: quality,
-                bitdepth: image.Format == Enums.BandFormat.Ushort ? DeepPixels.AvifBits : BitsPerChannel,
+                bitdepth: image.Format == Enums.BandFormat.Ushort ? HighBitDepth.AvifBits : BitsPerChannel,
                 lossless: transform.Lossless,
                 compression: Enums.ForeignHeifCompression.Av1, effort: EncodingDefaults.AvifEffort(effort),
-                subsampleMode: Mode(transform.Subsampling), keep: keep),
+                subsampleMode: ToSubsampleMode(transform.Subsampling), keep: keep),
             ImageFormat.Gif => image.GifsaveBuffer(
                 effort: EncodingDefaults.GifEffort(effort), interlace: transform.Progressive, keep: keep),
             ImageFormat.Tiff => image.TiffsaveBuffer(
                 compression: Enums.ForeignTiffCompression.Deflate,
                 predictor: Enums.ForeignTiffPredictor.Horizontal, keep: keep),
             ImageFormat.Heic => HeicEncoder.Encode(
-                RawPicture.Of(image, keep), transform.Lossless ? null : quality,
-                HasAllColors(transform.Subsampling, quality), effort),
+                RawImage.From(image, keep), transform.Lossless ? null : quality,
+                UsesFullChroma(transform.Subsampling, quality), effort),
             ImageFormat.Jxl => JxlEncoder.Encode(
-                RawPicture.Of(image, keep), transform.Lossless ? 0 : EncodingDefaults.JxlDistance(quality ?? 0),
+                RawImage.From(image, keep), transform.Lossless ? 0 : EncodingDefaults.JxlDistance(quality ?? 0),
                 EncodingDefaults.JxlEffort(effort)),
             _ => throw new ArgumentOutOfRangeException(nameof(format), format, null),
         };
     }
 
     // Uses the same rule as libvips does for AVIF.
-    private static bool HasAllColors(Subsampling subsampling, int? quality) =>
+    private static bool UsesFullChroma(Subsampling subsampling, int? quality) =>
         subsampling == Subsampling.Off || (subsampling == Subsampling.Auto && quality >= 90);
 
-    private static byte[] Jpeg(Image image, Transform transform, int? quality, int effort, Enums.ForeignKeep keep)
+    private static byte[] EncodeJpeg(Image image, Transform transform, int? quality, int effort, Enums.ForeignKeep keep)
     {
         var coding = EncodingDefaults.JpegCoding(effort);
         var trellis = coding == JpegCoding.Trellis;
@@ -111,11 +112,11 @@ internal static class Encoder
             q: quality, optimizeCoding: coding != JpegCoding.Plain, interlace: transform.Progressive || trellis,
             trellisQuant: trellis || details.Trellis, overshootDeringing: trellis || details.Deringing,
             optimizeScans: trellis || (details.OptimizeScans && transform.Progressive), quantTable: details.QuantTable,
-            subsampleMode: Mode(transform.Subsampling), keep: keep);
+            subsampleMode: ToSubsampleMode(transform.Subsampling), keep: keep);
         return transform.Dpi is { } dpi ? JpegDensity.Set(jpeg, dpi) : jpeg;
     }
 
-    private static byte[] Png(Image image, Transform transform, int effort, Enums.ForeignKeep keep)
+    private static byte[] EncodePng(Image image, Transform transform, int effort, Enums.ForeignKeep keep)
     {
         var compression = EncodingDefaults.PngCompression(effort);
         if (transform.Colors is { } colors)
@@ -124,26 +125,26 @@ internal static class Encoder
                 compression: compression, interlace: transform.Progressive, palette: true, bitdepth: int.Log2(colors),
                 keep: keep);
         }
-        var hasPalette = image.Format == Enums.BandFormat.Uchar && PngPalette.Suits(image, transform.Palette);
+        var hasPalette = image.Format == Enums.BandFormat.Uchar && PngPalette.ShouldUse(image, transform.Palette);
         return image.PngsaveBuffer(
             compression: compression, interlace: transform.Progressive, palette: hasPalette, keep: keep);
     }
 
-    private static Enums.ForeignSubsample Mode(Subsampling subsampling) => subsampling switch
+    private static Enums.ForeignSubsample ToSubsampleMode(Subsampling subsampling) => subsampling switch
     {
         Subsampling.On => Enums.ForeignSubsample.On,
         Subsampling.Off => Enums.ForeignSubsample.Off,
         _ => Enums.ForeignSubsample.Auto,
     };
 
-    private static Enums.ForeignKeep Keep(Transform transform, Image image)
+    private static Enums.ForeignKeep GetKeepFlags(Transform transform, Image image)
     {
         var metadata = transform.Metadata switch
         {
             MetadataPolicy.Strip => Enums.ForeignKeep.None,
             _ => Enums.ForeignKeep.Exif | Enums.ForeignKeep.Xmp | Enums.ForeignKeep.Iptc,
         };
-        var keepsProfile = transform.Color == ColorPolicy.Keep && Colors.FitProfile(image);
+        var keepsProfile = transform.Color == ColorPolicy.Keep && Colors.HasMatchingProfile(image);
         return keepsProfile ? metadata | Enums.ForeignKeep.Icc : metadata;
     }
 }

@@ -14,7 +14,7 @@ internal static unsafe partial class HeicEncoder
     // ITU-T H.273 code points: the sRGB primaries and transfer function, and the YCbCr and identity (RGB) matrices.
     private const int SrgbPrimaries = 1;
     private const int SrgbTransfer = 13;
-    private const int Differences = 6;
+    private const int YCbCrMatrix = 6;
     private const int Identity = 0;
 
     // The x265 presets, indexed by effort.
@@ -34,22 +34,22 @@ internal static unsafe partial class HeicEncoder
     /// <param name="quality">The quality from 1 to 100, or null for lossless.</param>
     /// <param name="hasAllColors">Whether to store chroma at full resolution (4:4:4).</param>
     /// <param name="effort">The compression effort, 0 to 9.</param>
-    public static byte[] Encode(RawPicture picture, int? quality, bool hasAllColors, int effort)
+    public static byte[] Encode(RawImage picture, int? quality, bool hasAllColors, int effort)
     {
         var coding = heif_nclx_color_profile_alloc();
         var (context, image, encoder) = (heif_context_alloc(), (nint)0, (nint)0);
         try
         {
             (coding->Primaries, coding->Transfer, coding->Matrix, coding->IsFullRange) =
-                (SrgbPrimaries, SrgbTransfer, quality is null ? Identity : Differences, 1);
+                (SrgbPrimaries, SrgbTransfer, quality is null ? Identity : YCbCrMatrix, 1);
             Check(heif_context_get_encoder_for_format(context, Hevc, out encoder));
             Check(quality is { } lossy
                 ? heif_encoder_set_lossy_quality(encoder, lossy)
                 : heif_encoder_set_lossless(encoder, 1));
-            Tell(encoder, "chroma", quality is null || hasAllColors ? "444" : "420");
-            Tell(encoder, "preset", Presets[effort]);
-            Tell(encoder, "x265:pools", "none");
-            Tell(encoder, "x265:frame-threads", "1");
+            SetParameter(encoder, "chroma", quality is null || hasAllColors ? "444" : "420");
+            SetParameter(encoder, "preset", Presets[effort]);
+            SetParameter(encoder, "x265:pools", "none");
+            SetParameter(encoder, "x265:frame-threads", "1");
             image = Copy(picture);
             Check(heif_image_set_nclx_color_profile(image, coding));
             return Encode(context, image, encoder, coding, picture.Notes);
@@ -63,7 +63,7 @@ internal static unsafe partial class HeicEncoder
         }
     }
 
-    private static byte[] Encode(nint context, nint image, nint encoder, Coding* coding, PictureNotes notes)
+    private static byte[] Encode(nint context, nint image, nint encoder, Coding* coding, EmbeddedMetadata notes)
     {
         var profile = notes.Profile ?? Srgb;
         Check(heif_image_set_raw_color_profile(image, "prof", profile, (nuint)profile.Length));
@@ -84,7 +84,7 @@ internal static unsafe partial class HeicEncoder
         }
     }
 
-    private static nint Copy(RawPicture picture)
+    private static nint Copy(RawImage picture)
     {
         Check(heif_image_create(
             picture.Width, picture.Height, ColorspaceRgb, picture.HasAlpha ? Rgba : Rgb, out var image));
@@ -115,44 +115,45 @@ internal static unsafe partial class HeicEncoder
     }
 
     [UnmanagedCallersOnly]
-    private static Outcome Write(nint context, byte* bytes, nuint size, nint file)
+    private static HeifError Write(nint context, byte* bytes, nuint size, nint file)
     {
         ((MemoryStream)GCHandle.FromIntPtr(file).Target!).Write(new ReadOnlySpan<byte>(bytes, (int)size));
-        return new Outcome(NoMessage);
+        return new HeifError(NoMessage);
     }
 
     // Errors are ignored because not every encoder supports every parameter.
-    private static void Tell(nint encoder, string name, string value) =>
+    private static void SetParameter(nint encoder, string name, string value) =>
         _ = heif_encoder_set_parameter_string(encoder, name, value);
 
     // The input has already been validated, so any failure is treated as running out of memory.
-    private static void Check(Outcome outcome)
+    private static void Check(HeifError outcome)
     {
         if (outcome.Code == 0) return;
-        throw new UnreadableException(
+        throw new ImageDecodeException(
             ConversionFailure.KernelOutOfMemory, "HEIC encoding exceeded the memory limit for one image.");
     }
 
     [LibraryImport(Library)]
-    private static partial Outcome heif_context_get_encoder_for_format(nint context, int format, out nint encoder);
+    private static partial HeifError heif_context_get_encoder_for_format(nint context, int format, out nint encoder);
 
     [LibraryImport(Library)]
     private static partial void heif_encoder_release(nint encoder);
 
     [LibraryImport(Library)]
-    private static partial Outcome heif_encoder_set_lossy_quality(nint encoder, int quality);
+    private static partial HeifError heif_encoder_set_lossy_quality(nint encoder, int quality);
 
     [LibraryImport(Library)]
-    private static partial Outcome heif_encoder_set_lossless(nint encoder, int isLossless);
+    private static partial HeifError heif_encoder_set_lossless(nint encoder, int isLossless);
 
     [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial Outcome heif_encoder_set_parameter_string(nint encoder, string name, string value);
+    private static partial HeifError heif_encoder_set_parameter_string(nint encoder, string name, string value);
 
     [LibraryImport(Library)]
-    private static partial Outcome heif_image_create(int width, int height, int colorspace, int chroma, out nint image);
+    private static partial HeifError heif_image_create(
+        int width, int height, int colorspace, int chroma, out nint image);
 
     [LibraryImport(Library)]
-    private static partial Outcome heif_image_add_plane(nint image, int channel, int width, int height, int bits);
+    private static partial HeifError heif_image_add_plane(nint image, int channel, int width, int height, int bits);
 
     [LibraryImport(Library)]
     private static partial byte* heif_image_get_plane(nint image, int channel, out int stride);
@@ -164,10 +165,10 @@ internal static unsafe partial class HeicEncoder
     private static partial void heif_nclx_color_profile_free(Coding* coding);
 
     [LibraryImport(Library)]
-    private static partial Outcome heif_image_set_nclx_color_profile(nint image, Coding* coding);
+    private static partial HeifError heif_image_set_nclx_color_profile(nint image, Coding* coding);
 
     [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial Outcome heif_image_set_raw_color_profile(
+    private static partial HeifError heif_image_set_raw_color_profile(
         nint image, string kind, byte[] profile, nuint size);
 
     [LibraryImport(Library)]
@@ -177,17 +178,17 @@ internal static unsafe partial class HeicEncoder
     private static partial void heif_encoding_options_free(Options* options);
 
     [LibraryImport(Library)]
-    private static partial Outcome heif_context_encode_image(
+    private static partial HeifError heif_context_encode_image(
         nint context, nint image, nint encoder, Options* options, out nint handle);
 
     [LibraryImport(Library)]
-    private static partial Outcome heif_context_add_exif_metadata(nint context, nint handle, byte[] exif, int size);
+    private static partial HeifError heif_context_add_exif_metadata(nint context, nint handle, byte[] exif, int size);
 
     [LibraryImport(Library)]
-    private static partial Outcome heif_context_add_XMP_metadata(nint context, nint handle, byte[] xmp, int size);
+    private static partial HeifError heif_context_add_XMP_metadata(nint context, nint handle, byte[] xmp, int size);
 
     [LibraryImport(Library)]
-    private static partial Outcome heif_context_write(nint context, Writer* writer, nint file);
+    private static partial HeifError heif_context_write(nint context, Writer* writer, nint file);
 
     /// <summary>The leading fields of struct heif_color_profile_nclx.</summary>
     [StructLayout(LayoutKind.Sequential)]
@@ -216,6 +217,6 @@ internal static unsafe partial class HeicEncoder
     private struct Writer
     {
         public int Version;
-        public delegate* unmanaged<nint, byte*, nuint, nint, Outcome> Write;
+        public delegate* unmanaged<nint, byte*, nuint, nint, HeifError> Write;
     }
 }

@@ -19,13 +19,13 @@ internal static unsafe partial class JxlEncoder
     /// <summary>Encodes a grayscale or RGB image, with or without alpha.</summary>
     /// <param name="distance">The Butteraugli distance from 0 to 25, where 0 is lossless.</param>
     /// <param name="effort">The compression effort, 1 to 9.</param>
-    public static byte[] Encode(RawPicture picture, double distance, int effort)
+    public static byte[] Encode(RawImage picture, double distance, int effort)
     {
         var encoder = JxlEncoderCreate(0);
         try
         {
-            Describe(encoder, picture, isLossless: distance == 0);
-            AddNotes(encoder, picture.Notes);
+            SetImageInfo(encoder, picture, isLossless: distance == 0);
+            AddMetadata(encoder, picture.Notes);
             var settings = JxlEncoderFrameSettingsCreate(encoder, 0);
             Check(JxlEncoderFrameSettingsSetOption(settings, EffortOption, effort));
             Check(distance == 0
@@ -45,7 +45,7 @@ internal static unsafe partial class JxlEncoder
         }
     }
 
-    private static void Describe(nint encoder, RawPicture picture, bool isLossless)
+    private static void SetImageInfo(nint encoder, RawImage picture, bool isLossless)
     {
         var information = stackalloc int[InfoFields];
         JxlEncoderInitBasicInfo(information);
@@ -67,7 +67,7 @@ internal static unsafe partial class JxlEncoder
         Check(JxlEncoderSetColorEncoding(encoder, colors));
     }
 
-    private static void AddNotes(nint encoder, PictureNotes notes)
+    private static void AddMetadata(nint encoder, EmbeddedMetadata notes)
     {
         if (notes is { Exif: null, Xmp: null }) return;
         Check(JxlEncoderUseBoxes(encoder));
@@ -107,7 +107,7 @@ internal static unsafe partial class JxlEncoder
     private static void Check(int status)
     {
         if (status == Success) return;
-        throw new UnreadableException(
+        throw new ImageDecodeException(
             ConversionFailure.KernelOutOfMemory, "JPEG XL encoding exceeded the memory limit for one image.");
     }
 

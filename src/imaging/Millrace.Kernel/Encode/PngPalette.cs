@@ -12,11 +12,11 @@ internal static class PngPalette
 {
     private const int PaletteMax = 256;
     private const int ScaledMax = 16 * PaletteMax;
-    private const int RowsAtOnce = 16;
+    private const int RowsPerBatch = 16;
 
     /// <param name="image">An 8-bit image in memory.</param>
     /// <param name="use">The palette mode of the transform.</param>
-    public static bool Suits(Image image, PaletteUse use) => use switch
+    public static bool ShouldUse(Image image, PaletteUse use) => use switch
     {
         PaletteUse.Always => true,
         PaletteUse.Never => false,
@@ -29,9 +29,9 @@ internal static class PngPalette
     {
         var colors = new HashSet<int>();
         using var region = Region.New(image);
-        for (var top = 0; top < image.Height; top += RowsAtOnce)
+        for (var top = 0; top < image.Height; top += RowsPerBatch)
         {
-            var pixels = region.Fetch(0, top, image.Width, Math.Min(RowsAtOnce, image.Height - top));
+            var pixels = region.Fetch(0, top, image.Width, Math.Min(RowsPerBatch, image.Height - top));
             if (!Add(colors, pixels, image.Bands, colorsMax)) return false;
         }
         return true;

@@ -16,10 +16,10 @@ internal static class Similarity
     private const double MeansFloor = 0.01 * byte.MaxValue * 0.01 * byte.MaxValue;
     private const double SpreadFloor = 0.03 * byte.MaxValue * 0.03 * byte.MaxValue;
 
-    /// <summary>Extracts the luminance region that <see cref="Dssim"/> compares.</summary>
+    /// <summary>Extracts the luminance region that <see cref="ComputeDssim"/> compares.</summary>
     /// <param name="image">The image. Its pixels are read once.</param>
     /// <param name="height">The height of the first frame.</param>
-    public static Image Brightness(Image image, int height)
+    public static Image ExtractLuminance(Image image, int height)
     {
         var (wide, high) = (Math.Min(image.Width, SideMax), Math.Min(height, SideMax));
         using var part = image.ExtractArea((image.Width - wide) / 2, (height - high) / 2, wide, high);
@@ -30,25 +30,25 @@ internal static class Similarity
     }
 
     /// <summary>Computes the structural dissimilarity, (1 − SSIM) / 2, which is 0 for identical images.</summary>
-    /// <param name="original">The luminance of the original, from <see cref="Brightness"/>.</param>
+    /// <param name="original">The luminance of the original, from <see cref="ExtractLuminance"/>.</param>
     /// <param name="encoded">The encoded image to compare with the original.</param>
     /// <param name="height">The height of the first frame.</param>
-    public static double Dssim(Image original, byte[] encoded, int height)
+    public static double ComputeDssim(Image original, byte[] encoded, int height)
     {
-        var (readable, _) = ForeignFormats.Open(
+        var (readable, _) = ExternalCodecs.Open(
             encoded, HeaderProbe.Read(encoded).Header!, Transform.None, framesUsed: 1);
         using var decoded = Image.NewFromBuffer(readable, access: Enums.Access.Sequential);
-        using var found = Brightness(decoded, height);
+        using var found = ExtractLuminance(decoded, height);
         using var squares = original * original;
         using var foundSquares = found * found;
         using var products = original * found;
         using var all = original.Bandjoin(found, squares, foundSquares, products);
         using var means = all.Gaussblur(Sigma, precision: Enums.Precision.Float);
-        return (1 - Ssim(means.WriteToMemory<float>())) / 2;
+        return (1 - ComputeSsim(means.WriteToMemory<float>())) / 2;
     }
 
     // The input has five local means per pixel: x, y, x², y² and xy, where x and y are the two images.
-    private static double Ssim(ReadOnlySpan<float> means)
+    private static double ComputeSsim(ReadOnlySpan<float> means)
     {
         var sum = 0.0;
         for (var at = 0; at < means.Length; at += 5)

@@ -22,21 +22,21 @@ internal static class SourceMetadata
     // An embedded thumbnail would reveal content that was cropped or blurred.
     private static readonly string[] Thumbnail = ["jpeg-thumbnail-data"];
 
-    public static Image Reduce(Image image, MetadataPolicy policy) => policy switch
+    public static Image Filter(Image image, MetadataPolicy policy) => policy switch
     {
-        MetadataPolicy.Copyright => OnlyCopyright(image),
-        MetadataPolicy.Keep => Without(image, Thumbnail),
+        MetadataPolicy.Copyright => RetainCopyright(image),
+        MetadataPolicy.Keep => RemoveFields(image, Thumbnail),
         _ => image,
     };
 
     // Removing the raw Exif block makes libvips rebuild it from the remaining fields, without maker notes, location or
     // timestamps.
-    private static Image OnlyCopyright(Image image)
+    private static Image RetainCopyright(Image image)
     {
         var kept = Copyright.Where(image.Contains)
-            .Select(field => (field, Text: Plain((string)image.Get(field)))).ToList();
-        var iptc = image.Contains(Iptc) ? CopyrightNotices.OfIptc((byte[])image.Get(Iptc)) : null;
-        var xmp = image.Contains(Xmp) ? CopyrightNotices.OfXmp((byte[])image.Get(Xmp)) : null;
+            .Select(field => (field, Text: ExtractValue((string)image.Get(field)))).ToList();
+        var iptc = image.Contains(Iptc) ? CopyrightNotices.FilterIptc((byte[])image.Get(Iptc)) : null;
+        var xmp = image.Contains(Xmp) ? CopyrightNotices.FilterXmp((byte[])image.Get(Xmp)) : null;
         return image.Mutate(mutable =>
         {
             Replace(mutable, Iptc, iptc);
@@ -62,13 +62,13 @@ internal static class SourceMetadata
         field == Orientation || Thumbnail.Contains(field) || field.StartsWith(ExifPrefix, StringComparison.Ordinal);
 
     // libvips formats a string field as "text (text, ASCII, 4 components, 4 bytes)".
-    private static string Plain(string shown)
+    private static string ExtractValue(string shown)
     {
         var end = shown.LastIndexOf(Tail, StringComparison.Ordinal);
         return end < 0 ? shown.TrimEnd() : shown[..((end - 1) / 2)].TrimEnd();
     }
 
-    private static Image Without(Image image, string[] fields) => image.Mutate(mutable =>
+    private static Image RemoveFields(Image image, string[] fields) => image.Mutate(mutable =>
     {
         foreach (var field in fields)
         {

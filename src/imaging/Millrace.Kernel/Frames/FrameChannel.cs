@@ -10,7 +10,7 @@ namespace Millrace.Kernel.Frames;
 /// <param name="Request">The request, or null if the socket was closed or the frame was malformed.</param>
 /// <param name="Sequence">The sequence number of the request.</param>
 /// <param name="Closed">Whether the worker closed the socket.</param>
-internal readonly record struct Received(ConversionRequest? Request, ulong Sequence, bool Closed);
+internal readonly record struct ReceivedRequest(ConversionRequest? Request, ulong Sequence, bool Closed);
 
 /// <summary>
 /// The kernel's side of the frame protocol. All calls block because a kernel handles one request at a time.
@@ -37,24 +37,25 @@ internal sealed class FrameChannel
         Send(header, image.Bytes.Span);
     }
 
-    public Received Receive(long bodyBytesMax)
+    public ReceivedRequest Receive(long bodyBytesMax)
     {
-        if (!StandardInput.Fill(_requestHeader)) return new Received(null, 0, Closed: true);
+        if (!StandardInput.TryReadExactly(_requestHeader)) return new ReceivedRequest(null, 0, Closed: true);
         if (KernelRequestHeader.Read(_requestHeader, bodyBytesMax) is not { } header)
-            return new Received(null, 0, Closed: false);
+            return new ReceivedRequest(null, 0, Closed: false);
         var text = _text.AsSpan(0, header.TextBytes);
         var source = GC.AllocateUninitializedArray<byte>(header.SourceBytes);
         var watermark = GC.AllocateUninitializedArray<byte>(header.WatermarkBytes);
-        if (!StandardInput.Fill(text) || !StandardInput.Fill(source) || !StandardInput.Fill(watermark))
-            return new Received(null, 0, Closed: true);
-        var transforms = Encoding.UTF8.GetString(text).Split(KernelFrames.TransformsEnd)
-            .Select(one => TransformText.Read(one).Transform).OfType<Transform>().ToList();
-        var isWhole = transforms.Count == 1 + text.Count((byte)KernelFrames.TransformsEnd);
+        if (!StandardInput.TryReadExactly(text) || !StandardInput.TryReadExactly(source)
+            || !StandardInput.TryReadExactly(watermark))
+            return new ReceivedRequest(null, 0, Closed: true);
+        var transforms = Encoding.UTF8.GetString(text).Split(KernelFrames.TransformSeparator)
+            .Select(one => TransformSerializer.Read(one).Transform).OfType<Transform>().ToList();
+        var isWhole = transforms.Count == 1 + text.Count((byte)KernelFrames.TransformSeparator);
         return isWhole
-            ? new Received(
+            ? new ReceivedRequest(
                 new ConversionRequest(source, transforms[0], watermark) { Further = transforms[1..] }, header.Sequence,
                 Closed: false)
-            : new Received(null, 0, Closed: false);
+            : new ReceivedRequest(null, 0, Closed: false);
     }
 
     private void SendText(KernelReplyHeader header, string text)

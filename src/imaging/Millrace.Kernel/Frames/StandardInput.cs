@@ -17,7 +17,7 @@ internal static partial class StandardInput
     /// <summary>
     /// Waits for input. Returns true if data arrives or the peer closes the socket before the timeout.
     /// </summary>
-    public static bool HasMore(TimeSpan time)
+    public static bool WaitForInput(TimeSpan time)
     {
         var input = new Posix.PollDescriptor { Descriptor = Descriptor, Events = Posix.PollIn };
         return Posix.poll(ref input, 1, (int)time.TotalMilliseconds) != 0;
@@ -25,7 +25,7 @@ internal static partial class StandardInput
 
     /// <summary>Reads until the buffer is full.</summary>
     /// <returns>False if the peer closed the socket first.</returns>
-    public static unsafe bool Fill(Span<byte> target)
+    public static unsafe bool TryReadExactly(Span<byte> target)
     {
         while (target.Length > 0)
         {
@@ -33,7 +33,7 @@ internal static partial class StandardInput
             fixed (byte* start = target) count = recv(Descriptor, start, (nuint)target.Length, 0);
             if (count == 0) return false;
             if (count > 0) target = target[(int)count..];
-            else RequireInterrupted();
+            else ThrowUnlessInterrupted();
         }
         return true;
     }
@@ -56,7 +56,7 @@ internal static partial class StandardInput
             }
             if (count <= 0)
             {
-                RequireInterrupted();
+                ThrowUnlessInterrupted();
                 continue;
             }
             var ofHead = (int)Math.Min(count, head.Length);
@@ -65,7 +65,7 @@ internal static partial class StandardInput
         }
     }
 
-    private static void RequireInterrupted()
+    private static void ThrowUnlessInterrupted()
     {
         var error = Marshal.GetLastPInvokeError();
         if (error != Interrupted) throw new Win32Exception(error, "The connection to the worker failed.");

@@ -12,16 +12,16 @@ internal static class Blurring
     private const int Steps = 5;
 
     /// <summary>Blurs areas given in source coordinates, mapped through the trim, crop, rotation and scaling.</summary>
-    public static void Apply(Picture picture, BlurAreas blur)
+    public static void Apply(WorkingImage picture, BlurAreas blur)
     {
-        var regions = blur.Areas.Select(area => RegionOf(picture, area)).OfType<PixelRectangle>().ToList();
+        var regions = blur.Areas.Select(area => MapToRegion(picture, area)).OfType<PixelRectangle>().ToList();
         picture.ApplyToFrames(image => Blur(image, regions, (double)blur.Sigma));
     }
 
     /// <summary>Applies a blur that increases along a gradient.</summary>
-    public static Image Apply(Image image, ProgressiveBlur blur) => Effects.OnPremultiplied(image, sharp =>
+    public static Image Apply(Image image, ProgressiveBlur blur) => Effects.WithPremultipliedAlpha(image, sharp =>
     {
-        using var way = Fading.Along(sharp.Width, sharp.Height, blur.Fade);
+        using var way = Gradients.Create(sharp.Width, sharp.Height, blur.Fade);
         var mixed = sharp.Copy();
         for (var step = 1; step <= Steps; step++)
         {
@@ -36,7 +36,7 @@ internal static class Blurring
 
     private static Image Blur(Image image, List<PixelRectangle> regions, double sigma)
     {
-        using var blurred = Effects.OnPremultiplied(image, x => x.Gaussblur(sigma));
+        using var blurred = Effects.WithPremultipliedAlpha(image, x => x.Gaussblur(sigma));
         var painted = image.Copy();
         foreach (var region in regions)
         {
@@ -48,19 +48,19 @@ internal static class Blurring
     }
 
     // Maps an area to output pixels, including partly covered ones. Returns null if the area is outside the output.
-    private static PixelRectangle? RegionOf(Picture picture, SourceArea area)
+    private static PixelRectangle? MapToRegion(WorkingImage picture, SourceArea area)
     {
-        var (width, height) = picture.SourceSides;
+        var (width, height) = picture.SourceSize;
         var from = new Vector2((float)area.Left * width, (float)area.Top * height);
         var to = from + new Vector2((float)area.Width * width, (float)area.Height * height);
         (from, to) = (Vector2.Transform(from, picture.FromSource), Vector2.Transform(to, picture.FromSource));
         var (first, last) = (Vector2.Min(from, to), Vector2.Max(from, to));
-        var (left, right) = Within(first.X, last.X, picture.Width);
-        var (top, bottom) = Within(first.Y, last.Y, picture.Height);
+        var (left, right) = ToPixelRange(first.X, last.X, picture.Width);
+        var (top, bottom) = ToPixelRange(first.Y, last.Y, picture.Height);
         return right > left && bottom > top ? new PixelRectangle(left, top, right - left, bottom - top) : null;
     }
 
     // The margin of 0.001 pixels absorbs floating-point rounding errors.
-    private static (int First, int End) Within(float first, float end, int side) =>
+    private static (int First, int End) ToPixelRange(float first, float end, int side) =>
         ((int)Math.Clamp(Math.Floor(first + 0.001f), 0, side), (int)Math.Clamp(Math.Ceiling(end - 0.001f), 0, side));
 }

@@ -13,9 +13,9 @@ internal static class Effects
     // The sharpen filter has a larger radius than a blur with the same sigma.
     private const int SpreadReach = 3;
 
-    public static void Apply(Picture picture, Transform transform)
+    public static void Apply(WorkingImage picture, Transform transform)
     {
-        var unsharp = Mask(picture, transform);
+        var unsharp = GetUnsharpMask(picture, transform);
         var isPlain = transform is
         {
             Grayscale: false, Blur: 0, Sharpen: 0, Pixelate: 0, Tones: null, BlurAreas: null, ProgressiveBlur: null,
@@ -25,18 +25,20 @@ internal static class Effects
         if (transform.Grayscale) picture.Apply(image => image.Colourspace(Enums.Interpretation.Bw));
         if (transform.BlurAreas is { } areas) Blurring.Apply(picture, areas);
         if (transform.Blur > 0)
-            picture.ApplyToFrames(image => OnPremultiplied(image, x => x.Gaussblur((double)transform.Blur)));
+            picture.ApplyToFrames(image => WithPremultipliedAlpha(image, x => x.Gaussblur((double)transform.Blur)));
         if (transform.ProgressiveBlur is { } blur) picture.ApplyToFrames(image => Blurring.Apply(image, blur));
         Sharpen(picture, (double)transform.Sharpen, unsharp);
-        if (transform.Tones is { } tones) Toning.Apply(picture, tones);
+        if (transform.Tones is { } tones) ColorAdjustments.Apply(picture, tones);
         if (transform.Pixelate > 0)
-            picture.ApplyToFrames(image => OnPremultiplied(image, x => Mosaic(x, transform.Pixelate)));
+            picture.ApplyToFrames(image => WithPremultipliedAlpha(image, x => Pixelate(x, transform.Pixelate)));
     }
 
-    private static Unsharp? Mask(Picture picture, Transform transform) =>
-        transform.Unsharp is { } mask && (mask.Always || (transform.Sharpen == 0 && picture.IsReduced)) ? mask : null;
+    private static Unsharp? GetUnsharpMask(WorkingImage picture, Transform transform) =>
+        transform.Unsharp is { } mask && (mask.Always || (transform.Sharpen == 0 && picture.IsDownscaled))
+            ? mask
+            : null;
 
-    private static void Sharpen(Picture picture, double sigma, Unsharp? unsharp)
+    private static void Sharpen(WorkingImage picture, double sigma, Unsharp? unsharp)
     {
         if (sigma > 0)
             picture.ApplyToFrames(image => Sharpen(image, sigma, colors => SharpenOpaque(colors, sigma)));
@@ -48,7 +50,7 @@ internal static class Effects
     private static Image Sharpen(Image image, double sigma, Func<Image, Image> sharpen)
     {
         if (!image.HasAlpha()) return sharpen(image);
-        using var spread = OnPremultiplied(image, x => x.Gaussblur(sigma * SpreadReach));
+        using var spread = WithPremultipliedAlpha(image, x => x.Gaussblur(sigma * SpreadReach));
         using var alpha = image.ExtractBand(image.Bands - 1);
         using var isHidden = alpha.Equal(0);
         using var filled = isHidden.Ifthenelse(spread, image);
@@ -76,11 +78,11 @@ internal static class Effects
 
     // Tiles at the right and bottom edges can be partial, so each tile's value is divided by the fraction of the tile
     // that is inside the image.
-    private static Image Mosaic(Image image, int side)
+    private static Image Pixelate(Image image, int side)
     {
-        using var sums = Tiles(image, side);
+        using var sums = AverageTiles(image, side);
         using var whole = image.NewFromImage(1.0);
-        using var shares = Tiles(whole, side);
+        using var shares = AverageTiles(whole, side);
         using var means = sums / shares;
         using var zoomed = means.Zoom(side, side);
         using var tiles = zoomed.ExtractArea(0, 0, image.Width, image.Height);
@@ -88,20 +90,20 @@ internal static class Effects
         return image.Format == Enums.BandFormat.Uchar ? rounded.Cast(Enums.BandFormat.Uchar) : tiles.Copy();
     }
 
-    private static Image Tiles(Image image, int side)
+    private static Image AverageTiles(Image image, int side)
     {
         using var exact = image.Cast(Enums.BandFormat.Float);
-        using var padded = exact.Embed(0, 0, Multiple(image.Width, side), Multiple(image.Height, side));
+        using var padded = exact.Embed(0, 0, RoundUp(image.Width, side), RoundUp(image.Height, side));
         return padded.Shrink(side, side);
     }
 
-    private static int Multiple(int length, int side) => (length + side - 1) / side * side;
+    private static int RoundUp(int length, int side) => (length + side - 1) / side * side;
 
     /// <summary>
     /// Runs a filter with premultiplied alpha so that the color of transparent pixels does not bleed into their
     /// neighbors.
     /// </summary>
-    public static Image OnPremultiplied(Image image, Func<Image, Image> step)
+    public static Image WithPremultipliedAlpha(Image image, Func<Image, Image> step)
     {
         if (!image.HasAlpha()) return step(image);
         using var premultiplied = image.Premultiply();

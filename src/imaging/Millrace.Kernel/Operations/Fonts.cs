@@ -15,7 +15,7 @@ internal static class Fonts
     private const string Narrow = "i";
     private const string Wide = "W";
 
-    private static bool AreThere;
+    private static bool AreAvailable;
 
     /// <summary>Loads the fonts that text watermarks can use. Takes about 40 ms.</summary>
     public static void Load()
@@ -25,14 +25,14 @@ internal static class Fonts
         using var bold = Image.Text(Narrow, font: Bold, rgba: true);
         using var narrow = Image.Text(Narrow, font: Sans, rgba: true);
         using var wide = Image.Text(Wide, font: Sans, rgba: true);
-        AreThere = narrow.Width != wide.Width;
+        AreAvailable = narrow.Width != wide.Width;
     }
 
     /// <summary>Renders text in Pango markup. The default color is black.</summary>
     /// <exception cref="VipsException">
     /// The markup is invalid, the text is too large, or no fonts are installed.
     /// </exception>
-    public static Image Write(string markup) => AreThere
+    public static Image Render(string markup) => AreAvailable
         ? Image.Text($"<span fallback='false'>{markup}</span>", font: Sans, rgba: true)
         : throw new VipsException("No fonts are installed.");
 }

@@ -10,7 +10,7 @@ internal static class Resampling
     public static Image Resize(
         Image image, int width, int height, Interpolation interpolation = Interpolation.Lanczos3)
     {
-        var kernel = KernelOf(interpolation);
+        var kernel = ToVipsKernel(interpolation);
         if ((width, height) == (image.Width, image.Height)) return image;
         var (across, down) = ((double)width / image.Width, (double)height / image.Height);
         if (!image.HasAlpha()) return image.Resize(across, kernel: kernel, vscale: down);
@@ -24,7 +24,7 @@ internal static class Resampling
         return rounded.Cast(image.Format);
     }
 
-    private static Enums.Kernel KernelOf(Interpolation interpolation) => interpolation switch
+    private static Enums.Kernel ToVipsKernel(Interpolation interpolation) => interpolation switch
     {
         Interpolation.Nearest => Enums.Kernel.Nearest,
         Interpolation.Linear => Enums.Kernel.Linear,

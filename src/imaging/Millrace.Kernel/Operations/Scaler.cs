@@ -1,9 +1,9 @@
 using System.Numerics;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Transforms;
+using Millrace.Kernel.Decode;
 using Millrace.Kernel.Pixels;
 using NetVips;
-using Source = Millrace.Kernel.Decode.Source;
 
 namespace Millrace.Kernel.Operations;
 
@@ -15,16 +15,16 @@ namespace Millrace.Kernel.Operations;
 internal static class Scaler
 {
     /// <returns>Null if the conversion is rejected, in which case <paramref name="refusal"/> has the error.</returns>
-    public static Picture? Scale(
-        Source source, Transform transform, Func<ScalePlan, ConversionOutcome?> check,
+    public static WorkingImage? Scale(
+        SourceImage source, Transform transform, Func<ScalePlan, ConversionOutcome?> check,
         out ConversionOutcome? refusal)
     {
-        if (transform.Trim is null && transform.Crop is null) return Direct(source, transform, check, out refusal);
+        if (transform.Trim is null && transform.Crop is null) return ScaleOnLoad(source, transform, check, out refusal);
         // Trimming needs random access because it finds the border first. Cropping can stream rows.
         var picture = Decode(source, randomAccess: transform.Trim is not null);
         try
         {
-            refusal = Cut(picture, transform) ?? Turn(picture, transform, check);
+            refusal = TrimAndCrop(picture, transform) ?? RotateAndScale(picture, transform, check);
             if (refusal is null) return picture;
         }
         catch
@@ -36,8 +36,8 @@ internal static class Scaler
         return null;
     }
 
-    private static Picture? Direct(
-        Source source, Transform transform, Func<ScalePlan, ConversionOutcome?> check,
+    private static WorkingImage? ScaleOnLoad(
+        SourceImage source, Transform transform, Func<ScalePlan, ConversionOutcome?> check,
         out ConversionOutcome? refusal)
     {
         var (plan, (width, height)) = DecodeSize.PlanUpright(transform, source.Width, source.Height);
@@ -59,68 +59,68 @@ internal static class Scaler
         }
     }
 
-    private static Picture Decode(Source source, bool randomAccess)
+    private static WorkingImage Decode(SourceImage source, bool randomAccess)
     {
         var image = randomAccess || source.IsOriented ? source.ReadWhole() : source.Read(source.Width, source.Height);
-        var picture = new Picture(image, source.Frames) { SourceSides = (source.Width, source.Height) };
+        var picture = new WorkingImage(image, source.Frames) { SourceSize = (source.Width, source.Height) };
         if (source.IsOriented) picture.Apply(image => image.Autorot());
-        picture.Apply(image => InColors(image, source));
+        picture.Apply(image => ConvertColors(image, source));
         return picture;
     }
 
-    private static Image InColors(Image image, Source source) =>
-        source.IsDeep ? DeepPixels.ToSrgb(image, source.NeedsTransform)
+    private static Image ConvertColors(Image image, SourceImage source) =>
+        source.IsHighBitDepth ? HighBitDepth.ToSrgb(image, source.NeedsTransform)
         : source.NeedsTransform ? Colors.ToSrgb(image)
         : Colors.ToEightBits(image);
 
-    private static Picture Thumbnail(Source source, int width, int height, Interpolation interpolation)
+    private static WorkingImage Thumbnail(SourceImage source, int width, int height, Interpolation interpolation)
     {
-        var picture = new Picture(source.Read(width, height), source.Frames)
+        var picture = new WorkingImage(source.Read(width, height), source.Frames)
         {
-            SourceSides = (source.Width, source.Height),
+            SourceSize = (source.Width, source.Height),
             FromSource = Matrix3x2.CreateScale((float)width / source.Width, (float)height / source.Height),
         };
-        var (across, down) = source.IsTurned ? (height, width) : (width, height);
+        var (across, down) = source.IsTransposed ? (height, width) : (width, height);
         // Frames are stacked vertically and decoded in order. Resize each one separately so that they do not blend.
         if (source.Frames == 1) picture.Apply(image => Resampling.Resize(image, across, down, interpolation));
-        else picture.ApplyToFrames(frame => InMemory(frame, across, down, interpolation));
-        picture.Apply(image => InColors(image, source));
+        else picture.ApplyToFrames(frame => ResizeToMemory(frame, across, down, interpolation));
+        picture.Apply(image => ConvertColors(image, source));
         if (!source.IsOriented) return picture;
         picture.Materialize();
         picture.Apply(image => image.Autorot());
         return picture;
     }
 
-    private static Image InMemory(Image frame, int width, int height, Interpolation interpolation)
+    private static Image ResizeToMemory(Image frame, int width, int height, Interpolation interpolation)
     {
         var resized = Resampling.Resize(frame, width, height, interpolation);
         if (ReferenceEquals(resized, frame)) return frame.CopyMemory();
         using (resized) return resized.CopyMemory();
     }
 
-    private static ConversionOutcome? Cut(Picture picture, Transform transform)
+    private static ConversionOutcome? TrimAndCrop(WorkingImage picture, Transform transform)
     {
         if (transform.Trim is not null && Trimming.Find(picture, transform) is { } left) Extract(picture, left);
         if (transform.Crop is not { } crop) return null;
-        if (Geometry.CropRegion(transform, picture.Width, picture.Height) is not { } region)
+        if (Geometry.GetCropRegion(transform, picture.Width, picture.Height) is not { } region)
         {
-            return ConversionOutcome.Of(
+            return ConversionOutcome.From(
                 ConversionFailure.TransformImpossible,
                 $"The crop lies outside the image, which is {picture.Width} × {picture.Height}.");
         }
         var gravity = transform.CropGravity ?? transform.Gravity;
-        if (crop.X is null && gravity.Kind == GravityKind.Smart) Smart(picture, region.Width, region.Height);
+        if (crop.X is null && gravity.Kind == GravityKind.Smart) SmartCrop(picture, region.Width, region.Height);
         else Extract(picture, region);
         return null;
     }
 
-    private static ConversionOutcome? Turn(
-        Picture picture, Transform transform, Func<ScalePlan, ConversionOutcome?> check)
+    private static ConversionOutcome? RotateAndScale(
+        WorkingImage picture, Transform transform, Func<ScalePlan, ConversionOutcome?> check)
     {
         var turned = transform.Rotate is 90 or 270;
         var plan = turned
-            ? Geometry.Scale(transform, picture.Height, picture.Width)
-            : Geometry.Scale(transform, picture.Width, picture.Height);
+            ? Geometry.PlanScale(transform, picture.Height, picture.Width)
+            : Geometry.PlanScale(transform, picture.Width, picture.Height);
         if (check(plan) is { } refusal) return refusal;
         RotateAndFlip(picture, transform);
         if ((plan.ScaledWidth, plan.ScaledHeight) != (picture.Width, picture.Height))
@@ -134,11 +134,11 @@ internal static class Scaler
         return null;
     }
 
-    private static void RotateAndFlip(Picture picture, Transform transform)
+    private static void RotateAndFlip(WorkingImage picture, Transform transform)
     {
         if (transform.Rotate == 0 && transform.Flip == Flip.None) return;
         picture.Materialize();
-        picture.FromSource *= Turning(transform, picture.Width, picture.Height);
+        picture.FromSource *= GetRotationMatrix(transform, picture.Width, picture.Height);
         picture.ApplyToFrames(image => transform.Rotate switch
         {
             90 => image.Rot(Enums.Angle.D90),
@@ -153,7 +153,7 @@ internal static class Scaler
     }
 
     // Returns the coordinate transform for rotating and then flipping an image of the given dimensions.
-    private static Matrix3x2 Turning(Transform transform, int width, int height)
+    private static Matrix3x2 GetRotationMatrix(Transform transform, int width, int height)
     {
         var turned = transform.Rotate switch
         {
@@ -168,21 +168,21 @@ internal static class Scaler
         return turned;
     }
 
-    private static void CropToBox(Picture picture, Transform transform, ScalePlan plan)
+    private static void CropToBox(WorkingImage picture, Transform transform, ScalePlan plan)
     {
         picture.Plan = plan;
         if ((plan.CropWidth, plan.CropHeight) == (picture.Width, picture.Height)) return;
         if (transform.Gravity.Kind == GravityKind.Smart)
         {
-            Smart(picture, plan.CropWidth, plan.CropHeight);
+            SmartCrop(picture, plan.CropWidth, plan.CropHeight);
             return;
         }
-        var (x, y) = Geometry.Place(
+        var (x, y) = Geometry.GetPosition(
             transform.Gravity, picture.Width, picture.Height, plan.CropWidth, plan.CropHeight, plan.Density);
         Extract(picture, new PixelRectangle(x, y, plan.CropWidth, plan.CropHeight));
     }
 
-    private static void Smart(Picture picture, int width, int height)
+    private static void SmartCrop(WorkingImage picture, int width, int height)
     {
         picture.Materialize();
         if (picture.Frames == 1)
@@ -196,7 +196,7 @@ internal static class Scaler
         Extract(picture, new PixelRectangle(-cropped.Xoffset, -cropped.Yoffset, width, height));
     }
 
-    private static void Extract(Picture picture, PixelRectangle region)
+    private static void Extract(WorkingImage picture, PixelRectangle region)
     {
         picture.FromSource *= Matrix3x2.CreateTranslation(-region.X, -region.Y);
         if (picture.Frames == 1)

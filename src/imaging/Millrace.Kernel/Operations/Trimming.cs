@@ -12,31 +12,31 @@ namespace Millrace.Kernel.Operations;
 internal static class Trimming
 {
     /// <returns>The region to keep, or null if trimming does not apply or would remove the whole image.</returns>
-    public static PixelRectangle? Find(Picture picture, Transform transform)
+    public static PixelRectangle? Find(WorkingImage picture, Transform transform)
     {
         if (picture.Frames > 1 && !transform.TrimAnimations) return null;
-        if (transform.TrimColor is { } color) picture.Apply(image => Colors.Holding(image, color));
-        using var seen = Seen(picture.Image);
+        if (transform.TrimColor is { } color) picture.Apply(image => Colors.PromoteForColor(image, color));
+        using var seen = PremultiplyIfAlpha(picture.Image);
         // An image without alpha has no transparent border.
         if (transform.TrimColor is { Alpha: 0 } && !seen.HasAlpha()) return null;
-        var corner = transform.TrimColor is { } named ? Colors.Bands(named, seen.Bands) : seen.Getpoint(0, 0);
+        var corner = transform.TrimColor is { } named ? Colors.ToBandValues(named, seen.Bands) : seen.Getpoint(0, 0);
         var found = Find(picture, seen, transform.Trim!.Value, corner);
-        return found is { } region ? Balanced(region, transform.TrimEqual, picture.Width, picture.Height) : null;
+        return found is { } region ? Equalize(region, transform.TrimEqual, picture.Width, picture.Height) : null;
     }
 
-    private static PixelRectangle? Find(Picture picture, Image seen, int threshold, double[] corner)
+    private static PixelRectangle? Find(WorkingImage picture, Image seen, int threshold, double[] corner)
     {
         PixelRectangle? found = null;
         for (var frame = 0; frame < picture.Frames; frame++)
         {
             using var part = seen.ExtractArea(0, frame * picture.Height, picture.Width, picture.Height);
-            found = Both(found, Find(part, threshold, corner));
+            found = Union(found, Find(part, threshold, corner));
         }
         return found;
     }
 
     // Trims opposite sides equally, using the smaller of the two borders.
-    private static PixelRectangle Balanced(PixelRectangle region, TrimAxes axes, int width, int height)
+    private static PixelRectangle Equalize(PixelRectangle region, TrimAxes axes, int width, int height)
     {
         var left = Math.Min(region.X, width - region.X - region.Width);
         var top = Math.Min(region.Y, height - region.Y - region.Height);
@@ -44,25 +44,26 @@ internal static class Trimming
         return axes.HasFlag(TrimAxes.Vertical) ? region with { Y = top, Height = height - (2 * top) } : region;
     }
 
-    private static Image Seen(Image image) => image.HasAlpha() ? image.Premultiply() : image.Copy();
+    private static Image PremultiplyIfAlpha(Image image) => image.HasAlpha() ? image.Premultiply() : image.Copy();
 
     private static PixelRectangle? Find(Image image, int threshold, double[] corner)
     {
-        if (!image.HasAlpha()) return Differing(image, threshold, corner);
+        if (!image.HasAlpha()) return FindContentBounds(image, threshold, corner);
         var last = image.Bands - 1;
         using var colors = image.ExtractBand(0, n: last);
         using var alpha = image.ExtractBand(last);
-        return Both(Differing(colors, threshold, corner[..last]), Differing(alpha, threshold, corner[last..]));
+        return Union(
+            FindContentBounds(colors, threshold, corner[..last]), FindContentBounds(alpha, threshold, corner[last..]));
     }
 
-    private static PixelRectangle? Differing(Image image, int threshold, double[] corner)
+    private static PixelRectangle? FindContentBounds(Image image, int threshold, double[] corner)
     {
         var box = image.FindTrim(threshold, corner, lineArt: true);
         var region = new PixelRectangle((int)box[0], (int)box[1], (int)box[2], (int)box[3]);
         return region is { Width: > 0, Height: > 0 } ? region : null;
     }
 
-    private static PixelRectangle? Both(PixelRectangle? one, PixelRectangle? other)
+    private static PixelRectangle? Union(PixelRectangle? one, PixelRectangle? other)
     {
         if (one is not { } a || other is not { } b) return one ?? other;
         var (left, top) = (Math.Min(a.X, b.X), Math.Min(a.Y, b.Y));

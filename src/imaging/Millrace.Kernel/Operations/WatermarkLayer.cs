@@ -1,8 +1,8 @@
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
+using Millrace.Kernel.Decode;
 using Millrace.Kernel.Pixels;
 using NetVips;
-using Source = Millrace.Kernel.Decode.Source;
 
 namespace Millrace.Kernel.Operations;
 
@@ -17,72 +17,72 @@ internal static class WatermarkLayer
     /// <param name="bytes">The encoded watermark image. Empty for a text watermark.</param>
     /// <param name="header">The header of the watermark image. Null for a text watermark.</param>
     /// <exception cref="VipsException">The image cannot be decoded or the text cannot be rendered.</exception>
-    public static WatermarkOverlay Load(Picture picture, Watermark watermark, byte[] bytes, ImageHeader? header)
+    public static WatermarkOverlay Load(WorkingImage picture, Watermark watermark, byte[] bytes, ImageHeader? header)
     {
-        using var source = header is null ? null : Source.Open(bytes, header, Transform.None, framesUsed: 1);
-        var overlay = source is null ? Written(picture, watermark) : Decoded(picture, watermark, source);
+        using var source = header is null ? null : SourceImage.Open(bytes, header, Transform.None, framesUsed: 1);
+        var overlay = source is null ? RenderText(picture, watermark) : DecodeImage(picture, watermark, source);
         overlay.Apply(Colors.ToRgb);
         overlay.Apply(Colors.WithAlpha);
-        if (watermark.Rotate != 0) overlay.Apply(image => Turn(image, watermark.Rotate));
-        var (x, y) = Place(picture, watermark, overlay);
+        if (watermark.Rotate != 0) overlay.Apply(image => Rotate(image, watermark.Rotate));
+        var (x, y) = GetPosition(picture, watermark, overlay);
         var border = (int)Math.Ceiling((double)watermark.Shadow * ShadowReach);
-        if (border > 0) overlay.Apply(image => Shade(image, (double)watermark.Shadow, border));
+        if (border > 0) overlay.Apply(image => AddShadow(image, (double)watermark.Shadow, border));
         if (watermark.OpacityPercent < 100)
-            overlay.Apply(image => Fade(image, (double)watermark.OpacityPercent / 100));
+            overlay.Apply(image => ApplyOpacity(image, (double)watermark.OpacityPercent / 100));
         if (watermark.Tiles is { } gaps)
         {
             overlay.Materialize();
             overlay.Apply(image => Tile(image, gaps, picture));
             (x, y, border) = (0, 0, 0);
         }
-        return Seen(picture, overlay, x - border, y - border);
+        return ClipToImage(picture, overlay, x - border, y - border);
     }
 
-    public static void Lay(Picture picture, WatermarkOverlay overlay)
+    public static void Apply(WorkingImage picture, WatermarkOverlay overlay)
     {
         picture.Apply(Colors.ToRgb);
-        picture.ApplyToFrames(image => Compose(image, overlay.Picture.Image, overlay.X, overlay.Y));
+        picture.ApplyToFrames(image => Compose(image, overlay.Content.Image, overlay.X, overlay.Y));
     }
 
-    private static Picture Decoded(Picture picture, Watermark watermark, Source source)
+    private static WorkingImage DecodeImage(WorkingImage picture, Watermark watermark, SourceImage source)
     {
-        var (width, height) = Sides(picture, watermark, source.Width, source.Height);
+        var (width, height) = GetSize(picture, watermark, source.Width, source.Height);
         var fitted = new Transform { Width = width, Height = height, Fit = Fit.Fill, Enlarge = true };
         return Scaler.Scale(source, fitted, _ => null, out _)!;
     }
 
-    private static Picture Written(Picture picture, Watermark watermark)
+    private static WorkingImage RenderText(WorkingImage picture, Watermark watermark)
     {
-        var overlay = new Picture(Fonts.Write(watermark.Source[Watermark.Text.Length..]), frames: 1);
-        var (width, height) = Sides(picture, watermark, overlay.Width, overlay.Height);
+        var overlay = new WorkingImage(Fonts.Render(watermark.Source[Watermark.Text.Length..]), frames: 1);
+        var (width, height) = GetSize(picture, watermark, overlay.Width, overlay.Height);
         if ((width, height) != (overlay.Width, overlay.Height))
             overlay.Apply(image => Resampling.Resize(image, width, height));
         return overlay;
     }
 
-    private static (int Width, int Height) Sides(Picture picture, Watermark watermark, int width, int height)
+    private static (int Width, int Height) GetSize(WorkingImage picture, Watermark watermark, int width, int height)
     {
         if (watermark.Size is { } size)
-            return WatermarkPlace.Sides(size, picture.Width, picture.Height, width, height);
-        var region = Geometry.WatermarkRegion(watermark, picture.Width, picture.Height, width, height);
+            return WatermarkLayout.GetScaledSize(size, picture.Width, picture.Height, width, height);
+        var region = Geometry.GetWatermarkRegion(watermark, picture.Width, picture.Height, width, height);
         return (region.Width, region.Height);
     }
 
-    private static (int X, int Y) Place(Picture picture, Watermark watermark, Picture overlay)
+    private static (int X, int Y) GetPosition(WorkingImage picture, Watermark watermark, WorkingImage overlay)
     {
         if (watermark.Size is not null)
         {
-            return WatermarkPlace.Of(
+            return WatermarkLayout.GetPosition(
                 watermark.Gravity, (picture.Width, picture.Height), (overlay.Width, overlay.Height),
                 picture.Plan?.Density ?? 1);
         }
-        var region = Geometry.WatermarkRegion(
+        var region = Geometry.GetWatermarkRegion(
             watermark with { ScalePercent = 0 }, picture.Width, picture.Height, overlay.Width, overlay.Height);
         return (region.X, region.Y);
     }
 
     // Clips the overlay before evaluating it, so that pixels outside the image are never computed.
-    private static WatermarkOverlay Seen(Picture picture, Picture overlay, int x, int y)
+    private static WatermarkOverlay ClipToImage(WorkingImage picture, WorkingImage overlay, int x, int y)
     {
         var (left, top) = (Math.Max(0, x), Math.Max(0, y));
         var width = Math.Min(x + overlay.Width, picture.Width) - left;
@@ -93,10 +93,10 @@ internal static class WatermarkLayer
         return new WatermarkOverlay(overlay, left, top);
     }
 
-    private static Image Turn(Image image, int degrees) => Effects.OnPremultiplied(image, x =>
+    private static Image Rotate(Image image, int degrees) => Effects.WithPremultipliedAlpha(image, x =>
         degrees % 90 == 0 ? x.Rot((Enums.Angle)(degrees / 90)) : x.Rotate(degrees, background: [0, 0, 0, 0]));
 
-    private static Image Shade(Image image, double sigma, int border)
+    private static Image AddShadow(Image image, double sigma, int border)
     {
         using var wide = image.Embed(
             border, border, image.Width + (2 * border), image.Height + (2 * border), extend: Enums.Extend.Black);
@@ -109,20 +109,20 @@ internal static class WatermarkLayer
         return Colors.ToBytes(composed);
     }
 
-    private static Image Fade(Image image, double opacity)
+    private static Image ApplyOpacity(Image image, double opacity)
     {
         using var faded = image.Linear([1, 1, 1, opacity], [0, 0, 0, 0]);
         return Colors.ToBytes(faded);
     }
 
     // Centers one tile in the image. Each tile is surrounded by half of the gap on every side.
-    private static Image Tile(Image image, MarkGaps gaps, Picture picture)
+    private static Image Tile(Image image, WatermarkGaps gaps, WorkingImage picture)
     {
         var density = picture.Plan?.Density ?? 1;
-        var gapX = WatermarkPlace.Length(gaps.X, picture.Width, density);
-        var gapY = WatermarkPlace.Length(gaps.Y, picture.Height, density);
+        var gapX = WatermarkLayout.ToPixels(gaps.X, picture.Width, density);
+        var gapY = WatermarkLayout.ToPixels(gaps.Y, picture.Height, density);
         var (width, height) = (image.Width + gapX, image.Height + gapY);
-        var (across, down) = (Odd(picture.Width, width), Odd(picture.Height, height));
+        var (across, down) = (GetOddTileCount(picture.Width, width), GetOddTileCount(picture.Height, height));
         using var tile = image.Embed(gapX / 2, gapY / 2, width, height, extend: Enums.Extend.Black);
         using var tiles = tile.Replicate(across, down);
         return tiles.ExtractArea(
@@ -130,7 +130,7 @@ internal static class WatermarkLayer
             picture.Width, picture.Height);
     }
 
-    private static int Odd(int side, int tile) => ((side + tile - 1) / tile) | 1;
+    private static int GetOddTileCount(int side, int tile) => ((side + tile - 1) / tile) | 1;
 
     private static Image Compose(Image image, Image overlay, int x, int y)
     {
@@ -144,9 +144,9 @@ internal static class WatermarkLayer
 /// <param name="picture">The watermark with an alpha channel, clipped to the target image.</param>
 /// <param name="x">The offset from the left edge of the target image.</param>
 /// <param name="y">The offset from the top edge of the target image.</param>
-internal sealed class WatermarkOverlay(Picture picture, int x, int y) : IDisposable
+internal sealed class WatermarkOverlay(WorkingImage picture, int x, int y) : IDisposable
 {
-    public Picture Picture => picture;
+    public WorkingImage Content => picture;
 
     public int X => x;
 

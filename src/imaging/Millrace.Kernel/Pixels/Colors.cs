@@ -19,13 +19,13 @@ internal static class Colors
     /// background cannot be composited under it. Other images are converted if they have a matching non-sRGB profile
     /// that the transform does not preserve.
     /// </summary>
-    public static bool NeedTransform(Image image, Transform transform)
+    public static bool NeedsIccTransform(Image image, Transform transform)
     {
         if (image.Interpretation == Enums.Interpretation.Cmyk) return true;
 
         // A color profile no longer applies after conversion to grayscale.
         var keeps = transform is { Color: ColorPolicy.Keep, Grayscale: false };
-        return !keeps && FitProfile(image) && !SrgbProfiles.Contain(Profile(image)!, image.Bands < 3);
+        return !keeps && HasMatchingProfile(image) && !SrgbProfiles.IsEquivalent(GetProfile(image)!, image.Bands < 3);
     }
 
     /// <summary>
@@ -47,13 +47,13 @@ internal static class Colors
         // libvips would treat 32-bit values as bytes and clip almost everything to white.
         (Enums.Interpretation.Srgb or Enums.Interpretation.Bw, Enums.BandFormat.Uint) =>
             image.Cast(Enums.BandFormat.Uchar, shift: true),
-        (Enums.Interpretation.Bw, Enums.BandFormat.Float or Enums.BandFormat.Double) => LightToSrgb(image),
+        (Enums.Interpretation.Bw, Enums.BandFormat.Float or Enums.BandFormat.Double) => LinearGrayToSrgb(image),
         (Enums.Interpretation.Bw or Enums.Interpretation.Grey16, _) => image.Colourspace(Enums.Interpretation.Bw),
         _ => image.Colourspace(Enums.Interpretation.Srgb),
     };
 
     // Floating-point samples are linear light from 0 to 1, in both grayscale and color images.
-    private static Image LightToSrgb(Image image)
+    private static Image LinearGrayToSrgb(Image image)
     {
         using var light = image.ExtractBand(0);
         using var colors = image.HasAlpha() ? light.Bandjoin(light, image) : light.Bandjoin(light, light);
@@ -77,16 +77,16 @@ internal static class Colors
     }
 
     /// <summary>Returns whether the color space of the embedded profile matches the image's current bands.</summary>
-    public static bool FitProfile(Image image)
+    public static bool HasMatchingProfile(Image image)
     {
-        var space = Profile(image).AsSpan() is { Length: > ProfileSpaceAt + 4 } profile
+        var space = GetProfile(image).AsSpan() is { Length: > ProfileSpaceAt + 4 } profile
             ? profile[ProfileSpaceAt..]
             : [];
         return space.StartsWith(image.Bands < 3 ? "GRAY"u8 : "RGB "u8);
     }
 
     /// <summary>Converts a color to the libvips value array for an image with the given number of bands.</summary>
-    public static double[] Bands(Color color, int bands) => bands switch
+    public static double[] ToBandValues(Color color, int bands) => bands switch
     {
         1 => [color.Red],
         2 => [color.Red, color.Alpha],
@@ -95,7 +95,7 @@ internal static class Colors
     };
 
     /// <summary>Converts a grayscale image to RGB if that is needed to represent the given color.</summary>
-    public static Image Holding(Image image, Color color)
+    public static Image PromoteForColor(Image image, Color color)
     {
         var isGrey = color.Red == color.Green && color.Green == color.Blue;
         return isGrey ? image : ToRgb(image);
@@ -105,11 +105,11 @@ internal static class Colors
     public static Image ToRgb(Image image)
     {
         if (image.Bands >= 3) return image;
-        return FitProfile(image) ? ToSrgb(image) : image.Colourspace(Enums.Interpretation.Srgb);
+        return HasMatchingProfile(image) ? ToSrgb(image) : image.Colourspace(Enums.Interpretation.Srgb);
     }
 
     public static Image WithAlpha(Image image) => image.HasAlpha() ? image : image.AddAlpha();
 
-    private static byte[]? Profile(Image image) =>
+    private static byte[]? GetProfile(Image image) =>
         image.Contains(ProfileField) ? image.Get(ProfileField) as byte[] : null;
 }

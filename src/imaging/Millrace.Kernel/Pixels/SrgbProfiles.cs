@@ -9,14 +9,14 @@ namespace Millrace.Kernel.Pixels;
 /// </summary>
 internal static class SrgbProfiles
 {
-    private const int RememberedMax = 8;
+    private const int CacheCapacity = 8;
 
     // The tolerance in 8-bit levels. It covers the compact sRGB profiles that web services embed.
     private const int DifferenceMax = 3;
 
     private const int Step = 51;
     private const int GrayStep = 5;
-    private static readonly List<Judged> Remembered = [];
+    private static readonly List<CachedProfile> RecentProfiles = [];
 
     /// <summary>
     /// Returns whether converting from a profile to sRGB has no visible effect. This includes invalid profiles, which
@@ -24,19 +24,19 @@ internal static class SrgbProfiles
     /// </summary>
     /// <param name="profile">An RGB or grayscale profile.</param>
     /// <param name="isGray">Whether the profile is a grayscale profile.</param>
-    public static bool Contain(byte[] profile, bool isGray)
+    public static bool IsEquivalent(byte[] profile, bool isGray)
     {
-        var at = Remembered.FindIndex(one => one.IsGray == isGray && one.Profile.AsSpan().SequenceEqual(profile));
-        var found = at < 0 ? new Judged(profile, isGray, IsSrgb(profile, isGray)) : Remembered[at];
-        if (at >= 0) Remembered.RemoveAt(at);
-        else if (Remembered.Count == RememberedMax) Remembered.RemoveAt(RememberedMax - 1);
-        Remembered.Insert(0, found);
+        var at = RecentProfiles.FindIndex(one => one.IsGray == isGray && one.Profile.AsSpan().SequenceEqual(profile));
+        var found = at < 0 ? new CachedProfile(profile, isGray, IsSrgb(profile, isGray)) : RecentProfiles[at];
+        if (at >= 0) RecentProfiles.RemoveAt(at);
+        else if (RecentProfiles.Count == CacheCapacity) RecentProfiles.RemoveAt(CacheCapacity - 1);
+        RecentProfiles.Insert(0, found);
         return found.IsSrgb;
     }
 
     private static bool IsSrgb(byte[] profile, bool isGray)
     {
-        var numbers = isGray ? Grays(1) : [.. Grays(3), .. Cube()];
+        var numbers = isGray ? CreateGrayRamp(1) : [.. CreateGrayRamp(3), .. CreateColorCube()];
         var bands = isGray ? 1 : 3;
         using var plain = Image.NewFromMemoryCopy(numbers, numbers.Length / bands, 1, bands, Enums.BandFormat.Uchar);
         using var typed = plain.Copy(interpretation: isGray ? Enums.Interpretation.Bw : Enums.Interpretation.Srgb);
@@ -51,10 +51,10 @@ internal static class SrgbProfiles
         return true;
     }
 
-    private static byte[] Grays(int bands) =>
+    private static byte[] CreateGrayRamp(int bands) =>
         [.. Enumerable.Range(0, 52).SelectMany(level => Enumerable.Repeat((byte)(level * GrayStep), bands))];
 
-    private static IEnumerable<byte> Cube()
+    private static IEnumerable<byte> CreateColorCube()
     {
         for (var color = 0; color < 216; color++)
         {
@@ -64,5 +64,5 @@ internal static class SrgbProfiles
         }
     }
 
-    private sealed record Judged(byte[] Profile, bool IsGray, bool IsSrgb);
+    private sealed record CachedProfile(byte[] Profile, bool IsGray, bool IsSrgb);
 }

@@ -26,7 +26,7 @@ internal static class Vips
         }
     }
 
-    public static string Version() => string.Join(
+    public static string GetVersion() => string.Join(
         '.',
         Enumerable.Range(0, 3).Select(part => NetVips.NetVips.Version(part).ToString(CultureInfo.InvariantCulture)));
 }

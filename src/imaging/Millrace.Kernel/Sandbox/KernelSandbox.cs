@@ -10,31 +10,32 @@ namespace Millrace.Kernel.Sandbox;
 internal static class KernelSandbox
 {
     private const uint Nobody = 65_534;
-    private const string LossFile = "/proc/self/oom_score_adj";
+    private const string OomScorePath = "/proc/self/oom_score_adj";
 
     /// <summary>
     /// The OOM score increase, in thousandths of total memory. Browsers use the same value for their renderer
     /// processes.
     /// </summary>
-    private const int LossParts = 300;
+    private const int OomScoreIncrease = 300;
 
     /// <summary>Sets the resource limits and no_new_privs.</summary>
     /// <returns>A description of each mechanism that could not be enabled.</returns>
-    public static List<string> Limit(KernelSettings settings)
+    public static List<string> ApplyLimits(KernelSettings settings)
     {
         List<string> missing = [.. ResourceLimits.Set(settings.DataBytesMax)];
         if (Posix.prctl(Posix.PrSetNoNewPrivs, 1, 0, 0, 0) != 0) missing.Add("no_new_privs cannot be set");
-        GoFirst();
+        RaiseOomScore();
         return missing;
     }
 
     // Makes the OOM killer prefer a kernel, which is replaced automatically, over the server process.
-    private static void GoFirst()
+    private static void RaiseOomScore()
     {
         try
         {
-            var own = int.Parse(File.ReadAllText(LossFile), CultureInfo.InvariantCulture);
-            File.WriteAllText(LossFile, Math.Min(own + LossParts, 1000).ToString(CultureInfo.InvariantCulture));
+            var own = int.Parse(File.ReadAllText(OomScorePath), CultureInfo.InvariantCulture);
+            File.WriteAllText(
+                OomScorePath, Math.Min(own + OomScoreIncrease, 1000).ToString(CultureInfo.InvariantCulture));
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
@@ -46,7 +47,7 @@ internal static class KernelSandbox
     /// Drops root privileges and then installs the seccomp filter on all threads. This cannot be undone.
     /// </summary>
     /// <returns>A description of each mechanism that could not be enabled.</returns>
-    public static IEnumerable<string> Close()
+    public static IEnumerable<string> Enable()
     {
         if (Posix.geteuid() == 0 && HasPrivileges() && !DropRoot())
             yield return "root privileges cannot be dropped: run as another user, or add the SETUID and SETGID "

@@ -4,7 +4,7 @@ namespace Millrace.Kernel.Sandbox;
 
 /// <summary>
 /// Installs the system call filter with libseccomp, which is present on Debian and Ubuntu because apt depends on it.
-/// The filter allows everything except <see cref="DeniedCalls"/> and applies to all current and future threads.
+/// The filter allows everything except <see cref="DeniedSyscalls"/> and applies to all current and future threads.
 /// </summary>
 internal static partial class Seccomp
 {
@@ -31,7 +31,7 @@ internal static partial class Seccomp
             if (filter == 0) return "seccomp: the filter could not be created";
             try
             {
-                return Fill(filter);
+                return AddRulesAndLoad(filter);
             }
             finally
             {
@@ -44,19 +44,19 @@ internal static partial class Seccomp
         }
     }
 
-    private static string? Fill(nint filter)
+    private static string? AddRulesAndLoad(nint filter)
     {
         if (seccomp_attr_set(filter, AttributeAllThreads, 1) != 0)
             return "seccomp: this libseccomp version cannot apply a filter to all threads";
-        foreach (var name in DeniedCalls.Always)
+        foreach (var name in DeniedSyscalls.Always)
         {
-            if (!Deny(filter, seccomp_syscall_resolve_name(name), ErrnoPermission, [])) return Failed(name);
+            if (!Deny(filter, seccomp_syscall_resolve_name(name), ErrnoPermission, [])) return FormatRuleError(name);
         }
-        foreach (var (name, number) in DeniedCalls.Newer)
+        foreach (var (name, number) in DeniedSyscalls.Newer)
         {
             var resolved = seccomp_syscall_resolve_name(name);
-            var action = name == DeniedCalls.CloneWithStructure ? ErrnoUnknownCall : ErrnoPermission;
-            if (!Deny(filter, resolved == UnknownName ? number : resolved, action, [])) return Failed(name);
+            var action = name == DeniedSyscalls.Clone3 ? ErrnoUnknownCall : ErrnoPermission;
+            if (!Deny(filter, resolved == UnknownName ? number : resolved, action, [])) return FormatRuleError(name);
         }
         return DenyOthers(filter) ?? (seccomp_load(filter) == 0 ? null : "seccomp: the system rejected the filter");
     }
@@ -64,22 +64,23 @@ internal static partial class Seccomp
     private static string? DenyOthers(nint filter)
     {
         var self = (ulong)Posix.getpid();
-        foreach (var (name, argument, selfIsZero) in DeniedCalls.OnOtherProcesses)
+        foreach (var (name, argument, selfIsZero) in DeniedSyscalls.OnOtherProcesses)
         {
             var other = new Comparison(argument, Compare.NotEqual, selfIsZero ? 0 : self, 0);
-            if (!Deny(filter, seccomp_syscall_resolve_name(name), ErrnoPermission, [other])) return Failed(name);
+            if (!Deny(filter, seccomp_syscall_resolve_name(name), ErrnoPermission, [other]))
+                return FormatRuleError(name);
         }
         var noThread = new Comparison(0, Compare.MaskedEqual, CloneThread, 0);
         return Deny(filter, seccomp_syscall_resolve_name("clone"), ErrnoPermission, [noThread])
             ? null
-            : Failed("clone");
+            : FormatRuleError("clone");
     }
 
     private static bool Deny(nint filter, int number, uint action, Comparison[] comparisons) =>
         number == UnknownName
         || seccomp_rule_add_array(filter, action, number, (uint)comparisons.Length, comparisons) == 0;
 
-    private static string Failed(string name) => $"seccomp: the rule for {name} could not be added";
+    private static string FormatRuleError(string name) => $"seccomp: the rule for {name} could not be added";
 
     [StructLayout(LayoutKind.Sequential)]
     private readonly struct Comparison(uint argument, Compare compare, ulong first, ulong second)

@@ -10,21 +10,21 @@ internal static class GravityNames
     {
         "ce" => Gravity.Center,
         "sm" => Gravity.Smart,
-        "no" => Edge(5_000, 0),
-        "so" => Edge(5_000, 10_000),
-        "ea" => Edge(10_000, 5_000),
-        "we" => Edge(0, 5_000),
-        _ => Corner(name),
+        "no" => CreatePoint(5_000, 0),
+        "so" => CreatePoint(5_000, 10_000),
+        "ea" => CreatePoint(10_000, 5_000),
+        "we" => CreatePoint(0, 5_000),
+        _ => FindCorner(name),
     };
 
-    private static Gravity? Corner(ReadOnlySpan<char> name) => name switch
+    private static Gravity? FindCorner(ReadOnlySpan<char> name) => name switch
     {
-        "noea" => Edge(10_000, 0),
-        "nowe" => Edge(0, 0),
-        "soea" => Edge(10_000, 10_000),
-        "sowe" => Edge(0, 10_000),
+        "noea" => CreatePoint(10_000, 0),
+        "nowe" => CreatePoint(0, 0),
+        "soea" => CreatePoint(10_000, 10_000),
+        "sowe" => CreatePoint(0, 10_000),
         _ => null,
     };
 
-    private static Gravity Edge(int x, int y) => new(GravityKind.Point, x, y);
+    private static Gravity CreatePoint(int x, int y) => new(GravityKind.Point, x, y);
 }

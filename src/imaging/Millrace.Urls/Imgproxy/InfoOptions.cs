@@ -1,5 +1,5 @@
 using Millrace.Imaging.Info;
-using static Millrace.Urls.Imgproxy.PictureOption;
+using static Millrace.Urls.Imgproxy.UrlOption;
 
 namespace Millrace.Urls.Imgproxy;
 
@@ -18,48 +18,50 @@ internal struct InfoDraft()
 /// <summary>The catalogue of options for <c>/info/</c> URLs.</summary>
 public static class InfoOptions
 {
-    private const string Switch = "1, t or true to enable (any other value disables)";
+    private const string BooleanSyntax = "1, t or true to enable (any other value disables)";
     private static readonly string[] HashNames = ["md5", "sha1", "sha256", "sha512"];
 
     /// <summary>All options, in documentation order.</summary>
-    public static IReadOnlyList<PictureOption> All { get; } =
+    public static IReadOnlyList<UrlOption> All { get; } =
     [
-        Part("size", ["s"], "Returns the file size in bytes. Enabled by default.", InfoParts.Size),
-        Part("format", ["f"], "Returns the image format and media type. Enabled by default.", InfoParts.Format),
-        Part("dimensions", ["d"], "Returns the width, height and orientation. Enabled by default.",
+        CreateFlagOption("size", ["s"], "Returns the file size in bytes. Enabled by default.", InfoParts.Size),
+        CreateFlagOption(
+            "format", ["f"], "Returns the image format and media type. Enabled by default.", InfoParts.Format),
+        CreateFlagOption("dimensions", ["d"], "Returns the width, height and orientation. Enabled by default.",
             InfoParts.Dimensions),
-        Part("exif", [],
+        CreateFlagOption("exif", [],
             "Returns EXIF metadata. Enabled by default. A second boolean argument selects the field names from the "
             + "EXIF standard.",
             InfoParts.Exif, InfoParts.ExifNames),
-        Part("iptc", [], "Returns IPTC metadata. Enabled by default.", InfoParts.Iptc),
-        Part("xmp", [], "Returns XMP metadata. Enabled by default.", InfoParts.Xmp),
-        Part("colorspace", ["cs"], "Returns the color space.", InfoParts.ColorSpace),
-        Part("bands", ["b"], "Returns the number of channels.", InfoParts.Bands),
-        Part("sample_format", ["sf"], "Returns the numeric format of the pixel samples.", InfoParts.SampleFormat),
-        Part("pages_number", ["pn"], "Returns the number of pages or frames.", InfoParts.Pages),
-        Part("alpha", ["a"],
+        CreateFlagOption("iptc", [], "Returns IPTC metadata. Enabled by default.", InfoParts.Iptc),
+        CreateFlagOption("xmp", [], "Returns XMP metadata. Enabled by default.", InfoParts.Xmp),
+        CreateFlagOption("colorspace", ["cs"], "Returns the color space.", InfoParts.ColorSpace),
+        CreateFlagOption("bands", ["b"], "Returns the number of channels.", InfoParts.Bands),
+        CreateFlagOption(
+            "sample_format", ["sf"], "Returns the numeric format of the pixel samples.", InfoParts.SampleFormat),
+        CreateFlagOption("pages_number", ["pn"], "Returns the number of pages or frames.", InfoParts.Pages),
+        CreateFlagOption("alpha", ["a"],
             "Returns whether the image has an alpha channel. A second boolean argument also checks whether any pixel "
             + "is transparent.",
             InfoParts.Alpha, InfoParts.Transparency),
-        Of("palette", ["p"], "0 (disabled) or an integer from 2 to 256",
+        Create("palette", ["p"], "0 (disabled) or an integer from 2 to 256",
             "Returns a palette with at most this many colors.",
-            (ref d, ref a) => a.Whole(ref d.Info.PaletteMax, 0, 256) && d.Info.PaletteMax != 1),
-        Part("average", ["avg"],
+            (ref d, ref a) => a.ReadInteger(ref d.Info.PaletteMax, 0, 256) && d.Info.PaletteMax != 1),
+        CreateFlagOption("average", ["avg"],
             "Returns the average color. A second boolean argument, enabled by default, ignores transparent pixels.",
             InfoParts.Average, InfoParts.OpaqueAverage),
-        Part("dominant_colors", ["dc"],
+        CreateFlagOption("dominant_colors", ["dc"],
             "Returns the dominant colors. A second boolean argument derives missing colors from the colors that were "
             + "found.",
             InfoParts.DominantColors, InfoParts.AllDominantColors),
-        Of("blurhash", ["bh"], "X:Y, where both are integers from 1 to 9, or 0:0 to disable",
-            "Returns a BlurHash with X horizontal and Y vertical components.", Blurhash),
-        Part("thumbhash", ["thumb_hash", "th"], "Returns a ThumbHash.", InfoParts.Thumbhash),
-        Of("calc_hashsums", ["chs"], "a colon-separated list of md5, sha1, sha256 and sha512",
-            "Returns checksums of the source file.", Hashes),
-        PictureOptions.Find("cachebuster")!,
-        PictureOptions.Find("expires")!,
-        .. Unserved(
+        Create("blurhash", ["bh"], "X:Y, where both are integers from 1 to 9, or 0:0 to disable",
+            "Returns a BlurHash with X horizontal and Y vertical components.", ReadBlurhash),
+        CreateFlagOption("thumbhash", ["thumb_hash", "th"], "Returns a ThumbHash.", InfoParts.Thumbhash),
+        Create("calc_hashsums", ["chs"], "a colon-separated list of md5, sha1, sha256 and sha512",
+            "Returns checksums of the source file.", ReadHashes),
+        UrlOptionCatalogue.Find("cachebuster")!,
+        UrlOptionCatalogue.Find("expires")!,
+        .. CreateUnsupported(
             ("crop", ["c"], ""), ("page", ["pg"], ""), ("hashsum", ["hs"], ""), ("preset", ["pr"], ""),
             ("perceptual_hash", ["phash", "ph"], ""), ("classify", ["cl"], "Requires a machine learning model."),
             ("max_src_resolution", ["msr"], ""), ("max_src_file_size", ["msfs"], ""),
@@ -70,39 +72,39 @@ public static class InfoOptions
             ("video_thumbnail_keyframes", ["vtk"], "Video is not supported.")),
     ];
 
-    internal static readonly OptionCatalogue Catalogue = new(All);
+    internal static readonly OptionLookup Catalogue = new(All);
 
     /// <summary>
     /// Finds an option by its case-sensitive long or short name. Returns null if the name is unknown.
     /// </summary>
-    public static PictureOption? Find(ReadOnlySpan<char> name) => Catalogue.Find(name);
+    public static UrlOption? Find(ReadOnlySpan<char> name) => Catalogue.Find(name);
 
-    private static PictureOption Part(
+    private static UrlOption CreateFlagOption(
         string name, string[] shortNames, string description, InfoParts part, InfoParts detail = InfoParts.None) =>
-        Of(name, shortNames, Switch, description, (ref d, ref a) =>
+        Create(name, shortNames, BooleanSyntax, description, (ref d, ref a) =>
         {
-            Turn(ref d.Info.Parts, part, ref a);
-            if (detail != InfoParts.None) Turn(ref d.Info.Parts, detail, ref a);
+            ReadFlag(ref d.Info.Parts, part, ref a);
+            if (detail != InfoParts.None) ReadFlag(ref d.Info.Parts, detail, ref a);
             return true;
         });
 
-    private static void Turn(ref InfoParts parts, InfoParts part, ref OptionArguments arguments)
+    private static void ReadFlag(ref InfoParts parts, InfoParts part, ref OptionArguments arguments)
     {
         var isOn = parts.HasFlag(part);
-        arguments.Switch(ref isOn);
+        arguments.ReadBoolean(ref isOn);
         parts = isOn ? parts | part : parts & ~part;
     }
 
-    private static bool Blurhash(ref PictureDraft draft, ref OptionArguments arguments) =>
-        arguments.Whole(ref draft.Info.BlurhashX, 0, 9) && arguments.Whole(ref draft.Info.BlurhashY, 0, 9)
+    private static bool ReadBlurhash(ref UrlDraft draft, ref OptionArguments arguments) =>
+        arguments.ReadInteger(ref draft.Info.BlurhashX, 0, 9) && arguments.ReadInteger(ref draft.Info.BlurhashY, 0, 9)
         && draft.Info.BlurhashX == 0 == (draft.Info.BlurhashY == 0);
 
-    private static bool Hashes(ref PictureDraft draft, ref OptionArguments arguments)
+    private static bool ReadHashes(ref UrlDraft draft, ref OptionArguments arguments)
     {
         var hashes = new List<string>();
         while (!arguments.IsAtEnd)
         {
-            var name = arguments.Take().ToString();
+            var name = arguments.ReadNext().ToString();
             if (!HashNames.Contains(name)) return false;
             if (!hashes.Contains(name)) hashes.Add(name);
         }

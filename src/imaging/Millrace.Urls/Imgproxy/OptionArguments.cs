@@ -16,7 +16,7 @@ internal ref struct OptionArguments(ReadOnlySpan<char> text)
     public bool IsAtEnd { get; private set; }
 
     /// <summary>Returns the next argument, or an empty span if no arguments remain.</summary>
-    public ReadOnlySpan<char> Take()
+    public ReadOnlySpan<char> ReadNext()
     {
         var colon = _rest.IndexOf(':');
         var taken = colon < 0 ? _rest : _rest[..colon];
@@ -26,17 +26,17 @@ internal ref struct OptionArguments(ReadOnlySpan<char> text)
     }
 
     /// <summary>Reads a boolean. As in imgproxy, 1, t and true are true, and any other value is false.</summary>
-    public bool Switch(ref bool value)
+    public bool ReadBoolean(ref bool value)
     {
-        var taken = Take();
+        var taken = ReadNext();
         if (!taken.IsEmpty) value = IsTrue(taken);
         return true;
     }
 
     /// <summary>Reads an integer within an inclusive range.</summary>
-    public bool Whole(ref int value, int min, int max)
+    public bool ReadInteger(ref int value, int min, int max)
     {
-        var taken = Take();
+        var taken = ReadNext();
         if (taken.IsEmpty) return true;
         var read = int.TryParse(taken, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number);
         if (!read || number < min || number > max) return false;
@@ -44,9 +44,9 @@ internal ref struct OptionArguments(ReadOnlySpan<char> text)
         return true;
     }
 
-    public bool Number(ref double value, double min, double max)
+    public bool ReadNumber(ref double value, double min, double max)
     {
-        var taken = Take();
+        var taken = ReadNext();
         if (taken.IsEmpty) return true;
         const NumberStyles Style = NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint
             | NumberStyles.AllowExponent;
@@ -60,18 +60,18 @@ internal ref struct OptionArguments(ReadOnlySpan<char> text)
     /// <summary>
     /// Reads a sigma value, rounded to two decimal places. The value must be 0 (disabled) or within the range.
     /// </summary>
-    public bool Sigma(ref decimal value, double min, double max)
+    public bool ReadSigma(ref decimal value, double min, double max)
     {
         var number = (double)value;
-        if (!Number(ref number, 0, max)) return false;
+        if (!ReadNumber(ref number, 0, max)) return false;
         value = decimal.Round((decimal)number, 2);
         return value == 0 || value >= (decimal)min;
     }
 
     /// <summary>Reads the name of a supported output format.</summary>
-    public bool Format(ref ImageFormat? value)
+    public bool ReadFormat(ref ImageFormat? value)
     {
-        var taken = Take();
+        var taken = ReadNext();
         if (taken.IsEmpty) return true;
         value = ImageFormats.Parse(taken);
         return value is not null;
@@ -80,34 +80,34 @@ internal ref struct OptionArguments(ReadOnlySpan<char> text)
     /// <summary>
     /// Reads a gravity: a compass point, a focus point or, if <paramref name="takesSmart"/> is true, smart gravity.
     /// </summary>
-    public bool Gravity(ref Gravity value, bool takesSmart = true)
+    public bool ReadGravity(ref Gravity value, bool takesSmart = true)
     {
-        var taken = Take();
+        var taken = ReadNext();
         if (taken.IsEmpty) return true;
-        if (taken is "fp") return Focus(ref value);
+        if (taken is "fp") return ReadFocusPoint(ref value);
         if (GravityNames.Find(taken) is not { } found) return false;
         value = found;
         if (found.Kind == GravityKind.Smart) return takesSmart;
         var (x, y) = (0d, 0d);
-        if (!Number(ref x, -Transform.SideMax, Transform.SideMax)) return false;
-        if (!Number(ref y, -Transform.SideMax, Transform.SideMax)) return false;
-        value = found with { OffsetX = Offset(x), OffsetY = Offset(y) };
+        if (!ReadNumber(ref x, -Transform.SideMax, Transform.SideMax)) return false;
+        if (!ReadNumber(ref y, -Transform.SideMax, Transform.SideMax)) return false;
+        value = found with { OffsetX = ToOffset(x), OffsetY = ToOffset(y) };
         return true;
     }
 
     /// <summary>Reads a color written as three integers from 0 to 255, or as 3 or 6 hex digits.</summary>
-    public bool Color(ref Color? value)
+    public bool ReadColor(ref Color? value)
     {
-        var taken = Take();
-        if (taken.IsEmpty || IsAtEnd) return HexColor(taken, ref value);
+        var taken = ReadNext();
+        if (taken.IsEmpty || IsAtEnd) return TryParseHexColor(taken, ref value);
         return byte.TryParse(taken, NumberStyles.None, CultureInfo.InvariantCulture, out var red)
-            && byte.TryParse(Take(), NumberStyles.None, CultureInfo.InvariantCulture, out var green)
-            && byte.TryParse(Take(), NumberStyles.None, CultureInfo.InvariantCulture, out var blue)
+            && byte.TryParse(ReadNext(), NumberStyles.None, CultureInfo.InvariantCulture, out var green)
+            && byte.TryParse(ReadNext(), NumberStyles.None, CultureInfo.InvariantCulture, out var blue)
             && Set(ref value, new Color(red, green, blue));
     }
 
     /// <summary>Parses a color of 3 or 6 hex digits. Empty input sets the color to null.</summary>
-    public static bool HexColor(ReadOnlySpan<char> digits, ref Color? value)
+    public static bool TryParseHexColor(ReadOnlySpan<char> digits, ref Color? value)
     {
         value = null;
         if (digits.IsEmpty) return true;
@@ -115,12 +115,13 @@ internal ref struct OptionArguments(ReadOnlySpan<char> text)
         if (!read || digits.Length is not (3 or 6)) return false;
         return digits.Length == 6
             ? Set(ref value, new Color((byte)(number >> 16), (byte)(number >> 8), (byte)number))
-            : Set(ref value, new Color(Twice(number >> 8), Twice(number >> 4), Twice(number)));
+            : Set(
+                ref value, new Color(ExpandHexDigit(number >> 8), ExpandHexDigit(number >> 4), ExpandHexDigit(number)));
     }
 
     public static bool IsTrue(ReadOnlySpan<char> text) => text is "1" or "t" or "T" or "true" or "TRUE" or "True";
 
-    private static byte Twice(uint digit) => (byte)((digit & 15) * 17);
+    private static byte ExpandHexDigit(uint digit) => (byte)((digit & 15) * 17);
 
     private static bool Set(ref Color? value, Color color)
     {
@@ -128,25 +129,25 @@ internal ref struct OptionArguments(ReadOnlySpan<char> text)
         return true;
     }
 
-    private bool Focus(ref Gravity value)
+    private bool ReadFocusPoint(ref Gravity value)
     {
         var (x, y) = (double.NaN, double.NaN);
         // Both coordinates are required.
-        if (!Number(ref x, 0, 1) || !Number(ref y, 0, 1) || !double.IsFinite(x + y)) return false;
-        value = new Gravity(GravityKind.Point, Share(x), Share(y), Focus: true);
+        if (!ReadNumber(ref x, 0, 1) || !ReadNumber(ref y, 0, 1) || !double.IsFinite(x + y)) return false;
+        value = new Gravity(GravityKind.Point, ToTenThousandths(x), ToTenThousandths(y), Focus: true);
         return true;
     }
 
     /// <summary>
     /// Converts an offset. Absolute values of 1 or more are pixels; smaller values are a fraction of the image size.
     /// </summary>
-    public static Extent Offset(double length)
+    public static Extent ToOffset(double length)
     {
         var isShare = Math.Abs(length) < 1;
-        var value = isShare ? Share(length) : (int)Math.Round(length);
+        var value = isShare ? ToTenThousandths(length) : (int)Math.Round(length);
         return value == 0 ? default : new Extent(value, isShare);
     }
 
-    private static int Share(double part) =>
-        (int)Math.Round(part * Geometry.Whole, MidpointRounding.AwayFromZero);
+    private static int ToTenThousandths(double part) =>
+        (int)Math.Round(part * Geometry.FullScale, MidpointRounding.AwayFromZero);
 }

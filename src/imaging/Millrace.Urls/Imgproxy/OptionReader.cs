@@ -3,7 +3,7 @@ using Millrace.Imaging.Transforms;
 namespace Millrace.Urls.Imgproxy;
 
 /// <summary>Parses the options in a URL path into a draft, including the server defaults and any presets.</summary>
-internal struct OptionReader(PictureUrlRules rules, OptionCatalogue catalogue)
+internal struct OptionReader(ImageUrlRules rules, OptionLookup catalogue)
 {
     /// <summary>
     /// The maximum number of options per URL. The options in a preset count each time the preset is applied.
@@ -23,30 +23,30 @@ internal struct OptionReader(PictureUrlRules rules, OptionCatalogue catalogue)
     private List<string>? _presets;
 
     /// <summary>Parses the options and advances <paramref name="path"/> to the start of the source URL.</summary>
-    public PictureUrlRefusal? Read(ref ReadOnlySpan<char> path, ref PictureDraft draft)
+    public ImageUrlError? Read(ref ReadOnlySpan<char> path, ref UrlDraft draft)
     {
         if (ReadAll(rules.Defaults, ref draft) is { } wrongDefault) return wrongDefault;
         if (rules.Presets.ContainsKey(DefaultPreset) && ReadPreset(DefaultPreset, ref draft) is { } wrongPreset)
             return wrongPreset;
-        if (rules.OnlyPresets) return ReadPresets(Cut(ref path), ref draft);
-        while (NextOption(ref path, out var option))
+        if (rules.OnlyPresets) return ReadPresets(ReadSegment(ref path), ref draft);
+        while (TryReadNextOption(ref path, out var option))
         {
-            if (ReadOne(option, isPreset: false, ref draft) is { } refusal) return refusal;
+            if (ReadSingleOption(option, isPreset: false, ref draft) is { } refusal) return refusal;
         }
         return null;
     }
 
     // The source URL starts at the first path segment that has no colon.
-    private static bool NextOption(scoped ref ReadOnlySpan<char> path, out ReadOnlySpan<char> option)
+    private static bool TryReadNextOption(scoped ref ReadOnlySpan<char> path, out ReadOnlySpan<char> option)
     {
         var rest = path;
-        option = Cut(ref rest);
+        option = ReadSegment(ref rest);
         if (!option.Contains(':')) return false;
         path = rest;
         return true;
     }
 
-    private static ReadOnlySpan<char> Cut(scoped ref ReadOnlySpan<char> path)
+    private static ReadOnlySpan<char> ReadSegment(scoped ref ReadOnlySpan<char> path)
     {
         var slash = path.IndexOf('/');
         var cut = slash < 0 ? path : path[..slash];
@@ -54,47 +54,47 @@ internal struct OptionReader(PictureUrlRules rules, OptionCatalogue catalogue)
         return cut;
     }
 
-    private PictureUrlRefusal? ReadAll(ReadOnlySpan<char> options, ref PictureDraft draft)
+    private ImageUrlError? ReadAll(ReadOnlySpan<char> options, ref UrlDraft draft)
     {
         while (!options.IsEmpty)
         {
-            if (ReadOne(Cut(ref options), isPreset: true, ref draft) is { } refusal) return refusal;
+            if (ReadSingleOption(ReadSegment(ref options), isPreset: true, ref draft) is { } refusal) return refusal;
         }
         return null;
     }
 
-    private PictureUrlRefusal? ReadOne(ReadOnlySpan<char> text, bool isPreset, ref PictureDraft draft)
+    private ImageUrlError? ReadSingleOption(ReadOnlySpan<char> text, bool isPreset, ref UrlDraft draft)
     {
         var colon = text.IndexOf(':');
         var name = colon < 0 ? text : text[..colon];
         var values = colon < 0 ? [] : text[(colon + 1)..];
         var option = catalogue.Find(name);
-        if (++_count > OptionsMax) return PictureUrlRefusal.Of(name, values, TooMany);
-        if (InsteadOf(option, isPreset) is { } allowed) return PictureUrlRefusal.Of(name, values, allowed);
-        if (ReferenceEquals(option, PictureOptions.Preset)) return ReadPresets(values, ref draft);
-        return Takes(option!, values, ref draft) ? null : PictureUrlRefusal.Of(name, values, option!.Arguments);
+        if (++_count > OptionsMax) return ImageUrlError.Create(name, values, TooMany);
+        if (CheckAllowed(option, isPreset) is { } allowed) return ImageUrlError.Create(name, values, allowed);
+        if (ReferenceEquals(option, UrlOptionCatalogue.Preset)) return ReadPresets(values, ref draft);
+        return TryApply(option!, values, ref draft) ? null : ImageUrlError.Create(name, values, option!.Arguments);
     }
 
-    private static bool Takes(PictureOption option, ReadOnlySpan<char> values, ref PictureDraft draft)
+    private static bool TryApply(UrlOption option, ReadOnlySpan<char> values, ref UrlDraft draft)
     {
         var arguments = new OptionArguments(values);
         return (option.MayBeEmpty || !values.IsEmpty) && option.Read!(ref draft, ref arguments) && arguments.IsAtEnd;
     }
 
     // Returns the suggested alternative for the error message if the option is not allowed, or null if it is allowed.
-    private readonly string? InsteadOf(PictureOption? option, bool isPreset)
+    private readonly string? CheckAllowed(UrlOption? option, bool isPreset)
     {
         if (option is null) return "a supported option (see the URL option reference)";
         if (!isPreset && !IsAllowed(option)) return "a preset, or an option that this server allows in URLs";
         if (option.IsLimit && !isPreset && !rules.AllowsLimits)
             return "a URL without this option, or enable Pictures:Url:AllowLimits on the server";
-        return option.IsServed ? null : "a URL without this option, which Millrace does not support";
+        return option.IsSupported ? null : "a URL without this option, which Millrace does not support";
     }
 
-    private readonly bool IsAllowed(PictureOption option) => rules.AllowedOptions.Count == 0
+    private readonly bool IsAllowed(UrlOption option) => rules.AllowedOptions.Count == 0
         || rules.AllowedOptions.Contains(option.Name) || option.ShortNames.Any(rules.AllowedOptions.Contains);
 
-    private PictureUrlRefusal? ReadPresets(ReadOnlySpan<char> names, ref PictureDraft draft)
+    private ImageUrlError? ReadPresets(ReadOnlySpan<char> names, ref UrlDraft draft)
     {
         foreach (var name in names.Split(':'))
         {
@@ -103,15 +103,16 @@ internal struct OptionReader(PictureUrlRules rules, OptionCatalogue catalogue)
         return null;
     }
 
-    private PictureUrlRefusal? ReadPreset(string name, ref PictureDraft draft)
+    private ImageUrlError? ReadPreset(string name, ref UrlDraft draft)
     {
         if (!rules.Presets.TryGetValue(name, out var options))
-            return PictureUrlRefusal.Of(PictureOptions.Preset.Name, name, "the name of an existing preset");
+            return ImageUrlError.Create(UrlOptionCatalogue.Preset.Name, name, "the name of an existing preset");
         _presets ??= [];
         // Ignore direct and indirect recursive references, so that the preset is applied only once.
         if (_presets.Contains(name)) return null;
         if (_presets.Count == DepthMax)
-            return PictureUrlRefusal.Of(PictureOptions.Preset.Name, name, $"presets nested at most {DepthMax} deep");
+            return ImageUrlError.Create(
+                UrlOptionCatalogue.Preset.Name, name, $"presets nested at most {DepthMax} deep");
         _presets.Add(name);
         var refusal = IsQuery(options) ? ReadQuery(options, ref draft) : ReadAll(options, ref draft);
         _presets.RemoveAt(_presets.Count - 1);
@@ -121,7 +122,7 @@ internal struct OptionReader(PictureUrlRules rules, OptionCatalogue catalogue)
     private static bool IsQuery(string options) =>
         options.AsSpan().IndexOfAny(':', '=') is var mark and >= 0 && options[mark] == '=';
 
-    private static PictureUrlRefusal? ReadQuery(string query, ref PictureDraft draft)
+    private static ImageUrlError? ReadQuery(string query, ref UrlDraft draft)
     {
         var parsing = TransformParser.Parse(query);
         if (parsing.Refusal is { } refusal) return new(refusal.Parameter, refusal.Value, refusal.Allowed);

@@ -16,30 +16,30 @@ internal static class SourceReader
 
     private const string EncryptedAllowed = "enc/ followed by a URL encrypted with this server's key";
 
-    private const string WholeAllowed = "an absolute URL without control characters";
+    private const string AbsoluteUrlAllowed = "an absolute URL without control characters";
 
     /// <summary>Parses the source URL. <paramref name="format"/> is empty if there is no format suffix.</summary>
-    public static PictureUrlRefusal? Read(
-        ReadOnlySpan<char> text, PictureUrlRules rules, out string source, out ReadOnlySpan<char> format)
+    public static ImageUrlError? Read(
+        ReadOnlySpan<char> text, ImageUrlRules rules, out string source, out ReadOnlySpan<char> format)
     {
         var (decoded, allowed) = Decode(text, rules, out format);
-        source = string.IsNullOrEmpty(decoded) ? "" : Whole(decoded, rules);
-        if (IsWhole(source)) return null;
+        source = string.IsNullOrEmpty(decoded) ? "" : ApplyRules(decoded, rules);
+        if (IsAbsoluteUrl(source)) return null;
         // Return the same error for every failure of an encrypted URL. Distinct errors would create a padding oracle.
-        if (text.StartsWith(Encrypted)) return PictureUrlRefusal.Of("enc", text, EncryptedAllowed);
+        if (text.StartsWith(Encrypted)) return ImageUrlError.Create("enc", text, EncryptedAllowed);
         // Report the URL as the client wrote it, so that the server's base URL and replacements stay private.
         return source.Length == 0
-            ? PictureUrlRefusal.Of("source", text, allowed)
-            : PictureUrlRefusal.Of("source", decoded, WholeAllowed);
+            ? ImageUrlError.Create("source", text, allowed)
+            : ImageUrlError.Create("source", decoded, AbsoluteUrlAllowed);
     }
 
     private static (string? Source, string Allowed) Decode(
-        ReadOnlySpan<char> text, PictureUrlRules rules, out ReadOnlySpan<char> format)
+        ReadOnlySpan<char> text, ImageUrlRules rules, out ReadOnlySpan<char> format)
     {
         if (text.StartsWith(Plain))
         {
             var isPlain = Split(text[Plain.Length..], '@', out format, out var plain);
-            return (isPlain ? SourceText.Unescape(plain) : null, PlainAllowed);
+            return (isPlain ? SourceDecoder.Unescape(plain) : null, PlainAllowed);
         }
         if (text.StartsWith(Encrypted))
         {
@@ -47,13 +47,13 @@ internal static class SourceReader
             return (isEncrypted ? Decrypt(encrypted, rules) : null, EncryptedAllowed);
         }
         var isEncoded = Split(text, '.', out format, out var encoded);
-        return (isEncoded ? SourceText.FromBase64(encoded) : null, EncodedAllowed);
+        return (isEncoded ? SourceDecoder.FromBase64(encoded) : null, EncodedAllowed);
     }
 
-    private static string? Decrypt(ReadOnlySpan<char> text, PictureUrlRules rules) =>
-        SourceText.BytesFromBase64(text) is { } bytes ? rules.SourceKey?.Decrypt(bytes) : null;
+    private static string? Decrypt(ReadOnlySpan<char> text, ImageUrlRules rules) =>
+        SourceDecoder.BytesFromBase64(text) is { } bytes ? rules.SourceKey?.Decrypt(bytes) : null;
 
-    private static string Whole(string source, PictureUrlRules rules)
+    private static string ApplyRules(string source, ImageUrlRules rules)
     {
         foreach (var replacement in rules.Replacements)
         {
@@ -63,11 +63,11 @@ internal static class SourceReader
     }
 
     // A valid source URL has a scheme, a non-empty remainder and no control characters.
-    private static bool IsWhole(string source)
+    private static bool IsAbsoluteUrl(string source)
     {
         var scheme = source.IndexOf("://", StringComparison.Ordinal);
         return scheme > 0 && scheme + 3 < source.Length
-            && !source.AsSpan(0, scheme).ContainsAnyExcept(SourceText.SchemeLetters)
+            && !source.AsSpan(0, scheme).ContainsAnyExcept(SourceDecoder.SchemeCharacters)
             && !source.AsSpan().ContainsAnyInRange('\0', '\u001f') && !source.Contains('\u007f');
     }
 

@@ -7,15 +7,15 @@ namespace Millrace.Urls.Imgproxy;
 /// </summary>
 internal static class TransformPreset
 {
-    public static void Apply(Transform t, ref PictureDraft draft)
+    public static void Apply(Transform t, ref UrlDraft draft)
     {
-        Size(t, ref draft);
-        Shape(t, ref draft);
-        Look(t, ref draft);
-        Encoding(t, ref draft);
+        ApplySize(t, ref draft);
+        ApplyGeometry(t, ref draft);
+        ApplyEffects(t, ref draft);
+        ApplyEncoding(t, ref draft);
     }
 
-    private static void Size(Transform t, ref PictureDraft draft)
+    private static void ApplySize(Transform t, ref UrlDraft draft)
     {
         draft.Width = t.Width ?? draft.Width;
         draft.Height = t.Height ?? draft.Height;
@@ -40,9 +40,9 @@ internal static class TransformPreset
         if (t.Interpolation != Interpolation.Lanczos3) draft.Interpolation = t.Interpolation;
     }
 
-    private static void Shape(Transform t, ref PictureDraft draft)
+    private static void ApplyGeometry(Transform t, ref UrlDraft draft)
     {
-        Place(t, ref draft);
+        ApplyGravity(t, ref draft);
         if (t.Page != 0) draft.Page = t.Page;
         if (t.Pages != 1) draft.Pages = t.Pages;
         draft.Thumbnail |= t.Thumbnail;
@@ -61,7 +61,7 @@ internal static class TransformPreset
         draft.Background = t.Background ?? draft.Background;
     }
 
-    private static void Place(Transform t, ref PictureDraft draft)
+    private static void ApplyGravity(Transform t, ref UrlDraft draft)
     {
         if (t.Gravity != Gravity.Center) draft.Gravity = t.Gravity;
         var extendGravity = t.ExtendGravity ?? t.Gravity;
@@ -71,7 +71,7 @@ internal static class TransformPreset
         draft.CropGravity = t.CropGravity ?? draft.CropGravity;
     }
 
-    private static void Look(Transform t, ref PictureDraft draft)
+    private static void ApplyEffects(Transform t, ref UrlDraft draft)
     {
         if (t.Blur != 0) draft.Blur = t.Blur;
         if (t.Sharpen != 0) draft.Sharpen = t.Sharpen;
@@ -80,10 +80,10 @@ internal static class TransformPreset
         draft.Unsharp = t.Unsharp ?? draft.Unsharp;
         draft.BlurAreas = t.BlurAreas ?? draft.BlurAreas;
         draft.ProgressiveBlur = t.ProgressiveBlur ?? draft.ProgressiveBlur;
-        if (t.Tones is { } tones) draft.Tones = Joined(tones, draft.Tones ?? Tones.None);
+        if (t.Tones is { } tones) draft.Tones = Merge(tones, draft.Tones ?? Tones.None);
     }
 
-    private static Tones Joined(Tones preset, Tones before) => new()
+    private static Tones Merge(Tones preset, Tones before) => new()
     {
         Brightness = preset.Brightness != 0 ? preset.Brightness : before.Brightness,
         Contrast = preset.Contrast != 1 ? preset.Contrast : before.Contrast,
@@ -94,9 +94,9 @@ internal static class TransformPreset
         Gradient = preset.Gradient ?? before.Gradient,
     };
 
-    private static void Encoding(Transform t, ref PictureDraft draft)
+    private static void ApplyEncoding(Transform t, ref UrlDraft draft)
     {
-        draft.Format = CanonicalTransform.Explicit(t.Format) ?? draft.Format;
+        draft.Format = CanonicalTransform.GetExplicitFormat(t.Format) ?? draft.Format;
         draft.IsNegotiated |= t.Format == OutputFormat.Auto;
         draft.Quality = t.Quality ?? draft.Quality;
         draft.BytesMax = t.BytesMax ?? draft.BytesMax;
@@ -106,10 +106,10 @@ internal static class TransformPreset
         draft.FramesMax = t.FramesMax ?? draft.FramesMax;
         draft.Progressive |= t.Progressive;
         draft.Lossless |= t.Lossless;
-        Details(t, ref draft);
+        ApplyEncoderOptions(t, ref draft);
     }
 
-    private static void Details(Transform t, ref PictureDraft draft)
+    private static void ApplyEncoderOptions(Transform t, ref UrlDraft draft)
     {
         draft.Jpeg = t.Jpeg ?? draft.Jpeg;
         draft.Colors = t.Colors ?? draft.Colors;

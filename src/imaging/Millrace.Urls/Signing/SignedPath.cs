@@ -33,16 +33,16 @@ public readonly record struct SignedPath(ReadOnlyMemory<char> Signature, string 
         if (path.Span.StartsWith(prefix, StringComparison.Ordinal)) path = path[prefix.Length..];
         if (path.Span.StartsWith('/')) path = path[1..];
         var end = path.Span.IndexOf('/');
-        return end <= 0 || end == path.Length - 1 ? null : new(path[..end], Repaired(path.Span[end..]));
+        return end <= 0 || end == path.Length - 1 ? null : new(path[..end], RevertProxyRewrites(path.Span[end..]));
     }
 
     // Some proxies encode colons as %3A and merge consecutive slashes.
-    private static string Repaired(ReadOnlySpan<char> rest)
+    private static string RevertProxyRewrites(ReadOnlySpan<char> rest)
     {
         var plain = rest.IndexOf(PlainSegment);
         var options = plain < 0 ? rest : rest[..plain];
         var source = plain < 0 ? [] : rest[plain..];
-        var slashes = MissingSlashes(source);
+        var slashes = GetMissingSlashes(source);
         if (slashes.Length == 0 && options.IndexOf(Colon) < 0) return rest.ToString();
         var mended = options.ToString().Replace(Colon, ":", StringComparison.Ordinal);
         var scheme = slashes.Length == 0 ? 0 : source.IndexOf(":/") + 1;
@@ -50,12 +50,12 @@ public readonly record struct SignedPath(ReadOnlyMemory<char> Signature, string 
     }
 
     // Returns the slashes that a proxy removed after "/plain/scheme:".
-    private static string MissingSlashes(ReadOnlySpan<char> source)
+    private static string GetMissingSlashes(ReadOnlySpan<char> source)
     {
         if (source.Length <= PlainSegment.Length) return "";
         var url = source[PlainSegment.Length..];
         var colon = url.IndexOf(":/");
-        if (colon <= 0 || url[..colon].ContainsAnyExcept(SourceText.SchemeLetters)) return "";
+        if (colon <= 0 || url[..colon].ContainsAnyExcept(SourceDecoder.SchemeCharacters)) return "";
         if (url.Length == colon + 2 || url[colon + 2] == '/') return "";
         return url[..colon].SequenceEqual("local") ? "//" : "/";
     }

@@ -22,30 +22,30 @@ public sealed class HashedRateLimiter(int places, double perSecond, int burst, i
     /// <returns>Zero if a token was taken; otherwise, the time until a token is available.</returns>
     public TimeSpan Take(ulong name, TimeSpan now)
     {
-        var place = Place(name);
+        var place = GetSlot(name);
         lock (_lock)
         {
-            var wait = Wait(place, now);
+            var wait = ComputeDelay(place, now);
             if (wait == TimeSpan.Zero) _fullAt[place] = Math.Max(_fullAt[place], now.Ticks) + _perToken;
             return wait;
         }
     }
 
     /// <summary>Returns the time until a token is available, without taking the token.</summary>
-    public TimeSpan Left(ulong name, TimeSpan now)
+    public TimeSpan GetRetryDelay(ulong name, TimeSpan now)
     {
-        lock (_lock) return Wait(Place(name), now);
+        lock (_lock) return ComputeDelay(GetSlot(name), now);
     }
 
-    private TimeSpan Wait(int place, TimeSpan now)
+    private TimeSpan ComputeDelay(int place, TimeSpan now)
     {
         var late = Math.Max(_fullAt[place], now.Ticks) + _perToken - now.Ticks - (_perToken * burst);
         return TimeSpan.FromTicks(Math.Max(0, late));
     }
 
-    private int Place(ulong name) => (int)(Scatter(name) % (uint)_fullAt.Length);
+    private int GetSlot(ulong name) => (int)(ComputeHash(name) % (uint)_fullAt.Length);
 
-    private ulong Scatter(ulong name)
+    private ulong ComputeHash(ulong name)
     {
         var hash = name ^ ((ulong)(uint)seed * 0x9E3779B97F4A7C15UL);
         hash = (hash ^ (hash >> 30)) * 0xBF58476D1CE4E5B9UL;

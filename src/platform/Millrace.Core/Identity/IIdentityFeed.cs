@@ -11,7 +11,7 @@ public interface IIdentityFeed
     /// set. To receive changes made during the snapshot, request the changes after the first page's
     /// <see cref="IdentityPage.Head"/>.
     /// </summary>
-    IAsyncEnumerable<IdentityPage> SnapshotAsync(IdentityReader reader, CancellationToken cancellationToken);
+    IAsyncEnumerable<IdentityPage> ReadSnapshotAsync(IdentityReader reader, CancellationToken cancellationToken);
 
     /// <summary>
     /// Returns the changes after a revision, or an empty page if nothing changes before the wait ends. The call also
@@ -21,7 +21,7 @@ public interface IIdentityFeed
     /// The position up to which the reader has applied all changes. See <see cref="IdentityTable.Position"/>.
     /// </param>
     /// <param name="wait">How long to wait for a change, from 0 to 30 seconds.</param>
-    ValueTask<IdentityPage> ChangesAsync(
+    ValueTask<IdentityPage> GetChangesAsync(
         IdentityReader reader, FeedPosition after, TimeSpan wait, CancellationToken cancellationToken);
 
     /// <summary>
@@ -32,7 +32,7 @@ public interface IIdentityFeed
         IdentityReader reader, KeyHash hash, CancellationToken cancellationToken);
 
     /// <summary>Returns a digest of all current entries, which a reader compares with its own data.</summary>
-    ValueTask<IdentityDigest> DigestAsync(IdentityReader reader, CancellationToken cancellationToken);
+    ValueTask<IdentityDigest> GetDigestAsync(IdentityReader reader, CancellationToken cancellationToken);
 }
 
 /// <summary>Identifies a process that reads the feed.</summary>
@@ -110,22 +110,22 @@ public sealed record IdentityPage
 /// <summary>An order-independent fingerprint of all entries that have not been removed.</summary>
 /// <param name="Revision">The revision that the digest describes.</param>
 /// <param name="Entries">The number of entries.</param>
-/// <param name="Sum">The sum, modulo 2^64, of <see cref="Of(IdentityEntry)"/> over all entries.</param>
+/// <param name="Sum">The sum, modulo 2^64, of <see cref="ComputeHash(IdentityEntry)"/> over all entries.</param>
 public readonly record struct IdentityDigest(long Revision, long Entries, ulong Sum)
 {
     /// <summary>Hashes an entry's kind, name and revision.</summary>
-    public static ulong Of(IdentityEntry entry) => entry switch
+    public static ulong ComputeHash(IdentityEntry entry) => entry switch
     {
-        PlanEntry plan => Of("plan", plan.Plan, plan.Revision),
-        TenantEntry tenant => Of("tenant", tenant.Tenant, tenant.Revision),
-        KeyEntry key => Of("key", key.Hash.ToString(), key.Revision),
+        PlanEntry plan => ComputeHash("plan", plan.Plan, plan.Revision),
+        TenantEntry tenant => ComputeHash("tenant", tenant.Tenant, tenant.Revision),
+        KeyEntry key => ComputeHash("key", key.Hash.ToString(), key.Revision),
         _ => throw new ArgumentOutOfRangeException(nameof(entry), entry, "Unknown entry type."),
     };
 
     /// <summary>Computes an entry's hash from its individual fields.</summary>
     /// <param name="kind"><c>plan</c>, <c>tenant</c> or <c>key</c>.</param>
     /// <param name="name">The plan name, the tenant ID, or the key hash in hexadecimal.</param>
-    public static ulong Of(string kind, string name, long revision)
+    public static ulong ComputeHash(string kind, string name, long revision)
     {
         // FNV-1a followed by a finalizer is fast and platform-independent. A cryptographic hash is not needed because
         // an attacker cannot choose revisions.

@@ -7,10 +7,10 @@ public interface ITenantDirectory
     /// The time since the local data was last known to be complete. Null while replication is behind, in which case a
     /// missing item may simply not have arrived yet.
     /// </summary>
-    TimeSpan? WholeAge { get; }
+    TimeSpan? TimeSinceSync { get; }
 
     /// <summary>
     /// Returns a tenant's optional settings, or null if the tenant has none, is deleted or is unknown.
     /// </summary>
-    TenantExtras? ExtrasOf(string tenant);
+    TenantExtras? GetExtras(string tenant);
 }

@@ -25,7 +25,7 @@ public readonly record struct FreshnessRules(TimeSpan AlarmAge, TimeSpan? AgeMax
     /// <param name="age">
     /// The time since the last contact with the management service, or null if there has been none.
     /// </param>
-    public IdentityFreshness Judge(TimeSpan? age) => age switch
+    public IdentityFreshness Classify(TimeSpan? age) => age switch
     {
         null => IdentityFreshness.Unknown,
         { } old when old >= AgeMax => IdentityFreshness.TooOld,

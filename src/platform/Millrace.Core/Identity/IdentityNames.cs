@@ -7,7 +7,7 @@ public static class IdentityNames
     public const int LengthMax = 64;
 
     /// <summary>Checks that the text consists of 1 to 64 characters from <c>a-z 0-9 -</c>.</summary>
-    public static bool IsName(string? text)
+    public static bool IsValid(string? text)
     {
         if (text is not { Length: > 0 and <= LengthMax }) return false;
         foreach (var letter in text)

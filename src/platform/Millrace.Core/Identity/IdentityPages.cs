@@ -1,6 +1,6 @@
 namespace Millrace.Core.Identity;
 
-/// <summary>Splits pages so that each fits the size limit of <see cref="IdentityText"/>.</summary>
+/// <summary>Splits pages so that each fits the size limit of <see cref="IdentitySerializer"/>.</summary>
 public static class IdentityPages
 {
     /// <summary>The maximum number of entries in a serialized page.</summary>
@@ -8,58 +8,58 @@ public static class IdentityPages
 
     /// <summary>
     /// The maximum number of characters of names and transforms in a page. Even if every character is escaped to six
-    /// bytes, the page stays below <see cref="IdentityText.BytesMax"/>. An entry that exceeds this limit gets its own
-    /// page.
+    /// bytes, the page stays below <see cref="IdentitySerializer.BytesMax"/>. An entry that exceeds this limit gets its
+    /// own page.
     /// </summary>
     public const int CharactersMax = 2 << 20;
 
-    private const int CharactersOfAny = 512;
+    private const int BaseCharactersPerEntry = 512;
 
     /// <summary>
     /// Splits a page into smaller pages in ascending revision order. Each page reports the revision up to which it is
     /// complete. On all but the last page, <see cref="IdentityPage.Head"/> indicates that more entries follow.
     /// </summary>
-    public static IEnumerable<IdentityPage> Cut(IdentityPage page)
+    public static IEnumerable<IdentityPage> Split(IdentityPage page)
     {
         var from = 0;
-        for (var end = EndOf(page.Entries, from); end < page.Entries.Count; end = EndOf(page.Entries, from))
+        for (var end = FindPageEnd(page.Entries, from); end < page.Entries.Count; end = FindPageEnd(page.Entries, from))
         {
             yield return page with
             {
-                Entries = Part(page.Entries, from, end),
+                Entries = Slice(page.Entries, from, end),
                 // Entries with the same revision can fall on both sides of the split.
                 Reaches = Math.Min(page.Reaches, page.Entries[end].Revision - 1),
                 IsLast = false,
             };
             from = end;
         }
-        yield return from == 0 ? page : page with { Entries = Part(page.Entries, from, page.Entries.Count) };
+        yield return from == 0 ? page : page with { Entries = Slice(page.Entries, from, page.Entries.Count) };
     }
 
-    private static int EndOf(IReadOnlyList<IdentityEntry> entries, int from)
+    private static int FindPageEnd(IReadOnlyList<IdentityEntry> entries, int from)
     {
         var (end, characters) = (from, 0);
         while (end < entries.Count && end - from < EntriesMax)
         {
-            characters += CharactersOf(entries[end]);
+            characters += CountCharacters(entries[end]);
             if (characters > CharactersMax && end > from) break;
             end++;
         }
         return end;
     }
 
-    private static List<IdentityEntry> Part(IReadOnlyList<IdentityEntry> entries, int from, int end)
+    private static List<IdentityEntry> Slice(IReadOnlyList<IdentityEntry> entries, int from, int end)
     {
         var part = new List<IdentityEntry>(end - from);
         for (var i = from; i < end; i++) part.Add(entries[i]);
         return part;
     }
 
-    private static int CharactersOf(IdentityEntry entry) => entry is TenantEntry { Extras: { } extras }
-        ? CharactersOfAny + CharactersOf(extras)
-        : CharactersOfAny;
+    private static int CountCharacters(IdentityEntry entry) => entry is TenantEntry { Extras: { } extras }
+        ? BaseCharactersPerEntry + CountCharacters(extras)
+        : BaseCharactersPerEntry;
 
-    private static int CharactersOf(TenantExtras extras) =>
+    private static int CountCharacters(TenantExtras extras) =>
         extras.SigningPairs.Sum(pair => pair.Id.Length + pair.Key.Length + pair.Salt.Length)
         + extras.Sources.Sum(source => source.Scheme.Length + source.HostSuffix.Length)
         + extras.Presets.Sum(preset => preset.Key.Length + preset.Value.Length)

@@ -12,35 +12,35 @@ public sealed class IdentityTable
     private readonly ConcurrentDictionary<KeyHash, KeyRow> _keys = new();
     private readonly ConcurrentDictionary<string, TenantRow> _tenants = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, PlanRow> _plans = new(StringComparer.Ordinal);
-    private readonly HostNames _hosts = new();
+    private readonly HostNameIndex _hosts = new();
     private readonly Lock _lock = new();
     private long _entries;
     private ulong _sum;
-    private long _reaches;
+    private long _appliedRevision;
     private string? _history;
-    private long _newest;
-    private int _gone;
+    private long _highestRevision;
+    private int _tombstoneCount;
 
     /// <summary>The revision up to which the table contains all changes.</summary>
-    public long Reaches => Volatile.Read(ref _reaches);
+    public long AppliedRevision => Volatile.Read(ref _appliedRevision);
 
     /// <summary>The position from which to request further changes.</summary>
     public FeedPosition Position
     {
         get
         {
-            lock (_lock) return new FeedPosition(_reaches, _history);
+            lock (_lock) return new FeedPosition(_appliedRevision, _history);
         }
     }
 
     /// <summary>
     /// The highest revision received. The management service's database must have reached this revision.
     /// </summary>
-    public long Newest
+    public long HighestRevision
     {
         get
         {
-            lock (_lock) return Math.Max(_newest, _reaches);
+            lock (_lock) return Math.Max(_highestRevision, _appliedRevision);
         }
     }
 
@@ -48,47 +48,49 @@ public sealed class IdentityTable
     /// The number of tombstones, about 200 bytes each. A tombstone prevents an older update from restoring a removed
     /// entry. A table loaded from a snapshot starts with none.
     /// </summary>
-    public int Gone => Volatile.Read(ref _gone);
+    public int TombstoneCount => Volatile.Read(ref _tombstoneCount);
 
     /// <summary>The number of entries, excluding tombstones.</summary>
     public long Count => Volatile.Read(ref _entries);
 
     /// <summary>
-    /// The digest of the table. Null while the table contains entries newer than <see cref="Reaches"/>, because the
-    /// table then matches no single revision of the database.
+    /// The digest of the table. Null while the table contains entries newer than <see cref="AppliedRevision"/>, because
+    /// the table then matches no single revision of the database.
     /// </summary>
     public IdentityDigest? Digest
     {
         get
         {
-            lock (_lock) return _newest > _reaches ? null : new IdentityDigest(_reaches, _entries, _sum);
+            lock (_lock) return _highestRevision > _appliedRevision
+                ? null
+                : new IdentityDigest(_appliedRevision, _entries, _sum);
         }
     }
 
     /// <summary>Looks up a key and returns its status and owner.</summary>
     /// <param name="now">The current time, used to check expiration.</param>
-    public KeyFinding Find(in KeyHash hash, DateTimeOffset now)
+    public KeyLookupResult Find(in KeyHash hash, DateTimeOffset now)
     {
         if (!_keys.TryGetValue(hash, out var key)) return default;
-        if (key.IsRemoved || key.EndsAt <= now.UtcTicks) return new(KeyStanding.Void, default);
-        return Judge(key.Tenant, key.Id, key.Scopes);
+        if (key.IsRemoved || key.ExpiresAtTicks <= now.UtcTicks) return new(KeyStatus.Void, default);
+        return CreateLookupResult(key.Tenant, key.Id, key.Scopes);
     }
 
     /// <summary>Looks up a tenant by ID for a request without an API key. Grants only the convert scope.</summary>
-    public KeyFinding FindTenant(string tenant) =>
-        _tenants.TryGetValue(tenant, out var row) ? Judge(row, null, KeyScopes.Convert) : default;
+    public KeyLookupResult FindTenant(string tenant) =>
+        _tenants.TryGetValue(tenant, out var row) ? CreateLookupResult(row, null, KeyScopes.Convert) : default;
 
     /// <summary>Looks up a tenant by one of its host names. Grants only the convert scope.</summary>
     /// <param name="host">The lowercase host name, without a port.</param>
-    public KeyFinding FindHost(string host) =>
-        _hosts.Find(host) is { } row ? Judge(row, null, KeyScopes.Convert) : default;
+    public KeyLookupResult FindHost(string host) =>
+        _hosts.Find(host) is { } row ? CreateLookupResult(row, null, KeyScopes.Convert) : default;
 
     /// <summary>
     /// Returns a tenant's optional settings, or null if the tenant has none, is deleted or is unknown.
     /// </summary>
-    public TenantExtras? ExtrasOf(string tenant) =>
+    public TenantExtras? GetExtras(string tenant) =>
         _tenants.TryGetValue(tenant, out var row)
-        && row.Now is { IsRemoved: false, State: not TenantState.Deleted } now
+        && row.Current is { IsRemoved: false, State: not TenantState.Deleted } now
             ? now.Extras
             : null;
 
@@ -109,8 +111,8 @@ public sealed class IdentityTable
     {
         lock (_lock)
         {
-            foreach (var entry in entries) Take(entry);
-            Volatile.Write(ref _reaches, Math.Max(_reaches, reaches));
+            foreach (var entry in entries) ApplyEntry(entry);
+            Volatile.Write(ref _appliedRevision, Math.Max(_appliedRevision, reaches));
         }
     }
 
@@ -118,13 +120,13 @@ public sealed class IdentityTable
     /// Applies the entries returned by a key lookup. An entry is skipped if it is absent from the table although the
     /// table has passed its revision, because the entry must have been removed in the meantime.
     /// </summary>
-    public void Learn(IReadOnlyList<IdentityEntry> entries)
+    public void ApplyLookupResult(IReadOnlyList<IdentityEntry> entries)
     {
         lock (_lock)
         {
             foreach (var entry in entries)
             {
-                if (entry.Revision > _reaches || Held(entry).Revision > 0) Take(entry);
+                if (entry.Revision > _appliedRevision || GetStoredVersion(entry).Revision > 0) ApplyEntry(entry);
             }
         }
     }
@@ -132,15 +134,15 @@ public sealed class IdentityTable
     /// <summary>
     /// Enumerates all entries except tombstones, in no particular order. Concurrent updates may or may not be included.
     /// </summary>
-    public IEnumerable<IdentityEntry> Entries()
+    public IEnumerable<IdentityEntry> GetEntries()
     {
         foreach (var (_, row) in _plans)
         {
-            if (row.Now is { IsRemoved: false } plan) yield return plan;
+            if (row.Current is { IsRemoved: false } plan) yield return plan;
         }
         foreach (var (_, row) in _tenants)
         {
-            if (row.Now is { IsRemoved: false } tenant) yield return tenant.ToEntry(row.Name);
+            if (row.Current is { IsRemoved: false } tenant) yield return tenant.ToEntry(row.Name);
         }
         foreach (var (hash, row) in _keys)
         {
@@ -148,42 +150,42 @@ public sealed class IdentityTable
         }
     }
 
-    private static KeyFinding Judge(TenantRow row, string? key, KeyScopes scopes)
+    private static KeyLookupResult CreateLookupResult(TenantRow row, string? key, KeyScopes scopes)
     {
         // A key can arrive before its tenant, and a tenant before its plan.
-        if (row.Now is not { } tenant || tenant.Limits is not { } limits) return default;
-        if (tenant.IsRemoved || tenant.State == TenantState.Deleted) return new(KeyStanding.Void, default);
-        var standing = tenant.State == TenantState.Active ? KeyStanding.Live : KeyStanding.Suspended;
+        if (row.Current is not { } tenant || tenant.Limits is not { } limits) return default;
+        if (tenant.IsRemoved || tenant.State == TenantState.Deleted) return new(KeyStatus.Void, default);
+        var standing = tenant.State == TenantState.Active ? KeyStatus.Live : KeyStatus.Suspended;
         return new(standing, new Caller(row.Name, key, scopes, limits, tenant.Extras));
     }
 
-    private void Take(IdentityEntry entry)
+    private void ApplyEntry(IdentityEntry entry)
     {
-        var before = Held(entry);
+        var before = GetStoredVersion(entry);
         if (entry.Revision <= before.Revision) return;
-        if (before.Revision > 0 && !before.IsRemoved) Add(entry, before.Revision, -1);
-        if (!entry.IsRemoved) Add(entry, entry.Revision, 1);
+        if (before.Revision > 0 && !before.IsRemoved) UpdateDigest(entry, before.Revision, -1);
+        if (!entry.IsRemoved) UpdateDigest(entry, entry.Revision, 1);
         Put(entry);
-        _newest = Math.Max(_newest, entry.Revision);
-        _gone += (entry.IsRemoved ? 1 : 0) - (before.IsRemoved ? 1 : 0);
+        _highestRevision = Math.Max(_highestRevision, entry.Revision);
+        _tombstoneCount += (entry.IsRemoved ? 1 : 0) - (before.IsRemoved ? 1 : 0);
     }
 
     // Returns revision 0 if the table does not contain the entry.
-    private (long Revision, bool IsRemoved) Held(IdentityEntry entry) => entry switch
+    private (long Revision, bool IsRemoved) GetStoredVersion(IdentityEntry entry) => entry switch
     {
-        PlanEntry plan => _plans.TryGetValue(plan.Plan, out var row) && row.Now is { } now
+        PlanEntry plan => _plans.TryGetValue(plan.Plan, out var row) && row.Current is { } now
             ? (now.Revision, now.IsRemoved)
             : default,
-        TenantEntry tenant => _tenants.TryGetValue(tenant.Tenant, out var row) && row.Now is { } now
+        TenantEntry tenant => _tenants.TryGetValue(tenant.Tenant, out var row) && row.Current is { } now
             ? (now.Revision, now.IsRemoved)
             : default,
         KeyEntry key => _keys.TryGetValue(key.Hash, out var row) ? (row.Revision, row.IsRemoved) : default,
         _ => throw new ArgumentOutOfRangeException(nameof(entry), entry, "Unknown entry type."),
     };
 
-    private void Add(IdentityEntry entry, long revision, int sign)
+    private void UpdateDigest(IdentityEntry entry, long revision, int sign)
     {
-        var part = IdentityDigest.Of(entry with { Revision = revision });
+        var part = IdentityDigest.ComputeHash(entry with { Revision = revision });
         Volatile.Write(ref _entries, _entries + sign);
         _sum = sign > 0 ? _sum + part : _sum - part;
     }
@@ -193,21 +195,21 @@ public sealed class IdentityTable
         switch (entry)
         {
             case PlanEntry plan:
-                PlanOf(plan.Plan).Now = plan;
+                GetOrAddPlan(plan.Plan).Current = plan;
                 break;
             case TenantEntry tenant:
-                var row = TenantOf(tenant.Tenant);
-                var before = row.Now;
-                row.Now = new TenantContent(tenant, PlanOf(tenant.Plan));
-                _hosts.Move(row, before);
+                var row = GetOrAddTenant(tenant.Tenant);
+                var before = row.Current;
+                row.Current = new TenantContent(tenant, GetOrAddPlan(tenant.Plan));
+                _hosts.Update(row, before);
                 break;
             case KeyEntry key:
-                _keys[key.Hash] = new KeyRow(key, TenantOf(key.Tenant));
+                _keys[key.Hash] = new KeyRow(key, GetOrAddTenant(key.Tenant));
                 break;
         }
     }
 
-    private PlanRow PlanOf(string plan) => _plans.GetOrAdd(plan, static name => new PlanRow(name));
+    private PlanRow GetOrAddPlan(string plan) => _plans.GetOrAdd(plan, static name => new PlanRow(name));
 
-    private TenantRow TenantOf(string tenant) => _tenants.GetOrAdd(tenant, static name => new TenantRow(name));
+    private TenantRow GetOrAddTenant(string tenant) => _tenants.GetOrAdd(tenant, static name => new TenantRow(name));
 }

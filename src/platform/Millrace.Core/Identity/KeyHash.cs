@@ -24,11 +24,11 @@ public readonly struct KeyHash : IEquatable<KeyHash>
     }
 
     /// <summary>Hashes a key without allocating.</summary>
-    /// <param name="key">A key that passes <see cref="ApiKeyText.IsWellFormed"/>.</param>
-    public static KeyHash Of(ReadOnlySpan<char> key)
+    /// <param name="key">A key that passes <see cref="ApiKeyFormat.IsWellFormed"/>.</param>
+    public static KeyHash Compute(ReadOnlySpan<char> key)
     {
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(key.Length, ApiKeyText.Length);
-        Span<byte> text = stackalloc byte[ApiKeyText.Length];
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(key.Length, ApiKeyFormat.Length);
+        Span<byte> text = stackalloc byte[ApiKeyFormat.Length];
         Span<byte> hash = stackalloc byte[Length];
         var written = Encoding.ASCII.GetBytes(key, text);
         SHA256.HashData(text[..written], hash);

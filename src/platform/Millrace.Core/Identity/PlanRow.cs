@@ -5,28 +5,28 @@ namespace Millrace.Core.Identity;
 /// <summary>The table slot for a plan, referenced by its tenants. Empty until the plan arrives.</summary>
 internal sealed class PlanRow(string name)
 {
-    private volatile PlanEntry? _now;
+    private volatile PlanEntry? _current;
 
     public string Name => name;
 
-    public PlanEntry? Now
+    public PlanEntry? Current
     {
-        get => _now;
-        set => _now = value;
+        get => _current;
+        set => _current = value;
     }
 }
 
 /// <summary>The table slot for a tenant, referenced by its keys. Empty until the tenant arrives.</summary>
 internal sealed class TenantRow(string name)
 {
-    private volatile TenantContent? _now;
+    private volatile TenantContent? _current;
 
     public string Name => name;
 
-    public TenantContent? Now
+    public TenantContent? Current
     {
-        get => _now;
-        set => _now = value;
+        get => _current;
+        set => _current = value;
     }
 }
 
@@ -47,7 +47,7 @@ internal sealed class TenantContent(TenantEntry entry, PlanRow plan)
     /// The tenant's own limits, or else the plan's. Null until the plan arrives. The limits of a removed plan continue
     /// to apply.
     /// </summary>
-    public TenantLimits? Limits => _limits ?? plan.Now?.Limits;
+    public TenantLimits? Limits => _limits ?? plan.Current?.Limits;
 
     public TenantEntry ToEntry(string name) => new()
     {
@@ -73,7 +73,7 @@ internal sealed class KeyRow(KeyEntry entry, TenantRow tenant)
     public long Revision { get; } = entry.Revision;
 
     /// <summary>The expiration time, in UTC ticks.</summary>
-    public long EndsAt { get; } = entry.ExpiresAt?.UtcTicks ?? Never;
+    public long ExpiresAtTicks { get; } = entry.ExpiresAt?.UtcTicks ?? Never;
 
     public KeyScopes Scopes { get; } = entry.Scopes;
 
@@ -87,6 +87,6 @@ internal sealed class KeyRow(KeyEntry entry, TenantRow tenant)
         Id = Id,
         Tenant = Tenant.Name,
         Scopes = Scopes,
-        ExpiresAt = EndsAt == Never ? null : new DateTimeOffset(EndsAt, TimeSpan.Zero),
+        ExpiresAt = ExpiresAtTicks == Never ? null : new DateTimeOffset(ExpiresAtTicks, TimeSpan.Zero),
     };
 }

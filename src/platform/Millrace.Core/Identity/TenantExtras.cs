@@ -13,7 +13,7 @@ public sealed record TenantExtras
 
     /// <summary>
     /// The directories in the operator's storage from which the tenant may load source images, in the format of
-    /// <see cref="OriginalFolders"/>. At most 20. Null if there are none.
+    /// <see cref="OriginalDirectories"/>. At most 20. Null if there are none.
     /// </summary>
     public IReadOnlyList<string>? Originals { get; init; }
 
@@ -26,7 +26,7 @@ public sealed record TenantExtras
     public IReadOnlyList<string> Hosts { get; init; } = [];
 
     /// <summary>The settings for image URLs. If null, URLs must be signed and there is no fallback image.</summary>
-    public PictureTerms? Pictures { get; init; }
+    public ImageUrlSettings? Pictures { get; init; }
 
     /// <summary>The webhook endpoints that are notified when a job finishes. At most 20.</summary>
     public IReadOnlyList<TenantEndpoint> Endpoints { get; init; } = [];
@@ -40,7 +40,7 @@ public sealed record TenantExtras
 /// <param name="Fallback">
 /// The source URL of the image to serve when the requested image is unavailable, or null for none.
 /// </param>
-public sealed record PictureTerms(bool AllowsUnsigned, string? Fallback);
+public sealed record ImageUrlSettings(bool AllowsUnsigned, string? Fallback);
 
 /// <summary>An origin from which source images may be fetched.</summary>
 /// <param name="Scheme"><c>https</c> or <c>http</c>.</param>
@@ -50,7 +50,7 @@ public sealed record AllowedSource(string Scheme, string HostSuffix, int? Port)
 {
     /// <summary>Checks whether a URL matches this origin.</summary>
     /// <param name="url">An absolute URL that has been validated by <see cref="Outbound.OutboundUrl"/>.</param>
-    public bool Covers(Uri url)
+    public bool Matches(Uri url)
     {
         if (url.Scheme != Scheme || url.Port != (Port ?? (Scheme == Uri.UriSchemeHttps ? 443 : 80))) return false;
         var host = url.IdnHost;

@@ -18,7 +18,7 @@ public sealed record IdempotencyEntry(Guid Id, string PayloadHash, DateTimeOffse
 
     /// <summary>Decides how to handle a request that reuses this key.</summary>
     /// <param name="payloadHash">The payload hash of the new request.</param>
-    public IdempotencyVerdict Judge(string payloadHash, DateTimeOffset now)
+    public IdempotencyVerdict Evaluate(string payloadHash, DateTimeOffset now)
     {
         if (now - At >= Lifetime) return IdempotencyVerdict.Lapsed;
         if (payloadHash != PayloadHash) return IdempotencyVerdict.Mismatch;

@@ -45,7 +45,7 @@ public static class JobKeys
     /// is used instead.
     /// </summary>
     /// <exception cref="ArgumentException"><paramref name="tenant"/> is empty.</exception>
-    public static string Tenant(string tenant)
+    public static string EncodeTenant(string tenant)
     {
         ArgumentException.ThrowIfNullOrEmpty(tenant);
         var segment = new StringBuilder(tenant.Length);
@@ -58,7 +58,7 @@ public static class JobKeys
     }
 
     /// <summary>Encodes an ID as a key segment of 32 hexadecimal digits. Newer version 7 IDs sort first.</summary>
-    public static string Id(Guid id)
+    public static string EncodeId(Guid id)
     {
         Span<byte> bytes = stackalloc byte[16];
         id.TryWriteBytes(bytes, bigEndian: true, out _);
@@ -66,8 +66,8 @@ public static class JobKeys
         return Convert.ToHexStringLower(bytes);
     }
 
-    /// <summary>Parses a segment produced by <see cref="Id"/>. Returns null if the segment is invalid.</summary>
-    public static Guid? ReadId(string segment)
+    /// <summary>Parses a segment produced by <see cref="EncodeId"/>. Returns null if the segment is invalid.</summary>
+    public static Guid? ParseId(string segment)
     {
         if (segment.Length != IdLength || !segment.All(char.IsAsciiHexDigitLower)) return null;
         var bytes = Convert.FromHexString(segment);
@@ -79,15 +79,15 @@ public static class JobKeys
     /// Returns a segment that sorts after IDs created later than the given time and before all other IDs. A listing
     /// that starts at this segment skips newer objects.
     /// </summary>
-    public static string IdAt(DateTimeOffset time) => Id(Guid.CreateVersion7(time))[..12];
+    public static string GetIdBoundary(DateTimeOffset time) => EncodeId(Guid.CreateVersion7(time))[..12];
 
     /// <summary>Returns the key prefix of a tenant's jobs.</summary>
-    public static string JobsOf(string tenant) => $"{Jobs}{Tenant(tenant)}/";
+    public static string GetJobsPrefix(string tenant) => $"{Jobs}{EncodeTenant(tenant)}/";
 
     /// <summary>Returns a key that sorts after all objects of a job and before those of the next job.</summary>
     /// <param name="folder">The key prefix of the tenant's jobs.</param>
     /// <param name="id">The job's encoded ID.</param>
-    public static ObjectKey Behind(string folder, string id) => ObjectKey.Of($"{folder}{id}~");
+    public static ObjectKey GetKeyAfter(string folder, string id) => ObjectKey.Parse($"{folder}{id}~");
 
     /// <summary>Returns the key of the job's <see cref="JobRecord"/>.</summary>
     public static ObjectKey Record(string tenant, Guid id) => Part(tenant, id, JobObject.RecordName);
@@ -113,20 +113,21 @@ public static class JobKeys
         Part(tenant, id, FormattableString.Invariant($"{JobObject.ResultName}.{attempt:N}.{number}"));
 
     /// <summary>Returns the key of a source image that is uploaded before its job is submitted.</summary>
-    public static ObjectKey Upload(string tenant, Guid id) => ObjectKey.Of($"{Uploads}{Tenant(tenant)}/{Id(id)}");
+    public static ObjectKey Upload(string tenant, Guid id) =>
+        ObjectKey.Parse($"{Uploads}{EncodeTenant(tenant)}/{EncodeId(id)}");
 
     /// <summary>Returns the key prefix of the objects that a tenant may reference as <c>s3://bucket/…</c>.</summary>
-    public static string SourcesOf(string tenant) => $"{Sources}{Tenant(tenant)}/";
+    public static string GetSourcesPrefix(string tenant) => $"{Sources}{EncodeTenant(tenant)}/";
 
     /// <summary>Returns the object key of the entry for a tenant's idempotency key.</summary>
     public static ObjectKey IdempotencyEntry(string tenant, string key) =>
-        ObjectKey.Of($"{Idempotency}{Tenant(tenant)}/{Sha256(key)}");
+        ObjectKey.Parse($"{Idempotency}{EncodeTenant(tenant)}/{Sha256(key)}");
 
     /// <summary>Returns the key of an abandoned job's entry.</summary>
-    public static ObjectKey DeadJob(Guid id) => ObjectKey.Of(Dead + Id(id));
+    public static ObjectKey DeadJob(Guid id) => ObjectKey.Parse(Dead + EncodeId(id));
 
     private static ObjectKey Part(string tenant, Guid id, string name) =>
-        ObjectKey.Of($"{JobsOf(tenant)}{Id(id)}.{name}");
+        ObjectKey.Parse($"{GetJobsPrefix(tenant)}{EncodeId(id)}.{name}");
 
     private static bool IsPlain(byte letter) =>
         letter is >= (byte)'a' and <= (byte)'z' or >= (byte)'0' and <= (byte)'9' or (byte)'-';

@@ -24,7 +24,7 @@ public enum JobPart
 }
 
 /// <summary>A stored object of a job, as identified by its key.</summary>
-/// <param name="TenantSegment">The tenant, as encoded by <see cref="JobKeys.Tenant"/>.</param>
+/// <param name="TenantSegment">The tenant, as encoded by <see cref="JobKeys.EncodeTenant"/>.</param>
 /// <param name="Id">The job ID.</param>
 public readonly record struct JobObject(string TenantSegment, Guid Id, JobPart Part, ObjectKey Key)
 {
@@ -36,17 +36,17 @@ public readonly record struct JobObject(string TenantSegment, Guid Id, JobPart P
     internal const string WatermarkName = "watermark";
 
     /// <summary>Parses an object key. Returns null if the key does not belong to a job.</summary>
-    public static JobObject? Read(ObjectKey key)
+    public static JobObject? Parse(ObjectKey key)
     {
         var segments = key.ToString().Split('/');
         if (segments.Length != 3 || segments[0] + "/" != JobKeys.Jobs) return null;
         var words = segments[2].Split('.');
-        return JobKeys.ReadId(words[0]) is { } id && PartOf(words) is { } part
+        return JobKeys.ParseId(words[0]) is { } id && ParsePart(words) is { } part
             ? new JobObject(segments[1], id, part, key)
             : null;
     }
 
-    private static JobPart? PartOf(string[] words) => words switch
+    private static JobPart? ParsePart(string[] words) => words switch
     {
         [_, ClaimName] => JobPart.Claim,
         [_, RecordName] => JobPart.Record,

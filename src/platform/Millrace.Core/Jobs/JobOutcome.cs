@@ -47,7 +47,7 @@ public sealed record JobOutcome
         {
             Id = record.Id,
             Tenant = record.Tenant,
-            IsExpired = failure.Failure == ConversionFailure.NotWorkedOn && record.IsOver(now),
+            IsExpired = failure.Failure == ConversionFailure.NotWorkedOn && record.HasExpired(now),
             FinishedAt = now,
             Attempts = attempts,
             Attempt = attempt,

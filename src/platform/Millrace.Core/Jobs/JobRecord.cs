@@ -39,7 +39,7 @@ public sealed record JobRecord
     public string? Trace { get; init; }
 
     /// <summary>Returns whether the retention period of the source image and results has ended.</summary>
-    public bool IsOver(DateTimeOffset now) => now >= ExpiresAt;
+    public bool HasExpired(DateTimeOffset now) => now >= ExpiresAt;
 }
 
 /// <summary>A stored input image of a job.</summary>
@@ -63,7 +63,7 @@ public sealed record JobTransform(string Name, string Transform)
     public const string NameAllowed = "1 to 32 characters from a-z, 0-9, '-' and '_', starting with a letter or digit";
 
     /// <summary>Returns whether a string is a valid transform name.</summary>
-    public static bool IsName(string name) =>
+    public static bool IsValidName(string name) =>
         name.Length is > 0 and <= NameLengthMax && IsLetterOrDigit(name[0])
         && name.All(letter => IsLetterOrDigit(letter) || letter is '-' or '_');
 

@@ -29,11 +29,11 @@ public enum JobState
 public static class JobStates
 {
     /// <summary>Derives a job's state from its record and, if they exist, its claim and outcome.</summary>
-    public static JobState Of(JobRecord record, JobClaim? claim, JobOutcome? outcome, DateTimeOffset now)
+    public static JobState From(JobRecord record, JobClaim? claim, JobOutcome? outcome, DateTimeOffset now)
     {
-        var ended = Of(claim, outcome);
+        var ended = From(claim, outcome);
         var lasts = ended is JobState.Failed or JobState.Cancelled;
-        return record.IsOver(now) && !lasts ? JobState.Expired : ended;
+        return record.HasExpired(now) && !lasts ? JobState.Expired : ended;
     }
 
     /// <summary>Returns whether the job has finished. A final state can change only to expired.</summary>
@@ -55,9 +55,9 @@ public static class JobStates
         _ => throw new ArgumentOutOfRangeException(nameof(state), state, "Unknown job state."),
     };
 
-    private static JobState Of(JobClaim? claim, JobOutcome? outcome)
+    private static JobState From(JobClaim? claim, JobOutcome? outcome)
     {
-        if (outcome is null) return Of(claim);
+        if (outcome is null) return From(claim);
         if (outcome.IsCancelled) return JobState.Cancelled;
         if (outcome.IsExpired) return JobState.Expired;
         var results = outcome.Transforms.Count(transform => transform.Result is not null);
@@ -67,7 +67,7 @@ public static class JobStates
 
     // A client's claim means that the job is canceled even before the outcome is stored, because no worker can claim
     // it.
-    private static JobState Of(JobClaim? claim) => claim?.By switch
+    private static JobState From(JobClaim? claim) => claim?.By switch
     {
         null => JobState.Accepted,
         JobClaimant.Worker => JobState.Working,

@@ -9,31 +9,31 @@ public static class JobTickets
     /// <summary>
     /// Creates the ticket that requests processing of a job. The job's record must already be stored.
     /// </summary>
-    public static Ticket Bulk(JobRecord record, int cell, DateTimeOffset now) =>
-        Of(record, Lane.Bulk, cell, now) with { Transform = record.Transforms[0].Transform };
+    public static Ticket CreateBulk(JobRecord record, int cell, DateTimeOffset now) =>
+        Create(record, Lane.Bulk, cell, now) with { Transform = record.Transforms[0].Transform };
 
     /// <summary>Creates the ticket that requests a job's webhook. The job's outcome must already be stored.</summary>
-    public static Ticket Webhook(JobRecord record, int cell, DateTimeOffset now) =>
-        Of(record, Lane.Webhook, cell, now);
+    public static Ticket CreateWebhook(JobRecord record, int cell, DateTimeOffset now) =>
+        Create(record, Lane.Webhook, cell, now);
 
     /// <summary>Selects the cell for a tenant's next ticket, based on the current health of the cells.</summary>
-    public static int CellOf(string tenant, IReadOnlyList<CellHealth> health)
+    public static int SelectCell(string tenant, IReadOnlyList<CellHealth> health)
     {
         bool IsHealthy(int cell) => health.Any(known => known.Cell == cell && known.IsHealthy);
 
-        return CellChoice.For(CellChoice.Of(tenant, Math.Max(1, health.Count)), IsHealthy);
+        return CellSelector.SelectCell(CellSelector.GetCells(tenant, Math.Max(1, health.Count)), IsHealthy);
     }
 
     // Durable tickets are never dropped because of their deadline. The deadline only indicates how long the job's
     // objects are retained.
-    private static Ticket Of(JobRecord record, Lane lane, int cell, DateTimeOffset now) => new()
+    private static Ticket Create(JobRecord record, Lane lane, int cell, DateTimeOffset now) => new()
     {
         Id = record.Id,
         Tenant = record.Tenant,
         Lane = lane,
         Cell = cell,
         Transform = "",
-        Source = Ticket.Store,
+        Source = Ticket.ObjectStoreSource,
         ContentHash = record.Source.ContentHash,
         SourceBytes = record.Source.Bytes,
         Pixels = record.Source.Header.PixelsPerFrame,

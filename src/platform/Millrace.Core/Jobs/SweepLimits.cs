@@ -8,7 +8,7 @@ namespace Millrace.Core.Jobs;
 public sealed record SweepLimits(int ObjectsMax, int CallsMax);
 
 /// <summary>Bulk deletion for object stores.</summary>
-public static class SweptObjects
+public static class ObjectSweepExtensions
 {
     /// <summary>Lists the objects under a prefix in key order and deletes those that match a predicate.</summary>
     /// <param name="after">The key after which to start, or null to start at the first key.</param>

@@ -21,7 +21,7 @@ public readonly record struct ObjectKey
 
     /// <summary>Parses a key.</summary>
     /// <exception cref="ArgumentException">The text is not a valid key.</exception>
-    public static ObjectKey Of(string text) =>
+    public static ObjectKey Parse(string text) =>
         TryParse(text, out var key)
             ? key
             : throw new ArgumentException($"'{text}' is not a valid object key.", nameof(text));

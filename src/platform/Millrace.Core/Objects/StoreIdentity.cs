@@ -14,7 +14,7 @@ public sealed class StoreIdentity
     /// <summary>The ID reported until the store has been read.</summary>
     public const string Unread = "unread";
 
-    public static readonly ObjectKey Key = ObjectKey.Of("store-identity");
+    public static readonly ObjectKey Key = ObjectKey.Parse("store-identity");
 
     private const int LengthMax = 64;
     private volatile string _text;
@@ -27,10 +27,10 @@ public sealed class StoreIdentity
     /// <summary>
     /// Creates the identity for a process that has a store. Call <see cref="ReadAsync"/> to load the ID.
     /// </summary>
-    public static StoreIdentity OfStore() => new(Unread);
+    public static StoreIdentity CreateUnread() => new(Unread);
 
     /// <summary>Creates the identity for a process that has no store.</summary>
-    public static StoreIdentity OfNone() => new(None);
+    public static StoreIdentity CreateNone() => new(None);
 
     /// <summary>
     /// Reads the store's ID, and writes the ID object if it is missing. Once loaded, the ID does not change. Call this

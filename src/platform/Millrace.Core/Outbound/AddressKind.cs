@@ -50,7 +50,7 @@ public enum AddressKind
 /// </summary>
 public static class AddressKinds
 {
-    private static readonly (IPNetwork Network, AddressKind Kind)[] Four =
+    private static readonly (IPNetwork Network, AddressKind Kind)[] IPv4Blocks =
     [
         Block("255.255.255.255/32", AddressKind.Broadcast),
         Block("0.0.0.0/8", AddressKind.Unspecified),
@@ -75,7 +75,7 @@ public static class AddressKinds
         Block("240.0.0.0/4", AddressKind.Reserved),
     ];
 
-    private static readonly (IPNetwork Network, AddressKind Kind)[] Six =
+    private static readonly (IPNetwork Network, AddressKind Kind)[] IPv6Blocks =
     [
         Block("::/128", AddressKind.Unspecified),
         Block("::1/128", AddressKind.Loopback),
@@ -95,28 +95,28 @@ public static class AddressKinds
         Block("ff00::/8", AddressKind.Multicast),
     ];
 
-    private static readonly IPNetwork Assigned = IPNetwork.Parse("2000::/3");
+    private static readonly IPNetwork GlobalUnicast = IPNetwork.Parse("2000::/3");
 
     /// <summary>Classifies an address. An unassigned address is <see cref="AddressKind.Reserved"/>.</summary>
-    public static AddressKind Of(IPAddress address) => address.AddressFamily switch
+    public static AddressKind Classify(IPAddress address) => address.AddressFamily switch
     {
-        AddressFamily.InterNetwork => Listed(Four, address) ?? AddressKind.Public,
-        AddressFamily.InterNetworkV6 => OfSix(address),
+        AddressFamily.InterNetwork => FindKind(IPv4Blocks, address) ?? AddressKind.Public,
+        AddressFamily.InterNetworkV6 => ClassifyIPv6(address),
         _ => AddressKind.Reserved,
     };
 
-    private static AddressKind OfSix(IPAddress address)
+    private static AddressKind ClassifyIPv6(IPAddress address)
     {
         // Check this before the address blocks, because IPNetwork.Contains treats a mapped address as IPv4.
         if (address.IsIPv4MappedToIPv6) return AddressKind.Translated;
         // Public addresses have no scope ID. A scoped address refers to a different host on each link.
         if (address.ScopeId != 0) return AddressKind.LinkLocal;
-        if (Listed(Six, address) is { } kind) return kind;
+        if (FindKind(IPv6Blocks, address) is { } kind) return kind;
         if (IsIsatap(address)) return AddressKind.Translated;
-        return Assigned.Contains(address) ? AddressKind.Public : AddressKind.Reserved;
+        return GlobalUnicast.Contains(address) ? AddressKind.Public : AddressKind.Reserved;
     }
 
-    private static AddressKind? Listed((IPNetwork Network, AddressKind Kind)[] blocks, IPAddress address)
+    private static AddressKind? FindKind((IPNetwork Network, AddressKind Kind)[] blocks, IPAddress address)
     {
         foreach (var (network, kind) in blocks)
         {

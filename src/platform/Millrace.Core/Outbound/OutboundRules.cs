@@ -10,13 +10,13 @@ namespace Millrace.Core.Outbound;
 public sealed record OutboundRules
 {
     /// <summary>The lowest unprivileged port. By default, unprivileged ports are allowed with any scheme.</summary>
-    public const int FreePortMin = 1024;
+    public const int UnprivilegedPortMin = 1024;
 
     /// <summary>The well-known NAT64 prefix (RFC 6052).</summary>
-    public static readonly IPNetwork Nat64Usual = IPNetwork.Parse("64:ff9b::/96");
+    public static readonly IPNetwork Nat64WellKnownPrefix = IPNetwork.Parse("64:ff9b::/96");
 
     // RFC 6052 reserves the byte at index 8, so that byte is not part of the embedded IPv4 address.
-    private const int Nat64Gap = 8;
+    private const int Nat64ReservedByte = 8;
 
     /// <summary>Whether <c>http</c> is allowed in addition to <c>https</c>. Default: false.</summary>
     public bool AllowsHttp { get; init; }
@@ -26,9 +26,9 @@ public sealed record OutboundRules
 
     /// <summary>
     /// NAT64 prefixes that DNS64 returns in IPv6-only networks. An address with such a prefix is allowed only if the
-    /// embedded IPv4 address is allowed. Default: <see cref="Nat64Usual"/>.
+    /// embedded IPv4 address is allowed. Default: <see cref="Nat64WellKnownPrefix"/>.
     /// </summary>
-    public IReadOnlyList<IPNetwork> Nat64Prefixes { get; init; } = [Nat64Usual];
+    public IReadOnlyList<IPNetwork> Nat64Prefixes { get; init; } = [Nat64WellKnownPrefix];
 
     /// <summary>
     /// The allowed hosts, in lowercase. Each entry also allows its subdomains. An empty list allows all hosts.
@@ -36,7 +36,8 @@ public sealed record OutboundRules
     public IReadOnlyList<string> Hosts { get; init; } = [];
 
     /// <summary>
-    /// The allowed ports. An empty list allows 443 for https, 80 for http, and <see cref="FreePortMin"/> or higher.
+    /// The allowed ports. An empty list allows 443 for https, 80 for http, and <see cref="UnprivilegedPortMin"/> or
+    /// higher.
     /// </summary>
     public IReadOnlyList<int> Ports { get; init; } = [];
 
@@ -48,10 +49,12 @@ public sealed record OutboundRules
         {
             if (network.BaseAddress.AddressFamily == address.AddressFamily && network.Contains(address)) return true;
         }
-        return Within(address) is { } within ? Allows(within) : AddressKinds.Of(address) == AddressKind.Public;
+        return GetEmbeddedIPv4(address) is { } within
+            ? Allows(within)
+            : AddressKinds.Classify(address) == AddressKind.Public;
     }
 
-    private IPAddress? Within(IPAddress address)
+    private IPAddress? GetEmbeddedIPv4(IPAddress address)
     {
         if (address.AddressFamily != AddressFamily.InterNetworkV6) return null;
         foreach (var prefix in Nat64Prefixes)
@@ -59,7 +62,7 @@ public sealed record OutboundRules
             if (!prefix.Contains(address)) continue;
             var bytes = address.GetAddressBytes();
             var at = prefix.PrefixLength / 8;
-            return new IPAddress([.. Enumerable.Range(at, 5).Where(each => each != Nat64Gap).Take(4)
+            return new IPAddress([.. Enumerable.Range(at, 5).Where(each => each != Nat64ReservedByte).Take(4)
                 .Select(each => bytes[each])]);
         }
         return null;
@@ -80,5 +83,5 @@ public sealed record OutboundRules
 
     /// <summary>Returns whether a port is allowed for the given scheme.</summary>
     public bool AllowsPort(bool isHttps, int port) =>
-        Ports.Count > 0 ? Ports.Contains(port) : port == (isHttps ? 443 : 80) || port >= FreePortMin;
+        Ports.Count > 0 ? Ports.Contains(port) : port == (isHttps ? 443 : 80) || port >= UnprivilegedPortMin;
 }

@@ -21,48 +21,48 @@ public static class OutboundUrl
     private const int LabelLengthMax = 63;
 
     /// <summary>Parses a URL and validates it against the rules. Never throws.</summary>
-    public static OutboundVerdict Check(string? text, OutboundRules rules)
+    public static OutboundUrlResult Check(string? text, OutboundRules rules)
     {
-        if (text is null or "" || !IsPlain(text)) return new(OutboundRefusal.NotAUrl);
-        if (text.Length > LengthMax) return new(OutboundRefusal.TooLong);
+        if (text is null or "" || !HasOnlyAllowedCharacters(text)) return new(OutboundUrlError.NotAUrl);
+        if (text.Length > LengthMax) return new(OutboundUrlError.TooLong);
         var isHttps = text.StartsWith(Https, StringComparison.OrdinalIgnoreCase);
         if (!isHttps && !(rules.AllowsHttp && text.StartsWith(Http, StringComparison.OrdinalIgnoreCase)))
-            return new(OutboundRefusal.Scheme);
+            return new(OutboundUrlError.Scheme);
         var rest = text[(isHttps ? Https : Http).Length..];
         var end = rest.AsSpan().IndexOfAny("/?#");
         return CheckAuthority(text, end < 0 ? rest : rest[..end], isHttps, rules);
     }
 
-    private static OutboundVerdict CheckAuthority(string text, string authority, bool isHttps, OutboundRules rules)
+    private static OutboundUrlResult CheckAuthority(string text, string authority, bool isHttps, OutboundRules rules)
     {
-        if (authority.Contains('@')) return new(OutboundRefusal.UserInfo);
-        if (Split(authority, isHttps) is not { } parts) return new(OutboundRefusal.NotAUrl);
+        if (authority.Contains('@')) return new(OutboundUrlError.UserInfo);
+        if (Split(authority, isHttps) is not { } parts) return new(OutboundUrlError.NotAUrl);
         if (CheckHost(parts.Host, rules) is { } refusal) return new(refusal);
-        if (!rules.AllowsPort(isHttps, parts.Port)) return new(OutboundRefusal.Port);
-        return Agreed(text, parts) is { } url ? new(url) : new(OutboundRefusal.NotAUrl);
+        if (!rules.AllowsPort(isHttps, parts.Port)) return new(OutboundUrlError.Port);
+        return ParseIfConsistent(text, parts) is { } url ? new(url) : new(OutboundUrlError.NotAUrl);
     }
 
-    private static OutboundRefusal? CheckHost(string host, OutboundRules rules)
+    private static OutboundUrlError? CheckHost(string host, OutboundRules rules)
     {
         if (host.StartsWith('['))
         {
-            if (ReadSix(host) is not { } six) return OutboundRefusal.OddAddress;
+            if (ParseIPv6(host) is not { } six) return OutboundUrlError.OddAddress;
             return CheckAddress(six, host[1..^1], rules);
         }
-        if (!IsName(host)) return OutboundRefusal.Host;
+        if (!IsDnsName(host)) return OutboundUrlError.Host;
         // Some parsers treat any host that ends in a number as an IPv4 address.
         if (EndsInNumber(host))
         {
-            if (ReadFour(host) is not { } four) return OutboundRefusal.OddAddress;
+            if (ParseIPv4(host) is not { } four) return OutboundUrlError.OddAddress;
             return CheckAddress(four, host, rules);
         }
-        return rules.AllowsHost(host) ? null : OutboundRefusal.HostNotListed;
+        return rules.AllowsHost(host) ? null : OutboundUrlError.HostNotListed;
     }
 
-    private static OutboundRefusal? CheckAddress(IPAddress address, string host, OutboundRules rules)
+    private static OutboundUrlError? CheckAddress(IPAddress address, string host, OutboundRules rules)
     {
-        if (!rules.Allows(address)) return OutboundRefusal.AddressForbidden;
-        return rules.AllowsHost(host) ? null : OutboundRefusal.HostNotListed;
+        if (!rules.Allows(address)) return OutboundUrlError.AddressForbidden;
+        return rules.AllowsHost(host) ? null : OutboundUrlError.HostNotListed;
     }
 
     private static (string Host, int Port)? Split(string authority, bool isHttps)
@@ -80,13 +80,13 @@ public static class OutboundUrl
     }
 
     // System.Uri must parse the same host and port as this class.
-    private static Uri? Agreed(string text, (string Host, int Port) parts) =>
+    private static Uri? ParseIfConsistent(string text, (string Host, int Port) parts) =>
         Uri.TryCreate(text, UriKind.Absolute, out var url) && url.UserInfo.Length == 0 && url.Port == parts.Port
         && (url.IdnHost == parts.Host || $"[{url.IdnHost}]" == parts.Host)
             ? url
             : null;
 
-    private static bool IsPlain(string text)
+    private static bool HasOnlyAllowedCharacters(string text)
     {
         foreach (var letter in text)
         {
@@ -97,7 +97,7 @@ public static class OutboundUrl
         return true;
     }
 
-    private static bool IsName(string host)
+    private static bool IsDnsName(string host)
     {
         if (host.Length > NameLengthMax) return false;
         foreach (var range in host.AsSpan().Split('.'))
@@ -119,13 +119,13 @@ public static class OutboundUrl
         return !last.ContainsAnyExceptInRange('0', '9');
     }
 
-    private static IPAddress? ReadFour(string host) =>
+    private static IPAddress? ParseIPv4(string host) =>
         IPAddress.TryParse(host, out var address) && address.AddressFamily == AddressFamily.InterNetwork
         && address.ToString() == host
             ? address
             : null;
 
-    private static IPAddress? ReadSix(string host) =>
+    private static IPAddress? ParseIPv6(string host) =>
         host.EndsWith(']') && !host.Contains('%') && IPAddress.TryParse(host[1..^1], out var address)
         && address.AddressFamily == AddressFamily.InterNetworkV6 && address.ToString() == host[1..^1]
             ? address
@@ -133,11 +133,11 @@ public static class OutboundUrl
 }
 
 /// <summary>The result of validating a URL: either the parsed URL or the reason for rejecting it.</summary>
-public readonly record struct OutboundVerdict
+public readonly record struct OutboundUrlResult
 {
-    internal OutboundVerdict(Uri url) => Url = url;
+    internal OutboundUrlResult(Uri url) => Url = url;
 
-    internal OutboundVerdict(OutboundRefusal refusal) => Refusal = refusal;
+    internal OutboundUrlResult(OutboundUrlError refusal) => Refusal = refusal;
 
     /// <summary>The parsed URL, or null if the URL was rejected.</summary>
     public Uri? Url { get; }
@@ -146,5 +146,5 @@ public readonly record struct OutboundVerdict
     /// The reason for rejection, or null if the URL is allowed. The IP addresses of a host name are checked later, when
     /// the connection is opened.
     /// </summary>
-    public OutboundRefusal? Refusal { get; }
+    public OutboundUrlError? Refusal { get; }
 }

@@ -33,7 +33,7 @@ public sealed record LimitOverrides
     public static LimitOverrides None { get; } = new();
 
     /// <summary>Returns the plan's limits with these overrides applied.</summary>
-    public TenantLimits Over(TenantLimits plan) => new()
+    public TenantLimits ApplyTo(TenantLimits plan) => new()
     {
         RequestsPerSecond = RequestsPerSecond ?? plan.RequestsPerSecond,
         Burst = Burst ?? plan.Burst,

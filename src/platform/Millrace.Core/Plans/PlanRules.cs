@@ -26,21 +26,21 @@ public static class PlanRules
     /// <summary>
     /// Returns one message for each validation error in a plan, or an empty list if the plan is valid.
     /// </summary>
-    public static IReadOnlyList<string> Failures(PlanTerms terms)
+    public static IReadOnlyList<string> Validate(PlanTerms terms)
     {
-        var failures = new List<string>(Failures(terms.Limits));
+        var failures = new List<string>(Validate(terms.Limits));
         if (terms.Currency is not { Length: 3 } || !terms.Currency.All(char.IsAsciiLetterUpper))
             failures.Add("currency must be three uppercase letters, for example EUR.");
         if (terms.MonthlyMicros is < 0 or > PriceMicrosMax)
             failures.Add($"monthlyMicros must be between 0 and {PriceMicrosMax}.");
         if (terms.Charges.Select(charge => charge.Unit).Distinct().Count() != terms.Charges.Count)
             failures.Add("charges must not contain the same unit more than once.");
-        failures.AddRange(terms.Charges.SelectMany(Failures));
+        failures.AddRange(terms.Charges.SelectMany(Validate));
         return failures;
     }
 
     /// <summary>Returns one message for each invalid limit, or an empty list if all limits are valid.</summary>
-    public static IReadOnlyList<string> Failures(TenantLimits limits)
+    public static IReadOnlyList<string> Validate(TenantLimits limits)
     {
         var failures = new List<string>();
         if (!(limits.RequestsPerSecond is > 0 and <= RequestsMax))
@@ -52,27 +52,27 @@ public static class PlanRules
         if (limits.PixelsMax < 1) failures.Add("pixelsMax must be at least 1.");
         if (limits.Retention <= TimeSpan.Zero || limits.Retention > RetentionMax)
             failures.Add($"retention must be greater than 0 and at most {RetentionMax.TotalDays} days.");
-        if (!AreLanes(limits.Lanes))
+        if (!AreLanesValid(limits.Lanes))
             failures.Add("lanes must contain one or more of interactive, heavy and bulk, without duplicates.");
         return failures;
     }
 
-    private static bool AreLanes(IReadOnlyList<Lane>? lanes) =>
+    private static bool AreLanesValid(IReadOnlyList<Lane>? lanes) =>
         lanes is { Count: > 0 } && lanes.All(Lanes.Images.Contains) && lanes.Distinct().Count() == lanes.Count;
 
-    private static IEnumerable<string> Failures(PlanCharge charge)
+    private static IEnumerable<string> Validate(PlanCharge charge)
     {
         if (!Enum.IsDefined(charge.Unit)) yield return "charges contains an unknown unit.";
         if (charge.IncludedUnits < 0) yield return $"charges: includedUnits of {charge.Unit} must be at least 0.";
         if (charge.PerUnits < 1) yield return $"charges: perUnits of {charge.Unit} must be at least 1.";
-        if (!AreTiers(charge.Tiers))
+        if (!AreTiersValid(charge.Tiers))
         {
             yield return $"charges: {charge.Unit} must have 1 to {TiersMax} tiers with ascending upper bounds. "
                 + $"The last tier must have no upper bound, and prices must be between 0 and {PriceMicrosMax}.";
         }
     }
 
-    private static bool AreTiers(IReadOnlyList<PriceTier>? tiers)
+    private static bool AreTiersValid(IReadOnlyList<PriceTier>? tiers)
     {
         if (tiers is not { Count: >= 1 and <= TiersMax } || tiers[^1].UpToUnits is not null) return false;
         var before = 0L;

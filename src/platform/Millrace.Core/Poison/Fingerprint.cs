@@ -24,7 +24,8 @@ public readonly record struct Fingerprint(string Text)
     /// </summary>
     /// <param name="contentHash">The SHA-256 hash of the image, in lowercase hexadecimal.</param>
     /// <param name="build">The build identifier reported by the kernel.</param>
-    public static Fingerprint OfImage(string contentHash, string build) => new($"{contentHash}/{Digest(build)}");
+    public static Fingerprint ForImage(string contentHash, string build) =>
+        new($"{contentHash}/{ComputeDigest(build)}");
 
     /// <summary>
     /// Creates the fingerprint of an image combined with one transform. Used when the kernel exceeded its time or
@@ -34,14 +35,14 @@ public readonly record struct Fingerprint(string Text)
     /// <param name="contentHash">The SHA-256 hash of the image, in lowercase hexadecimal.</param>
     /// <param name="build">The build identifier reported by the kernel.</param>
     /// <param name="transform">The canonical text of the transform.</param>
-    public static Fingerprint OfRequest(string contentHash, string build, string transform) =>
-        new($"{contentHash}/{Digest(build)}/{Digest(transform)}");
+    public static Fingerprint ForRequest(string contentHash, string build, string transform) =>
+        new($"{contentHash}/{ComputeDigest(build)}/{ComputeDigest(transform)}");
 
     /// <summary>The SHA-256 hash of the image.</summary>
     public string ContentHash => Text[..Math.Min(Text.Length, 2 * SHA256.HashSizeInBytes)];
 
     public override string ToString() => Text;
 
-    private static string Digest(string text) =>
+    private static string ComputeDigest(string text) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)).AsSpan(0, DigestBytes));
 }

@@ -13,18 +13,18 @@ public interface IPoisonLedger
     Task<PoisonVerdict> AddAsync(PoisonEvent happened, CancellationToken cancellationToken);
 
     /// <summary>Returns the verdict for a request from the in-memory state, without blocking.</summary>
-    /// <param name="image">The fingerprint from <see cref="Fingerprint.OfImage"/>.</param>
-    /// <param name="request">The fingerprint from <see cref="Fingerprint.OfRequest"/>.</param>
+    /// <param name="image">The fingerprint from <see cref="Fingerprint.ForImage"/>.</param>
+    /// <param name="request">The fingerprint from <see cref="Fingerprint.ForRequest"/>.</param>
     /// <param name="work">The kind of work, or null if it is not known yet.</param>
-    PoisonVerdict Judge(Fingerprint image, Fingerprint request, string tenant, WorkKind? work);
+    PoisonVerdict GetVerdict(Fingerprint image, Fingerprint request, string tenant, WorkKind? work);
 
     /// <summary>
     /// Returns the worker-loss strikes that would be lifted if this request succeeded in a quarantine kernel (see
     /// <see cref="PoisonEvent.Acquitted"/>). Call this method before the attempt starts.
     /// </summary>
-    /// <param name="image">The fingerprint from <see cref="Fingerprint.OfImage"/>.</param>
-    /// <param name="request">The fingerprint from <see cref="Fingerprint.OfRequest"/>.</param>
-    IReadOnlyList<Strike> Losses(Fingerprint image, Fingerprint request);
+    /// <param name="image">The fingerprint from <see cref="Fingerprint.ForImage"/>.</param>
+    /// <param name="request">The fingerprint from <see cref="Fingerprint.ForRequest"/>.</param>
+    IReadOnlyList<Strike> GetLiftableStrikes(Fingerprint image, Fingerprint request);
 
     /// <summary>Returns all fingerprints that have active strikes, most recent first.</summary>
     IReadOnlyList<PoisonEntry> List();
@@ -33,7 +33,7 @@ public interface IPoisonLedger
     /// The reason why this process has not read all stored events, or null if it is up to date. While the process is
     /// behind, verdicts may be too lenient.
     /// </summary>
-    string? Behind { get; }
+    string? LagReason { get; }
 }
 
 /// <summary>Specifies where an image may be processed.</summary>
@@ -53,7 +53,7 @@ public enum PoisonVerdict
 }
 
 /// <summary>The cause of a kernel or worker crash. The numeric values are serialized and must not change.</summary>
-public enum DeathCause
+public enum CrashCause
 {
     /// <summary>The kernel was terminated by a signal.</summary>
     Signal = 0,
@@ -79,7 +79,7 @@ public enum DeathCause
 /// <param name="Witness">The name of the worker or edge that observed the crash.</param>
 /// <param name="At">The time of the crash, according to the observer's clock.</param>
 /// <param name="Request">
-/// For a lost worker, the <see cref="Poison.Fingerprint.OfRequest"/> fingerprint of the request in progress. Null if a
+/// For a lost worker, the <see cref="Poison.Fingerprint.ForRequest"/> fingerprint of the request in progress. Null if a
 /// later success must not lift the strike: when the kernel itself crashed, or when a watermark was involved (the
 /// fingerprint does not identify the watermark).
 /// </param>
@@ -88,7 +88,7 @@ public enum DeathCause
 /// strike, in which case the strike counts against all of the tenant's work.
 /// </param>
 public sealed record Strike(
-    Guid Id, Fingerprint Fingerprint, string Tenant, DeathCause Cause, string Witness, DateTimeOffset At,
+    Guid Id, Fingerprint Fingerprint, string Tenant, CrashCause Cause, string Witness, DateTimeOffset At,
     Fingerprint? Request = null, WorkKind? Work = null);
 
 /// <summary>A summary of the strikes against one fingerprint.</summary>
@@ -99,5 +99,5 @@ public sealed record Strike(
 /// <param name="LastAt">The time of the latest strike.</param>
 /// <param name="ExpiresAt">The time at which the latest strike expires.</param>
 public sealed record PoisonEntry(
-    Fingerprint Fingerprint, int Strikes, bool IsQuarantined, string Tenant, DeathCause Cause, string Witness,
+    Fingerprint Fingerprint, int Strikes, bool IsQuarantined, string Tenant, CrashCause Cause, string Witness,
     DateTimeOffset LastAt, DateTimeOffset ExpiresAt);

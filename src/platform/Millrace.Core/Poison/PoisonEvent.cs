@@ -57,9 +57,9 @@ public abstract record PoisonEvent
         /// Creates the event that lifts a strike. The event ID is derived from the strike ID, so reports from several
         /// workers count once.
         /// </summary>
-        /// <param name="loss">A strike returned by <see cref="IPoisonLedger.Losses"/>.</param>
+        /// <param name="loss">A strike returned by <see cref="IPoisonLedger.GetLiftableStrikes"/>.</param>
         /// <param name="witness">The name of the worker that observed the success.</param>
-        public static Acquitted Of(Strike loss, string witness, DateTimeOffset now)
+        public static Acquitted Create(Strike loss, string witness, DateTimeOffset now)
         {
             const int idBytes = 16;
             var id = SHA256.HashData(Encoding.UTF8.GetBytes($"acquittal of {loss.Id}")).AsSpan(0, idBytes);

@@ -36,7 +36,7 @@ public sealed class PoisonState
     private RecentMap<Fingerprint, ImmutableArray<Strike>> Fingerprints { get; init; }
 
     // Crashes by tenant and kind of work. The kind is null for strikes that do not specify one.
-    private RecentMap<(string Tenant, WorkKind? Work), DeathsHeld> Tenants { get; init; }
+    private RecentMap<(string Tenant, WorkKind? Work), CrashHistory> Tenants { get; init; }
 
     // Stored separately from the strikes, because an acquittal can arrive before its strike.
     private RecentMap<(Guid StrikeId, Fingerprint Request), bool> Acquittals { get; init; }
@@ -44,7 +44,7 @@ public sealed class PoisonState
     private RecentMap<Guid, bool> Events { get; init; }
 
     /// <summary>Returns whether the event ID is among the retained IDs of applied events.</summary>
-    public bool HasApplied(Guid eventId) => Events.Has(eventId);
+    public bool HasApplied(Guid eventId) => Events.ContainsKey(eventId);
 
     /// <summary>Returns the state after the event, or this instance if the event is a duplicate.</summary>
     public PoisonState Apply(PoisonEvent happened)
@@ -52,7 +52,7 @@ public sealed class PoisonState
         if (HasApplied(happened.EventId)) return this;
         return happened switch
         {
-            PoisonEvent.Struck struck => Strike(struck.Strike with { At = ToMilliseconds(struck.Strike.At) }),
+            PoisonEvent.Struck struck => ApplyStrike(struck.Strike with { At = ToMilliseconds(struck.Strike.At) }),
             PoisonEvent.Acquitted acquitted => new PoisonState(this)
             {
                 Acquittals = Acquittals.Set((acquitted.StrikeId, acquitted.Request), true),
@@ -69,26 +69,26 @@ public sealed class PoisonState
     /// <summary>
     /// Returns the strictest verdict that follows from the two fingerprints and the tenant's crash budget.
     /// </summary>
-    /// <param name="image">The fingerprint from <see cref="Fingerprint.OfImage"/>.</param>
-    /// <param name="request">The fingerprint from <see cref="Fingerprint.OfRequest"/>.</param>
+    /// <param name="image">The fingerprint from <see cref="Fingerprint.ForImage"/>.</param>
+    /// <param name="request">The fingerprint from <see cref="Fingerprint.ForRequest"/>.</param>
     /// <param name="tenant">The tenant. An exceeded budget makes an image suspect but never quarantines it.</param>
     /// <param name="work">The kind of work, or null if it is not known yet.</param>
     /// <param name="now">The current time. Expired strikes are ignored; strikes dated in the future count.</param>
-    public PoisonVerdict Judge(
+    public PoisonVerdict GetVerdict(
         Fingerprint image, Fingerprint request, string tenant, WorkKind? work, DateTimeOffset now)
     {
-        var strikes = Math.Max(StrikesOf(image, now), StrikesOf(request, now));
+        var strikes = Math.Max(CountStrikes(image, now), CountStrikes(request, now));
         if (strikes >= _rules.StrikesToQuarantine) return PoisonVerdict.Quarantined;
-        return strikes > 0 || IsPastBudget(tenant, work, now) ? PoisonVerdict.Suspect : PoisonVerdict.Clear;
+        return strikes > 0 || IsOverBudget(tenant, work, now) ? PoisonVerdict.Suspect : PoisonVerdict.Clear;
     }
 
     /// <summary>
     /// Returns the verdict for an event's fingerprint. For a strike, the tenant's crash budget is also considered.
     /// </summary>
-    public PoisonVerdict JudgeSubject(PoisonEvent happened, DateTimeOffset now)
+    public PoisonVerdict GetVerdictForEvent(PoisonEvent happened, DateTimeOffset now)
     {
         var strike = (happened as PoisonEvent.Struck)?.Strike;
-        return Judge(happened.Subject, happened.Subject, strike?.Tenant ?? "", strike?.Work, now);
+        return GetVerdict(happened.Subject, happened.Subject, strike?.Tenant ?? "", strike?.Work, now);
     }
 
     /// <summary>
@@ -96,81 +96,84 @@ public sealed class PoisonState
     /// specify no kind. The budget resets after <see cref="PoisonRules.TenantWindow"/> without a crash.
     /// </summary>
     /// <param name="work">The kind of work, or null if it is not known yet.</param>
-    public bool IsPastBudget(string tenant, WorkKind? work, DateTimeOffset now) =>
-        IsPast((tenant, null), now) || (work is not null && IsPast((tenant, work), now));
+    public bool IsOverBudget(string tenant, WorkKind? work, DateTimeOffset now) =>
+        IsBudgetExceeded((tenant, null), now) || (work is not null && IsBudgetExceeded((tenant, work), now));
 
     /// <summary>
     /// Returns the number of active strikes against a fingerprint, at most <see cref="PoisonRules.StrikesCountedMax"/>.
     /// </summary>
-    public int StrikesOf(Fingerprint fingerprint, DateTimeOffset now) =>
-        Fingerprints.Has(fingerprint) ? Counting(fingerprint, now).Count() : 0;
+    public int CountStrikes(Fingerprint fingerprint, DateTimeOffset now) =>
+        Fingerprints.ContainsKey(fingerprint) ? GetActiveStrikes(fingerprint, now).Count() : 0;
 
     /// <summary>
     /// Returns the strikes that would be lifted if this request succeeded in a quarantine kernel. The list is empty
     /// once <see cref="PoisonRules.AcquittalsMax"/> strikes have been lifted.
     /// </summary>
     /// <param name="image">The fingerprint that the strikes count against.</param>
-    /// <param name="request">The fingerprint from <see cref="Fingerprint.OfRequest"/>.</param>
-    public IReadOnlyList<Strike> Losses(Fingerprint image, Fingerprint request, DateTimeOffset now) =>
-        Living(image, now).Count(IsAcquitted) >= _rules.AcquittalsMax
+    /// <param name="request">The fingerprint from <see cref="Fingerprint.ForRequest"/>.</param>
+    public IReadOnlyList<Strike> GetLiftableStrikes(Fingerprint image, Fingerprint request, DateTimeOffset now) =>
+        GetUnexpiredStrikes(image, now).Count(IsAcquitted) >= _rules.AcquittalsMax
             ? []
-            : [.. Living(image, now).Where(strike => IsLossOf(strike, request) && !IsAcquitted(strike))];
+            : [.. GetUnexpiredStrikes(image, now).Where(
+                strike => IsWorkerLossFor(strike, request) && !IsAcquitted(strike))];
 
     /// <summary>Returns all fingerprints that have active strikes, most recent first.</summary>
     public IReadOnlyList<PoisonEntry> List(DateTimeOffset now) =>
-        [.. Fingerprints.Keys.Select(fingerprint => Counting(fingerprint, now).ToList())
+        [.. Fingerprints.Keys.Select(fingerprint => GetActiveStrikes(fingerprint, now).ToList())
             .Where(strikes => strikes.Count > 0)
-            .Select(Entry)
+            .Select(CreateEntry)
             .OrderByDescending(entry => entry.LastAt)
             .ThenBy(entry => entry.Fingerprint.Text, StringComparer.Ordinal)];
 
     // Skips the earliest acquitted strikes, up to the limit, so the result does not depend on event arrival order.
-    private IEnumerable<Strike> Counting(Fingerprint fingerprint, DateTimeOffset now)
+    private IEnumerable<Strike> GetActiveStrikes(Fingerprint fingerprint, DateTimeOffset now)
     {
         var left = _rules.AcquittalsMax;
-        foreach (var strike in Living(fingerprint, now))
+        foreach (var strike in GetUnexpiredStrikes(fingerprint, now))
         {
             if (left > 0 && IsAcquitted(strike)) left--;
             else yield return strike;
         }
     }
 
-    private IEnumerable<Strike> Living(Fingerprint fingerprint, DateTimeOffset now) =>
+    private IEnumerable<Strike> GetUnexpiredStrikes(Fingerprint fingerprint, DateTimeOffset now) =>
         Fingerprints.TryGet(fingerprint, out var strikes)
             ? strikes.Where(strike => strike.At > now - _rules.StrikeLifetime)
             : [];
 
     private bool IsAcquitted(Strike strike) =>
-        strike.Request is { } request && IsLossOf(strike, request) && Acquittals.Has((strike.Id, request));
+        strike.Request is { } request && IsWorkerLossFor(strike, request)
+            && Acquittals.ContainsKey((strike.Id, request));
 
     // A crash of the kernel itself is never a worker loss, even if the strike names a request.
-    private static bool IsLossOf(Strike strike, Fingerprint request) =>
-        strike.Cause == DeathCause.Worker && strike.Request == request;
+    private static bool IsWorkerLossFor(Strike strike, Fingerprint request) =>
+        strike.Cause == CrashCause.Worker && strike.Request == request;
 
-    private PoisonState Strike(Strike strike)
+    private PoisonState ApplyStrike(Strike strike)
     {
         var held = Fingerprints.TryGet(strike.Fingerprint, out var strikes) ? strikes : [];
         return new PoisonState(this)
         {
-            Fingerprints = Fingerprints.Set(strike.Fingerprint, Latest(held.Add(strike))),
-            Tenants = strike.Work == WorkKind.None ? Tenants : Count((strike.Tenant, strike.Work), strike.At),
+            Fingerprints = Fingerprints.Set(strike.Fingerprint, TakeLatest(held.Add(strike))),
+            Tenants = strike.Work == WorkKind.None ? Tenants : ChargeBudget((strike.Tenant, strike.Work), strike.At),
             Events = Events.Set(strike.Id, true),
         };
     }
 
-    private RecentMap<(string Tenant, WorkKind? Work), DeathsHeld> Count((string, WorkKind?) budget, DateTimeOffset at)
+    private RecentMap<(string Tenant, WorkKind? Work), CrashHistory> ChargeBudget(
+        (string, WorkKind?) budget, DateTimeOffset at)
     {
         Tenants.TryGet(budget, out var deaths);
-        return Tenants.Set(budget, DeathsHeld.After(deaths, at, _rules));
+        return Tenants.Set(budget, CrashHistory.Append(deaths, at, _rules));
     }
 
-    private bool IsPast((string, WorkKind?) budget, DateTimeOffset now) =>
+    private bool IsBudgetExceeded((string, WorkKind?) budget, DateTimeOffset now) =>
         Tenants.TryGet(budget, out var deaths) && deaths.IsPast && now - deaths.Last < _rules.TenantWindow;
 
-    private static ImmutableArray<Strike> Latest(ImmutableArray<Strike> strikes) =>
+    private static ImmutableArray<Strike> TakeLatest(ImmutableArray<Strike> strikes) =>
         [.. strikes.OrderBy(strike => strike.At).ThenBy(strike => strike.Id).TakeLast(PoisonRules.StrikesCountedMax)];
 
-    private PoisonEntry Entry(List<Strike> counting)
+    private PoisonEntry CreateEntry(List<Strike> counting)
     {
         var latest = counting[^1];
         return new(
@@ -187,11 +190,11 @@ public sealed class PoisonState
     /// The most recent crash times for one tenant and kind of work, in ascending order. Only as many are retained as
     /// the budget check needs.
     /// </summary>
-    private sealed record DeathsHeld(ImmutableArray<DateTimeOffset> Times, bool IsPast)
+    private sealed record CrashHistory(ImmutableArray<DateTimeOffset> Times, bool IsPast)
     {
         public DateTimeOffset Last => Times[^1];
 
-        public static DeathsHeld After(DeathsHeld? before, DateTimeOffset at, PoisonRules rules)
+        public static CrashHistory Append(CrashHistory? before, DateTimeOffset at, PoisonRules rules)
         {
             var isFirst = before is null || at - before.Last >= rules.TenantWindow;
             ImmutableArray<DateTimeOffset> times =

@@ -34,7 +34,7 @@ internal sealed class RecentMap<TKey, TValue>
     /// <summary>All keys, in unspecified order.</summary>
     public IEnumerable<TKey> Keys => _values.Keys;
 
-    public bool Has(TKey key) => _values.ContainsKey(key);
+    public bool ContainsKey(TKey key) => _values.ContainsKey(key);
 
     public bool TryGet(TKey key, [MaybeNullWhen(false)] out TValue value)
     {
@@ -46,7 +46,7 @@ internal sealed class RecentMap<TKey, TValue>
     /// <summary>Returns a map in which the key has the given value and is the most recently set key.</summary>
     public RecentMap<TKey, TValue> Set(TKey key, TValue value)
     {
-        var room = Has(key) ? Without(key) : _values.Count >= _keysMax ? Without(_turns.First().Value) : this;
+        var room = ContainsKey(key) ? Without(key) : _values.Count >= _keysMax ? Without(_turns.First().Value) : this;
         return new(
             _keysMax, _next + 1, room._values.Add(key, (_next, value)), room._turns.Add(_next, key));
     }

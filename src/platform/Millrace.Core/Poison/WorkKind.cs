@@ -24,8 +24,8 @@ public readonly record struct WorkKind(string Text)
 
     /// <summary>Returns the kind of work for a request.</summary>
     /// <param name="transform">The transform. Its output format must already be resolved (not <c>auto</c>).</param>
-    public static WorkKind Of(ImageFormat source, Transform transform) =>
-        new($"{source.Name()}/{transform.ResultFormat(source).Name()}");
+    public static WorkKind From(ImageFormat source, Transform transform) =>
+        new($"{source.Name()}/{transform.GetOutputFormat(source).Name()}");
 
     public override string ToString() => Text;
 }

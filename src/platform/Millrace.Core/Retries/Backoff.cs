@@ -14,7 +14,7 @@ public sealed class Backoff(TimeSpan first, TimeSpan longest)
     private int _failures;
 
     /// <summary>Records a failure and returns the delay before the next attempt.</summary>
-    public TimeSpan Next() => After(first, ++_failures, longest);
+    public TimeSpan Next() => ComputeDelay(first, ++_failures, longest);
 
     /// <summary>Resets the failure count after a success.</summary>
     public void Reset() => _failures = 0;
@@ -23,7 +23,7 @@ public sealed class Backoff(TimeSpan first, TimeSpan longest)
     /// <param name="first">The delay after the first failure.</param>
     /// <param name="failures">The number of consecutive failures. 0 is treated as 1.</param>
     /// <param name="longest">The maximum delay.</param>
-    public static TimeSpan After(TimeSpan first, int failures, TimeSpan longest)
+    public static TimeSpan ComputeDelay(TimeSpan first, int failures, TimeSpan longest)
     {
         var ticks = first.Ticks * Math.Pow(2, Math.Clamp(failures - 1, 0, DoublingsMax));
         return ticks < longest.Ticks ? new TimeSpan((long)ticks) : longest;

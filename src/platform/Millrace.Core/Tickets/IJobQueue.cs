@@ -26,7 +26,8 @@ public interface IJobQueue
     /// At least one lane. Workers pass <see cref="Lanes.Images"/>, and webhook senders pass only the webhook lane.
     /// </param>
     /// <param name="credit">
-    /// The limit on concurrent leases, as applied by <see cref="LaneScheduler.HasRoom"/>. It is read before each lease.
+    /// The limit on concurrent leases, as applied by <see cref="LaneScheduler.HasCapacity"/>. It is read before each
+    /// lease.
     /// </param>
     /// <param name="cancellationToken">
     /// Stops leasing. Existing leases remain valid until they are completed or released, or the queue is disposed.

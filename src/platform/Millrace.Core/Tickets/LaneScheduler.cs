@@ -7,8 +7,8 @@ namespace Millrace.Core.Tickets;
 /// </summary>
 public readonly record struct LaneScheduler
 {
-    private static readonly int[] Shares = [12, 3, 1, 3];
-    private const long Lap = 12;
+    private static readonly int[] Weights = [12, 3, 1, 3];
+    private const long StrideNumerator = 12;
 
     private long Interactive { get; init; }
 
@@ -32,29 +32,29 @@ public readonly record struct LaneScheduler
     /// </returns>
     public (Lane? Lane, LaneScheduler Next) Choose(ReadOnlySpan<bool> waiting, int slowHeld, int places)
     {
-        var slowMax = SlowMax(places);
+        var slowMax = GetSlowSlotLimit(places);
         Lane? chosen = null;
         for (var index = 0; index < waiting.Length; index++)
         {
             var lane = (Lane)index;
             var may = waiting[index] && (!lane.IsSlow() || slowHeld < slowMax);
-            if (may && (chosen is null || Due(lane) < Due(chosen.Value))) chosen = lane;
+            if (may && (chosen is null || GetPass(lane) < GetPass(chosen.Value))) chosen = lane;
         }
-        return chosen is { } taken ? (taken, After(taken)) : (null, this);
+        return chosen is { } taken ? (taken, Advance(taken)) : (null, this);
     }
 
     /// <summary>Returns how many of the given slots slow work may use.</summary>
-    public static int SlowMax(int places) => Math.Max(1, places - 1);
+    public static int GetSlowSlotLimit(int places) => Math.Max(1, places - 1);
 
     /// <summary>
     /// Returns whether another ticket may be leased. Slow work that started before the slot count was reduced does not
     /// consume the reserved slot, because such work may be blocked on an unresponsive store.
     /// </summary>
-    public static bool HasRoom(int held, int slowHeld, int places) =>
-        held - Math.Max(0, slowHeld - SlowMax(places)) < places;
+    public static bool HasCapacity(int held, int slowHeld, int places) =>
+        held - Math.Max(0, slowHeld - GetSlowSlotLimit(places)) < places;
 
     // A lane does not accumulate credit while it is idle.
-    private long Due(Lane lane) => Math.Max(Now, lane switch
+    private long GetPass(Lane lane) => Math.Max(Now, lane switch
     {
         Lane.Interactive => Interactive,
         Lane.Heavy => Heavy,
@@ -62,10 +62,10 @@ public readonly record struct LaneScheduler
         _ => Webhook,
     });
 
-    private LaneScheduler After(Lane lane)
+    private LaneScheduler Advance(Lane lane)
     {
-        var due = Due(lane);
-        var next = due + (Lap / Shares[(int)lane]);
+        var due = GetPass(lane);
+        var next = due + (StrideNumerator / Weights[(int)lane]);
         var moved = this with { Now = due };
         return lane switch
         {

@@ -4,7 +4,7 @@ namespace Millrace.Core.Tickets;
 
 /// <summary>
 /// The queue message for one conversion. It contains everything except the image data, and is serialized as at most
-/// <see cref="TicketText.BytesMax"/> bytes of JSON.
+/// <see cref="TicketSerializer.BytesMax"/> bytes of JSON.
 /// </summary>
 public sealed record Ticket
 {
@@ -24,7 +24,7 @@ public sealed record Ticket
 
     /// <summary>
     /// The location of the source image. This is the internal URL of the edge that holds the image (for example,
-    /// <c>http://10.0.0.5:9000</c>), <see cref="Here"/> or <see cref="Store"/>.
+    /// <c>http://10.0.0.5:9000</c>), <see cref="InProcessSource"/> or <see cref="ObjectStoreSource"/>.
     /// </summary>
     public required string Source { get; init; }
 
@@ -66,11 +66,11 @@ public sealed record Ticket
     public IReadOnlyDictionary<string, JsonElement>? Newer { get; init; }
 
     /// <summary>The <see cref="Source"/> value used when the edge and the worker run in the same process.</summary>
-    public const string Here = "here";
+    public const string InProcessSource = "here";
 
     /// <summary>
     /// The <see cref="Source"/> value of a durable job. The source image and the job record are in the object store.
     /// The record lists all transforms, and the ticket contains only the first.
     /// </summary>
-    public const string Store = "store";
+    public const string ObjectStoreSource = "store";
 }

@@ -26,7 +26,7 @@ public interface IUsageLedger
 
     /// <summary>Returns the latest checkpoint of each registered epoch.</summary>
     /// <param name="endedAfter">Epochs that ended before this time may be omitted.</param>
-    IAsyncEnumerable<UsageEpoch> EpochsAsync(DateTimeOffset endedAfter, CancellationToken cancellationToken);
+    IAsyncEnumerable<UsageEpoch> ListEpochsAsync(DateTimeOffset endedAfter, CancellationToken cancellationToken);
 }
 
 /// <summary>
@@ -54,7 +54,7 @@ public sealed record UsageEpoch(
     /// Returns whether this checkpoint is more advanced than another checkpoint of the same epoch. The checkpoints of
     /// an epoch are totally ordered.
     /// </summary>
-    public bool IsPast(UsageEpoch other) =>
+    public bool IsAheadOf(UsageEpoch other) =>
         (HasEnded, Delivered, Reaches).CompareTo((other.HasEnded, other.Delivered, other.Reaches)) > 0;
 }
 

@@ -7,7 +7,7 @@ public interface IUsageRecorder
     /// The reason why usage cannot be recorded, or null if it can. While this value is set, new work is rejected with
     /// status 503 so that no usage goes unrecorded.
     /// </summary>
-    string? Refusing { get; }
+    string? RejectionReason { get; }
 
     /// <summary>
     /// Passes a record to the operating system so that it survives a process crash. The record is flushed to disk

@@ -13,7 +13,7 @@ public interface IUsageRows
     /// <param name="tenant">The tenant, or null for all tenants.</param>
     /// <param name="from">The first minute (inclusive).</param>
     /// <param name="until">End of the range (exclusive), at most 400 days after the start.</param>
-    IAsyncEnumerable<UsageRow> RowsAsync(
+    IAsyncEnumerable<UsageRow> ReadRowsAsync(
         string? tenant, DateTimeOffset from, DateTimeOffset until, CancellationToken cancellationToken);
 }
 

@@ -70,15 +70,15 @@ public sealed record UsageSum
     /// </summary>
     public IEnumerable<UsageSum> Split(ResultCounts counts)
     {
-        yield return this with { Billable = counts.Of(Class) };
+        yield return this with { Billable = counts.GetCount(Class) };
         foreach (var other in Enum.GetValues<UsageClass>())
         {
-            if (other == Class || counts.Of(other) == 0) continue;
+            if (other == Class || counts.GetCount(other) == 0) continue;
             yield return this with
             {
                 Class = other,
                 Answers = 0,
-                Billable = counts.Of(other),
+                Billable = counts.GetCount(other),
                 BytesIn = 0,
                 BytesOut = 0,
                 Pixels = 0,

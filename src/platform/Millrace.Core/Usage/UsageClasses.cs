@@ -9,15 +9,15 @@ public static class UsageClasses
 {
     /// <summary>Returns the pricing class of a conversion.</summary>
     /// <param name="transform">The transform. Its output format must already be resolved (not <c>auto</c>).</param>
-    public static UsageClass Of(ImageHeader source, Transform transform)
+    public static UsageClass Classify(ImageHeader source, Transform transform)
     {
-        if (Frames(source, transform) > 1) return UsageClass.Animation;
-        var isAvif = transform.ResultFormat(source.Format) == ImageFormat.Avif
+        if (CountFrames(source, transform) > 1) return UsageClass.Animation;
+        var isAvif = transform.GetOutputFormat(source.Format) == ImageFormat.Avif
             || transform.OrFormats.HasFlag(FormatSet.Avif);
         return isAvif ? UsageClass.Avif : UsageClass.Standard;
     }
 
     /// <summary>Returns the number of source image frames that a transform uses.</summary>
-    public static int Frames(ImageHeader source, Transform transform) =>
-        Math.Min(source.Frames, transform.FramesUsedMax(source.Format));
+    public static int CountFrames(ImageHeader source, Transform transform) =>
+        Math.Min(source.Frames, transform.GetMaxDecodedFrames(source.Format));
 }

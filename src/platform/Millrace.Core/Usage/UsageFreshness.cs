@@ -16,11 +16,11 @@ public sealed record UsageFreshness(
     /// <summary>
     /// The checkpoint age above which a recorder counts as lagging. Equals six default batch intervals.
     /// </summary>
-    public static readonly TimeSpan Usual = TimeSpan.FromMinutes(1);
+    public static readonly TimeSpan LagThreshold = TimeSpan.FromMinutes(1);
 
     /// <summary>Computes the freshness from epoch checkpoints. Ended epochs may be omitted.</summary>
     /// <param name="epochs">The checkpoints, which must be read from the ledger before the usage totals.</param>
-    public static UsageFreshness Of(IEnumerable<UsageEpoch> epochs, DateTimeOffset now)
+    public static UsageFreshness Compute(IEnumerable<UsageEpoch> epochs, DateTimeOffset now)
     {
         var live = new Dictionary<string, DateTimeOffset>(StringComparer.Ordinal);
         DateTimeOffset? ended = null;
@@ -30,7 +30,7 @@ public sealed record UsageFreshness(
             else if (!live.TryGetValue(epoch.Recorder, out var known) || epoch.Reaches < known)
                 live[epoch.Recorder] = epoch.Reaches;
         }
-        var behind = live.Where(one => now - one.Value > Usual).OrderBy(one => one.Value)
+        var behind = live.Where(one => now - one.Value > LagThreshold).OrderBy(one => one.Value)
             .ThenBy(one => one.Key, StringComparer.Ordinal).Take(NamedMax)
             .Select(one => new RecorderBehind(one.Key, one.Value));
         return new UsageFreshness(live.Count > 0 ? live.Values.Min() : ended, live.Count, [.. behind]);

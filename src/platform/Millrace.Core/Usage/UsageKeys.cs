@@ -23,10 +23,10 @@ public static class UsageKeys
     /// <param name="last">Sequence number of the last record.</param>
     public static ObjectKey Segment(
         string region, DateTimeOffset hour, string recorder, long epoch, long first, long last) =>
-        Key($"{Hour(region, hour)}{recorder}.{epoch}.{first:D12}-{last:D12}.parquet");
+        CreateKey($"{Hour(region, hour)}{recorder}.{epoch}.{first:D12}-{last:D12}.parquet");
 
     /// <summary>Returns the key of a segment's manifest, which is the segment key followed by <c>.json</c>.</summary>
-    public static ObjectKey Manifest(ObjectKey segment) => Key($"{segment}.json");
+    public static ObjectKey Manifest(ObjectKey segment) => CreateKey($"{segment}.json");
 
     /// <summary>Returns the key prefix of an hour's segments.</summary>
     public static string Hour(string region, DateTimeOffset hour) => string.Create(
@@ -37,15 +37,15 @@ public static class UsageKeys
     /// Returns the key of an epoch's checkpoint (a <see cref="UsageEpoch"/>), which is overwritten as delivery
     /// progresses.
     /// </summary>
-    public static ObjectKey Epoch(string recorder, long epoch) => Key($"{Epochs}{recorder}.{epoch}.json");
+    public static ObjectKey Epoch(string recorder, long epoch) => CreateKey($"{Epochs}{recorder}.{epoch}.json");
 
     /// <summary>
     /// Returns the key of a write-once copy of an epoch's final checkpoint. Without this copy, a delayed write could
     /// overwrite the final checkpoint and the epoch would never appear as ended.
     /// </summary>
-    public static ObjectKey EpochEnd(string recorder, long epoch) => Key($"{Epochs}{recorder}.{epoch}.end.json");
+    public static ObjectKey EpochEnd(string recorder, long epoch) => CreateKey($"{Epochs}{recorder}.{epoch}.end.json");
 
-    private static ObjectKey Key(FormattableString text)
+    private static ObjectKey CreateKey(FormattableString text)
     {
         var written = text.ToString(CultureInfo.InvariantCulture);
         return ObjectKey.TryParse(written, out var key)

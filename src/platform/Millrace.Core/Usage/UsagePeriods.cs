@@ -56,7 +56,7 @@ public static class UsagePeriods
     /// held in memory at a time.
     /// </summary>
     /// <param name="sums">The totals, in chronological order.</param>
-    public static async IAsyncEnumerable<IReadOnlyList<UsageSum>> FoldAsync(
+    public static async IAsyncEnumerable<IReadOnlyList<UsageSum>> AggregateAsync(
         IAsyncEnumerable<UsageSum> sums, UsageGranularity granularity)
     {
         var period = new SortedDictionary<(Lane, UsageClass), UsageSum>();

@@ -89,7 +89,7 @@ public sealed record UsageRecord
 public readonly record struct ResultCounts(int Standard, int Avif, int Animation)
 {
     /// <summary>Returns the number of results in the specified class.</summary>
-    public int Of(UsageClass kind) => kind switch
+    public int GetCount(UsageClass kind) => kind switch
     {
         UsageClass.Standard => Standard,
         UsageClass.Avif => Avif,

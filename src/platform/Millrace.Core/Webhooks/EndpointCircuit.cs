@@ -21,8 +21,8 @@ public readonly record struct EndpointCircuit(int Failures, DateTimeOffset? Open
     private const int DoublingsMax = 5;
 
     /// <summary>
-    /// Determines whether a message can be sent now. If so, the caller must later call <see cref="After"/> or
-    /// <see cref="Abandoned"/>.
+    /// Determines whether a message can be sent now. If so, the caller must later call <see cref="WithResult"/> or
+    /// <see cref="WithAbortedAttempt"/>.
     /// </summary>
     public (bool May, EndpointCircuit Next) Enter(DateTimeOffset now)
     {
@@ -31,14 +31,14 @@ public readonly record struct EndpointCircuit(int Failures, DateTimeOffset? Open
     }
 
     /// <summary>Returns how long to defer a message that the circuit blocks. The minimum is one second.</summary>
-    public TimeSpan Wait(DateTimeOffset now)
+    public TimeSpan GetRetryDelay(DateTimeOffset now)
     {
         var left = (OpenUntil ?? now) - now;
         return left > TimeSpan.FromSeconds(1) ? left : TimeSpan.FromSeconds(1);
     }
 
     /// <summary>Returns the state after a completed delivery attempt.</summary>
-    public EndpointCircuit After(bool isDelivered, DateTimeOffset now)
+    public EndpointCircuit WithResult(bool isDelivered, DateTimeOffset now)
     {
         if (isDelivered) return default;
         // Ignore attempts that started before the circuit opened.
@@ -50,5 +50,5 @@ public readonly record struct EndpointCircuit(int Failures, DateTimeOffset? Open
     }
 
     /// <summary>Returns the state after the sender aborted a delivery attempt.</summary>
-    public EndpointCircuit Abandoned() => this with { IsProbing = false };
+    public EndpointCircuit WithAbortedAttempt() => this with { IsProbing = false };
 }

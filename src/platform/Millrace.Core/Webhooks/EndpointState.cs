@@ -15,22 +15,22 @@ public sealed record EndpointState(
     public bool IsOn => OffSince is null;
 
     /// <summary>Creates the initial state of an endpoint.</summary>
-    public static EndpointState New(string url) => new(url, null, null, "");
+    public static EndpointState Create(string url) => new(url, null, null, "");
 
     /// <summary>Returns the state after a delivery attempt, or the same instance if nothing changed.</summary>
     /// <param name="offAfter">How long the endpoint can fail continuously before it is disabled.</param>
-    public EndpointState After(WebhookResult result, DateTimeOffset now, TimeSpan offAfter)
+    public EndpointState WithResult(WebhookResult result, DateTimeOffset now, TimeSpan offAfter)
     {
-        if (result == WebhookResult.Delivered) return FailingSince is null && IsOn ? this : New(Url);
+        if (result == WebhookResult.Delivered) return FailingSince is null && IsOn ? this : Create(Url);
         if (!IsOn) return this;
-        if (result == WebhookResult.Gone) return Off(now, "The endpoint returned 410 Gone.");
+        if (result == WebhookResult.Gone) return Disable(now, "The endpoint returned 410 Gone.");
         if (FailingSince is not { } since) return this with { FailingSince = now };
         return now - since < offAfter
             ? this
-            : Off(now, FormattableString.Invariant(
+            : Disable(now, FormattableString.Invariant(
                 $"All deliveries have failed since {since.UtcDateTime:yyyy-MM-dd HH:mm} UTC."));
     }
 
-    private EndpointState Off(DateTimeOffset now, string reason) =>
+    private EndpointState Disable(DateTimeOffset now, string reason) =>
         this with { FailingSince = FailingSince ?? now, OffSince = now, OffReason = reason };
 }

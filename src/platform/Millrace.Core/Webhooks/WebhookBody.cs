@@ -13,7 +13,7 @@ namespace Millrace.Core.Webhooks;
 /// </summary>
 public static class WebhookBody
 {
-    private const string TimeForm = "yyyy-MM-ddTHH:mm:ss.fffZ";
+    private const string TimeFormat = "yyyy-MM-ddTHH:mm:ss.fffZ";
 
     /// <summary>Serializes the event for a finished job as UTF-8 JSON.</summary>
     public static byte[] Write(JobRecord record, JobOutcome outcome)
@@ -22,8 +22,8 @@ public static class WebhookBody
         using (var writer = new Utf8JsonWriter(json))
         {
             writer.WriteStartObject();
-            writer.WriteString("type", WebhookEvents.Of(outcome).Type());
-            writer.WriteString("timestamp", Text(outcome.FinishedAt));
+            writer.WriteString("type", WebhookEvents.From(outcome).ToTypeName());
+            writer.WriteString("timestamp", FormatTime(outcome.FinishedAt));
             writer.WriteStartObject("data");
             WriteJob(writer, record, outcome);
             writer.WriteEndObject();
@@ -35,9 +35,9 @@ public static class WebhookBody
     private static void WriteJob(Utf8JsonWriter writer, JobRecord record, JobOutcome outcome)
     {
         writer.WriteString("id", outcome.Id);
-        writer.WriteString("acceptedAt", Text(record.AcceptedAt));
-        writer.WriteString("finishedAt", Text(outcome.FinishedAt));
-        writer.WriteString("expiresAt", Text(record.ExpiresAt));
+        writer.WriteString("acceptedAt", FormatTime(record.AcceptedAt));
+        writer.WriteString("finishedAt", FormatTime(outcome.FinishedAt));
+        writer.WriteString("expiresAt", FormatTime(record.ExpiresAt));
         writer.WriteNumber("attempts", outcome.Attempts);
 
         // An expired job is reported as job.failed, because receivers know no event type that fits better.
@@ -55,7 +55,7 @@ public static class WebhookBody
         if (transform.Failure is { } failure)
         {
             writer.WriteStartObject("problem");
-            writer.WriteString("type", FailureCode.Type(failure.Failure));
+            writer.WriteString("type", FailureCode.GetTypeUri(failure.Failure));
             writer.WriteString("detail", failure.Reason);
             writer.WriteEndObject();
         }
@@ -75,8 +75,8 @@ public static class WebhookBody
         writer.WriteEndObject();
     }
 
-    private static string Text(DateTimeOffset time) =>
-        time.UtcDateTime.ToString(TimeForm, System.Globalization.CultureInfo.InvariantCulture);
+    private static string FormatTime(DateTimeOffset time) =>
+        time.UtcDateTime.ToString(TimeFormat, System.Globalization.CultureInfo.InvariantCulture);
 }
 
 /// <summary>
@@ -85,12 +85,12 @@ public static class WebhookBody
 public static class FailureCode
 {
     /// <summary>Returns the problem type URI, for example <c>urn:millrace:problem:too-many-pixels</c>.</summary>
-    public static string Type(ConversionFailure failure) => "urn:millrace:problem:" + Of(failure);
+    public static string GetTypeUri(ConversionFailure failure) => "urn:millrace:problem:" + From(failure);
 
     /// <summary>
     /// Returns the failure name in kebab case, or <c>unknown</c> for a value defined by a newer build.
     /// </summary>
-    public static string Of(ConversionFailure failure)
+    public static string From(ConversionFailure failure)
     {
         if (!Enum.IsDefined(failure)) return "unknown";
         // This error code describes the request body rather than the image.

@@ -39,10 +39,10 @@ public sealed record WebhookDelivery
     public DateTimeOffset? NextAt { get; init; }
 
     /// <summary>The most recent attempts, oldest first. Contains at most <see cref="LogMax"/> entries.</summary>
-    public IReadOnlyList<WebhookTry> Log { get; init; } = [];
+    public IReadOnlyList<WebhookAttempt> Log { get; init; } = [];
 
     /// <summary>Returns a copy with the attempt appended to the log.</summary>
-    public WebhookDelivery With(WebhookTry one) => this with
+    public WebhookDelivery WithAttempt(WebhookAttempt one) => this with
     {
         Tries = Tries + 1,
         Log = [.. Log.Skip(Log.Count + 1 - LogMax), one],
@@ -66,7 +66,7 @@ public enum DeliveryState
 /// <param name="At">Start time of the attempt.</param>
 /// <param name="Status">HTTP status code, or null if no response was received.</param>
 /// <param name="Reason">Why the attempt failed. Empty if it succeeded.</param>
-public sealed record WebhookTry(DateTimeOffset At, long DurationMs, int? Status, string Reason);
+public sealed record WebhookAttempt(DateTimeOffset At, long DurationMs, int? Status, string Reason);
 
 /// <summary>
 /// A scheduled delivery attempt. It is kept in the object store until it is due, because a queue lease cannot be held

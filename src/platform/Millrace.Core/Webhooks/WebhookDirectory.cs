@@ -13,7 +13,7 @@ public sealed class WebhookDirectory
 
     private readonly Dictionary<(string Tenant, string Name), WebhookEndpoint> _byName = [];
     private readonly Dictionary<string, List<WebhookEndpoint>> _byTenant = [];
-    private readonly Dictionary<(string Tenant, string Name), string> _refused = [];
+    private readonly Dictionary<(string Tenant, string Name), string> _rejected = [];
 
     private WebhookDirectory(IEnumerable<WebhookEndpoint> endpoints)
     {
@@ -29,7 +29,7 @@ public sealed class WebhookDirectory
     public static WebhookDirectory Empty { get; } = new([]);
 
     /// <summary>Validates the settings and returns one message per error. The messages contain no secrets.</summary>
-    public static IReadOnlyList<string> Failures(WebhookSettings settings, OutboundRules rules)
+    public static IReadOnlyList<string> Validate(WebhookSettings settings, OutboundRules rules)
     {
         if (settings.Endpoints.Count > WebhookSettings.EndpointsMax)
             return [$"Webhooks:Endpoints must not have more than {WebhookSettings.EndpointsMax} entries."];
@@ -38,7 +38,7 @@ public sealed class WebhookDirectory
         foreach (var (index, endpoint) in settings.Endpoints.Index())
         {
             var place = FormattableString.Invariant($"Webhooks:Endpoints:{index}");
-            failures.AddRange(Failures(endpoint, rules).Select(failure => $"{place}: {failure}"));
+            failures.AddRange(Validate(endpoint, rules).Select(failure => $"{place}: {failure}"));
             if (!names.Add((endpoint.Tenant, endpoint.Name)))
                 failures.Add($"{place}: The endpoint '{endpoint}' is defined more than once.");
         }
@@ -47,25 +47,25 @@ public sealed class WebhookDirectory
 
     /// <summary>Creates a directory from the settings.</summary>
     /// <exception cref="ArgumentException">The settings are invalid.</exception>
-    public static WebhookDirectory Of(WebhookSettings settings, OutboundRules rules)
+    public static WebhookDirectory Create(WebhookSettings settings, OutboundRules rules)
     {
-        if (Failures(settings, rules) is [var first, ..]) throw new ArgumentException(first, nameof(settings));
+        if (Validate(settings, rules) is [var first, ..]) throw new ArgumentException(first, nameof(settings));
         return new(settings.Endpoints.Select(each => new WebhookEndpoint(
-            each.Tenant, each.Name, OutboundUrl.Check(each.Url, rules).Url!, EventsOf(each.Types))));
+            each.Tenant, each.Name, OutboundUrl.Check(each.Url, rules).Url!, ParseEvents(each.Types))));
     }
 
     /// <summary>
     /// Creates a directory from the endpoints that management reports for one tenant. If the outbound rules block an
     /// endpoint's URL, only the endpoint's name and the reason are retained.
     /// </summary>
-    public static WebhookDirectory Of(string tenant, IReadOnlyList<TenantEndpoint> endpoints, OutboundRules rules)
+    public static WebhookDirectory Create(string tenant, IReadOnlyList<TenantEndpoint> endpoints, OutboundRules rules)
     {
         var verdicts = endpoints.Select(each => (each, Verdict: OutboundUrl.Check(each.Url, rules))).ToList();
         var directory = new WebhookDirectory(verdicts.Where(pair => pair.Verdict.Url is not null).Select(
-            pair => new WebhookEndpoint(tenant, pair.each.Name, pair.Verdict.Url!, EventsOf(pair.each.Types))));
+            pair => new WebhookEndpoint(tenant, pair.each.Name, pair.Verdict.Url!, ParseEvents(pair.each.Types))));
         foreach (var (each, verdict) in verdicts)
         {
-            if (verdict.Refusal is { } refusal) directory._refused[(tenant, each.Name)] = refusal.Told();
+            if (verdict.Refusal is { } refusal) directory._rejected[(tenant, each.Name)] = refusal.GetMessage();
         }
         return directory;
     }
@@ -74,15 +74,15 @@ public sealed class WebhookDirectory
     /// <param name="webhook">
     /// The name of one of the tenant's endpoints, or a URL equal to or under an endpoint's URL.
     /// </param>
-    public WebhookChoice Find(string tenant, string webhook, OutboundRules rules)
+    public WebhookResolution Find(string tenant, string webhook, OutboundRules rules)
     {
         if (_byName.TryGetValue((tenant, webhook), out var named)) return new(named, named.Url, "");
-        if (_refused.TryGetValue((tenant, webhook), out var why))
+        if (_rejected.TryGetValue((tenant, webhook), out var why))
             return new(null, null, $"The URL of the webhook endpoint '{webhook}' is not allowed. {why}");
-        if (IsName(webhook)) return new(null, null, $"There is no webhook endpoint named '{webhook}'.");
+        if (IsValidName(webhook)) return new(null, null, $"There is no webhook endpoint named '{webhook}'.");
         var verdict = OutboundUrl.Check(webhook, rules);
         if (verdict.Url is not { } url)
-            return new(null, null, "The webhook URL is not allowed. " + verdict.Refusal!.Value.Told());
+            return new(null, null, "The webhook URL is not allowed. " + verdict.Refusal!.Value.GetMessage());
         var above = _byTenant.GetValueOrDefault(tenant)?.Where(each => each.Covers(url))
             .MaxBy(each => each.Url.AbsolutePath.Length);
         return above is not null
@@ -90,31 +90,32 @@ public sealed class WebhookDirectory
             : new(null, null, "The webhook URL must equal or be under the URL of one of the tenant's endpoints.");
     }
 
-    private static IEnumerable<string> Failures(WebhookEndpointSettings endpoint, OutboundRules rules)
+    private static IEnumerable<string> Validate(WebhookEndpointSettings endpoint, OutboundRules rules)
     {
         if (endpoint.Tenant.Length == 0) yield return "Tenant is required.";
-        if (!IsName(endpoint.Name)) yield return $"Name must be 1 to {NameLengthMax} characters from a-z, 0-9 and '-'.";
+        if (!IsValidName(endpoint.Name))
+            yield return $"Name must be 1 to {NameLengthMax} characters from a-z, 0-9 and '-'.";
         var verdict = OutboundUrl.Check(endpoint.Url, rules);
-        if (verdict.Refusal is { } refusal) yield return "Url is not allowed. " + refusal.Told();
+        if (verdict.Refusal is { } refusal) yield return "Url is not allowed. " + refusal.GetMessage();
         else if (verdict.Url!.Fragment.Length > 0) yield return "Url must not contain a fragment.";
-        foreach (var type in endpoint.Types.Where(type => WebhookEvents.OfType(type) is null))
+        foreach (var type in endpoint.Types.Where(type => WebhookEvents.FromTypeName(type) is null))
         {
-            var known = string.Join(", ", WebhookEvents.All.Select(each => each.Type()));
+            var known = string.Join(", ", WebhookEvents.All.Select(each => each.ToTypeName()));
             yield return $"Types: '{type}' is not a valid event type. Valid types: {known}.";
         }
         var secrets = endpoint.Secrets.Count + endpoint.SecretFiles.Count;
         if (secrets is 0 or > WebhookSignature.SecretsMax)
             yield return $"Secrets and SecretFiles must have 1 to {WebhookSignature.SecretsMax} entries in total.";
-        if (endpoint.Secrets.Any(secret => WebhookSecret.Read(secret) is null))
+        if (endpoint.Secrets.Any(secret => WebhookSecret.Parse(secret) is null))
             yield return $"Secrets: each secret must be {WebhookSecret.Allowed}.";
     }
 
-    private static IReadOnlyList<WebhookEvent> EventsOf(IReadOnlyList<string> types) =>
+    private static IReadOnlyList<WebhookEvent> ParseEvents(IReadOnlyList<string> types) =>
         types.Count == 0
             ? WebhookEvents.All
-            : [.. types.Select(type => WebhookEvents.OfType(type)).OfType<WebhookEvent>()];
+            : [.. types.Select(type => WebhookEvents.FromTypeName(type)).OfType<WebhookEvent>()];
 
-    private static bool IsName(string name) =>
+    private static bool IsValidName(string name) =>
         name.Length is > 0 and <= NameLengthMax
         && name.All(letter => char.IsAsciiLetterLower(letter) || char.IsAsciiDigit(letter) || letter == '-');
 }
@@ -131,14 +132,14 @@ public sealed record WebhookEndpoint(string Tenant, string Name, Uri Url, IReadO
     {
         if (url.Scheme != Url.Scheme || url.IdnHost != Url.IdnHost || url.Port != Url.Port) return false;
         if (url.PathAndQuery == Url.PathAndQuery) return true;
-        if (Url.Query.Length > 0 || HidesDots(url)) return false;
+        if (Url.Query.Length > 0 || HasEncodedDotOrSlash(url)) return false;
         var folder = Url.AbsolutePath.TrimEnd('/');
         return url.AbsolutePath == Url.AbsolutePath
             || url.AbsolutePath.StartsWith(folder + "/", StringComparison.Ordinal);
     }
 
     // Some servers decode these escapes before splitting the path, which would allow path traversal.
-    private static bool HidesDots(Uri url) =>
+    private static bool HasEncodedDotOrSlash(Uri url) =>
         url.AbsolutePath.Contains("%2e", StringComparison.OrdinalIgnoreCase)
         || url.AbsolutePath.Contains("%2f", StringComparison.OrdinalIgnoreCase)
         || url.AbsolutePath.Contains("%5c", StringComparison.OrdinalIgnoreCase);
@@ -148,4 +149,4 @@ public sealed record WebhookEndpoint(string Tenant, string Name, Uri Url, IReadO
 /// <param name="Endpoint">The matching endpoint, or null if the webhook is rejected.</param>
 /// <param name="Url">The target URL, or null if the webhook is rejected.</param>
 /// <param name="Refusal">The error message for the client. Empty on success.</param>
-public readonly record struct WebhookChoice(WebhookEndpoint? Endpoint, Uri? Url, string Refusal);
+public readonly record struct WebhookResolution(WebhookEndpoint? Endpoint, Uri? Url, string Refusal);

@@ -26,7 +26,7 @@ public static class WebhookEvents
 {
     public static IReadOnlyList<WebhookEvent> All { get; } = Enum.GetValues<WebhookEvent>();
 
-    public static WebhookEvent Of(JobOutcome outcome)
+    public static WebhookEvent From(JobOutcome outcome)
     {
         if (outcome.IsCancelled) return WebhookEvent.Cancelled;
         var results = outcome.Transforms.Count(transform => transform.Result is not null);
@@ -35,14 +35,14 @@ public static class WebhookEvents
     }
 
     /// <summary>Returns the <c>type</c> field of a message, for example <c>job.succeeded</c>.</summary>
-    public static string Type(this WebhookEvent told) => "job." + Name(told);
+    public static string ToTypeName(this WebhookEvent told) => "job." + GetName(told);
 
     /// <summary>Returns the event for a type name, or null if the name is unknown.</summary>
-    public static WebhookEvent? OfType(string? type)
+    public static WebhookEvent? FromTypeName(string? type)
     {
         foreach (var each in All)
         {
-            if (each.Type() == type) return each;
+            if (each.ToTypeName() == type) return each;
         }
         return null;
     }
@@ -51,10 +51,10 @@ public static class WebhookEvents
     /// Returns the <c>webhook-id</c> header value. The value is unique to a job's event and is the same for every retry
     /// and replay, so receivers can use it to discard duplicates.
     /// </summary>
-    public static string MessageId(Guid job, WebhookEvent told) =>
-        string.Create(CultureInfo.InvariantCulture, $"msg_{job:N}_{Name(told)}");
+    public static string GetMessageId(Guid job, WebhookEvent told) =>
+        string.Create(CultureInfo.InvariantCulture, $"msg_{job:N}_{GetName(told)}");
 
-    private static string Name(WebhookEvent told) => told switch
+    private static string GetName(WebhookEvent told) => told switch
     {
         WebhookEvent.Succeeded => "succeeded",
         WebhookEvent.Partial => "partial",

@@ -28,36 +28,36 @@ public static class WebhookKeys
     private const string Broken = "webhooks/broken/";
     private const string Endpoints = "webhooks/endpoints/";
     private const int TimeDigits = 14;
-    private const string MinuteForm = "yyyyMMddHHmm";
+    private const string MinuteFormat = "yyyyMMddHHmm";
 
     /// <summary>Returns the key prefix of a tenant's deliveries.</summary>
-    public static string DeliveriesOf(string tenant) => $"{Deliveries}{JobKeys.Tenant(tenant)}/";
+    public static string GetDeliveriesPrefix(string tenant) => $"{Deliveries}{JobKeys.EncodeTenant(tenant)}/";
 
     /// <summary>Returns the key of a job's <see cref="WebhookDelivery"/>.</summary>
-    public static ObjectKey Delivery(string tenant, Guid job) =>
-        ObjectKey.Of(DeliveriesOf(tenant) + JobKeys.Id(job));
+    public static ObjectKey GetDeliveryKey(string tenant, Guid job) =>
+        ObjectKey.Parse(GetDeliveriesPrefix(tenant) + JobKeys.EncodeId(job));
 
     /// <summary>Returns the job ID in a delivery key, or null if the key is invalid.</summary>
-    public static Guid? JobOf(ObjectKey delivery)
+    public static Guid? ParseJobId(ObjectKey delivery)
     {
         var text = delivery.ToString();
-        return JobKeys.ReadId(text[(text.LastIndexOf('/') + 1)..]);
+        return JobKeys.ParseId(text[(text.LastIndexOf('/') + 1)..]);
     }
 
     /// <summary>
     /// Returns the key of a scheduled attempt. Equal attempts have equal keys, and keys sort by due time.
     /// </summary>
-    public static ObjectKey Of(WebhookDue due)
+    public static ObjectKey GetDueKey(WebhookDue due)
     {
-        var minute = due.At.UtcDateTime.ToString(MinuteForm, CultureInfo.InvariantCulture);
+        var minute = due.At.UtcDateTime.ToString(MinuteFormat, CultureInfo.InvariantCulture);
         var kind = due.IsReplay ? 'r' : 't';
-        var tenant = JobKeys.Tenant(due.Tenant);
+        var tenant = JobKeys.EncodeTenant(due.Tenant);
         var time = due.At.ToUnixTimeMilliseconds().ToString("D14", CultureInfo.InvariantCulture);
-        return ObjectKey.Of($"{Due}{minute}/{time}-{due.Job:N}-{kind}/{tenant}");
+        return ObjectKey.Parse($"{Due}{minute}/{time}-{due.Job:N}-{kind}/{tenant}");
     }
 
     /// <summary>Returns the due time in the key of a scheduled attempt, or null if the key is invalid.</summary>
-    public static DateTimeOffset? TimeOf(ObjectKey due)
+    public static DateTimeOffset? ParseDueTime(ObjectKey due)
     {
         var parts = due.ToString().Split('/');
         if (parts.Length != 5 || parts[3].Length <= TimeDigits) return null;
@@ -69,12 +69,12 @@ public static class WebhookKeys
     }
 
     /// <summary>Returns the key to which an unreadable object is moved.</summary>
-    public static ObjectKey Aside(ObjectKey key) =>
-        ObjectKey.Of(Broken + Hash(key.ToString()));
+    public static ObjectKey GetBrokenKey(ObjectKey key) =>
+        ObjectKey.Parse(Broken + Hash(key.ToString()));
 
     /// <summary>Returns the key of an endpoint's <see cref="EndpointState"/>.</summary>
-    public static ObjectKey Endpoint(string tenant, string name) =>
-        ObjectKey.Of($"{Endpoints}{JobKeys.Tenant(tenant)}/{name}");
+    public static ObjectKey GetEndpointKey(string tenant, string name) =>
+        ObjectKey.Parse($"{Endpoints}{JobKeys.EncodeTenant(tenant)}/{name}");
 
     private static string Hash(string text) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));

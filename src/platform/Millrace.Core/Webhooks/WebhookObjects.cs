@@ -12,48 +12,50 @@ public sealed class WebhookObjects(IObjectStore store)
     /// Returns a job's delivery, or null if it is missing or cannot be parsed. In that case delivery starts again,
     /// which is safe because messages are delivered at least once.
     /// </summary>
-    public async Task<WebhookDelivery?> DeliveryAsync(string tenant, Guid job, CancellationToken cancellationToken) =>
-        await ReadAsync(WebhookKeys.Delivery(tenant, job), cancellationToken) is { } text
-            ? WebhookText.ReadDelivery(text)
+    public async Task<WebhookDelivery?> GetDeliveryAsync(
+        string tenant, Guid job, CancellationToken cancellationToken) =>
+        await ReadAsync(WebhookKeys.GetDeliveryKey(tenant, job), cancellationToken) is { } text
+            ? WebhookSerializer.ReadDelivery(text)
             : null;
 
     /// <summary>Creates or replaces a job's delivery.</summary>
     public Task PutAsync(WebhookDelivery delivery, CancellationToken cancellationToken) => store.PutAsync(
-        WebhookKeys.Delivery(delivery.Tenant, delivery.Id), WebhookText.Write(delivery), PutMode.Replace,
+        WebhookKeys.GetDeliveryKey(delivery.Tenant, delivery.Id), WebhookSerializer.Write(delivery), PutMode.Replace,
         cancellationToken);
 
     /// <summary>Stores a scheduled attempt. This operation is idempotent.</summary>
     public Task PutAsync(WebhookDue due, CancellationToken cancellationToken) => store.PutAsync(
-        WebhookKeys.Of(due), WebhookText.Write(due), PutMode.Replace, cancellationToken);
+        WebhookKeys.GetDueKey(due), WebhookSerializer.Write(due), PutMode.Replace, cancellationToken);
 
     /// <summary>
     /// Returns an endpoint's state. If the stored state belongs to a different URL or cannot be parsed, returns the
     /// initial state.
     /// </summary>
-    public async Task<EndpointState> EndpointAsync(WebhookEndpoint endpoint, CancellationToken cancellationToken)
+    public async Task<EndpointState> GetEndpointStateAsync(
+        WebhookEndpoint endpoint, CancellationToken cancellationToken)
     {
         var url = endpoint.Url.AbsoluteUri;
-        var text = await ReadAsync(WebhookKeys.Endpoint(endpoint.Tenant, endpoint.Name), cancellationToken);
-        return text is not null && WebhookText.ReadState(text) is { } state && state.Url == url
+        var text = await ReadAsync(WebhookKeys.GetEndpointKey(endpoint.Tenant, endpoint.Name), cancellationToken);
+        return text is not null && WebhookSerializer.ReadState(text) is { } state && state.Url == url
             ? state
-            : EndpointState.New(url);
+            : EndpointState.Create(url);
     }
 
     /// <summary>Creates or replaces an endpoint's state.</summary>
     public Task PutAsync(WebhookEndpoint endpoint, EndpointState state, CancellationToken cancellationToken) =>
         store.PutAsync(
-            WebhookKeys.Endpoint(endpoint.Tenant, endpoint.Name), WebhookText.Write(state), PutMode.Replace,
+            WebhookKeys.GetEndpointKey(endpoint.Tenant, endpoint.Name), WebhookSerializer.Write(state), PutMode.Replace,
             cancellationToken);
 
     /// <summary>Returns the scheduled attempt stored at a key, or null if it is missing or cannot be parsed.</summary>
-    public async Task<WebhookDue?> DueAsync(ObjectKey key, CancellationToken cancellationToken) =>
-        await ReadAsync(key, cancellationToken) is { } text ? WebhookText.ReadDue(text) : null;
+    public async Task<WebhookDue?> GetDueAsync(ObjectKey key, CancellationToken cancellationToken) =>
+        await ReadAsync(key, cancellationToken) is { } text ? WebhookSerializer.ReadDue(text) : null;
 
     /// <summary>Moves an unreadable object to <c>webhooks/broken/</c>, where operators can inspect it.</summary>
-    public async Task PutAsideAsync(ObjectKey key, CancellationToken cancellationToken)
+    public async Task MoveToBrokenAsync(ObjectKey key, CancellationToken cancellationToken)
     {
         var text = await ReadAsync(key, cancellationToken) ?? [];
-        await store.PutAsync(WebhookKeys.Aside(key), text, PutMode.Replace, cancellationToken);
+        await store.PutAsync(WebhookKeys.GetBrokenKey(key), text, PutMode.Replace, cancellationToken);
         await store.DeleteAsync(key, cancellationToken);
     }
 
@@ -61,7 +63,7 @@ public sealed class WebhookObjects(IObjectStore store)
     {
         await using var found = await store.GetAsync(key, range: null, cancellationToken);
         if (found is null) return null;
-        var text = new byte[Math.Min(found.Head.Length, WebhookText.BytesMax + 1)];
+        var text = new byte[Math.Min(found.Head.Length, WebhookSerializer.BytesMax + 1)];
         await found.Content.ReadExactlyAsync(text, cancellationToken);
         return text;
     }

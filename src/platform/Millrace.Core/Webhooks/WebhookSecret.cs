@@ -23,7 +23,7 @@ public sealed class WebhookSecret
     public static string Allowed => $"'{Prefix}' followed by {BytesMin} to {BytesMax} bytes in Base64";
 
     /// <summary>Parses a secret. Returns null if the text is not a valid secret.</summary>
-    public static WebhookSecret? Read(string? text)
+    public static WebhookSecret? Parse(string? text)
     {
         if (text is null || text.Length > TextMax || !text.StartsWith(Prefix, StringComparison.Ordinal)) return null;
         Span<byte> bytes = stackalloc byte[TextMax];
@@ -62,7 +62,7 @@ public static class WebhookSignature
     /// Computes the <c>webhook-signature</c> header value: one signature per secret, separated by spaces.
     /// </summary>
     /// <inheritdoc cref="WebhookSecret.Sign"/>
-    public static string Of(
+    public static string Compute(
         IReadOnlyList<WebhookSecret> secrets, string id, DateTimeOffset sentAt, ReadOnlySpan<byte> body)
     {
         var signatures = new string[secrets.Count];

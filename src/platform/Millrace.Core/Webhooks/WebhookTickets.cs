@@ -5,7 +5,7 @@ namespace Millrace.Core.Webhooks;
 
 /// <summary>
 /// Creates tickets for scheduled delivery attempts. Tickets for first attempts are created by
-/// <see cref="JobTickets.Webhook"/>.
+/// <see cref="JobTickets.CreateWebhook"/>.
 /// </summary>
 public static class WebhookTickets
 {
@@ -14,14 +14,14 @@ public static class WebhookTickets
 
     /// <summary>Creates the ticket for a scheduled attempt that is now due.</summary>
     /// <param name="cell">The cell whose queue receives the ticket.</param>
-    public static Ticket Of(WebhookDue due, int cell, DateTimeOffset now) => new()
+    public static Ticket Create(WebhookDue due, int cell, DateTimeOffset now) => new()
     {
         Id = due.Job,
         Tenant = due.Tenant,
         Lane = Lane.Webhook,
         Cell = cell,
         Transform = due.IsReplay ? Replay : "",
-        Source = Ticket.Store,
+        Source = Ticket.ObjectStoreSource,
         ContentHash = NoHash,
         Deadline = now,
     };

@@ -24,18 +24,18 @@ public readonly record struct WebhookVerdict(WebhookResult Result, TimeSpan? Wai
     public static readonly TimeSpan WaitMax = TimeSpan.FromHours(1);
 
     /// <summary>The verdict for an attempt that received no response.</summary>
-    public static WebhookVerdict NoAnswer { get; } = new(WebhookResult.Failed, null);
+    public static WebhookVerdict NoResponse { get; } = new(WebhookResult.Failed, null);
 
     /// <summary>
     /// Classifies a response: 2xx means delivered, 410 means gone, and any other status means failed. Redirects count
     /// as failures because the redirect target is not a registered endpoint.
     /// </summary>
     /// <param name="retryAfter">The Retry-After header value. Honored only with status 429 or 503.</param>
-    public static WebhookVerdict Of(int status, TimeSpan? retryAfter)
+    public static WebhookVerdict FromResponse(int status, TimeSpan? retryAfter)
     {
         if (status is >= 200 and < 300) return new(WebhookResult.Delivered, null);
         if (status == 410) return new(WebhookResult.Gone, null);
-        if (status is not (429 or 503) || retryAfter is not { } wait || wait <= TimeSpan.Zero) return NoAnswer;
+        if (status is not (429 or 503) || retryAfter is not { } wait || wait <= TimeSpan.Zero) return NoResponse;
         return new(WebhookResult.Failed, wait < WaitMax ? wait : WaitMax);
     }
 }
@@ -46,7 +46,7 @@ public readonly record struct WebhookVerdict(WebhookResult Result, TimeSpan? Wai
 /// </summary>
 public static class WebhookRetries
 {
-    private static readonly TimeSpan[] Waits =
+    private static readonly TimeSpan[] Delays =
     [
         TimeSpan.FromSeconds(5), TimeSpan.FromMinutes(5), TimeSpan.FromMinutes(30), TimeSpan.FromHours(2),
         TimeSpan.FromHours(5), TimeSpan.FromHours(10), TimeSpan.FromHours(14), TimeSpan.FromHours(20),
@@ -54,7 +54,7 @@ public static class WebhookRetries
     ];
 
     /// <summary>Maximum number of delivery attempts per message, including the first.</summary>
-    public static int TriesMax => Waits.Length + 1;
+    public static int AttemptsMax => Delays.Length + 1;
 
     /// <summary>Maximum random jitter added to a retry delay, as a fraction of the delay.</summary>
     public const double JitterMax = 0.2;
@@ -63,10 +63,10 @@ public static class WebhookRetries
     /// <param name="tries">Number of attempts so far. At least 1.</param>
     /// <param name="verdict">Verdict of the last attempt. A delay requested by the receiver is a lower bound.</param>
     /// <param name="chance">A random number from 0 to 1.</param>
-    public static TimeSpan? After(int tries, WebhookVerdict verdict, double chance)
+    public static TimeSpan? GetDelay(int tries, WebhookVerdict verdict, double chance)
     {
-        if (tries > Waits.Length) return null;
-        var wait = Waits[Math.Max(1, tries) - 1] * (1 + (JitterMax * chance));
+        if (tries > Delays.Length) return null;
+        var wait = Delays[Math.Max(1, tries) - 1] * (1 + (JitterMax * chance));
         return verdict.Wait is { } wanted && wanted > wait ? wanted : wait;
     }
 }

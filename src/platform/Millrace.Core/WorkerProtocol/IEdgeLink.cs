@@ -18,14 +18,14 @@ public interface IEdgeLink
     /// <exception cref="IOException">
     /// The edge is unreachable or the transfer was interrupted. The ticket was not claimed.
     /// </exception>
-    Task<Fetched> FetchAsync(Ticket ticket, CancellationToken cancellationToken);
+    Task<ClaimResult> FetchAsync(Ticket ticket, CancellationToken cancellationToken);
 
     /// <summary>
     /// Notifies the edge that the image is being passed to a kernel, so that a later loss of this worker can be
     /// attributed to the image. Does not wait for an acknowledgment, but the edge processes the notification before it
     /// processes the loss.
     /// </summary>
-    ValueTask StartedAsync(Ticket ticket);
+    ValueTask NotifyStartedAsync(Ticket ticket);
 
     /// <summary>
     /// Delivers an outcome and ends the claim. The caller remains responsible for disposing the outcome.
@@ -38,11 +38,11 @@ public interface IEdgeLink
     /// Releases a claim without an outcome because the ticket is being returned to the queue. If the edge cannot be
     /// notified directly, it is notified over the session and enqueues the ticket again.
     /// </summary>
-    ValueTask GiveUpAsync(Ticket ticket);
+    ValueTask ReleaseClaimAsync(Ticket ticket);
 }
 
 /// <summary>The status of a fetch.</summary>
-public enum FetchAnswer
+public enum ClaimStatus
 {
     /// <summary>The worker has claimed the ticket and received the source image.</summary>
     Granted,
@@ -69,14 +69,14 @@ public enum FetchAnswer
 /// The result of a fetch. This type is not a record, because a copy would release the buffers a second time.
 /// </summary>
 /// <param name="release">The callback that releases the buffers. Called at most once.</param>
-public sealed class Fetched(
-    FetchAnswer answer, ReadOnlyMemory<byte> source = default, ReadOnlyMemory<byte> watermark = default,
+public sealed class ClaimResult(
+    ClaimStatus answer, ReadOnlyMemory<byte> source = default, ReadOnlyMemory<byte> watermark = default,
     TimeSpan remaining = default, Action? release = null) : IDisposable
 {
     private int _released;
 
     /// <summary>The status of the fetch.</summary>
-    public FetchAnswer Answer { get; } = answer;
+    public ClaimStatus Status { get; } = answer;
 
     /// <summary>
     /// The encoded source image, valid until this instance is disposed. Empty unless the fetch was granted.

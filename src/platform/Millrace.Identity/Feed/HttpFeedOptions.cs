@@ -36,7 +36,7 @@ public sealed record HttpFeedOptions
 internal sealed partial class HttpFeedOptionsValidator : IValidateOptions<HttpFeedOptions>;
 
 /// <summary>Validates the management URLs and the secret file at startup.</summary>
-internal sealed class HttpFeedAddresses : IValidateOptions<HttpFeedOptions>
+internal sealed class HttpFeedConnectionValidator : IValidateOptions<HttpFeedOptions>
 {
     private const int SecretLengthMin = 16;
 
@@ -50,7 +50,7 @@ internal sealed class HttpFeedAddresses : IValidateOptions<HttpFeedOptions>
         }
         foreach (var text in options.Addresses)
         {
-            if (Address(text) is null)
+            if (ParseUrl(text) is null)
             {
                 return ValidateOptionsResult.Fail(
                     $"Identity:Feed: '{text}' is not a valid URL. Use a URL such as https://manage-1:9300.");
@@ -58,7 +58,7 @@ internal sealed class HttpFeedAddresses : IValidateOptions<HttpFeedOptions>
         }
         try
         {
-            Secret(options);
+            ReadSecret(options);
             return ValidateOptionsResult.Success;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException
@@ -69,7 +69,7 @@ internal sealed class HttpFeedAddresses : IValidateOptions<HttpFeedOptions>
     }
 
     /// <summary>Parses an absolute HTTP or HTTPS URL. Returns null if the text is invalid.</summary>
-    public static Uri? Address(string text) =>
+    public static Uri? ParseUrl(string text) =>
         Uri.TryCreate(text, UriKind.Absolute, out var address)
         && (address.Scheme == Uri.UriSchemeHttps || address.Scheme == Uri.UriSchemeHttp)
             ? address
@@ -79,7 +79,7 @@ internal sealed class HttpFeedAddresses : IValidateOptions<HttpFeedOptions>
     /// <exception cref="InvalidDataException">
     /// The secret is too short, or contains spaces or characters other than printable ASCII.
     /// </exception>
-    public static string Secret(HttpFeedOptions options)
+    public static string ReadSecret(HttpFeedOptions options)
     {
         var secret = File.ReadLines(options.SecretFile).FirstOrDefault("").Trim();
         return secret.Length >= SecretLengthMin && secret.All(letter => letter is > ' ' and < '\x7f')

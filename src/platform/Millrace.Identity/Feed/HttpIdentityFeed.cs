@@ -7,8 +7,8 @@ using Millrace.Core.Retries;
 namespace Millrace.Identity.Feed;
 
 /// <summary>
-/// Reads the identity feed from a remote management service using <see cref="IdentityWire"/>. Each request goes to the
-/// URL that responded last and fails over to each of the other URLs once. Thread-safe.
+/// Reads the identity feed from a remote management service using <see cref="IdentityProtocol"/>. Each request goes to
+/// the URL that responded last and fails over to each of the other URLs once. Thread-safe.
 /// </summary>
 public sealed class HttpIdentityFeed : IIdentityFeed, IDisposable
 {
@@ -24,14 +24,14 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IDisposable
     private readonly Uri[] _addresses;
     private readonly string _authorization;
     private readonly HttpMessageInvoker _http;
-    private int _turn;
+    private int _addressIndex;
 
     /// <summary>Reads the cluster secret. Does not open a connection.</summary>
     public HttpIdentityFeed(IOptions<HttpFeedOptions> options, TimeProvider time)
     {
         (_options, _time) = (options.Value, time);
-        _addresses = [.. _options.Addresses.Select(text => HttpFeedAddresses.Address(text)!)];
-        _authorization = "Bearer " + HttpFeedAddresses.Secret(_options);
+        _addresses = [.. _options.Addresses.Select(text => HttpFeedConnectionValidator.ParseUrl(text)!)];
+        _authorization = "Bearer " + HttpFeedConnectionValidator.ReadSecret(_options);
         _http = new HttpMessageInvoker(new SocketsHttpHandler
         {
             AllowAutoRedirect = false,
@@ -47,61 +47,61 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IDisposable
         });
     }
 
-    public async IAsyncEnumerable<IdentityPage> SnapshotAsync(
+    public async IAsyncEnumerable<IdentityPage> ReadSnapshotAsync(
         IdentityReader reader, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         using var answer = await OpenAsync(
-            IdentityWire.SnapshotPath + IdentityWire.QueryOf(reader), TimeSpan.Zero, cancellationToken);
+            IdentityProtocol.SnapshotPath + IdentityProtocol.BuildQuery(reader), TimeSpan.Zero, cancellationToken);
         var lines = new LineReader(await answer.Response.Content.ReadAsStreamAsync(cancellationToken));
         var isWhole = false;
         while (!isWhole)
         {
             var text = await ReadAsync(lines, answer);
-            var page = Readable(IdentityText.ReadPage(text), answer.Address);
+            var page = GetValueOrThrow(IdentitySerializer.ReadPage(text), answer.Address);
             isWhole = page.IsLast;
             yield return page;
             answer.Silence.Restart();
         }
     }
 
-    public async ValueTask<IdentityPage> ChangesAsync(
+    public async ValueTask<IdentityPage> GetChangesAsync(
         IdentityReader reader, FeedPosition after, TimeSpan wait, CancellationToken cancellationToken)
     {
-        var path = IdentityWire.ChangesOf(reader, after, wait);
-        return await AskAsync(path, wait, text => IdentityText.ReadPage(text), cancellationToken);
+        var path = IdentityProtocol.BuildChangesUrl(reader, after, wait);
+        return await GetAsync(path, wait, text => IdentitySerializer.ReadPage(text), cancellationToken);
     }
 
     public async ValueTask<IReadOnlyList<IdentityEntry>> FindKeyAsync(
-        IdentityReader reader, KeyHash hash, CancellationToken cancellationToken) => await AskAsync(
-            IdentityWire.KeysPath + hash + IdentityWire.QueryOf(reader), TimeSpan.Zero,
-            text => IdentityText.ReadEntries(text), cancellationToken);
+        IdentityReader reader, KeyHash hash, CancellationToken cancellationToken) => await GetAsync(
+            IdentityProtocol.KeysPath + hash + IdentityProtocol.BuildQuery(reader), TimeSpan.Zero,
+            text => IdentitySerializer.ReadEntries(text), cancellationToken);
 
-    public async ValueTask<IdentityDigest> DigestAsync(IdentityReader reader, CancellationToken cancellationToken) =>
-        await AskAsync(
-            IdentityWire.DigestPath + IdentityWire.QueryOf(reader), TimeSpan.Zero,
-            text => IdentityText.ReadDigest(text), cancellationToken);
+    public async ValueTask<IdentityDigest> GetDigestAsync(IdentityReader reader, CancellationToken cancellationToken) =>
+        await GetAsync(
+            IdentityProtocol.DigestPath + IdentityProtocol.BuildQuery(reader), TimeSpan.Zero,
+            text => IdentitySerializer.ReadDigest(text), cancellationToken);
 
     public void Dispose() => _http.Dispose();
 
-    private async Task<T> AskAsync<T>(
-        string path, TimeSpan wait, Func<byte[], IdentityReading<T>> read, CancellationToken cancellationToken)
+    private async Task<T> GetAsync<T>(
+        string path, TimeSpan wait, Func<byte[], IdentityParseResult<T>> read, CancellationToken cancellationToken)
     {
         using var answer = await OpenAsync(path, wait, cancellationToken);
         var lines = new LineReader(await answer.Response.Content.ReadAsStreamAsync(cancellationToken));
-        return Readable(read(await ReadAsync(lines, answer)), answer.Address);
+        return GetValueOrThrow(read(await ReadAsync(lines, answer)), answer.Address);
     }
 
     // Tries the URL that responded last, then each of the others.
-    private async Task<FeedAnswer> OpenAsync(string path, TimeSpan wait, CancellationToken cancellationToken)
+    private async Task<FeedResponse> OpenAsync(string path, TimeSpan wait, CancellationToken cancellationToken)
     {
-        var first = Volatile.Read(ref _turn);
+        var first = Volatile.Read(ref _addressIndex);
         for (var tries = 1; ; tries++)
         {
             var turn = (first + tries - 1) % _addresses.Length;
             try
             {
                 var answer = await OpenAsync(_addresses[turn], path, wait, cancellationToken);
-                Volatile.Write(ref _turn, turn);
+                Volatile.Write(ref _addressIndex, turn);
                 return answer;
             }
             catch (IdentityFeedException) when (tries < _addresses.Length)
@@ -111,14 +111,14 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IDisposable
         }
     }
 
-    private async Task<FeedAnswer> OpenAsync(
+    private async Task<FeedResponse> OpenAsync(
         Uri address, string path, TimeSpan wait, CancellationToken cancellationToken)
     {
-        var silence = new SilenceLimit(wait + _options.SilenceTimeout, _time, cancellationToken);
+        var silence = new InactivityTimeout(wait + _options.SilenceTimeout, _time, cancellationToken);
         try
         {
-            var response = await GuardAsync(address, silence, () => SendAsync(address, path, silence.Token));
-            return new FeedAnswer(response, address, silence);
+            var response = await TranslateErrorsAsync(address, silence, () => SendAsync(address, path, silence.Token));
+            return new FeedResponse(response, address, silence);
         }
         catch (Exception exception) when (exception is IdentityFeedException or OperationCanceledException)
         {
@@ -143,18 +143,18 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IDisposable
         throw new IdentityFeedException($"The management service at {address} returned status {status}{advice}.");
     }
 
-    private async Task<byte[]> ReadAsync(LineReader lines, FeedAnswer answer)
+    private async Task<byte[]> ReadAsync(LineReader lines, FeedResponse answer)
     {
         var silence = answer.Silence;
-        return await GuardAsync(answer.Address, silence, () => lines.ReadAsync(silence.Token).AsTask())
-            ?? throw Failed($"The response from the management service at {answer.Address} was truncated.");
+        return await TranslateErrorsAsync(answer.Address, silence, () => lines.ReadAsync(silence.Token).AsTask())
+            ?? throw FailOver($"The response from the management service at {answer.Address} was truncated.");
     }
 
-    private T Readable<T>(IdentityReading<T> reading, Uri address) => reading.IsRead
+    private T GetValueOrThrow<T>(IdentityParseResult<T> reading, Uri address) => reading.IsSuccess
         ? reading.Value!
-        : throw Failed($"The management service at {address} returned an invalid response. {reading.Reason}");
+        : throw FailOver($"The management service at {address} returned an invalid response. {reading.Reason}");
 
-    private async Task<T> GuardAsync<T>(Uri address, SilenceLimit silence, Func<Task<T>> call)
+    private async Task<T> TranslateErrorsAsync<T>(Uri address, InactivityTimeout silence, Func<Task<T>> call)
     {
         try
         {
@@ -162,30 +162,31 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IDisposable
         }
         catch (Exception exception) when (exception is HttpRequestException or IOException or InvalidDataException)
         {
-            throw Failed($"The request to the management service at {address} failed: {exception.Message}", exception);
+            throw FailOver(
+                $"The request to the management service at {address} failed: {exception.Message}", exception);
         }
-        catch (OperationCanceledException exception) when (silence.IsOver)
+        catch (OperationCanceledException exception) when (silence.IsTimedOut)
         {
-            throw Failed($"The request to the management service at {address} timed out.", exception);
+            throw FailOver($"The request to the management service at {address} timed out.", exception);
         }
     }
 
     // Advances to the next URL, so that the next request does not start with the one that failed.
-    private IdentityFeedException Failed(string message, Exception? inner = null)
+    private IdentityFeedException FailOver(string message, Exception? inner = null)
     {
-        Volatile.Write(ref _turn, (Volatile.Read(ref _turn) + 1) % _addresses.Length);
+        Volatile.Write(ref _addressIndex, (Volatile.Read(ref _addressIndex) + 1) % _addresses.Length);
         return new IdentityFeedException(message, inner);
     }
 }
 
 /// <summary>An open HTTP response and its idle timeout.</summary>
-internal sealed class FeedAnswer(HttpResponseMessage response, Uri address, SilenceLimit silence) : IDisposable
+internal sealed class FeedResponse(HttpResponseMessage response, Uri address, InactivityTimeout silence) : IDisposable
 {
     public HttpResponseMessage Response => response;
 
     public Uri Address => address;
 
-    public SilenceLimit Silence => silence;
+    public InactivityTimeout Silence => silence;
 
     public void Dispose()
     {

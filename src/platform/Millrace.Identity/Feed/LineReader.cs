@@ -4,7 +4,7 @@ using Millrace.Core.Identity;
 
 namespace Millrace.Identity.Feed;
 
-/// <summary>Reads lines of at most <see cref="IdentityText.BytesMax"/> bytes from a stream.</summary>
+/// <summary>Reads lines of at most <see cref="IdentitySerializer.BytesMax"/> bytes from a stream.</summary>
 internal sealed class LineReader(Stream stream)
 {
     private readonly PipeReader _pipe = PipeReader.Create(stream, new(leaveOpen: true));
@@ -22,7 +22,7 @@ internal sealed class LineReader(Stream stream)
             var buffer = read.Buffer;
             if (buffer.PositionOf((byte)'\n') is { } end)
                 return Take(buffer.Slice(0, end), buffer.GetPosition(1, end));
-            if (buffer.Length > IdentityText.BytesMax) throw TooLong();
+            if (buffer.Length > IdentitySerializer.BytesMax) throw TooLong();
             if (read.IsCompleted) return buffer.IsEmpty ? null : Take(buffer, buffer.End);
             _pipe.AdvanceTo(buffer.Start, buffer.End);
         }
@@ -30,11 +30,11 @@ internal sealed class LineReader(Stream stream)
 
     private byte[] Take(ReadOnlySequence<byte> line, SequencePosition next)
     {
-        if (line.Length > IdentityText.BytesMax) throw TooLong();
+        if (line.Length > IdentitySerializer.BytesMax) throw TooLong();
         var text = line.ToArray();
         _pipe.AdvanceTo(next);
         return text;
     }
 
-    private static InvalidDataException TooLong() => new($"A line is longer than {IdentityText.BytesMax} bytes.");
+    private static InvalidDataException TooLong() => new($"A line is longer than {IdentitySerializer.BytesMax} bytes.");
 }

@@ -11,7 +11,7 @@ namespace Millrace.Identity.Following;
 /// follower.
 /// </summary>
 internal sealed partial class EdgeDeregistration(
-    IIdentityFeed feed, KnownTenants known, IdentityReader reader, IOptions<IdentityOptions> options,
+    IIdentityFeed feed, IdentityCache known, IdentityReader reader, IOptions<IdentityOptions> options,
     TimeProvider time, ILogger<EdgeDeregistration> log) : IHostedService
 {
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -22,8 +22,8 @@ internal sealed partial class EdgeDeregistration(
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            var after = known.Table?.Reaches ?? 0;
-            await feed.ChangesAsync(reader with { IsLeaving = true }, after, TimeSpan.Zero, either.Token);
+            var after = known.Table?.AppliedRevision ?? 0;
+            await feed.GetChangesAsync(reader with { IsLeaving = true }, after, TimeSpan.Zero, either.Token);
         }
         catch (Exception exception) when (exception is IdentityFeedException or OperationCanceledException)
         {

@@ -19,19 +19,19 @@ internal sealed class FeedBackoff(Jitter jitter, IOptions<IdentityOptions> optio
     private long _snapshotAt;
 
     /// <summary>Records a failed call and returns the delay before the next attempt.</summary>
-    public TimeSpan Failed()
+    public TimeSpan RecordFailure()
     {
-        return jitter.Around(Backoff.After(FirstWait, ++_failures, options.Value.BackoffMax));
+        return jitter.Around(Backoff.ComputeDelay(FirstWait, ++_failures, options.Value.BackoffMax));
     }
 
     /// <summary>Resets the retry delay after a successful call.</summary>
-    public void Answered() => _failures = 0;
+    public void RecordSuccess() => _failures = 0;
 
     /// <summary>Checks whether enough time has passed since the last snapshot.</summary>
-    public bool MaySnapshot() => UntilSnapshot() <= TimeSpan.Zero;
+    public bool IsSnapshotAllowed() => GetSnapshotDelay() <= TimeSpan.Zero;
 
     /// <summary>Returns the time until the next snapshot is allowed.</summary>
-    public TimeSpan UntilSnapshot()
+    public TimeSpan GetSnapshotDelay()
     {
         if (_pause == TimeSpan.Zero) return TimeSpan.Zero;
         var left = _pause - time.GetElapsedTime(_snapshotAt);
@@ -40,14 +40,14 @@ internal sealed class FeedBackoff(Jitter jitter, IOptions<IdentityOptions> optio
 
     /// <summary>
     /// Records a snapshot attempt and doubles the delay before the next one, until the digests match. If a snapshot
-    /// fails before any table is loaded, use <see cref="Failed"/> instead.
+    /// fails before any table is loaded, use <see cref="RecordFailure"/> instead.
     /// </summary>
-    public void SnapshotTried()
+    public void RecordSnapshotAttempt()
     {
         _snapshotAt = time.GetTimestamp();
-        _pause = Backoff.After(FirstSnapshotPause, ++_snapshots, SnapshotPauseMax);
+        _pause = Backoff.ComputeDelay(FirstSnapshotPause, ++_snapshots, SnapshotPauseMax);
     }
 
     /// <summary>Resets the snapshot delay after the local digest matched the management service's digest.</summary>
-    public void Matched() => (_snapshots, _pause) = (0, TimeSpan.Zero);
+    public void RecordDigestMatch() => (_snapshots, _pause) = (0, TimeSpan.Zero);
 }

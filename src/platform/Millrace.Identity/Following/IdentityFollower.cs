@@ -11,7 +11,7 @@ namespace Millrace.Identity.Following;
 /// down.
 /// </summary>
 internal sealed partial class IdentityFollower(
-    IIdentityFeed feed, KnownTenants known, SnapshotReading snapshots, IdentityReader reader, FeedBackoff backoff,
+    IIdentityFeed feed, IdentityCache known, SnapshotLoader snapshots, IdentityReader reader, FeedBackoff backoff,
     IdentityMetrics metrics, IOptions<IdentityOptions> options, TimeProvider time, ILogger<IdentityFollower> log)
     : BackgroundService
 {
@@ -19,7 +19,7 @@ internal sealed partial class IdentityFollower(
     private static readonly TimeSpan CompareSoon = TimeSpan.FromSeconds(1);
 
     private readonly IdentityOptions _options = options.Value;
-    private SnapshotCause? _wanted = SnapshotCause.Start;
+    private SnapshotCause? _pendingSnapshot = SnapshotCause.Start;
     private long _compareAt;
     private TimeSpan _alarmedAt;
 
@@ -28,13 +28,13 @@ internal sealed partial class IdentityFollower(
     /// <summary>Runs the replication loop until it is canceled.</summary>
     internal async Task RunAsync(CancellationToken stoppingToken)
     {
-        if (known.Table is not null) _wanted = null;
-        PutOffComparison(_options.DigestInterval);
+        if (known.Table is not null) _pendingSnapshot = null;
+        ScheduleComparison(_options.DigestInterval);
         while (!stoppingToken.IsCancellationRequested)
         {
             try
             {
-                await Task.Delay(await RoundAsync(stoppingToken), time, stoppingToken);
+                await Task.Delay(await RunOnceAsync(stoppingToken), time, stoppingToken);
             }
             catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
             {
@@ -45,39 +45,43 @@ internal sealed partial class IdentityFollower(
 
     /// <summary>Loads a snapshot if one is needed, then polls once for changes.</summary>
     /// <returns>The delay before the next iteration.</returns>
-    private async Task<TimeSpan> RoundAsync(CancellationToken cancellationToken)
+    private async Task<TimeSpan> RunOnceAsync(CancellationToken cancellationToken)
     {
         try
         {
-            if (_wanted is { } cause && backoff.MaySnapshot()) await SnapshotAsync(cause, cancellationToken);
-            if (known.Table is not { } table) return backoff.Failed();
-            var hasMore = await FollowAsync(table, cancellationToken);
+            if (_pendingSnapshot is { } cause && backoff.IsSnapshotAllowed())
+                await LoadSnapshotAsync(cause, cancellationToken);
+            if (known.Table is not { } table) return backoff.RecordFailure();
+            var hasMore = await ApplyChangesAsync(table, cancellationToken);
             // A database that may have been restored does not count as a contact until its snapshot is accepted.
-            if (_wanted != SnapshotCause.Asked && IsDue()) await CompareAsync(table, cancellationToken);
-            metrics.Called(isAnswered: true);
+            if (_pendingSnapshot != SnapshotCause.Asked && IsComparisonDue())
+                await CompareDigestsAsync(table, cancellationToken);
+            metrics.RecordCall(isAnswered: true);
             _alarmedAt = default;
-            backoff.Answered();
-            return _wanted == SnapshotCause.Asked ? UntilAsked() : hasMore ? TimeSpan.Zero : _options.Pause;
+            backoff.RecordSuccess();
+            return _pendingSnapshot == SnapshotCause.Asked ? GetResyncDelay() : hasMore
+                ? TimeSpan.Zero
+                : _options.Pause;
         }
         catch (IdentityFeedException exception)
         {
-            metrics.Called(isAnswered: false);
-            Tell(exception.Message);
-            return backoff.Failed();
+            metrics.RecordCall(isAnswered: false);
+            ReportFailure(exception.Message);
+            return backoff.RecordFailure();
         }
         catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
         {
             // Catch everything. Otherwise, one bad response from the management service could crash all edges.
-            metrics.Called(isAnswered: false);
+            metrics.RecordCall(isAnswered: false);
             LogBug(exception);
-            return backoff.Failed();
+            return backoff.RecordFailure();
         }
     }
 
     // The database may be fixed before the next snapshot is allowed, so keep polling as during an outage.
-    private TimeSpan UntilAsked()
+    private TimeSpan GetResyncDelay()
     {
-        var wait = backoff.UntilSnapshot();
+        var wait = backoff.GetSnapshotDelay();
         return wait < _options.BackoffMax ? wait : _options.BackoffMax;
     }
 
@@ -90,71 +94,71 @@ internal sealed partial class IdentityFollower(
         catch (IdentityFeedException) when (known.Table is not null)
         {
             // Keep applying changes to the existing table until the next snapshot is allowed.
-            backoff.SnapshotTried();
+            backoff.RecordSnapshotAttempt();
             throw;
         }
     }
 
-    private async Task SnapshotAsync(SnapshotCause cause, CancellationToken cancellationToken)
+    private async Task LoadSnapshotAsync(SnapshotCause cause, CancellationToken cancellationToken)
     {
         var table = await ReadAsync(cancellationToken);
-        known.Hold(table, TimeSpan.Zero);
-        _wanted = null;
-        backoff.SnapshotTried();
-        metrics.Snapshot(cause);
-        LogSnapshot(table.Count, table.Reaches, cause);
+        known.ReplaceTable(table, TimeSpan.Zero);
+        _pendingSnapshot = null;
+        backoff.RecordSnapshotAttempt();
+        metrics.RecordSnapshot(cause);
+        LogSnapshot(table.Count, table.AppliedRevision, cause);
     }
 
     // Returns true if more changes are available.
-    private async Task<bool> FollowAsync(IdentityTable table, CancellationToken cancellationToken)
+    private async Task<bool> ApplyChangesAsync(IdentityTable table, CancellationToken cancellationToken)
     {
-        var (position, newest) = (table.Position, table.Newest);
+        var (position, newest) = (table.Position, table.HighestRevision);
         var page = await CallAsync(
-            token => feed.ChangesAsync(reader, position, _options.Wait, token), _options.Wait, cancellationToken);
+            token => feed.GetChangesAsync(reader, position, _options.Wait, token), _options.Wait, cancellationToken);
         if (page.NeedsSnapshot || page.Head < newest)
         {
             // The changes were pruned or the database was restored, so the local data has diverged. This response does
             // not count as a contact, because only a snapshot can show whether the database can be trusted.
-            _wanted = SnapshotCause.Asked;
+            _pendingSnapshot = SnapshotCause.Asked;
             return false;
         }
-        known.Hear(page);
-        if (_wanted == SnapshotCause.Asked)
+        known.RecordContact(page);
+        if (_pendingSnapshot == SnapshotCause.Asked)
         {
             // The database recognizes the local position again. Compare digests to confirm that the data matches.
-            _wanted = null;
-            PutOffComparison(TimeSpan.Zero);
+            _pendingSnapshot = null;
+            ScheduleComparison(TimeSpan.Zero);
         }
         // A key lookup returned an entry ahead of the feed. Compare digests to confirm that the change still exists.
-        if (newest > position.Revision) PutOffComparison(TimeSpan.Zero);
+        if (newest > position.Revision) ScheduleComparison(TimeSpan.Zero);
         // A snapshot file from an older release has no history marker. Do not adopt this database's marker, because the
         // file may come from a different database.
         var isNameless = position.History is null && page.History is not null;
-        if (isNameless) _wanted ??= SnapshotCause.OldCopy;
+        if (isNameless) _pendingSnapshot ??= SnapshotCause.OldCopy;
         table.Apply(isNameless ? page with { History = null } : page);
-        if (page.Entries.Count > 0) metrics.Changed(page.Entries.Count);
-        if (table.Gone > _options.RemovedMax) _wanted ??= SnapshotCause.Removed;
+        if (page.Entries.Count > 0) metrics.RecordChanges(page.Entries.Count);
+        if (table.TombstoneCount > _options.RemovedMax) _pendingSnapshot ??= SnapshotCause.Removed;
         return page.Head > page.Reaches;
     }
 
-    private async Task CompareAsync(IdentityTable table, CancellationToken cancellationToken)
+    private async Task CompareDigestsAsync(IdentityTable table, CancellationToken cancellationToken)
     {
-        var theirs = await CallAsync(token => feed.DigestAsync(reader, token), TimeSpan.Zero, cancellationToken);
-        known.Hear();
+        var theirs = await CallAsync(token => feed.GetDigestAsync(reader, token), TimeSpan.Zero, cancellationToken);
+        known.RecordContact();
         if (table.Digest is not { } ours || ours.Revision != theirs.Revision)
         {
-            PutOffComparison(CompareSoon);
+            ScheduleComparison(CompareSoon);
             return;
         }
-        PutOffComparison(_options.DigestInterval);
+        ScheduleComparison(_options.DigestInterval);
         if (ours == theirs)
         {
-            backoff.Matched();
+            backoff.RecordDigestMatch();
             return;
         }
-        metrics.Mismatched();
+        metrics.RecordMismatch();
         LogMismatch(ours.Revision, ours.Entries, theirs.Entries);
-        _wanted ??= SnapshotCause.Mismatch;
+        _pendingSnapshot ??= SnapshotCause.Mismatch;
     }
 
     // Enforces a timeout for every feed implementation, in addition to the feed's own timeouts.
@@ -173,12 +177,12 @@ internal sealed partial class IdentityFollower(
         }
     }
 
-    private bool IsDue() => time.GetTimestamp() >= _compareAt;
+    private bool IsComparisonDue() => time.GetTimestamp() >= _compareAt;
 
-    private void PutOffComparison(TimeSpan wait) =>
+    private void ScheduleComparison(TimeSpan wait) =>
         _compareAt = time.GetTimestamp() + (long)(wait.TotalSeconds * time.TimestampFrequency);
 
-    private void Tell(string reason)
+    private void ReportFailure(string reason)
     {
         if (known.Age is not { } age)
         {

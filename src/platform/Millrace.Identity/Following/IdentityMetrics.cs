@@ -12,32 +12,33 @@ internal sealed class IdentityMetrics
     private readonly Counter<long> _calls;
     private readonly Counter<long> _snapshots;
     private readonly Counter<long> _mismatches;
-    private readonly Counter<long> _asks;
-    private readonly Counter<long> _copies;
+    private readonly Counter<long> _lookups;
+    private readonly Counter<long> _fileAccesses;
 
-    public IdentityMetrics(IMeterFactory meters, KnownTenants known)
+    public IdentityMetrics(IMeterFactory meters, IdentityCache known)
     {
         var meter = meters.Create(MeterName);
         _changes = meter.CreateCounter<long>(
-            "millrace.identity.changes", "{entry}", "Entries received as incremental changes.").FromZero();
+            "millrace.identity.changes", "{entry}", "Entries received as incremental changes.").InitializeToZero();
         _calls = meter.CreateCounter<long>("millrace.identity.calls", "{call}", "Identity feed requests, by outcome.")
-            .FromZero("outcome", "answered", "failed");
+            .InitializeToZero("outcome", "answered", "failed");
         _snapshots = meter.CreateCounter<long>(
                 "millrace.identity.snapshots", "{snapshot}", "Identity snapshots loaded, by cause.")
-            .FromZero("cause", Enum.GetValues<SnapshotCause>().Select(Name));
+            .InitializeToZero("cause", Enum.GetValues<SnapshotCause>().Select(GetTagValue));
         _mismatches = meter.CreateCounter<long>(
             "millrace.identity.mismatches", "{comparison}", "Digest mismatches with the management service.")
-            .FromZero();
-        _asks = meter.CreateCounter<long>(
+            .InitializeToZero();
+        _lookups = meter.CreateCounter<long>(
             "millrace.identity.asks", "{key}", "Lookups of unknown API keys, by outcome.")
-            .FromZero("outcome", "found", "unknown", "failed", "remembered", "shed");
-        _copies = meter.CreateCounter<long>(
+            .InitializeToZero("outcome", "found", "unknown", "failed", "remembered", "shed");
+        _fileAccesses = meter.CreateCounter<long>(
                 "millrace.identity.copies", "{copy}", "Reads and writes of the snapshot file, by outcome.")
-            .FromZero("outcome", "read", "refused", "written", "failed");
+            .InitializeToZero("outcome", "read", "refused", "written", "failed");
         meter.CreateObservableGauge(
-            "millrace.identity.age", () => Age(known), "s", "Time since the last contact with the management service.");
+            "millrace.identity.age", () => ObserveAge(known), "s",
+            "Time since the last contact with the management service.");
         meter.CreateObservableGauge(
-            "millrace.identity.behind", () => Behind(known), "{revision}", "Replication lag, in revisions.");
+            "millrace.identity.behind", () => GetLag(known), "{revision}", "Replication lag, in revisions.");
         meter.CreateObservableUpDownCounter(
             "millrace.identity.entries", () => known.Table?.Count ?? 0, "{entry}",
             "Plans, tenants and keys in the local table.");
@@ -46,25 +47,27 @@ internal sealed class IdentityMetrics
             "Live edges, as reported by the management service.");
     }
 
-    public void Changed(int entries) => _changes.Add(entries);
+    public void RecordChanges(int entries) => _changes.Add(entries);
 
-    public void Called(bool isAnswered) =>
+    public void RecordCall(bool isAnswered) =>
         _calls.Add(1, new KeyValuePair<string, object?>("outcome", isAnswered ? "answered" : "failed"));
 
-    public void Snapshot(SnapshotCause cause) =>
-        _snapshots.Add(1, new KeyValuePair<string, object?>("cause", Name(cause)));
+    public void RecordSnapshot(SnapshotCause cause) =>
+        _snapshots.Add(1, new KeyValuePair<string, object?>("cause", GetTagValue(cause)));
 
-    public void Mismatched() => _mismatches.Add(1);
+    public void RecordMismatch() => _mismatches.Add(1);
 
     /// <summary>Records a lookup of an unknown key, including lookups that were skipped.</summary>
     /// <param name="outcome">One of found, unknown, failed, remembered or shed.</param>
-    public void Asked(string outcome) => _asks.Add(1, new KeyValuePair<string, object?>("outcome", outcome));
+    public void RecordKeyLookup(string outcome) =>
+        _lookups.Add(1, new KeyValuePair<string, object?>("outcome", outcome));
 
     /// <summary>Records an attempt to read or write the snapshot file.</summary>
     /// <param name="outcome">One of read, refused, written or failed.</param>
-    public void Copied(string outcome) => _copies.Add(1, new KeyValuePair<string, object?>("outcome", outcome));
+    public void RecordSnapshotFileAccess(string outcome) =>
+        _fileAccesses.Add(1, new KeyValuePair<string, object?>("outcome", outcome));
 
-    private static string Name(SnapshotCause cause) => cause switch
+    private static string GetTagValue(SnapshotCause cause) => cause switch
     {
         SnapshotCause.Start => "start",
         SnapshotCause.Asked => "asked",
@@ -74,10 +77,10 @@ internal sealed class IdentityMetrics
         _ => throw new ArgumentOutOfRangeException(nameof(cause), cause, "Unknown snapshot cause."),
     };
 
-    private static IEnumerable<Measurement<double>> Age(KnownTenants known) =>
+    private static IEnumerable<Measurement<double>> ObserveAge(IdentityCache known) =>
         known.Age is { } age ? [new Measurement<double>(age.TotalSeconds)] : [];
 
-    private static long Behind(KnownTenants known) => Math.Max(0, known.Head - (known.Table?.Reaches ?? 0));
+    private static long GetLag(IdentityCache known) => Math.Max(0, known.Head - (known.Table?.AppliedRevision ?? 0));
 }
 
 /// <summary>The reason for loading a full snapshot.</summary>

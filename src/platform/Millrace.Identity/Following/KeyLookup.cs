@@ -12,25 +12,25 @@ public sealed class KeyLookup
 {
     private readonly IIdentityFeed _feed;
     private readonly IdentityReader _reader;
-    private readonly KnownTenants _known;
+    private readonly IdentityCache _known;
     private readonly IdentityMetrics _metrics;
     private readonly IdentityOptions _options;
     private readonly TimeProvider _time;
     private readonly HashedRateLimiter _budget;
-    private readonly RecentKeys _unknown;
+    private readonly UnknownKeyCache _unknown;
     private readonly Lock _lock = new();
-    private readonly Dictionary<KeyHash, Task> _asking = [];
+    private readonly Dictionary<KeyHash, Task> _pending = [];
     private readonly long _start;
 
     internal KeyLookup(
-        IIdentityFeed feed, IdentityReader reader, KnownTenants known, IdentityMetrics metrics,
+        IIdentityFeed feed, IdentityReader reader, IdentityCache known, IdentityMetrics metrics,
         IOptions<IdentityOptions> options, TimeProvider time)
     {
         (_feed, _reader, _known, _metrics, _time) = (feed, reader, known, metrics, time);
         _options = options.Value;
         _start = time.GetTimestamp();
         _budget = new HashedRateLimiter(1, _options.AsksPerSecond, _options.AsksAtOnce, seed: 0);
-        _unknown = new RecentKeys(_options.UnknownMax, _options.UnknownKeep);
+        _unknown = new UnknownKeyCache(_options.UnknownMax, _options.UnknownKeep);
     }
 
     /// <summary>
@@ -39,30 +39,30 @@ public sealed class KeyLookup
     /// </summary>
     /// <param name="hash">The hash of a key that is not in the table.</param>
     /// <param name="cancellationToken">Cancels this caller's wait. The lookup continues for other callers.</param>
-    public Task AskAsync(KeyHash hash, CancellationToken cancellationToken)
+    public Task LookUpAsync(KeyHash hash, CancellationToken cancellationToken)
     {
         lock (_lock)
         {
-            if (_asking.TryGetValue(hash, out var task)) return task.WaitAsync(cancellationToken);
-            if (Refusal(hash) is { } refusal)
+            if (_pending.TryGetValue(hash, out var task)) return task.WaitAsync(cancellationToken);
+            if (GetSkipReason(hash) is { } refusal)
             {
-                _metrics.Asked(refusal);
+                _metrics.RecordKeyLookup(refusal);
                 return Task.CompletedTask;
             }
-            task = AskAsync(hash);
-            if (!task.IsCompleted) _asking[hash] = task;
+            task = LookUpAsync(hash);
+            if (!task.IsCompleted) _pending[hash] = task;
             return task.WaitAsync(cancellationToken);
         }
     }
 
-    private string? Refusal(KeyHash hash)
+    private string? GetSkipReason(KeyHash hash)
     {
-        if (_unknown.Has(hash, Now())) return "remembered";
-        var isRoom = _asking.Count < _options.AsksAtOnce && _budget.Take(0, Now()) == TimeSpan.Zero;
+        if (_unknown.Contains(hash, Now())) return "remembered";
+        var isRoom = _pending.Count < _options.AsksAtOnce && _budget.Take(0, Now()) == TimeSpan.Zero;
         return isRoom ? null : "shed";
     }
 
-    private async Task AskAsync(KeyHash hash)
+    private async Task LookUpAsync(KeyHash hash)
     {
         using var timeout = new CancellationTokenSource(_options.AskTimeout, _time);
         var outcome = "failed";
@@ -70,7 +70,7 @@ public sealed class KeyLookup
         {
             // WaitAsync enforces the timeout even if the feed ignores the cancellation token.
             var entries = await _feed.FindKeyAsync(_reader, hash, timeout.Token).AsTask().WaitAsync(timeout.Token);
-            if (entries.Count > 0) _known.Table?.Learn(entries);
+            if (entries.Count > 0) _known.Table?.ApplyLookupResult(entries);
             outcome = entries.Count > 0 ? "found" : "unknown";
         }
         catch (Exception exception) when (exception is IdentityFeedException or OperationCanceledException)
@@ -82,9 +82,9 @@ public sealed class KeyLookup
             lock (_lock)
             {
                 if (outcome != "found") _unknown.Add(hash, Now());
-                _asking.Remove(hash);
+                _pending.Remove(hash);
             }
-            _metrics.Asked(outcome);
+            _metrics.RecordKeyLookup(outcome);
         }
     }
 
@@ -92,12 +92,12 @@ public sealed class KeyLookup
 }
 
 /// <summary>A bounded cache of unsuccessful key lookups that evicts the oldest entry first. Not thread-safe.</summary>
-internal sealed class RecentKeys(int keysMax, TimeSpan keep)
+internal sealed class UnknownKeyCache(int keysMax, TimeSpan keep)
 {
     private readonly Dictionary<KeyHash, TimeSpan> _at = [];
     private readonly Queue<(KeyHash Hash, TimeSpan At)> _order = new();
 
-    public bool Has(KeyHash hash, TimeSpan now) => _at.TryGetValue(hash, out var at) && now - at < keep;
+    public bool Contains(KeyHash hash, TimeSpan now) => _at.TryGetValue(hash, out var at) && now - at < keep;
 
     public void Add(KeyHash hash, TimeSpan now)
     {

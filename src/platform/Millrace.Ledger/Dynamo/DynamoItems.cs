@@ -31,25 +31,27 @@ internal static class DynamoItems
     private const string Animation = "bn";
 
     /// <summary>Returns the partition key for a tenant's usage on one day.</summary>
-    public static string PartitionOf(string tenant, long minute) => Text($"u#{tenant}#{DayOf(minute)}");
+    public static string GetUsagePartitionKey(string tenant, long minute) =>
+        FormatInvariant($"u#{tenant}#{FormatDay(minute)}");
 
     /// <summary>Returns the partition key for one shard of a day's tenant index.</summary>
-    public static string TenantsOf(long minute, int shard) => Text($"t#{DayOf(minute)}#{shard}");
+    public static string GetTenantIndexKey(long minute, int shard) => FormatInvariant($"t#{FormatDay(minute)}#{shard}");
 
     /// <summary>
     /// Returns the sort key prefix of a minute as <c>HHmm</c>. Midnight at the end of a range is <c>2400</c>.
     /// </summary>
-    public static string SortOf(long minute, bool isEnd)
+    public static string GetSortKeyPrefix(long minute, bool isEnd)
     {
-        var ofDay = (int)(minute % LedgerMinutes.Day);
-        return isEnd && ofDay == 0 ? "2400" : Text($"{ofDay / 60:D2}{ofDay % 60:D2}");
+        var ofDay = (int)(minute % MinuteRange.Day);
+        return isEnd && ofDay == 0 ? "2400" : FormatInvariant($"{ofDay / 60:D2}{ofDay % 60:D2}");
     }
 
-    public static Dictionary<string, AttributeValue> Of(LedgerRow row, TimeSpan keep)
+    public static Dictionary<string, AttributeValue> ToItem(LedgerRow row, TimeSpan keep)
     {
         var sum = row.Sum;
-        var minute = LedgerMinutes.Of(sum.Minute);
-        var item = Keyed(PartitionOf(sum.Tenant, minute), Text($"{SortOf(minute, isEnd: false)}#{row.Key}"));
+        var minute = MinuteRange.ToMinuteNumber(sum.Minute);
+        var item = CreateItem(GetUsagePartitionKey(sum.Tenant, minute),
+            FormatInvariant($"{GetSortKeyPrefix(minute, isEnd: false)}#{row.Key}"));
         item["l"] = Number((int)sum.Lane);
         item["c"] = Number((int)sum.Class);
         item["a"] = Number(sum.Answers);
@@ -64,16 +66,17 @@ internal static class DynamoItems
         return item;
     }
 
-    public static Dictionary<string, AttributeValue> OfTenant(TenantDay day, TimeSpan keep)
+    public static Dictionary<string, AttributeValue> ToTenantIndexItem(TenantDay day, TimeSpan keep)
     {
-        var item = Keyed(TenantsOf(day.Minute, ShardOf(day.Tenant)), day.Tenant);
-        item[Expires] = Number((LedgerMinutes.At(day.Minute) + keep + TimeSpan.FromDays(1)).ToUnixTimeSeconds());
+        var item = CreateItem(GetTenantIndexKey(day.Minute, GetShard(day.Tenant)), day.Tenant);
+        item[Expires] = Number(
+            (MinuteRange.GetMinuteStart(day.Minute) + keep + TimeSpan.FromDays(1)).ToUnixTimeSeconds());
         return item;
     }
 
-    public static Dictionary<string, AttributeValue> Of(UsageEpoch epoch, TimeSpan keep)
+    public static Dictionary<string, AttributeValue> ToItem(UsageEpoch epoch, TimeSpan keep)
     {
-        var item = Keyed(Epochs, Text($"{epoch.Recorder}#{epoch.Epoch}"));
+        var item = CreateItem(Epochs, FormatInvariant($"{epoch.Recorder}#{epoch.Epoch}"));
         item["r"] = new AttributeValue { S = epoch.Recorder };
         item["n"] = Number(epoch.Epoch);
         item["s"] = Number(epoch.BeganAt.ToUnixTimeMilliseconds());
@@ -88,7 +91,7 @@ internal static class DynamoItems
 
     /// <summary>Converts an item from a tenant's daily partition to a ledger row.</summary>
     /// <exception cref="UsageLedgerException">The item is not a valid usage row.</exception>
-    public static LedgerRow Row(Dictionary<string, AttributeValue> item, string tenant, long day) => Read(item, () =>
+    public static LedgerRow ToRow(Dictionary<string, AttributeValue> item, string tenant, long day) => Read(item, () =>
     {
         var sort = item[Sort].S;
         var ofDay = (60 * int.Parse(sort.AsSpan(0, 2), CultureInfo.InvariantCulture))
@@ -98,7 +101,7 @@ internal static class DynamoItems
             new UsageSum
             {
                 Tenant = tenant,
-                Minute = LedgerMinutes.At(day - (day % LedgerMinutes.Day) + ofDay),
+                Minute = MinuteRange.GetMinuteStart(day - (day % MinuteRange.Day) + ofDay),
                 Lane = (Lane)Number(item, "l"),
                 Class = (UsageClass)Number(item, "c"),
                 Answers = Number(item, "a"),
@@ -108,16 +111,17 @@ internal static class DynamoItems
                 Pixels = Number(item, "p"),
             })
         {
-            Counts = CountsOf(item),
+            Counts = ReadCounts(item),
         };
     });
 
     /// <summary>Converts an item to an epoch checkpoint.</summary>
     /// <exception cref="UsageLedgerException">The item is not a valid checkpoint.</exception>
-    public static UsageEpoch Epoch(Dictionary<string, AttributeValue> item) => Read(item, () => new UsageEpoch(
-        item["r"].S, Number(item, "n"), Time(item, "s"), Number(item, "d"), Time(item, "t"), Number(item, "f") != 0));
+    public static UsageEpoch ToEpoch(Dictionary<string, AttributeValue> item) => Read(item, () => new UsageEpoch(
+        item["r"].S, Number(item, "n"), ReadTime(item, "s"), Number(item, "d"), ReadTime(item, "t"),
+        Number(item, "f") != 0));
 
-    private static ResultCounts? CountsOf(Dictionary<string, AttributeValue> item)
+    private static ResultCounts? ReadCounts(Dictionary<string, AttributeValue> item)
     {
         if (!item.ContainsKey(Avif)) return null;
         var (avif, animation) = ((int)Number(item, Avif), (int)Number(item, Animation));
@@ -125,10 +129,10 @@ internal static class DynamoItems
     }
 
     // Uses FNV-1a because, unlike string.GetHashCode, it returns the same value in every process.
-    private static int ShardOf(string tenant) => (int)(tenant.Aggregate(
+    private static int GetShard(string tenant) => (int)(tenant.Aggregate(
         2166136261u, (hash, one) => (hash ^ one) * 16777619u) % TenantShards);
 
-    private static Dictionary<string, AttributeValue> Keyed(string partition, string sort) => new()
+    private static Dictionary<string, AttributeValue> CreateItem(string partition, string sort) => new()
     {
         [Partition] = new AttributeValue { S = partition },
         [Sort] = new AttributeValue { S = sort },
@@ -150,10 +154,10 @@ internal static class DynamoItems
         }
     }
 
-    private static string DayOf(long minute) =>
-        LedgerMinutes.At(minute).ToString("yyyyMMdd", CultureInfo.InvariantCulture);
+    private static string FormatDay(long minute) =>
+        MinuteRange.GetMinuteStart(minute).ToString("yyyyMMdd", CultureInfo.InvariantCulture);
 
-    private static DateTimeOffset Time(Dictionary<string, AttributeValue> item, string name) =>
+    private static DateTimeOffset ReadTime(Dictionary<string, AttributeValue> item, string name) =>
         DateTimeOffset.FromUnixTimeMilliseconds(Number(item, name));
 
     private static long Number(Dictionary<string, AttributeValue> item, string name) =>
@@ -162,16 +166,16 @@ internal static class DynamoItems
     private static AttributeValue Number(long number) =>
         new() { N = number.ToString(CultureInfo.InvariantCulture) };
 
-    private static string Text(FormattableString text) => FormattableString.Invariant(text);
+    private static string FormatInvariant(FormattableString text) => FormattableString.Invariant(text);
 }
 
 /// <summary>An entry in the daily index of tenants that have usage.</summary>
 /// <param name="Minute">The first minute of the day, in minutes since the Unix epoch.</param>
 internal readonly record struct TenantDay(string Tenant, long Minute)
 {
-    public static TenantDay Of(LedgerRow row)
+    public static TenantDay FromRow(LedgerRow row)
     {
-        var minute = LedgerMinutes.Of(row.Sum.Minute);
-        return new TenantDay(row.Sum.Tenant, minute - (minute % LedgerMinutes.Day));
+        var minute = MinuteRange.ToMinuteNumber(row.Sum.Minute);
+        return new TenantDay(row.Sum.Tenant, minute - (minute % MinuteRange.Day));
     }
 }

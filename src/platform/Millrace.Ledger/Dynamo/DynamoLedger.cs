@@ -16,16 +16,16 @@ namespace Millrace.Ledger.Dynamo;
 public sealed class DynamoLedger : IUsageLedger, IUsageRows, IDisposable
 {
     // Accept a checkpoint only if it is more advanced than the stored one.
-    private const string Further = "attribute_not_exists(pk) OR f < :f OR (f = :f AND d < :d) "
+    private const string IsAheadCondition = "attribute_not_exists(pk) OR f < :f OR (f = :f AND d < :d) "
         + "OR (f = :f AND d = :d AND t < :t)";
 
     private readonly DynamoLedgerOptions _options;
     private readonly AmazonDynamoDBClient _client;
-    private readonly StoreRetries _tries;
+    private readonly StoreRetryPolicy _retries;
     private readonly DynamoTable _table;
-    private readonly DynamoWrites _writes;
-    private readonly DynamoReads _reads;
-    private volatile bool _isFit;
+    private readonly DynamoWriter _writes;
+    private readonly DynamoReader _reads;
+    private volatile bool _isTableVerified;
 
     /// <summary>Creates the ledger without sending any requests.</summary>
     /// <param name="seed">The seed for the retry jitter.</param>
@@ -37,13 +37,13 @@ public sealed class DynamoLedger : IUsageLedger, IUsageRows, IDisposable
         AWSCredentials? credentials = null)
     {
         _options = options.Value;
-        _client = DynamoClient.Make(_options, credentials);
-        _tries = new StoreRetries(
-            new RetrySettings(_options.TryTimeout, _options.RetryDelay, _options.TriesMax), DynamoFailure.Judge,
-            metrics.Retried, time, new Jitter(new Random(seed)));
-        _table = new DynamoTable(_client, _tries, _options, time);
-        _writes = new DynamoWrites(_client, _tries, _options);
-        _reads = new DynamoReads(_client, _tries, _options);
+        _client = DynamoClientFactory.Create(_options, credentials);
+        _retries = new StoreRetryPolicy(
+            new RetrySettings(_options.TryTimeout, _options.RetryDelay, _options.TriesMax), DynamoFailure.Classify,
+            metrics.RecordRetry, time, new Jitter(new Random(seed)));
+        _table = new DynamoTable(_client, _retries, _options, time);
+        _writes = new DynamoWriter(_client, _retries, _options);
+        _reads = new DynamoReader(_client, _retries, _options);
     }
 
     /// <summary>
@@ -54,9 +54,9 @@ public sealed class DynamoLedger : IUsageLedger, IUsageRows, IDisposable
     /// <exception cref="UsageLedgerException">A request failed, or the table did not become active in time.</exception>
     public async Task<string?> CheckAsync(CancellationToken cancellationToken)
     {
-        if (_isFit) return null;
+        if (_isTableVerified) return null;
         var misfit = await _table.CheckAsync(cancellationToken);
-        _isFit = misfit is null;
+        _isTableVerified = misfit is null;
         return misfit;
     }
 
@@ -64,8 +64,8 @@ public sealed class DynamoLedger : IUsageLedger, IUsageRows, IDisposable
     /// Returns recommended changes to the table's settings, each with the command that applies it. Settings that the
     /// database does not report are skipped.
     /// </summary>
-    public Task<IReadOnlyList<string>> AdviseAsync(CancellationToken cancellationToken) =>
-        _table.AdviseAsync(cancellationToken);
+    public Task<IReadOnlyList<string>> GetRecommendationsAsync(CancellationToken cancellationToken) =>
+        _table.GetRecommendationsAsync(cancellationToken);
 
     /// <inheritdoc/>
     /// <exception cref="ArgumentException">
@@ -73,8 +73,8 @@ public sealed class DynamoLedger : IUsageLedger, IUsageRows, IDisposable
     /// </exception>
     public async Task PutAsync(UsageBatch batch, CancellationToken cancellationToken)
     {
-        var rows = LedgerRows.Of(batch);
-        await EnsureAsync(cancellationToken);
+        var rows = LedgerRows.Create(batch);
+        await EnsureTableAsync(cancellationToken);
         var name = string.Create(
             CultureInfo.InvariantCulture, $"{batch.Recorder}#{batch.Epoch}#{batch.First}-{batch.Last}#{batch.Hash}");
         await _writes.RunAsync(name, rows, cancellationToken);
@@ -82,19 +82,19 @@ public sealed class DynamoLedger : IUsageLedger, IUsageRows, IDisposable
 
     public IAsyncEnumerable<UsageSum> ReadAsync(
         string tenant, DateTimeOffset from, DateTimeOffset until, CancellationToken cancellationToken) =>
-        SumsAsync(tenant, LedgerMinutes.Between(from, until), cancellationToken);
+        ReadSumsAsync(tenant, MinuteRange.Between(from, until), cancellationToken);
 
-    public IAsyncEnumerable<UsageRow> RowsAsync(
+    public IAsyncEnumerable<UsageRow> ReadRowsAsync(
         string? tenant, DateTimeOffset from, DateTimeOffset until, CancellationToken cancellationToken) =>
-        RowsAsync(tenant, LedgerMinutes.Between(from, until), cancellationToken);
+        RowsAsync(tenant, MinuteRange.Between(from, until), cancellationToken);
 
     public async Task PutEpochAsync(UsageEpoch epoch, CancellationToken cancellationToken)
     {
-        await EnsureAsync(cancellationToken);
-        var item = DynamoItems.Of(epoch, _options.Keep);
+        await EnsureTableAsync(cancellationToken);
+        var item = DynamoItems.ToItem(epoch, _options.Keep);
         var request = new PutItemRequest(_options.Table, item)
         {
-            ConditionExpression = Further,
+            ConditionExpression = IsAheadCondition,
             ExpressionAttributeValues = new Dictionary<string, AttributeValue>
             {
                 [":f"] = item["f"],
@@ -102,27 +102,28 @@ public sealed class DynamoLedger : IUsageLedger, IUsageRows, IDisposable
                 [":t"] = item["t"],
             },
         };
-        await _tries.RunAsync("store a checkpoint", silence => TryPutAsync(request, silence.Token), cancellationToken);
+        await _retries.RunAsync(
+            "store a checkpoint", silence => TryPutAsync(request, silence.Token), cancellationToken);
     }
 
-    public async IAsyncEnumerable<UsageEpoch> EpochsAsync(
+    public async IAsyncEnumerable<UsageEpoch> ListEpochsAsync(
         DateTimeOffset endedAfter, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        await foreach (var item in _reads.EpochsAsync(cancellationToken))
+        await foreach (var item in _reads.ListEpochsAsync(cancellationToken))
         {
-            var epoch = DynamoItems.Epoch(item);
+            var epoch = DynamoItems.ToEpoch(item);
             if (!epoch.HasEnded || epoch.Reaches >= endedAfter) yield return epoch;
         }
     }
 
     public void Dispose() => _client.Dispose();
 
-    private async Task EnsureAsync(CancellationToken cancellationToken)
+    private async Task EnsureTableAsync(CancellationToken cancellationToken)
     {
         if (await CheckAsync(cancellationToken) is { } misfit) throw new UsageLedgerException(misfit);
     }
 
-    private async Task<Progress> TryPutAsync(PutItemRequest request, CancellationToken cancellationToken)
+    private async Task<AttemptProgress> TryPutAsync(PutItemRequest request, CancellationToken cancellationToken)
     {
         try
         {
@@ -132,43 +133,43 @@ public sealed class DynamoLedger : IUsageLedger, IUsageRows, IDisposable
         {
             // A newer checkpoint is already stored, or an earlier attempt stored this one and its response was lost.
         }
-        return Progress.Done;
+        return AttemptProgress.Done;
     }
 
     // Rows arrive in chronological order, so only one minute's totals are held in memory at a time.
-    private async IAsyncEnumerable<UsageSum> SumsAsync(
-        string tenant, LedgerMinutes minutes, [EnumeratorCancellation] CancellationToken cancellationToken)
+    private async IAsyncEnumerable<UsageSum> ReadSumsAsync(
+        string tenant, MinuteRange minutes, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var isFirst = true;
-        foreach (var day in minutes.Days())
+        foreach (var day in minutes.SplitByDay())
         {
-            var sums = OnlySums(_reads.DayAsync(tenant, day, isFirst, cancellationToken));
+            var sums = SelectSums(_reads.ReadDayAsync(tenant, day, isFirst, cancellationToken));
             isFirst = false;
-            await foreach (var minute in UsagePeriods.FoldAsync(sums, UsageGranularity.Minute))
+            await foreach (var minute in UsagePeriods.AggregateAsync(sums, UsageGranularity.Minute))
             {
                 foreach (var sum in minute) yield return sum;
             }
         }
     }
 
-    private static async IAsyncEnumerable<UsageSum> OnlySums(IAsyncEnumerable<LedgerRow> rows)
+    private static async IAsyncEnumerable<UsageSum> SelectSums(IAsyncEnumerable<LedgerRow> rows)
     {
         await foreach (var row in rows) yield return row.Sum;
     }
 
     private async IAsyncEnumerable<UsageRow> RowsAsync(
-        string? tenant, LedgerMinutes minutes, [EnumeratorCancellation] CancellationToken cancellationToken)
+        string? tenant, MinuteRange minutes, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        foreach (var day in minutes.Days())
+        foreach (var day in minutes.SplitByDay())
         {
-            await foreach (var one in TenantsAsync(tenant, day.From, cancellationToken))
+            await foreach (var one in ListTenantsAsync(tenant, day.From, cancellationToken))
             {
-                await foreach (var row in _reads.DayAsync(one, day, isBeginning: false, cancellationToken))
+                await foreach (var row in _reads.ReadDayAsync(one, day, isBeginning: false, cancellationToken))
                     yield return row.ToRow();
             }
         }
     }
 
-    private IAsyncEnumerable<string> TenantsAsync(string? tenant, long day, CancellationToken cancellationToken) =>
-        tenant is null ? _reads.TenantsAsync(day, cancellationToken) : new[] { tenant }.ToAsyncEnumerable();
+    private IAsyncEnumerable<string> ListTenantsAsync(string? tenant, long day, CancellationToken cancellationToken) =>
+        tenant is null ? _reads.ListTenantsAsync(day, cancellationToken) : new[] { tenant }.ToAsyncEnumerable();
 }

@@ -15,14 +15,14 @@ public static class DynamoLedgerServices
     /// </summary>
     public static IServiceCollection AddDynamoLedger(this IServiceCollection services)
     {
-        services.AddLedgerParts<DynamoLedger>();
+        services.AddLedgerCommon<DynamoLedger>();
         services.AddOptions<DynamoLedgerOptions>().BindConfiguration("Ledger:Dynamo").ValidateOnStart();
         services.AddSingleton<IValidateOptions<DynamoLedgerOptions>, DynamoLedgerOptionsValidator>();
         services.AddSingleton(provider => new DynamoLedger(
             provider.GetRequiredService<IOptions<DynamoLedgerOptions>>(),
             provider.GetRequiredService<LedgerMetrics>(), provider.GetRequiredService<TimeProvider>(),
             RandomNumberGenerator.GetInt32(int.MaxValue)));
-        services.AddHostedService<DynamoStart>();
+        services.AddHostedService<DynamoStartupCheck>();
         return services;
     }
 }

@@ -8,7 +8,7 @@ namespace Millrace.Ledger.Dynamo;
 
 /// <summary>Creates and validates the ledger table.</summary>
 internal sealed class DynamoTable(
-    AmazonDynamoDBClient client, StoreRetries tries, DynamoLedgerOptions options, TimeProvider time)
+    AmazonDynamoDBClient client, StoreRetryPolicy tries, DynamoLedgerOptions options, TimeProvider time)
 {
     /// <summary>Validates the table, creates it if it is missing, and waits until it is active.</summary>
     /// <returns>Null if the table is usable; otherwise, a message that describes the configuration error.</returns>
@@ -19,16 +19,16 @@ internal sealed class DynamoTable(
         while (true)
         {
             var table = await DescribeAsync(cancellationToken);
-            if ((table is null ? Missing() : Misfit(table)) is { } misfit) return misfit;
+            if ((table is null ? GetMissingTableError() : ValidateKeySchema(table)) is { } misfit) return misfit;
             if (table is null) await CreateAsync(cancellationToken);
             else if (table.TableStatus == TableStatus.ACTIVE || table.TableStatus == TableStatus.UPDATING) return null;
-            if (time.GetElapsedTime(began) >= options.CreateTimeout) throw Late();
+            if (time.GetElapsedTime(began) >= options.CreateTimeout) throw CreateTimeoutException();
             await Task.Delay(options.ProbeInterval, time, cancellationToken);
         }
     }
 
     /// <summary>Returns recommended changes to the table's settings, each with the command that applies it.</summary>
-    public async Task<IReadOnlyList<string>> AdviseAsync(CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<string>> GetRecommendationsAsync(CancellationToken cancellationToken)
     {
         var advice = new List<string>();
         if (await DescribeAsync(cancellationToken) is not { } table) return advice;
@@ -39,7 +39,7 @@ internal sealed class DynamoTable(
                 + $"aws dynamodb update-table --table-name {options.Table} --warm-throughput "
                 + $"WriteUnitsPerSecond={options.WarmWrites}"));
         }
-        if (await EndsItemsAsync(cancellationToken) == false)
+        if (await IsTimeToLiveEnabledAsync(cancellationToken) == false)
         {
             advice.Add(
                 "Time to live is not enabled, so items never expire. Run: "
@@ -50,7 +50,7 @@ internal sealed class DynamoTable(
     }
 
     // Returns null if the request fails. Some databases do not support it, and the credentials may not permit it.
-    private async Task<bool?> EndsItemsAsync(CancellationToken cancellationToken)
+    private async Task<bool?> IsTimeToLiveEnabledAsync(CancellationToken cancellationToken)
     {
         try
         {
@@ -59,23 +59,23 @@ internal sealed class DynamoTable(
             return (ends.TimeToLiveStatus == TimeToLiveStatus.ENABLED
                 || ends.TimeToLiveStatus == TimeToLiveStatus.ENABLING) && ends.AttributeName == DynamoItems.Expires;
         }
-        catch (Exception exception) when (DynamoFailure.IsOne(exception))
+        catch (Exception exception) when (DynamoFailure.IsRequestFailure(exception))
         {
             return null;
         }
     }
 
-    private string? Missing() => options.CreateTable
+    private string? GetMissingTableError() => options.CreateTable
         ? null
         : $"The table '{options.Table}' does not exist. Create it with the string keys pk and sk, or set "
             + "Ledger:Dynamo:CreateTable to true.";
 
     // The inner IOException marks the failure as transient.
-    private UsageLedgerException Late() => new(
+    private UsageLedgerException CreateTimeoutException() => new(
         $"The table '{options.Table}' is not ready after {options.CreateTimeout.TotalSeconds:0} s.",
         new IOException("The table is still being created."));
 
-    private string? Misfit(TableDescription table)
+    private string? ValidateKeySchema(TableDescription table)
     {
         var types = (table.AttributeDefinitions ?? []).ToDictionary(one => one.AttributeName, one => one.AttributeType);
         var found = (table.KeySchema ?? [])
@@ -108,17 +108,17 @@ internal sealed class DynamoTable(
         {
             try
             {
-                await client.CreateTableAsync(Request(), silence.Token);
+                await client.CreateTableAsync(BuildCreateRequest(), silence.Token);
             }
             catch (ResourceInUseException)
             {
                 // Another process or an earlier attempt has already created the table.
             }
-            return Progress.Done;
+            return AttemptProgress.Done;
         },
         cancellationToken);
 
-    private CreateTableRequest Request() => new()
+    private CreateTableRequest BuildCreateRequest() => new()
     {
         TableName = options.Table,
         BillingMode = BillingMode.PAY_PER_REQUEST,

@@ -32,15 +32,15 @@ internal sealed class LedgerFile : IDisposable
         """;
 
     // Pruning and roll-ups need temporary space, so maintenance may exceed the file size limit by this amount.
-    private const long TendingBytes = 64L << 20;
+    private const long MaintenanceReserveBytes = 64L << 20;
 
-    private static readonly FileLayout Layout = new(1, Tables, Additions);
+    private static readonly DatabaseSchema Layout = new(1, Tables, Additions);
     private static readonly TimeSpan BusyTimeout = TimeSpan.FromSeconds(30);
 
-    private readonly HeldFile? _held;
+    private readonly LockedDatabase? _held;
     private readonly long _bytesMax;
 
-    private LedgerFile(SqliteConnection connection, HeldFile? held, long bytesMax) =>
+    private LedgerFile(SqliteConnection connection, LockedDatabase? held, long bytesMax) =>
         (Connection, _held, _bytesMax) = (connection, held, bytesMax);
 
     /// <summary>The database connection. Must be used by one thread at a time.</summary>
@@ -52,70 +52,71 @@ internal sealed class LedgerFile : IDisposable
     /// </exception>
     public static LedgerFile Open(SqliteLedgerOptions options)
     {
-        var held = HeldFile.Open(
-            PathOf(options.Folder), Layout, options.FileBytesMax,
+        var held = LockedDatabase.Open(
+            GetPath(options.Folder), Layout, options.FileBytesMax,
             (message, cause) => new UsageLedgerException(message, cause));
         return new LedgerFile(held.Connection, held, options.FileBytesMax);
     }
 
     /// <summary>Opens the file for reading. Another process may be writing to the file.</summary>
     /// <exception cref="UsageLedgerException">The file is missing, corrupt or unreadable.</exception>
-    public static LedgerFile OpenToRead(string folder)
+    public static LedgerFile OpenForReading(string folder)
     {
-        var path = PathOf(folder);
+        var path = GetPath(folder);
         if (!File.Exists(path)) throw new UsageLedgerException($"The usage ledger file {path} does not exist.");
         try
         {
             // Open read-write, because a reader must create the shared-memory file if no other process has the database
             // open.
-            var connection = Connections.Open(path, SqliteOpenMode.ReadWrite, BusyTimeout);
+            var connection = SqliteConnections.Open(path, SqliteOpenMode.ReadWrite, BusyTimeout);
             connection.Execute("PRAGMA query_only = 1");
             return new LedgerFile(connection, null, long.MaxValue);
         }
         catch (SqliteException exception)
         {
-            throw Told(path, exception);
+            throw ToLedgerException(path, exception);
         }
     }
 
     /// <summary>Returns the full path of the database file in the specified directory.</summary>
-    public static string PathOf(string folder) => Path.Combine(Path.GetFullPath(folder), Name);
+    public static string GetPath(string folder) => Path.Combine(Path.GetFullPath(folder), Name);
 
     /// <summary>
     /// Runs maintenance with a temporarily raised size limit, so that maintenance also works on a full file.
     /// </summary>
     /// <exception cref="SqliteException">The maintenance failed.</exception>
-    public void Tend(Action act)
+    public void RunMaintenance(Action act)
     {
-        Connection.LimitTo(_bytesMax + TendingBytes);
+        Connection.SetMaxSize(_bytesMax + MaintenanceReserveBytes);
         try
         {
             act();
         }
         finally
         {
-            Connection.LimitTo(_bytesMax);
+            Connection.SetMaxSize(_bytesMax);
         }
     }
 
     /// <summary>Converts the error from a failed write to an exception with a message for operators.</summary>
-    public UsageLedgerException Told(SqliteException exception)
+    public UsageLedgerException ToLedgerException(SqliteException exception)
     {
         // SQLite returns SQLITE_FULL both for its own size limit and for a full disk.
         var isOwnLimit = exception.SqliteErrorCode == SQLitePCL.raw.SQLITE_FULL
-            && new DriveInfo(Path.GetDirectoryName(Connection.DataSource)!).AvailableFreeSpace > TendingBytes;
+            && new DriveInfo(
+                Path.GetDirectoryName(Connection.DataSource)!).AvailableFreeSpace > MaintenanceReserveBytes;
         return isOwnLimit
             ? new UsageLedgerException(
                 $"{Connection.DataSource} is full: Ledger:Sqlite:FileBytesMax limits it to {_bytesMax} bytes. Increase "
                 + "the limit or reduce Ledger:Sqlite:Keep, then restart. Conversions and billing are not affected, but "
                 + "usage queries do not include new usage.",
                 exception)
-            : Told(Connection.DataSource, exception);
+            : ToLedgerException(Connection.DataSource, exception);
     }
 
     /// <summary>Converts a SQLite error to an exception with a message for operators.</summary>
-    public static UsageLedgerException Told(string path, SqliteException exception) =>
-        new($"{HeldFile.Describe(path, exception)} Invoices do not depend on this file.", exception);
+    public static UsageLedgerException ToLedgerException(string path, SqliteException exception) =>
+        new($"{LockedDatabase.DescribeError(path, exception)} Invoices do not depend on this file.", exception);
 
     public void Dispose()
     {

@@ -37,17 +37,17 @@ internal sealed class LedgerRollUp(SqliteConnection connection)
     /// <summary>Rolls up the oldest hour that is due.</summary>
     /// <returns>False if no hour is due.</returns>
     /// <exception cref="SqliteException">The roll-up failed. The caller must roll back the transaction.</exception>
-    public bool Step(DateTimeOffset now)
+    public bool RollUpNextHour(DateTimeOffset now)
     {
         // Use the earlier of the current time and the latest row, so that neither a clock that is far ahead nor rows
         // with future timestamps can trigger an early roll-up.
-        var latest = Number("SELECT max(minute) FROM usage", 0) ?? 0;
-        var old = Math.Min(LedgerMinutes.Of(now), latest) - (long)Age.TotalMinutes;
-        while (Number("SELECT min(minute) FROM usage WHERE minute >= $at", _next) is { } minute)
+        var latest = QueryNumber("SELECT max(minute) FROM usage", 0) ?? 0;
+        var old = Math.Min(MinuteRange.ToMinuteNumber(now), latest) - (long)Age.TotalMinutes;
+        while (QueryNumber("SELECT min(minute) FROM usage WHERE minute >= $at", _next) is { } minute)
         {
             var hour = minute / HourMinutes;
             if ((hour + 1) * HourMinutes > old) return false;
-            var isNew = Number("SELECT hour FROM rolled_up WHERE hour = $at", hour) is null;
+            var isNew = QueryNumber("SELECT hour FROM rolled_up WHERE hour = $at", hour) is null;
             if (isNew) Run(hour * HourMinutes);
             _next = (hour + 1) * HourMinutes;
             if (isNew) return true;
@@ -61,9 +61,9 @@ internal sealed class LedgerRollUp(SqliteConnection connection)
         statement.Run(from, from + HourMinutes);
     }
 
-    private long? Number(string sql, long at)
+    private long? QueryNumber(string sql, long at)
     {
         using var statement = new Statement(connection, sql, "$at");
-        return statement.Number(at);
+        return statement.QueryInt64(at);
     }
 }

@@ -82,7 +82,7 @@ internal sealed class LedgerTables : IDisposable
         }
         var together = jobs.GroupBy(sum => (sum.Tenant, sum.Minute, sum.Lane, sum.Class))
             .Select(same => same.Aggregate(UsagePeriods.Add));
-        foreach (var row in LedgerRows.OfSums(batch, together)) Put(row);
+        foreach (var row in LedgerRows.CreateFromSums(batch, together)) Put(row);
         return late;
     }
 
@@ -91,7 +91,7 @@ internal sealed class LedgerTables : IDisposable
     {
         var sum = row.Sum;
         _put.Run(
-            sum.Tenant, LedgerMinutes.Of(sum.Minute), row.Key, (int)sum.Lane, (int)sum.Class, sum.Answers,
+            sum.Tenant, MinuteRange.ToMinuteNumber(sum.Minute), row.Key, (int)sum.Lane, (int)sum.Class, sum.Answers,
             sum.Billable, sum.BytesIn, sum.BytesOut, sum.Pixels);
     }
 
@@ -107,23 +107,23 @@ internal sealed class LedgerTables : IDisposable
     public bool Prune(DateTimeOffset before, int rowsMax)
     {
         _pruneEpochs.Run(before.ToUnixTimeMilliseconds());
-        if (_prune.Run(LedgerMinutes.Of(before), rowsMax) == rowsMax) return true;
+        if (_prune.Run(MinuteRange.ToMinuteNumber(before), rowsMax) == rowsMax) return true;
 
         // Delete the roll-up markers last. Otherwise, an hour's remaining rows would be rolled up again.
-        _pruneJobs.Run(LedgerMinutes.Of(before));
+        _pruneJobs.Run(MinuteRange.ToMinuteNumber(before));
         return false;
     }
 
     /// <summary>Marks a job as counted. Returns false if the job was already counted.</summary>
     private bool Put(UsageRecord job)
     {
-        var minute = LedgerMinutes.Of(job.At);
-        return _putJob.Run(minute, MarkOf(job.Id), job.Tenant, LedgerRows.KeyOf(job)) == 1;
+        var minute = MinuteRange.ToMinuteNumber(job.At);
+        return _putJob.Run(minute, GetJobFingerprint(job.Id), job.Tenant, LedgerRows.GetKey(job)) == 1;
     }
 
     // Eight bytes are enough to distinguish the jobs of one minute, because a version 7 UUID has more than 60 random
     // bits.
-    private static long MarkOf(Guid job)
+    private static long GetJobFingerprint(Guid job)
     {
         Span<byte> bytes = stackalloc byte[16];
         job.TryWriteBytes(bytes);
@@ -132,9 +132,9 @@ internal sealed class LedgerTables : IDisposable
 
     private bool IsRolledUp(DateTimeOffset at, Dictionary<long, bool> hours)
     {
-        var hour = LedgerMinutes.Of(at) / LedgerRollUp.HourMinutes;
+        var hour = MinuteRange.ToMinuteNumber(at) / LedgerRollUp.HourMinutes;
         if (hours.TryGetValue(hour, out var known)) return known;
-        return hours[hour] = _isRolledUp.Number(hour) > 0;
+        return hours[hour] = _isRolledUp.QueryInt64(hour) > 0;
     }
 
     public void Dispose()

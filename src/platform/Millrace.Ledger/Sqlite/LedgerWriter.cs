@@ -7,10 +7,10 @@ namespace Millrace.Ledger.Sqlite;
 /// <summary>
 /// The single writer of the ledger file. Prunes expired rows and rolls up old hours between transactions.
 /// </summary>
-internal sealed class LedgerWriter : GroupWriter
+internal sealed class LedgerWriter : GroupCommitWriter
 {
     // Maximum number of changes per transaction. Each change is an entire usage batch.
-    private const int TogetherMax = 64;
+    private const int ChangesPerTransactionMax = 64;
 
     // Maximum number of queued changes. Further callers wait until the queue has capacity.
     private const int WaitingMax = 256;
@@ -25,17 +25,17 @@ internal sealed class LedgerWriter : GroupWriter
     private readonly LedgerRollUp _rollUp;
     private readonly TimeSpan _keep;
     private readonly TimeProvider _time;
-    private readonly Action<string?> _tell;
-    private Exception? _untended;
+    private readonly Action<string?> _reportError;
+    private Exception? _maintenanceError;
     private long? _prunedAt;
 
     /// <summary>Starts the writer, which takes exclusive ownership of the file and its connection.</summary>
     /// <param name="keep">The retention period of rows.</param>
     /// <param name="tell">Invoked after each transaction with the error message, or with null on success.</param>
     public LedgerWriter(LedgerFile file, TimeSpan keep, TimeProvider time, Action<string?> tell)
-        : base(file.Connection, "usage ledger", TogetherMax, WaitingMax)
+        : base(file.Connection, "usage ledger", ChangesPerTransactionMax, WaitingMax)
     {
-        (_file, _keep, _time, _tell) = (file, keep, time, tell);
+        (_file, _keep, _time, _reportError) = (file, keep, time, tell);
         _tables = new LedgerTables(file.Connection);
         _rollUp = new LedgerRollUp(file.Connection);
     }
@@ -44,7 +44,7 @@ internal sealed class LedgerWriter : GroupWriter
     /// <param name="run">Applies the change. May be invoked again after a rollback.</param>
     /// <param name="cancellationToken">Cancels the wait. The change may still be applied.</param>
     /// <exception cref="UsageLedgerException">The write failed. The change may still have been stored.</exception>
-    public Task DoAsync(Action<LedgerTables> run, CancellationToken cancellationToken) => DoAsync(
+    public Task DoAsync(Action<LedgerTables> run, CancellationToken cancellationToken) => ExecuteAsync(
         new Change<bool>(() =>
         {
             run(_tables);
@@ -53,11 +53,13 @@ internal sealed class LedgerWriter : GroupWriter
         cancellationToken);
 
     // Maintenance runs in separate transactions, so the space it frees is not rolled back if the changes fail.
-    protected override void Prepare(List<Change> together) => _untended = Try(() => _file.Tend(Tend));
+    protected override void PrepareBatch(List<Change> together) =>
+        _maintenanceError = TryRun(() => _file.RunMaintenance(RunMaintenance));
 
-    protected override void Report() => _tell((Fault ?? _untended)?.Message);
+    protected override void OnCommitAttempted() => _reportError((Fault ?? _maintenanceError)?.Message);
 
-    protected override Exception Explain(SqliteException exception, bool mayBeStored) => _file.Told(exception);
+    protected override Exception TranslateException(SqliteException exception, bool mayBeStored) =>
+        _file.ToLedgerException(exception);
 
     protected override void CloseFile()
     {
@@ -67,9 +69,9 @@ internal sealed class LedgerWriter : GroupWriter
 
     // Roll up only one hour per call to limit the delay for pending writes. At this rate, a backlog of one year takes
     // about a day.
-    private void Tend()
+    private void RunMaintenance()
     {
-        _rollUp.Step(_time.GetUtcNow());
+        _rollUp.RollUpNextHour(_time.GetUtcNow());
         if (_prunedAt is { } at && _time.GetElapsedTime(at) < PruneEvery) return;
         _file.Connection.Execute("BEGIN IMMEDIATE");
         var isMore = _tables.Prune(_time.GetUtcNow() - _keep, PruneRowsMax);

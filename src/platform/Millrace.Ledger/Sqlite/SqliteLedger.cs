@@ -16,7 +16,7 @@ public sealed partial class SqliteLedger : IUsageLedger, IUsageRows, IHostedServ
     private readonly LedgerHealth _health;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
-    private readonly LedgerReading _reading;
+    private readonly SqliteLedgerReader _reading;
     private LedgerWriter? _writer;
 
     /// <summary>Creates a ledger that can only be read. Call <see cref="StartAsync"/> to open it for writing.</summary>
@@ -24,15 +24,15 @@ public sealed partial class SqliteLedger : IUsageLedger, IUsageRows, IHostedServ
         IOptions<SqliteLedgerOptions> options, LedgerHealth health, TimeProvider time, ILogger<SqliteLedger> logger)
     {
         (_options, _health, _time, _logger) = (options.Value, health, time, logger);
-        _reading = new LedgerReading(_options.Folder);
+        _reading = new SqliteLedgerReader(_options.Folder);
     }
 
     /// <summary>Opens the file for writing, creating it if necessary.</summary>
     /// <exception cref="UsageLedgerException">The file could not be opened.</exception>
     public Task StartAsync(CancellationToken cancellationToken)
     {
-        _writer = new LedgerWriter(LedgerFile.Open(_options), _options.Keep, _time, Tell);
-        LogOpened(LedgerFile.PathOf(_options.Folder));
+        _writer = new LedgerWriter(LedgerFile.Open(_options), _options.Keep, _time, UpdateHealth);
+        LogOpened(LedgerFile.GetPath(_options.Folder));
         return Task.CompletedTask;
     }
 
@@ -50,38 +50,39 @@ public sealed partial class SqliteLedger : IUsageLedger, IUsageRows, IHostedServ
     /// </exception>
     public async Task PutAsync(UsageBatch batch, CancellationToken cancellationToken)
     {
-        var (sums, late) = (LedgerRows.OfSums(batch, batch.Sums), 0);
+        var (sums, late) = (LedgerRows.CreateFromSums(batch, batch.Sums), 0);
         await Writer.DoAsync(tables => late = tables.Put(batch, sums), cancellationToken);
         if (late > 0) LogLate(late, batch.Recorder, batch.Epoch, LedgerRollUp.Age.TotalDays);
     }
 
     public IAsyncEnumerable<UsageSum> ReadAsync(
         string tenant, DateTimeOffset from, DateTimeOffset until, CancellationToken cancellationToken) =>
-        _reading.SumsAsync(tenant, LedgerMinutes.Between(from, until), cancellationToken);
+        _reading.ReadSumsAsync(tenant, MinuteRange.Between(from, until), cancellationToken);
 
-    public IAsyncEnumerable<UsageRow> RowsAsync(
+    public IAsyncEnumerable<UsageRow> ReadRowsAsync(
         string? tenant, DateTimeOffset from, DateTimeOffset until, CancellationToken cancellationToken) =>
-        _reading.RowsAsync(tenant, from, until, cancellationToken);
+        _reading.ReadRowsAsync(tenant, from, until, cancellationToken);
 
     public Task PutEpochAsync(UsageEpoch epoch, CancellationToken cancellationToken) =>
         Writer.DoAsync(tables => tables.Put(epoch), cancellationToken);
 
-    public IAsyncEnumerable<UsageEpoch> EpochsAsync(DateTimeOffset endedAfter, CancellationToken cancellationToken) =>
-        _reading.EpochsAsync(endedAfter, cancellationToken);
+    public IAsyncEnumerable<UsageEpoch> ListEpochsAsync(
+        DateTimeOffset endedAfter, CancellationToken cancellationToken) =>
+        _reading.ListEpochsAsync(endedAfter, cancellationToken);
 
     /// <summary>
     /// Returns the used and maximum size of the file. Can be called while another process is writing.
     /// </summary>
     /// <exception cref="UsageLedgerException">The file is missing or unreadable.</exception>
-    public LedgerRoom Room()
+    public LedgerSpaceUsage GetSpaceUsage()
     {
-        using var file = LedgerFile.OpenToRead(_options.Folder);
-        return new LedgerRoom(file.Connection.BytesUsed(), _options.FileBytesMax);
+        using var file = LedgerFile.OpenForReading(_options.Folder);
+        return new LedgerSpaceUsage(file.Connection.GetUsedBytes(), _options.FileBytesMax);
     }
 
     private LedgerWriter Writer => _writer ?? throw new InvalidOperationException("The usage ledger is not open.");
 
-    private void Tell(string? trouble)
+    private void UpdateHealth(string? trouble)
     {
         if (_health.Unready is null && trouble is not null) LogTrouble(trouble);
         _health.Unready = trouble;
@@ -102,4 +103,4 @@ public sealed partial class SqliteLedger : IUsageLedger, IUsageRows, IHostedServ
 /// <summary>The space usage of the ledger file.</summary>
 /// <param name="BytesUsed">Bytes occupied by retained rows.</param>
 /// <param name="BytesMax">The limit set by <c>Ledger:Sqlite:FileBytesMax</c>.</param>
-public readonly record struct LedgerRoom(long BytesUsed, long BytesMax);
+public readonly record struct LedgerSpaceUsage(long BytesUsed, long BytesMax);

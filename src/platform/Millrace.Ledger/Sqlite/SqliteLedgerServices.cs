@@ -15,7 +15,7 @@ public static class SqliteLedgerServices
     /// </summary>
     public static IServiceCollection AddSqliteLedger(this IServiceCollection services)
     {
-        services.AddLedgerParts<SqliteLedger>();
+        services.AddLedgerCommon<SqliteLedger>();
         services.AddOptions<SqliteLedgerOptions>().BindConfiguration("Ledger:Sqlite").ValidateOnStart();
         services.AddSingleton<IValidateOptions<SqliteLedgerOptions>, SqliteLedgerOptionsValidator>();
         services.AddSingleton<SqliteLedger>();

@@ -42,7 +42,7 @@ internal sealed class BufferedRecords(int max)
     }
 
     /// <summary>Runs an action under the lock if the buffer is empty. Returns whether the action ran.</summary>
-    public bool IfEmpty(Action act)
+    public bool RunIfEmpty(Action act)
     {
         lock (_lock)
         {

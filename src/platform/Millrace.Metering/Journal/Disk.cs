@@ -7,13 +7,13 @@ namespace Millrace.Metering.Journal;
 /// <summary>File system operations that the journal needs and .NET does not provide.</summary>
 internal static partial class Disk
 {
-    private const int Synchronously = 4;
+    private const int MsSync = 4;
 
     /// <summary>Flushes a file's data and length to disk (<c>fdatasync</c>).</summary>
     /// <exception cref="IOException">The flush failed.</exception>
     public static void Flush(SafeFileHandle file)
     {
-        if (FlushBytes(file) != 0) throw Failure("flush the file to disk");
+        if (FlushBytes(file) != 0) throw CreateException("flush the file to disk");
     }
 
     /// <summary>Flushes a range of a memory-mapped file to disk (<c>msync</c>).</summary>
@@ -21,7 +21,7 @@ internal static partial class Disk
     /// <exception cref="IOException">The flush failed.</exception>
     public static unsafe void FlushMemory(byte* start, int length)
     {
-        if (FlushMapped(start, (nuint)length, Synchronously) != 0) throw Failure("flush the file to disk");
+        if (FlushMapped(start, (nuint)length, MsSync) != 0) throw CreateException("flush the file to disk");
     }
 
     /// <summary>
@@ -37,15 +37,15 @@ internal static partial class Disk
     /// <exception cref="IOException">The space could not be allocated.</exception>
     public static void Reserve(SafeFileHandle file, long bytes)
     {
-        if (Allocate(file, 0, 0, bytes) != 0) throw Failure("allocate disk space");
+        if (Allocate(file, 0, 0, bytes) != 0) throw CreateException("allocate disk space");
     }
 
     /// <summary>Flushes a directory's entries to disk.</summary>
     /// <exception cref="IOException">The flush failed.</exception>
-    public static void FlushNames(string folder)
+    public static void FlushDirectory(string folder)
     {
         using var handle = Open(folder, 0);
-        if (handle.IsInvalid || FlushAll(handle) != 0) throw Failure($"flush the directory '{folder}'");
+        if (handle.IsInvalid || FlushAll(handle) != 0) throw CreateException($"flush the directory '{folder}'");
     }
 
     /// <summary>Replaces a small file atomically. The new content is durable when this method returns.</summary>
@@ -59,10 +59,10 @@ internal static partial class Disk
             Flush(file);
         }
         File.Move(made, path, overwrite: true);
-        FlushNames(Path.GetDirectoryName(path)!);
+        FlushDirectory(Path.GetDirectoryName(path)!);
     }
 
-    private static IOException Failure(string act)
+    private static IOException CreateException(string act)
     {
         var reason = new Win32Exception(Marshal.GetLastPInvokeError());
         return new IOException($"Failed to {act}: {reason.Message}", reason);

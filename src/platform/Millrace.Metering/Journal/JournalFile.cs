@@ -13,10 +13,10 @@ namespace Millrace.Metering.Journal;
 internal sealed unsafe class JournalFile : IDisposable
 {
     /// <summary>The file name extension. The base name is the file number.</summary>
-    public const string Ending = ".journal";
+    public const string Extension = ".journal";
 
     /// <summary>Size of the file header, in bytes.</summary>
-    public const int HeadBytes = 28;
+    public const int HeaderBytes = 28;
 
     /// <summary>
     /// The page size. A page that is being flushed is not written to again, because the write would block on the disk.
@@ -27,7 +27,7 @@ internal sealed unsafe class JournalFile : IDisposable
     /// <summary>
     /// Number of bytes ahead of the writer that are prefaulted, so that the writer does not block on a page fault.
     /// </summary>
-    private const int ReadyBytes = 1024 * 1024;
+    private const int PrefaultBytes = 1024 * 1024;
 
     private static readonly byte[] Magic = "MRUSAGE1"u8.ToArray();
     private readonly SafeFileHandle _handle;
@@ -47,7 +47,7 @@ internal sealed unsafe class JournalFile : IDisposable
             handle, null, length, MemoryMappedFileAccess.ReadWrite, HandleInheritability.None, leaveOpen: true);
         _view = _map.CreateViewAccessor(0, length);
         _view.SafeMemoryMappedViewHandle.AcquirePointer(ref _bytes);
-        MakeReady();
+        Prefault();
     }
 
     /// <summary>The file's number within the epoch, starting at 1.</summary>
@@ -59,7 +59,7 @@ internal sealed unsafe class JournalFile : IDisposable
     /// <summary>
     /// Number of bytes remaining, measured from the next position at which a maximum-size frame fits in a page.
     /// </summary>
-    public int Room => _length - Fitting(Bytes, JournalFrame.BytesMax);
+    public int RemainingBytes => _length - GetFrameOffset(Bytes, JournalFrame.BytesMax);
 
     /// <summary>
     /// Creates and preallocates a file without writing its header. The directory entry and allocation are durable when
@@ -68,7 +68,7 @@ internal sealed unsafe class JournalFile : IDisposable
     /// <exception cref="IOException">The file could not be created. No partial file remains.</exception>
     public static JournalFile Create(string folder, int number, int bytes)
     {
-        var path = PathOf(folder, number);
+        var path = GetPath(folder, number);
         SafeFileHandle? handle = null;
         try
         {
@@ -76,7 +76,7 @@ internal sealed unsafe class JournalFile : IDisposable
                 path, FileMode.Create, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
             Disk.Reserve(handle, bytes);
             Disk.Flush(handle);
-            Disk.FlushNames(folder);
+            Disk.FlushDirectory(folder);
             return new JournalFile(handle, number, bytes);
         }
         catch
@@ -88,50 +88,50 @@ internal sealed unsafe class JournalFile : IDisposable
     }
 
     /// <summary>Returns the path of a journal file.</summary>
-    public static string PathOf(string folder, int number) =>
-        Path.Combine(folder, number.ToString("D8", CultureInfo.InvariantCulture) + Ending);
+    public static string GetPath(string folder, int number) =>
+        Path.Combine(folder, number.ToString("D8", CultureInfo.InvariantCulture) + Extension);
 
     /// <summary>Parses a file header.</summary>
     /// <returns>
     /// The sequence number of the first frame, or null if the header is invalid or belongs to another epoch.
     /// </returns>
-    public static long? ReadHead(ReadOnlySpan<byte> head, long epoch)
+    public static long? ReadHeader(ReadOnlySpan<byte> head, long epoch)
     {
-        if (head.Length < HeadBytes || !head.StartsWith(Magic)) return null;
+        if (head.Length < HeaderBytes || !head.StartsWith(Magic)) return null;
         var first = BinaryPrimitives.ReadInt64LittleEndian(head[16..]);
         var check = BinaryPrimitives.ReadUInt32LittleEndian(head[24..]);
         var isSound = BinaryPrimitives.ReadInt64LittleEndian(head[8..]) == epoch
-            && check == JournalFrame.Check(epoch, first, Magic);
+            && check == JournalFrame.ComputeChecksum(epoch, first, Magic);
         return isSound ? first : null;
     }
 
     /// <summary>Rounds an offset up to a page boundary.</summary>
-    public static long PageAfter(long offset) => (offset + PageBytes - 1) / PageBytes * PageBytes;
+    public static long AlignToPage(long offset) => (offset + PageBytes - 1) / PageBytes * PageBytes;
 
     /// <summary>Writes the file header.</summary>
-    public void Begin(long epoch, long first)
+    public void WriteHeader(long epoch, long first)
     {
-        Span<byte> head = stackalloc byte[HeadBytes];
+        Span<byte> head = stackalloc byte[HeaderBytes];
         Magic.CopyTo(head);
         BinaryPrimitives.WriteInt64LittleEndian(head[8..], epoch);
         BinaryPrimitives.WriteInt64LittleEndian(head[16..], first);
-        BinaryPrimitives.WriteUInt32LittleEndian(head[24..], JournalFrame.Check(epoch, first, Magic));
+        BinaryPrimitives.WriteUInt32LittleEndian(head[24..], JournalFrame.ComputeChecksum(epoch, first, Magic));
         Append(head);
     }
 
     /// <summary>Appends a frame. The caller must ensure that the file has enough space.</summary>
     public void Append(ReadOnlySpan<byte> frame)
     {
-        var at = Fitting(_used, frame.Length);
+        var at = GetFrameOffset(_used, frame.Length);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(frame.Length, _length - at);
         Disk.Copy(frame, _bytes + at);
         Volatile.Write(ref _used, at + frame.Length);
     }
 
     /// <summary>Moves the write position to the next page boundary so that the preceding data can be flushed.</summary>
-    public void LeavePage() => Volatile.Write(ref _used, (int)Math.Min(PageAfter(_used), _length));
+    public void AdvanceToNextPage() => Volatile.Write(ref _used, (int)Math.Min(AlignToPage(_used), _length));
 
-    /// <summary>Flushes the data up to the specified offset. Call <see cref="LeavePage"/> first.</summary>
+    /// <summary>Flushes the data up to the specified offset. Call <see cref="AdvanceToNextPage"/> first.</summary>
     /// <exception cref="IOException">The flush failed. The next call retries the same range.</exception>
     public void Flush(int through)
     {
@@ -149,7 +149,7 @@ internal sealed unsafe class JournalFile : IDisposable
             throw;
         }
         (_flushed, _isDirtyAgain) = (through, false);
-        MakeReady();
+        Prefault();
     }
 
     /// <summary>Flushes the file, releases the unused preallocated space, and closes the file.</summary>
@@ -171,11 +171,11 @@ internal sealed unsafe class JournalFile : IDisposable
         _handle.Dispose();
     }
 
-    private void MakeReady()
+    private void Prefault()
     {
-        var ready = (int)Math.Min(PageAfter((long)Bytes + ReadyBytes), _length);
+        var ready = (int)Math.Min(AlignToPage((long)Bytes + PrefaultBytes), _length);
         // Skip the current page, which is already prefaulted and may be receiving writes.
-        Touch(Math.Max(_ready, (int)PageAfter(Bytes)), ready);
+        Touch(Math.Max(_ready, (int)AlignToPage(Bytes)), ready);
         _ready = Math.Max(_ready, ready);
     }
 
@@ -187,6 +187,6 @@ internal sealed unsafe class JournalFile : IDisposable
     }
 
     // A frame must fit within one page and must not use the page's last byte.
-    private static int Fitting(int at, int length) =>
-        at % PageBytes + length < PageBytes ? at : (int)PageAfter(at);
+    private static int GetFrameOffset(int at, int length) =>
+        at % PageBytes + length < PageBytes ? at : (int)AlignToPage(at);
 }

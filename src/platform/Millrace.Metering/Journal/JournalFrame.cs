@@ -18,10 +18,10 @@ internal static class JournalFrame
     public const int TenantBytesMax = 400;
 
     /// <summary>Size of the frame header (checksum and length), in bytes.</summary>
-    public const int HeadBytes = 6;
+    public const int HeaderBytes = 6;
 
     /// <summary>Maximum size of a frame. Each variable-length integer takes at most 10 bytes.</summary>
-    public const int BytesMax = HeadBytes + FixedBytes + (9 * 10) + TenantBytesMax;
+    public const int BytesMax = HeaderBytes + FixedBytes + (9 * 10) + TenantBytesMax;
 
     private const int FixedBytes = 37;
     private const byte None = 0xff;
@@ -34,7 +34,7 @@ internal static class JournalFrame
     /// </param>
     public static int Write(Span<byte> frame, long epoch, long sequence, UsageRecord record, long at)
     {
-        var payload = frame[HeadBytes..];
+        var payload = frame[HeaderBytes..];
         BinaryPrimitives.WriteInt64LittleEndian(payload, at);
         BinaryPrimitives.WriteInt64LittleEndian(payload[8..], at - record.At.ToUnixTimeMilliseconds());
         record.Id.TryWriteBytes(payload[16..], bigEndian: true, out _);
@@ -45,21 +45,22 @@ internal static class JournalFrame
         payload[36] = record.IsBillable ? (byte)1 : (byte)0;
         var length = FixedBytes + WriteVariable(payload[FixedBytes..], record);
         BinaryPrimitives.WriteUInt16LittleEndian(frame[4..], (ushort)length);
-        BinaryPrimitives.WriteUInt32LittleEndian(frame, Check(epoch, sequence, payload[..length]));
-        return HeadBytes + length;
+        BinaryPrimitives.WriteUInt32LittleEndian(frame, ComputeChecksum(epoch, sequence, payload[..length]));
+        return HeaderBytes + length;
     }
 
     /// <summary>Validates the frame at the start of a buffer and returns its payload.</summary>
     /// <param name="sequence">The expected sequence number, which is part of the checksum.</param>
     /// <returns>False if the frame is truncated or invalid.</returns>
-    public static bool TryFind(ReadOnlySpan<byte> bytes, long epoch, long sequence, out ReadOnlySpan<byte> payload)
+    public static bool TryGetPayload(
+        ReadOnlySpan<byte> bytes, long epoch, long sequence, out ReadOnlySpan<byte> payload)
     {
         payload = default;
-        if (bytes.Length < HeadBytes) return false;
+        if (bytes.Length < HeaderBytes) return false;
         var length = BinaryPrimitives.ReadUInt16LittleEndian(bytes[4..]);
-        if (length < FixedBytes || length > BytesMax - HeadBytes || bytes.Length < HeadBytes + length) return false;
-        payload = bytes.Slice(HeadBytes, length);
-        return BinaryPrimitives.ReadUInt32LittleEndian(bytes) == Check(epoch, sequence, payload);
+        if (length < FixedBytes || length > BytesMax - HeaderBytes || bytes.Length < HeaderBytes + length) return false;
+        payload = bytes.Slice(HeaderBytes, length);
+        return BinaryPrimitives.ReadUInt32LittleEndian(bytes) == ComputeChecksum(epoch, sequence, payload);
     }
 
     /// <summary>Decodes the payload of a validated frame.</summary>
@@ -73,8 +74,8 @@ internal static class JournalFrame
             At = DateTimeOffset.FromUnixTimeMilliseconds(at),
             Lane = (Lane)payload[32],
             Class = (UsageClass)payload[33],
-            Source = FormatOf(payload[34]),
-            Result = FormatOf(payload[35]),
+            Source = DecodeFormat(payload[34]),
+            Result = DecodeFormat(payload[35]),
             IsBillable = payload[36] != 0,
             BytesIn = ReadNumber(ref numbers),
             BytesOut = ReadNumber(ref numbers),
@@ -89,7 +90,7 @@ internal static class JournalFrame
     }
 
     /// <summary>Computes the CRC-32C checksum of the epoch, sequence number and bytes.</summary>
-    public static uint Check(long epoch, long sequence, ReadOnlySpan<byte> bytes)
+    public static uint ComputeChecksum(long epoch, long sequence, ReadOnlySpan<byte> bytes)
     {
         var check = BitOperations.Crc32C(BitOperations.Crc32C(uint.MaxValue, (ulong)epoch), (ulong)sequence);
         for (; bytes.Length >= 8; bytes = bytes[8..])
@@ -155,7 +156,7 @@ internal static class JournalFrame
         return text;
     }
 
-    private static ImageFormat? FormatOf(byte number) => number == None ? null : (ImageFormat)number;
+    private static ImageFormat? DecodeFormat(byte number) => number == None ? null : (ImageFormat)number;
 }
 
 /// <summary>A usage record read from the journal.</summary>

@@ -7,18 +7,18 @@ namespace Millrace.Metering.Journal;
 internal sealed class JournalThread : IDisposable
 {
     /// <summary>How long shutdown waits for the final iteration.</summary>
-    private static readonly TimeSpan LastRound = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(5);
 
     private readonly UsageJournal _journal;
     private readonly ITimer _timer;
     private readonly Thread _thread;
-    private volatile bool _ends;
+    private volatile bool _isStopping;
 
     /// <summary>Starts the thread.</summary>
     public JournalThread(UsageJournal journal, TimeSpan interval, TimeProvider time)
     {
         _journal = journal;
-        _timer = time.CreateTimer(_ => journal.Full.Set(), null, interval, interval);
+        _timer = time.CreateTimer(_ => journal.WakeEvent.Set(), null, interval, interval);
         _thread = new Thread(Run) { IsBackground = true, Name = "usage journal" };
         _thread.Start();
     }
@@ -26,28 +26,28 @@ internal sealed class JournalThread : IDisposable
     /// <summary>
     /// Runs one iteration. Failed disk operations are reported and then retried in the next iteration.
     /// </summary>
-    public static void Turn(UsageJournal journal)
+    public static void RunOnce(UsageJournal journal)
     {
-        var isWell = Try(journal, "make room", journal.Prepare);
+        var isWell = Try(journal, "make room", journal.PrepareNextFile);
         isWell &= Try(journal, "flush", journal.Flush);
-        if (isWell) journal.Succeed();
-        journal.Unload();
+        if (isWell) journal.ClearFailure();
+        journal.DrainBuffer();
     }
 
     /// <summary>Stops the thread after a final iteration.</summary>
     /// <returns>False if the thread did not stop within 5 seconds, which indicates a hung disk.</returns>
-    public bool End()
+    public bool Stop()
     {
-        if (!_ends)
+        if (!_isStopping)
         {
-            _ends = true;
+            _isStopping = true;
             _timer.Dispose();
-            _journal.Full.Set();
+            _journal.WakeEvent.Set();
         }
-        return _thread.Join(LastRound);
+        return _thread.Join(StopTimeout);
     }
 
-    public void Dispose() => End();
+    public void Dispose() => Stop();
 
     private static bool Try(UsageJournal journal, string what, Action act)
     {
@@ -58,17 +58,17 @@ internal sealed class JournalThread : IDisposable
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            journal.Fail(what, exception);
+            journal.RecordFailure(what, exception);
             return false;
         }
     }
 
     private void Run()
     {
-        while (!_ends)
+        while (!_isStopping)
         {
-            _journal.Full.WaitOne();
-            Turn(_journal);
+            _journal.WakeEvent.WaitOne();
+            RunOnce(_journal);
         }
     }
 }

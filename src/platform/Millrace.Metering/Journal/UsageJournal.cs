@@ -15,7 +15,7 @@ public sealed partial class UsageJournal : IUsageRecorder, IDisposable
     /// <summary>
     /// How long a caller waits for the next journal file if the current file fills up before the next one is ready.
     /// </summary>
-    private static readonly TimeSpan RoomTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan NextFileTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>
     /// How long a caller waits for the write lock. A copy normally takes a microsecond, but a page fault can block the
@@ -26,45 +26,45 @@ public sealed partial class UsageJournal : IUsageRecorder, IDisposable
     private readonly Lock _gate = new();
     private readonly ManualResetEventSlim _prepared = new();
     private readonly Lock _flushing = new();
-    private readonly BufferedRecords _held;
+    private readonly BufferedRecords _buffer;
     private readonly MeteringOptions _options;
     private readonly TimeProvider _time;
     private readonly ILogger<UsageJournal> _logger;
     private readonly MeteringMetrics _metrics;
     private readonly ConcurrentQueue<JournalFile> _full = [];
-    private readonly TaskCompletionSource _known = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _registered = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private JournalFile _file;
     private JournalFile? _next;
     private long _written;
     private long _flushed;
-    private long _floor;
-    private long _bytesElsewhere;
+    private long _minTimestamp;
+    private long _bytesInOtherFiles;
     private long _unflushedSince;
     private string? _failing;
-    private volatile string? _trouble;
+    private volatile string? _diskError;
     private volatile bool _closed;
 
     internal UsageJournal(
-        EpochFolder epoch, MeteringOptions options, TimeProvider time, MeteringMetrics metrics,
+        EpochDirectory epoch, MeteringOptions options, TimeProvider time, MeteringMetrics metrics,
         ILogger<UsageJournal> logger)
     {
         (Epoch, _options, _time, _metrics, _logger) = (epoch, options, time, metrics, logger);
-        _held = new BufferedRecords(options.HeldMax);
-        _floor = epoch.Name.BeganAt.ToUnixTimeMilliseconds();
+        _buffer = new BufferedRecords(options.HeldMax);
+        _minTimestamp = epoch.Name.BeganAt.ToUnixTimeMilliseconds();
         _file = JournalFile.Create(epoch.Path, 1, options.FileBytes);
-        _file.Begin(epoch.Name.Epoch, 1);
-        Prepare();
+        _file.WriteHeader(epoch.Name.Epoch, 1);
+        PrepareNextFile();
     }
 
-    public string? Refusing
+    public string? RejectionReason
     {
         get
         {
             if (_closed) return "Usage recording has stopped because the process is shutting down.";
-            if (!_known.Task.IsCompleted)
+            if (!_registered.Task.IsCompleted)
                 return "Waiting to register with the usage ledger or object store before usage can be recorded.";
-            if (_held.Count * 2 > _options.HeldMax) return $"Usage cannot be recorded: {_trouble}";
-            if (IsFlushLate()) return "Flushing the usage journal is overdue. Check the disk of Metering:Folder.";
+            if (_buffer.Count * 2 > _options.HeldMax) return $"Usage cannot be recorded: {_diskError}";
+            if (IsFlushOverdue()) return "Flushing the usage journal is overdue. Check the disk of Metering:Folder.";
             return Bytes > _options.JournalBytesMax
                 ? "The usage journal is full (Metering:JournalBytesMax). Check that the object store is reachable."
                 : null;
@@ -72,7 +72,7 @@ public sealed partial class UsageJournal : IUsageRecorder, IDisposable
     }
 
     /// <summary>A description of the current disk failure, or null if the disk is healthy.</summary>
-    public string? Trouble => _trouble;
+    public string? DiskError => _diskError;
 
     /// <summary>Number of records written in the current epoch.</summary>
     public long Written => Volatile.Read(ref _written);
@@ -81,28 +81,28 @@ public sealed partial class UsageJournal : IUsageRecorder, IDisposable
     public long Flushed => Volatile.Read(ref _flushed);
 
     /// <summary>Number of records buffered in memory because the disk is failing.</summary>
-    public int Held => _held.Count;
+    public int BufferedCount => _buffer.Count;
 
-    public long Bytes => Volatile.Read(ref _bytesElsewhere) + _file.Bytes;
+    public long Bytes => Volatile.Read(ref _bytesInOtherFiles) + _file.Bytes;
 
     /// <summary>
     /// Completes when the epoch is registered in a store. From then on, a loss of its records can be detected.
     /// </summary>
-    internal Task Known => _known.Task;
+    internal Task Registered => _registered.Task;
 
-    internal EpochFolder Epoch { get; }
+    internal EpochDirectory Epoch { get; }
 
     internal bool IsClosed => _closed;
 
     /// <summary>Signaled to wake the journal thread.</summary>
-    internal AutoResetEvent Full { get; } = new(false);
+    internal AutoResetEvent WakeEvent { get; } = new(false);
 
     public bool Record(UsageRecord record)
     {
         while (!_closed)
         {
-            if (_trouble is null && TryWrite(record)) return true;
-            switch (_held.Add(record, () => _trouble is not null))
+            if (_diskError is null && TryWrite(record)) return true;
+            switch (_buffer.Add(record, () => _diskError is not null))
             {
                 case BufferOutcome.Held: return true;
                 case BufferOutcome.Full: return false;
@@ -116,39 +116,39 @@ public sealed partial class UsageJournal : IUsageRecorder, IDisposable
     /// Atomically returns the number of records written and a lower bound for the timestamps of all later records. The
     /// records may not have been flushed yet.
     /// </summary>
-    internal (long Written, DateTimeOffset Reaches) Look()
+    internal (long Written, DateTimeOffset Reaches) GetProgress()
     {
         lock (_gate)
         {
             // Buffered records keep their timestamps, so do not advance the lower bound while any are pending.
-            if (_held.Count == 0) _floor = Math.Max(_floor, _time.GetUtcNow().ToUnixTimeMilliseconds());
-            return (_written, DateTimeOffset.FromUnixTimeMilliseconds(_floor));
+            if (_buffer.Count == 0) _minTimestamp = Math.Max(_minTimestamp, _time.GetUtcNow().ToUnixTimeMilliseconds());
+            return (_written, DateTimeOffset.FromUnixTimeMilliseconds(_minTimestamp));
         }
     }
 
     /// <summary>
     /// Writes buffered records to the journal, and clears the failure state when the buffer is empty.
     /// </summary>
-    internal void Unload()
+    internal void DrainBuffer()
     {
-        if (_trouble is null && _held.Count == 0) return;
+        if (_diskError is null && _buffer.Count == 0) return;
         while (true)
         {
             lock (_gate)
             {
-                if (_held.Peek() is not { } record) break;
-                if (!HasRoom()) break;
+                if (_buffer.Peek() is not { } record) break;
+                if (!TryEnsureSpace()) break;
                 Append(record);
-                _held.Remove();
+                _buffer.Remove();
             }
         }
-        if (_held.IfEmpty(() => _trouble = null)) LogMended(Written);
-        else if (Volatile.Read(ref _failing) is null) Full.Set();
+        if (_buffer.RunIfEmpty(() => _diskError = null)) LogMended(Written);
+        else if (Volatile.Read(ref _failing) is null) WakeEvent.Set();
     }
 
     /// <summary>Creates the next journal file in advance, so that it is ready when the current file is full.</summary>
     /// <exception cref="IOException">The file could not be created.</exception>
-    internal void Prepare()
+    internal void PrepareNextFile()
     {
         lock (_flushing)
         {
@@ -164,13 +164,13 @@ public sealed partial class UsageJournal : IUsageRecorder, IDisposable
     {
         lock (_flushing)
         {
-            var (written, file, through) = LeavePage();
+            var (written, file, through) = AdvanceToNextPage();
             if (written == _flushed) return;
             while (_full.TryPeek(out var full))
             {
                 full.Finish();
                 _full.TryDequeue(out _);
-                Recount();
+                RecomputeSize();
             }
             file.Flush(through);
             Volatile.Write(ref _flushed, written);
@@ -178,35 +178,35 @@ public sealed partial class UsageJournal : IUsageRecorder, IDisposable
         }
     }
 
-    private (long Written, JournalFile File, int Through) LeavePage()
+    private (long Written, JournalFile File, int Through) AdvanceToNextPage()
     {
         lock (_gate)
         {
-            if (_written != _flushed) _file.LeavePage();
+            if (_written != _flushed) _file.AdvanceToNextPage();
             return (_written, _file, _file.Bytes);
         }
     }
 
     /// <summary>Marks the epoch as registered in a store.</summary>
-    internal void Announce() => _known.TrySetResult();
+    internal void MarkRegistered() => _registered.TrySetResult();
 
     /// <summary>Records a disk failure. Only the first failure is logged until the disk recovers.</summary>
-    internal void Fail(string what, Exception? exception)
+    internal void RecordFailure(string what, Exception? exception)
     {
-        _metrics.Failed(what);
+        _metrics.RecordFailure(what);
         if (Interlocked.Exchange(ref _failing, what) is null) LogFailing(what, exception);
         _prepared.Set();
     }
 
     /// <summary>Clears the failure state after a successful iteration of the journal thread.</summary>
-    internal void Succeed() => Volatile.Write(ref _failing, null);
+    internal void ClearFailure() => Volatile.Write(ref _failing, null);
 
     /// <summary>Recomputes the total size of the journal files, including those of earlier epochs.</summary>
-    internal void Recount()
+    internal void RecomputeSize()
     {
-        var before = EpochFolder.All(Path.GetDirectoryName(Epoch.Path)!).Sum(epoch =>
-            epoch.BytesBefore(epoch.Name.Epoch == Epoch.Name.Epoch ? _file.Number : int.MaxValue));
-        Volatile.Write(ref _bytesElsewhere, before);
+        var before = EpochDirectory.ListAll(Path.GetDirectoryName(Epoch.Path)!).Sum(epoch =>
+            epoch.GetBytesBefore(epoch.Name.Epoch == Epoch.Name.Epoch ? _file.Number : int.MaxValue));
+        Volatile.Write(ref _bytesInOtherFiles, before);
     }
 
     /// <summary>
@@ -227,20 +227,20 @@ public sealed partial class UsageJournal : IUsageRecorder, IDisposable
         _next?.Dispose();
         _file.Dispose();
         _prepared.Dispose();
-        Full.Dispose();
+        WakeEvent.Dispose();
     }
 
     private bool TryWrite(UsageRecord record)
     {
         if (!_gate.TryEnter(GateTimeout))
         {
-            Break("take a record", "the disk is not responding.");
+            StartBuffering("take a record", "the disk is not responding.");
             return false;
         }
         try
         {
-            if (_trouble is not null || _closed) return false;
-            if (HasRoom())
+            if (_diskError is not null || _closed) return false;
+            if (TryEnsureSpace())
             {
                 Append(record);
                 return true;
@@ -250,30 +250,30 @@ public sealed partial class UsageJournal : IUsageRecorder, IDisposable
         {
             _gate.Exit();
         }
-        if (AwaitRoom()) return TryWrite(record);
-        Break("make room", "the next journal file could not be created.");
+        if (WaitForNextFile()) return TryWrite(record);
+        StartBuffering("make room", "the next journal file could not be created.");
         return false;
     }
 
     // Wait for the journal thread, so that records are buffered in memory only if the disk is failing, and not merely
     // because the thread was delayed.
-    private bool AwaitRoom()
+    private bool WaitForNextFile()
     {
         if (Volatile.Read(ref _failing) is not null) return false;
-        Full.Set();
-        return _prepared.Wait(RoomTimeout) && Volatile.Read(ref _failing) is null;
+        WakeEvent.Set();
+        return _prepared.Wait(NextFileTimeout) && Volatile.Read(ref _failing) is null;
     }
 
     // Requires _gate. Switches to the preallocated next file if the current file is full.
-    private bool HasRoom()
+    private bool TryEnsureSpace()
     {
-        if (_file.Room >= JournalFrame.BytesMax) return true;
+        if (_file.RemainingBytes >= JournalFrame.BytesMax) return true;
         if (Volatile.Read(ref _next) is not { } next) return false;
-        next.Begin(Epoch.Name.Epoch, _written + 1);
+        next.WriteHeader(Epoch.Name.Epoch, _written + 1);
         _full.Enqueue(_file);
         (_file, _next) = (next, null);
         _prepared.Reset();
-        Full.Set();
+        WakeEvent.Set();
         return true;
     }
 
@@ -283,22 +283,22 @@ public sealed partial class UsageJournal : IUsageRecorder, IDisposable
         // Set the timestamp before the copy, because the copy may hang.
         if (_unflushedSince == 0) Volatile.Write(ref _unflushedSince, _time.GetTimestamp());
         var at = record.At.ToUnixTimeMilliseconds();
-        if (record.Lane != Lane.Bulk) at = Math.Max(at, _floor);
+        if (record.Lane != Lane.Bulk) at = Math.Max(at, _minTimestamp);
         Span<byte> frame = stackalloc byte[JournalFrame.BytesMax];
         var length = JournalFrame.Write(frame, Epoch.Name.Epoch, _written + 1, record, at);
         _file.Append(frame[..length]);
         Volatile.Write(ref _written, _written + 1);
-        if (record.Lane != Lane.Bulk) _floor = at;
+        if (record.Lane != Lane.Bulk) _minTimestamp = at;
     }
 
-    private void Break(string what, string trouble)
+    private void StartBuffering(string what, string trouble)
     {
-        if (Volatile.Read(ref _failing) is null) Fail(what, null);
-        _trouble = trouble;
-        Full.Set();
+        if (Volatile.Read(ref _failing) is null) RecordFailure(what, null);
+        _diskError = trouble;
+        WakeEvent.Set();
     }
 
-    private bool IsFlushLate()
+    private bool IsFlushOverdue()
     {
         var since = Volatile.Read(ref _unflushedSince);
         return since != 0 && _time.GetElapsedTime(since) > _options.FlushAgeMax;

@@ -11,42 +11,42 @@ internal sealed partial class EpochJournal(EpochStorage storage)
     public EpochName Name => storage.Name;
 
     /// <summary>The current shipping progress.</summary>
-    public ShipProgress Progress { get; private set; } = storage.Found;
+    public ShipProgress Progress { get; private set; } = storage.InitialProgress;
 
     /// <summary>Sequence number of the last record written so far.</summary>
     public long Last => storage.Last();
 
     /// <summary>Whether the epoch's journal is closed.</summary>
-    public bool IsOver => storage.IsOver();
+    public bool IsClosed => storage.IsClosed();
 
     /// <summary>Creates an instance for an epoch from an earlier run of the process.</summary>
     /// <param name="folder">The epoch's directory, which must already have been recovered.</param>
     /// <param name="last">Sequence number of the epoch's last record.</param>
     /// <param name="store">Name of the destination store.</param>
-    public static EpochJournal Of(
-        EpochFolder folder, long last, string store, MeteringMetrics metrics, ILogger logger) => new(new EpochStorage
+    public static EpochJournal Create(
+        EpochDirectory folder, long last, string store, MeteringMetrics metrics, ILogger logger) => new(new EpochStorage
         {
             Name = folder.Name,
-            Found = ShipFile.Read(folder, store),
+            InitialProgress = ShipProgressFile.Read(folder, store),
             Last = () => last,
-            IsOver = () => true,
-            Announce = () => { },
-            Write = progress => ShipFile.Write(folder, store, progress),
-            Read = Reader(folder, metrics, logger),
+            IsClosed = () => true,
+            MarkRegistered = () => { },
+            Write = progress => ShipProgressFile.Write(folder, store, progress),
+            Read = CreateReader(folder, metrics, logger),
         });
 
     /// <summary>Creates an instance for the current epoch.</summary>
-    public static EpochJournal Of(UsageJournal journal, string store, MeteringMetrics metrics, ILogger logger) =>
+    public static EpochJournal Create(UsageJournal journal, string store, MeteringMetrics metrics, ILogger logger) =>
         new(new EpochStorage
         {
             Name = journal.Epoch.Name,
-            Found = ShipFile.Read(journal.Epoch, store),
+            InitialProgress = ShipProgressFile.Read(journal.Epoch, store),
             Last = () => journal.Written,
-            IsOver = () => journal.IsClosed,
-            Look = () => Look(journal),
-            Announce = journal.Announce,
-            Write = progress => ShipFile.Write(journal.Epoch, store, progress),
-            Read = Reader(journal.Epoch, metrics, logger),
+            IsClosed = () => journal.IsClosed,
+            GetFlushedProgress = () => GetFlushedProgress(journal),
+            MarkRegistered = journal.MarkRegistered,
+            Write = progress => ShipProgressFile.Write(journal.Epoch, store, progress),
+            Read = CreateReader(journal.Epoch, metrics, logger),
         });
 
     /// <summary>
@@ -54,55 +54,56 @@ internal sealed partial class EpochJournal(EpochStorage storage)
     /// null if there is nothing to ship.
     /// </summary>
     /// <exception cref="IOException">A disk operation failed.</exception>
-    public ShipCut? Cut(int recordsMax)
+    public ShipmentRange? GetNextShipment(int recordsMax)
     {
         if (Progress.Cut is { } before) return before;
-        var (last, reaches) = Look();
-        if (Progress.Next(last, reaches, recordsMax) is not { } cut) return null;
-        if (cut.Last < last) cut = cut with { Reaches = LatestOf(cut) };
-        Write(Progress.Cutting(cut));
+        var (last, reaches) = GetFlushedProgress();
+        if (Progress.GetNextShipment(last, reaches, recordsMax) is not { } cut) return null;
+        if (cut.Last < last) cut = cut with { Reaches = GetLatestTimestamp(cut) };
+        Write(Progress.WithPending(cut));
         return cut;
     }
 
     /// <summary>Records that the store has acknowledged the pending shipment.</summary>
     /// <exception cref="IOException">The progress could not be saved.</exception>
-    public void Confirm() => Write(Progress.Confirmed());
+    public void Confirm() => Write(Progress.WithConfirmed());
 
     /// <summary>Drops the unacknowledged records up to the specified sequence number for this store.</summary>
     /// <exception cref="IOException">The progress could not be saved.</exception>
-    public void GoWithout(long through) => Write(Progress.Without(through));
+    public void DropThrough(long through) => Write(Progress.WithDroppedThrough(through));
 
     /// <summary>Marks the epoch as registered in the store.</summary>
-    public void Announce() => storage.Announce();
+    public void MarkRegistered() => storage.MarkRegistered();
 
     /// <summary>Advances the checkpoint time to the present if all records have been shipped.</summary>
-    public void Reach()
+    public void AdvanceCheckpointTime()
     {
-        var (last, reaches) = Look();
-        Progress = Progress.Reaching(last, reaches);
+        var (last, reaches) = GetFlushedProgress();
+        Progress = Progress.WithCheckpointTime(last, reaches);
     }
 
     /// <summary>Records that the store has received the epoch's final checkpoint.</summary>
     /// <exception cref="IOException">The progress could not be saved.</exception>
-    public void End() => Write(Progress.Ended());
+    public void MarkEnded() => Write(Progress.WithEnded());
 
     /// <summary>Reads the records of a shipment in order.</summary>
     /// <exception cref="IOException">A journal file could not be read.</exception>
-    public void Read(ShipCut cut, JournalReader.Take take) => storage.Read(cut.First, cut.Last, take);
+    public void Read(ShipmentRange cut, JournalReader.RecordHandler take) => storage.Read(cut.First, cut.Last, take);
 
-    private (long Last, DateTimeOffset Reaches) Look() => storage.Look?.Invoke() ?? (storage.Last(), Progress.Reaches);
+    private (long Last, DateTimeOffset Reaches) GetFlushedProgress() =>
+        storage.GetFlushedProgress?.Invoke() ?? (storage.Last(), Progress.Reaches);
 
     // Flush before shipping, so that a power failure cannot lose a sequence number that a store has already received.
-    private static (long Last, DateTimeOffset Reaches) Look(UsageJournal journal)
+    private static (long Last, DateTimeOffset Reaches) GetFlushedProgress(UsageJournal journal)
     {
-        var (written, reaches) = journal.Look();
+        var (written, reaches) = journal.GetProgress();
         journal.Flush();
         return (written, reaches);
     }
 
     // Timestamps never decrease within an epoch, so a shipment's latest timestamp is a lower bound for all later
     // records. Durable jobs are excluded because they keep the timestamp of their outcome.
-    private DateTimeOffset LatestOf(ShipCut cut)
+    private DateTimeOffset GetLatestTimestamp(ShipmentRange cut)
     {
         var latest = Progress.Reaches;
         Read(cut, (sequence, payload) =>
@@ -119,12 +120,12 @@ internal sealed partial class EpochJournal(EpochStorage storage)
         Progress = progress;
     }
 
-    private static Action<long, long, JournalReader.Take> Reader(
-        EpochFolder folder, MeteringMetrics metrics, ILogger logger)
+    private static Action<long, long, JournalReader.RecordHandler> CreateReader(
+        EpochDirectory folder, MeteringMetrics metrics, ILogger logger)
     {
         var reader = new JournalReader(folder, (first, last) =>
         {
-            metrics.Lost(last - first + 1);
+            metrics.RecordLost(last - first + 1);
             LogLost(logger, folder.Name.Recorder, folder.Name.Epoch, first, last, folder.Path);
         });
         return reader.Read;

@@ -18,8 +18,8 @@ internal interface IDelivery
     int RecordsMax { get; }
 
     /// <summary>Ships a range of records and returns when all of them are stored.</summary>
-    Task ShipAsync(EpochJournal epoch, ShipCut cut, CancellationToken cancellationToken);
+    Task ShipAsync(EpochJournal epoch, ShipmentRange cut, CancellationToken cancellationToken);
 
     /// <summary>Stores an epoch's checkpoint.</summary>
-    Task TellAsync(UsageEpoch checkpoint, CancellationToken cancellationToken);
+    Task PutCheckpointAsync(UsageEpoch checkpoint, CancellationToken cancellationToken);
 }

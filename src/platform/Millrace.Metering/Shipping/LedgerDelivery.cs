@@ -11,13 +11,13 @@ internal sealed class LedgerDelivery(IUsageLedger ledger, MeteringOptions option
 
     public int RecordsMax => options.BatchRecordsMax;
 
-    public Task ShipAsync(EpochJournal epoch, ShipCut cut, CancellationToken cancellationToken)
+    public Task ShipAsync(EpochJournal epoch, ShipmentRange cut, CancellationToken cancellationToken)
     {
-        using var sums = new BatchSums();
+        using var sums = new UsageBatchBuilder();
         epoch.Read(cut, sums.Add);
         return ledger.PutAsync(sums.ToBatch(epoch.Name, cut), cancellationToken);
     }
 
-    public Task TellAsync(UsageEpoch checkpoint, CancellationToken cancellationToken) =>
+    public Task PutCheckpointAsync(UsageEpoch checkpoint, CancellationToken cancellationToken) =>
         ledger.PutEpochAsync(checkpoint, cancellationToken);
 }

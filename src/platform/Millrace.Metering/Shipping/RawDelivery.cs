@@ -11,7 +11,7 @@ namespace Millrace.Metering.Shipping;
 /// <summary>Encodes a segment file. The same records must always produce the same bytes.</summary>
 /// <param name="records">A hash of the shipment's records, which is stored in the file's metadata.</param>
 internal delegate Task<MemoryStream> WriteSegment(
-    SegmentColumns segment, string records, CancellationToken cancellationToken);
+    SegmentBuilder segment, string records, CancellationToken cancellationToken);
 
 /// <summary>
 /// Ships raw records to the object store. For each hour in a shipment, uploads a Parquet segment followed by its
@@ -32,9 +32,9 @@ internal sealed partial class RawDelivery(
 
     public int RecordsMax => options.SegmentRecordsMax;
 
-    public async Task ShipAsync(EpochJournal epoch, ShipCut cut, CancellationToken cancellationToken)
+    public async Task ShipAsync(EpochJournal epoch, ShipmentRange cut, CancellationToken cancellationToken)
     {
-        var hours = new SortedDictionary<long, SegmentColumns>();
+        var hours = new SortedDictionary<long, SegmentBuilder>();
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         epoch.Read(cut, (sequence, payload) =>
         {
@@ -53,14 +53,14 @@ internal sealed partial class RawDelivery(
         }
     }
 
-    public async Task TellAsync(UsageEpoch checkpoint, CancellationToken cancellationToken)
+    public async Task PutCheckpointAsync(UsageEpoch checkpoint, CancellationToken cancellationToken)
     {
         var key = UsageKeys.Epoch(checkpoint.Recorder, checkpoint.Epoch);
-        var text = UsageText.Write(checkpoint with { ClockOffset = _clockOffset });
+        var text = UsageSerializer.Write(checkpoint with { ClockOffset = _clockOffset });
         var (before, start) = (time.GetUtcNow(), time.GetTimestamp());
         await store.PutAsync(key, text, PutMode.Replace, cancellationToken);
         var took = time.GetElapsedTime(start);
-        if (await store.HeadAsync(key, cancellationToken) is { } head) Compare(head.ModifiedAt, before, took);
+        if (await store.HeadAsync(key, cancellationToken) is { } head) UpdateClockOffset(head.ModifiedAt, before, took);
         if (!checkpoint.HasEnded) return;
         var end = UsageKeys.EpochEnd(checkpoint.Recorder, checkpoint.Epoch);
         await store.PutAsync(end, text, PutMode.Create, cancellationToken);
@@ -68,36 +68,36 @@ internal sealed partial class RawDelivery(
 
     // Estimates the clock offset from the object's modification time. An offset within the measurement error (half the
     // request duration, plus one second of timestamp resolution) counts as zero.
-    private void Compare(DateTimeOffset stored, DateTimeOffset before, TimeSpan took)
+    private void UpdateClockOffset(DateTimeOffset stored, DateTimeOffset before, TimeSpan took)
     {
         var offset = stored - (before + (took / 2));
         var doubt = (took / 2) + TimeSpan.FromSeconds(1);
         _clockOffset = offset.Duration() <= doubt ? TimeSpan.Zero : offset;
-        metrics.ClockOffset(_clockOffset.Value);
+        metrics.SetClockOffset(_clockOffset.Value);
         if (_clockOffset.Value.Duration() > options.ClockTolerance) LogClock(-_clockOffset.Value);
     }
 
     private async Task StoreAsync(
-        EpochName epoch, DateTimeOffset hour, SegmentColumns segment, string records,
+        EpochName epoch, DateTimeOffset hour, SegmentBuilder segment, string records,
         CancellationToken cancellationToken)
     {
         var key = UsageKeys.Segment(options.Region, hour, epoch.Recorder, epoch.Epoch, segment.First, segment.Last);
         using var file = await _write(segment, records, cancellationToken);
         var bytes = file.GetBuffer().AsMemory(0, (int)file.Length);
         if (await store.PutAsync(key, bytes, PutMode.Create, cancellationToken) == PutOutcome.Exists)
-            bytes = await OwnAsync(key, bytes, records, cancellationToken);
-        var manifest = ManifestOf(epoch, segment, bytes.Span);
+            bytes = await VerifyExistingSegmentAsync(key, bytes, records, cancellationToken);
+        var manifest = CreateManifest(epoch, segment, bytes.Span);
 
         // An existing manifest is acceptable. It describes the same segment and can differ only in the clock offset.
         await store.PutAsync(
-            UsageKeys.Manifest(key), UsageText.Write(manifest), PutMode.Create, cancellationToken);
+            UsageKeys.Manifest(key), UsageSerializer.Write(manifest), PutMode.Create, cancellationToken);
     }
 
     /// <summary>
     /// Reads a segment that an earlier attempt uploaded and verifies that it contains the same records. The bytes may
     /// differ if another version of Millrace encoded the segment.
     /// </summary>
-    private async Task<Memory<byte>> OwnAsync(
+    private async Task<Memory<byte>> VerifyExistingSegmentAsync(
         ObjectKey key, Memory<byte> made, string records, CancellationToken cancellationToken)
     {
         await using var stored = await store.GetAsync(key, range: null, cancellationToken)
@@ -108,7 +108,7 @@ internal sealed partial class RawDelivery(
         if (bytes.AsSpan().SequenceEqual(made.Span)) return made;
         await using var reader = await ParquetReader.CreateAsync(
             new MemoryStream(bytes), null, false, cancellationToken);
-        return reader.CustomMetadata.GetValueOrDefault(SegmentColumns.RecordsKey) == records
+        return reader.CustomMetadata.GetValueOrDefault(SegmentBuilder.RecordsKey) == records
             ? bytes
             : throw new ObjectStoreException(
                 ObjectStoreFault.Broken,
@@ -116,7 +116,7 @@ internal sealed partial class RawDelivery(
                 + "altered.");
     }
 
-    private UsageManifest ManifestOf(EpochName epoch, SegmentColumns segment, ReadOnlySpan<byte> bytes) => new()
+    private UsageManifest CreateManifest(EpochName epoch, SegmentBuilder segment, ReadOnlySpan<byte> bytes) => new()
     {
         Recorder = epoch.Recorder,
         Epoch = epoch.Epoch,

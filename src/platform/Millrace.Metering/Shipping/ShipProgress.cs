@@ -11,10 +11,10 @@ namespace Millrace.Metering.Shipping;
 /// <param name="Reaches">Lower bound for the timestamps of all records after <paramref name="Done"/>.</param>
 /// <param name="Cut">The pending shipment, or null if there is none.</param>
 /// <param name="HasEnded">Whether the store has received the epoch's final checkpoint.</param>
-internal sealed record ShipProgress(long Done, DateTimeOffset Reaches, ShipCut? Cut, bool HasEnded)
+internal sealed record ShipProgress(long Done, DateTimeOffset Reaches, ShipmentRange? Cut, bool HasEnded)
 {
     /// <summary>Creates the progress of an epoch that has not shipped anything yet.</summary>
-    public static ShipProgress Begin(EpochName epoch) => new(0, epoch.BeganAt, null, false);
+    public static ShipProgress CreateInitial(EpochName epoch) => new(0, epoch.BeganAt, null, false);
 
     /// <summary>
     /// Returns the range of the next shipment, or null if there is nothing to ship. Call this method only if no
@@ -23,29 +23,30 @@ internal sealed record ShipProgress(long Done, DateTimeOffset Reaches, ShipCut? 
     /// </summary>
     /// <param name="last">Sequence number of the last flushed record.</param>
     /// <param name="reaches">Lower bound for the timestamps of all records after <paramref name="last"/>.</param>
-    public ShipCut? Next(long last, DateTimeOffset reaches, int recordsMax) =>
-        last <= Done ? null : new ShipCut(Done + 1, Math.Min(last, Done + recordsMax), reaches);
+    public ShipmentRange? GetNextShipment(long last, DateTimeOffset reaches, int recordsMax) =>
+        last <= Done ? null : new ShipmentRange(Done + 1, Math.Min(last, Done + recordsMax), reaches);
 
     /// <summary>Returns a copy with the specified shipment pending.</summary>
-    public ShipProgress Cutting(ShipCut cut) => this with { Cut = cut };
+    public ShipProgress WithPending(ShipmentRange cut) => this with { Cut = cut };
 
     /// <summary>Returns a copy in which the pending shipment is acknowledged.</summary>
-    public ShipProgress Confirmed() => this with { Done = Cut!.Last, Reaches = Later(Cut.Reaches), Cut = null };
+    public ShipProgress WithConfirmed() =>
+        this with { Done = Cut!.Last, Reaches = MaxReaches(Cut.Reaches), Cut = null };
 
     /// <summary>Returns a copy that skips the unacknowledged records up to the specified sequence number.</summary>
-    public ShipProgress Without(long through) => this with { Done = through, Cut = null };
+    public ShipProgress WithDroppedThrough(long through) => this with { Done = through, Cut = null };
 
     /// <summary>Returns a copy with an advanced timestamp bound if all records have been shipped.</summary>
     /// <param name="last">Sequence number of the last record.</param>
     /// <param name="reaches">Lower bound for the timestamps of all records after <paramref name="last"/>.</param>
-    public ShipProgress Reaching(long last, DateTimeOffset reaches) =>
-        last == Done && Cut is null ? this with { Reaches = Later(reaches) } : this;
+    public ShipProgress WithCheckpointTime(long last, DateTimeOffset reaches) =>
+        last == Done && Cut is null ? this with { Reaches = MaxReaches(reaches) } : this;
 
     /// <summary>Returns a copy in which the store has received the final checkpoint.</summary>
-    public ShipProgress Ended() => this with { HasEnded = true };
+    public ShipProgress WithEnded() => this with { HasEnded = true };
 
     /// <summary>Creates the checkpoint to send to the store.</summary>
-    public UsageEpoch Checkpoint(EpochName name, bool hasEnded) =>
+    public UsageEpoch ToCheckpoint(EpochName name, bool hasEnded) =>
         new(name.Recorder, name.Epoch, name.BeganAt, Done, Reaches, hasEnded);
 
     /// <summary>Determines which of an epoch's records can be deleted.</summary>
@@ -53,10 +54,10 @@ internal sealed record ShipProgress(long Done, DateTimeOffset Reaches, ShipCut? 
     /// <returns>
     /// The last sequence number that all stores have acknowledged, or null if the entire epoch can be deleted.
     /// </returns>
-    public static long? Needless(IReadOnlyCollection<ShipProgress> stores) =>
+    public static long? GetDeletableThrough(IReadOnlyCollection<ShipProgress> stores) =>
         stores.All(store => store.HasEnded) ? null : stores.Min(store => store.Done);
 
-    private DateTimeOffset Later(DateTimeOffset reaches) => reaches > Reaches ? reaches : Reaches;
+    private DateTimeOffset MaxReaches(DateTimeOffset reaches) => reaches > Reaches ? reaches : Reaches;
 }
 
 /// <summary>A range of consecutive records of an epoch that are shipped together.</summary>
@@ -65,4 +66,4 @@ internal sealed record ShipProgress(long Done, DateTimeOffset Reaches, ShipCut? 
 /// <param name="Reaches">
 /// Lower bound for the timestamps of all later records. Becomes the checkpoint time when the shipment is acknowledged.
 /// </param>
-internal sealed record ShipCut(long First, long Last, DateTimeOffset Reaches);
+internal sealed record ShipmentRange(long First, long Last, DateTimeOffset Reaches);

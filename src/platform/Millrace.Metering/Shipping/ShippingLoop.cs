@@ -14,21 +14,21 @@ internal sealed partial class ShippingLoop(
 {
     private long? _cutAt;
     private int _faults;
-    private bool _isAnnounced;
-    private long _spared;
-    private volatile string? _trouble;
+    private bool _isRegistered;
+    private long _dropped;
+    private volatile string? _lastError;
 
     /// <summary>
     /// Returns the sequence number up to which an epoch's unacknowledged records are dropped for this store to free
     /// journal space, or null to drop nothing. Invoked before each iteration and again after each drop.
     /// </summary>
-    public Func<EpochJournal, long?> Spared { get; init; } = _ => null;
+    public Func<EpochJournal, long?> GetDropLimit { get; init; } = _ => null;
 
     /// <summary>The most recent shipping error, or null if the last iteration succeeded.</summary>
-    public string? Trouble => _trouble;
+    public string? LastError => _lastError;
 
     /// <summary>Returns the age of the oldest unacknowledged record, or zero if there is none.</summary>
-    public TimeSpan Age()
+    public TimeSpan GetUnshippedAge()
     {
         var waiting = earlier.Append(current).FirstOrDefault(epoch => epoch.Progress.Done < epoch.Last);
         if (waiting is null) return TimeSpan.Zero;
@@ -43,8 +43,8 @@ internal sealed partial class ShippingLoop(
         {
             while (!stopping.IsCancellationRequested)
             {
-                var wait = await TryAsync(stopping) ? Pause() : jitter.Around(
-                    Backoff.After(options.FirstBackoff, _faults, options.LastBackoff));
+                var wait = await TryRunOnceAsync(stopping) ? GetPollInterval() : jitter.Around(
+                    Backoff.ComputeDelay(options.FirstBackoff, _faults, options.LastBackoff));
                 await Task.Delay(wait, time, stopping);
             }
         }
@@ -56,56 +56,56 @@ internal sealed partial class ShippingLoop(
 
     /// <summary>Ships the records that are due and sends the final checkpoints of closed epochs.</summary>
     /// <returns>False if a store or disk operation failed. The failure has been logged.</returns>
-    public async Task<bool> TryAsync(CancellationToken cancellationToken)
+    public async Task<bool> TryRunOnceAsync(CancellationToken cancellationToken)
     {
         try
         {
-            var before = _spared;
-            foreach (var epoch in earlier.Append(current)) Spare(epoch);
-            var isSparing = _spared > before;
-            await AnnounceAsync(cancellationToken);
+            var before = _dropped;
+            foreach (var epoch in earlier.Append(current)) DropBacklog(epoch);
+            var isSparing = _dropped > before;
+            await RegisterEpochAsync(cancellationToken);
             foreach (var epoch in earlier) await ShipAllAsync(epoch, cancellationToken);
             await ShipDueAsync(cancellationToken);
             if (_faults > 0) LogMended(delivery.Store);
-            (_faults, _trouble) = (0, null);
-            if (_spared == 0 || isSparing) return true;
-            LogSpared(delivery.Store, _spared, current.Progress.Reaches);
-            _spared = 0;
+            (_faults, _lastError) = (0, null);
+            if (_dropped == 0 || isSparing) return true;
+            LogSpared(delivery.Store, _dropped, current.Progress.Reaches);
+            _dropped = 0;
             return true;
         }
         catch (Exception exception) when (exception is UsageLedgerException or IOException or TimeoutException
             or UnauthorizedAccessException)
         {
-            Fail(exception);
+            RecordFailure(exception);
             return false;
         }
     }
 
-    private void Spare(EpochJournal epoch)
+    private void DropBacklog(EpochJournal epoch)
     {
-        while (Spared(epoch) is { } through && through > epoch.Progress.Done)
+        while (GetDropLimit(epoch) is { } through && through > epoch.Progress.Done)
         {
             var records = through - epoch.Progress.Done;
-            if (_spared == 0) LogSparing(delivery.Store, epoch.Progress.Reaches);
-            epoch.GoWithout(through);
-            _spared += records;
-            metrics.Spared(delivery.Store, records);
+            if (_dropped == 0) LogSparing(delivery.Store, epoch.Progress.Reaches);
+            epoch.DropThrough(through);
+            _dropped += records;
+            metrics.RecordDropped(delivery.Store, records);
             shipped();
         }
     }
 
     // Register the epoch before anything is recorded. Otherwise, a loss of its records could not be detected.
-    private async Task AnnounceAsync(CancellationToken cancellationToken)
+    private async Task RegisterEpochAsync(CancellationToken cancellationToken)
     {
-        if (_isAnnounced) return;
-        await TellAsync(current, hasEnded: false, cancellationToken);
-        current.Announce();
-        _isAnnounced = true;
+        if (_isRegistered) return;
+        await PutCheckpointAsync(current, hasEnded: false, cancellationToken);
+        current.MarkRegistered();
+        _isRegistered = true;
     }
 
     private async Task ShipDueAsync(CancellationToken cancellationToken)
     {
-        if (current.IsOver)
+        if (current.IsClosed)
         {
             await ShipAllAsync(current, cancellationToken);
             return;
@@ -114,8 +114,8 @@ internal sealed partial class ShippingLoop(
         {
         }
         if (!IsDue()) return;
-        current.Reach();
-        await TellAsync(current, hasEnded: false, cancellationToken);
+        current.AdvanceCheckpointTime();
+        await PutCheckpointAsync(current, hasEnded: false, cancellationToken);
         _cutAt = time.GetTimestamp();
     }
 
@@ -128,30 +128,30 @@ internal sealed partial class ShippingLoop(
         while (await ShipAsync(epoch, cancellationToken))
         {
         }
-        await TellAsync(epoch, hasEnded: true, cancellationToken);
-        epoch.End();
+        await PutCheckpointAsync(epoch, hasEnded: true, cancellationToken);
+        epoch.MarkEnded();
         shipped();
     }
 
     private async Task<bool> ShipAsync(EpochJournal epoch, CancellationToken cancellationToken)
     {
-        if (epoch.Cut(delivery.RecordsMax) is not { } cut) return false;
+        if (epoch.GetNextShipment(delivery.RecordsMax) is not { } cut) return false;
         var start = time.GetTimestamp();
-        await WithinAsync(token => delivery.ShipAsync(epoch, cut, token), cancellationToken);
+        await RunWithTimeoutAsync(token => delivery.ShipAsync(epoch, cut, token), cancellationToken);
         epoch.Confirm();
-        metrics.Shipped(delivery.Store, cut.Last - cut.First + 1, time.GetElapsedTime(start));
+        metrics.RecordShipment(delivery.Store, cut.Last - cut.First + 1, time.GetElapsedTime(start));
         shipped();
-        await TellAsync(epoch, hasEnded: false, cancellationToken);
+        await PutCheckpointAsync(epoch, hasEnded: false, cancellationToken);
         return true;
     }
 
-    private Task TellAsync(EpochJournal epoch, bool hasEnded, CancellationToken cancellationToken)
+    private Task PutCheckpointAsync(EpochJournal epoch, bool hasEnded, CancellationToken cancellationToken)
     {
-        var checkpoint = epoch.Progress.Checkpoint(epoch.Name, hasEnded);
-        return WithinAsync(token => delivery.TellAsync(checkpoint, token), cancellationToken);
+        var checkpoint = epoch.Progress.ToCheckpoint(epoch.Name, hasEnded);
+        return RunWithTimeoutAsync(token => delivery.PutCheckpointAsync(checkpoint, token), cancellationToken);
     }
 
-    private async Task WithinAsync(Func<CancellationToken, Task> act, CancellationToken cancellationToken)
+    private async Task RunWithTimeoutAsync(Func<CancellationToken, Task> act, CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(options.StoreTimeout, time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
@@ -165,15 +165,15 @@ internal sealed partial class ShippingLoop(
         }
     }
 
-    private void Fail(Exception exception)
+    private void RecordFailure(Exception exception)
     {
-        metrics.Failed(delivery.Store);
-        _trouble = $"Shipping usage to the {delivery.Store} store failed: {exception.Message}";
+        metrics.RecordFailure(delivery.Store);
+        _lastError = $"Shipping usage to the {delivery.Store} store failed: {exception.Message}";
         if (_faults++ == 0) LogFailed(delivery.Store, exception);
         else LogFailedAgain(delivery.Store, _faults, exception.Message);
     }
 
-    private TimeSpan Pause() => delivery.Interval < options.Look ? delivery.Interval : options.Look;
+    private TimeSpan GetPollInterval() => delivery.Interval < options.Look ? delivery.Interval : options.Look;
 
     [LoggerMessage(8030, LogLevel.Error, "Shipping usage to the {Store} store failed and will be retried")]
     private partial void LogFailed(string store, Exception exception);

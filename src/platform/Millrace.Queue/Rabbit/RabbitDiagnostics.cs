@@ -8,29 +8,31 @@ namespace Millrace.Queue.Rabbit;
 /// <summary>Checks the RabbitMQ nodes and queues of a region for <c>millrace doctor</c>.</summary>
 public sealed class RabbitDiagnostics(IOptions<RabbitQueueOptions> options)
 {
-    private const string Purpose = "millrace doctor";
-    private static readonly Version Oldest = new(3, 10);
+    private const string ConnectionName = "millrace doctor";
+    private static readonly Version MinimumVersion = new(3, 10);
 
     // According to the RabbitMQ documentation, shorter heartbeat timeouts cause false positives on healthy connections.
-    private static readonly TimeSpan HeartbeatLeast = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MinimumHeartbeat = TimeSpan.FromSeconds(5);
 
-    private const string CutOff = "the node is partitioned from its cluster and cannot see queues declared on other "
+    private const string PartitionedMessage =
+        "the node is partitioned from its cluster and cannot see queues declared on other "
         + "nodes. Restart it before you stop any other node";
 
     /// <summary>
     /// Checks whether each node accepts connections, runs a supported version and is not partitioned.
     /// </summary>
-    public async Task<IReadOnlyList<NodeFinding>> NodesAsync(CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<NodeCheckResult>> CheckNodesAsync(CancellationToken cancellationToken)
     {
-        var findings = new List<NodeFinding>();
+        var findings = new List<NodeCheckResult>();
         var open = new Dictionary<string, IConnection>(StringComparer.Ordinal);
         try
         {
             foreach (var uri in options.Value.Nodes)
-                findings.Add(await EnterAsync(new NodeAddress(uri, options.Value), open, cancellationToken));
-            var sight = new PartitionedNodes(options.Value.QueuePrefix, TimeProvider.System);
-            var cutOff = await sight.CutOffAsync(open, cancellationToken);
-            return [.. findings.Select(node => cutOff.Contains(node.Node) ? node with { Trouble = CutOff } : node)];
+                findings.Add(await CheckNodeAsync(new NodeAddress(uri, options.Value), open, cancellationToken));
+            var sight = new PartitionDetector(options.Value.QueuePrefix, TimeProvider.System);
+            var cutOff = await sight.FindPartitionedNodesAsync(open, cancellationToken);
+            return [.. findings.Select(
+                node => cutOff.Contains(node.Node) ? node with { Trouble = PartitionedMessage } : node)];
         }
         finally
         {
@@ -38,22 +40,22 @@ public sealed class RabbitDiagnostics(IOptions<RabbitQueueOptions> options)
         }
     }
 
-    private static async Task<NodeFinding> EnterAsync(
+    private static async Task<NodeCheckResult> CheckNodeAsync(
         NodeAddress node, Dictionary<string, IConnection> open, CancellationToken cancellationToken)
     {
         try
         {
-            var connection = await node.ConnectAsync(Purpose, cancellationToken);
+            var connection = await node.ConnectAsync(ConnectionName, cancellationToken);
             if (!open.TryAdd(node.Name, connection)) await connection.DisposeAsync();
-            var version = Told(connection, "version");
-            return new(node.Name, TooOld(version), Told(connection, "product") + " " + version)
+            var version = GetServerProperty(connection, "version");
+            return new(node.Name, GetVersionError(version), GetServerProperty(connection, "product") + " " + version)
             {
-                Advice = Advise(connection.Heartbeat),
+                Advice = GetHeartbeatAdvice(connection.Heartbeat),
             };
         }
-        catch (Exception exception) when (IsNodes(exception, cancellationToken))
+        catch (Exception exception) when (IsNodeFailure(exception, cancellationToken))
         {
-            return new(node.Name, NodeAddress.Describe(exception), "");
+            return new(node.Name, NodeAddress.DescribeFailure(exception), "");
         }
     }
 
@@ -62,17 +64,17 @@ public sealed class RabbitDiagnostics(IOptions<RabbitQueueOptions> options)
     /// queues with a different type or different arguments are reported.
     /// </summary>
     /// <returns>The number of valid queues, and an error message for each invalid queue.</returns>
-    public async Task<(int Fit, IReadOnlyList<string> Misfits)> QueuesAsync(CancellationToken cancellationToken)
+    public async Task<(int Fit, IReadOnlyList<string> Misfits)> CheckQueuesAsync(CancellationToken cancellationToken)
     {
         foreach (var uri in options.Value.Nodes)
         {
             var node = new NodeAddress(uri, options.Value);
             try
             {
-                await using var connection = await node.ConnectAsync(Purpose, cancellationToken);
+                await using var connection = await node.ConnectAsync(ConnectionName, cancellationToken);
                 return await DeclareAsync(connection, cancellationToken);
             }
-            catch (Exception exception) when (IsNodes(exception, cancellationToken))
+            catch (Exception exception) when (IsNodeFailure(exception, cancellationToken))
             {
                 // The node check reports this failure. Try the next node.
             }
@@ -93,7 +95,7 @@ public sealed class RabbitDiagnostics(IOptions<RabbitQueueOptions> options)
                 await queue.DeclareAsync(channel, cancellationToken);
                 fit++;
             }
-            catch (QueueDiffersException exception)
+            catch (QueueMismatchException exception)
             {
                 misfits.Add(exception.Message);
             }
@@ -110,21 +112,21 @@ public sealed class RabbitDiagnostics(IOptions<RabbitQueueOptions> options)
     /// Checks that no delivery limit deletes messages from the dead-letter queue when they are inspected repeatedly.
     /// </summary>
     /// <returns>Instructions for fixing the problem, or null if there is no limit or no node is reachable.</returns>
-    public async Task<string?> DeadLettersAsync(CancellationToken cancellationToken)
+    public async Task<string?> CheckDeadLetterQueueAsync(CancellationToken cancellationToken)
     {
         foreach (var uri in options.Value.Nodes)
         {
             try
             {
                 await using var connection =
-                    await new NodeAddress(uri, options.Value).ConnectAsync(Purpose, cancellationToken);
-                var mend = await DeadLetterLimit.MendAsync(
+                    await new NodeAddress(uri, options.Value).ConnectAsync(ConnectionName, cancellationToken);
+                var mend = await DeliveryLimitCheck.GetFixCommandAsync(
                     connection, options.Value, TimeProvider.System, cancellationToken);
                 return mend is null
                     ? null
                     : $"dead-lettered messages are deleted after 20 deliveries. To remove the limit, run: {mend}";
             }
-            catch (Exception exception) when (IsNodes(exception, cancellationToken))
+            catch (Exception exception) when (IsNodeFailure(exception, cancellationToken))
             {
                 // The node check reports this failure. Try the next node.
             }
@@ -132,24 +134,25 @@ public sealed class RabbitDiagnostics(IOptions<RabbitQueueOptions> options)
         return null;
     }
 
-    private static string? TooOld(string version) =>
-        Version.TryParse(version.Split('-', '+')[0], out var number) && number < Oldest
-            ? $"the node runs RabbitMQ {version}, but version {Oldest} or later is required"
+    private static string? GetVersionError(string version) =>
+        Version.TryParse(version.Split('-', '+')[0], out var number) && number < MinimumVersion
+            ? $"the node runs RabbitMQ {version}, but version {MinimumVersion} or later is required"
             : null;
 
     // The negotiated heartbeat is the lower of the client's and the server's value.
-    private static string? Advise(TimeSpan heartbeat) => heartbeat == TimeSpan.Zero || heartbeat >= HeartbeatLeast
+    private static string? GetHeartbeatAdvice(TimeSpan heartbeat) =>
+        heartbeat == TimeSpan.Zero || heartbeat >= MinimumHeartbeat
         ? null
         : $"connections are closed after only {heartbeat.TotalSeconds * 2:0} s without traffic, which can affect "
             + "healthy connections. Set Queue:Rabbit:Heartbeat to 00:00:05 or more, and set heartbeat = 60 in "
             + "rabbitmq.conf";
 
-    private static string Told(IConnection connection, string property) =>
+    private static string GetServerProperty(IConnection connection, string property) =>
         connection.ServerProperties?.TryGetValue(property, out var value) == true && value is byte[] text
             ? System.Text.Encoding.UTF8.GetString(text)
             : "";
 
-    private static bool IsNodes(Exception exception, CancellationToken cancellationToken) =>
+    private static bool IsNodeFailure(Exception exception, CancellationToken cancellationToken) =>
         exception is IOException or TimeoutException or RabbitMQClientException
             or System.Security.Cryptography.CryptographicException
             or System.Security.Authentication.AuthenticationException
@@ -160,7 +163,7 @@ public sealed class RabbitDiagnostics(IOptions<RabbitQueueOptions> options)
 /// <param name="Node">The node's <c>host:port</c>.</param>
 /// <param name="Trouble">The reason why the node is unusable, without secrets. Null if it is usable.</param>
 /// <param name="Server">The product name and version reported by the node.</param>
-public sealed record NodeFinding(string Node, string? Trouble, string Server)
+public sealed record NodeCheckResult(string Node, string? Trouble, string Server)
 {
     /// <summary>A recommended configuration change, or null if none is needed.</summary>
     public string? Advice { get; init; }

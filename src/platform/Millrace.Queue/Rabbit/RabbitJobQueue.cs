@@ -12,7 +12,7 @@ namespace Millrace.Queue.Rabbit;
 /// <summary>
 /// The regional job queue on RabbitMQ, with one quorum queue per cell and lane. A ticket counts as stored once a
 /// majority of replicas has it on disk. While no node is reachable, calls wait and
-/// <see cref="RabbitBroker.Unavailable"/> reports the reason.
+/// <see cref="RabbitBroker.UnavailableReason"/> reports the reason.
 /// </summary>
 public sealed class RabbitJobQueue : IJobQueue, IAsyncDisposable
 {
@@ -50,24 +50,24 @@ public sealed class RabbitJobQueue : IJobQueue, IAsyncDisposable
         _watching = Task.WhenAll(_cells.Select(cell => cell.RunAsync(_stop.Token)));
     }
 
-    public IReadOnlyList<CellHealth> Health => [.. _cells.Select(cell => cell.Health())];
+    public IReadOnlyList<CellHealth> Health => [.. _cells.Select(cell => cell.GetHealth())];
 
     public async Task<EnqueueOutcome> EnqueueAsync(Ticket ticket, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(ticket.Cell, _options.Cells);
-        var lane = _cells[ticket.Cell].Of(ticket.Lane);
+        var lane = _cells[ticket.Cell].GetLaneMonitor(ticket.Lane);
         var publication = new Publication(
-            _broker.Topology.Name(ticket.Cell, ticket.Lane),
-            RabbitTopology.Home(ticket.Cell, ticket.Lane),
+            _broker.Topology.GetQueueName(ticket.Cell, ticket.Lane),
+            RabbitTopology.GetPreferredNode(ticket.Cell, ticket.Lane),
             ticket.Id.ToString("N", CultureInfo.InvariantCulture),
-            TicketText.Write(ticket));
+            TicketSerializer.Write(ticket));
         if (!await _publisher.PublishAsync(publication, lane, cancellationToken))
         {
-            _metrics.Refused(ticket.Lane);
+            _metrics.RecordRejected(ticket.Lane);
             return EnqueueOutcome.Full;
         }
-        _metrics.Enqueued(ticket.Lane);
-        lane.Confirmed();
+        _metrics.RecordEnqueued(ticket.Lane);
+        lane.RecordConfirm();
         return EnqueueOutcome.Stored;
     }
 
@@ -77,17 +77,18 @@ public sealed class RabbitJobQueue : IJobQueue, IAsyncDisposable
         ArgumentOutOfRangeException.ThrowIfZero(lanes.Count, nameof(lanes));
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token);
         var stream = new LeaseStream(
-            _broker, _options, lanes, credit, _reader, _open, Pulse, _metrics, _offset, _time, _logger);
+            _broker, _options, lanes, credit, _reader, _open, GetLaneMonitor, _metrics, _offset, _time, _logger);
         await foreach (var lease in stream.RunAsync(ended.Token))
         {
             var ticket = lease.Ticket;
-            _metrics.Leased(ticket.Lane);
-            _cells[ticket.Cell].Of(ticket.Lane).Waited = _time.GetUtcNow() - (ticket.Deadline - ticket.Remaining);
+            _metrics.RecordLeased(ticket.Lane);
+            _cells[ticket.Cell].GetLaneMonitor(
+                ticket.Lane).LastWaitTime = _time.GetUtcNow() - (ticket.Deadline - ticket.Remaining);
             yield return lease;
         }
     }
 
-    private LaneMonitor Pulse(int cell, Lane lane) => _cells[cell].Of(lane);
+    private LaneMonitor GetLaneMonitor(int cell, Lane lane) => _cells[cell].GetLaneMonitor(lane);
 
     /// <summary>Closes the consumer channels, which immediately requeues all leased tickets.</summary>
     public async ValueTask DisposeAsync()

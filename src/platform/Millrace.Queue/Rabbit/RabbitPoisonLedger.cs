@@ -29,11 +29,11 @@ public sealed class RabbitPoisonLedger : IPoisonLedger, IAsyncDisposable
         _time = time;
         _replica = new PoisonReplica(rules);
         _tail = new PoisonLogFollower(broker, _replica, options.Value, time, logger);
-        broker.Metrics.ObservePoisonLog(() => Behind is not null);
+        broker.Metrics.ObservePoisonLog(() => LagReason is not null);
         _following = _tail.RunAsync(_stop.Token);
     }
 
-    public string? Behind => _tail.Behind;
+    public string? LagReason => _tail.LagReason;
 
     public async Task<PoisonVerdict> AddAsync(PoisonEvent happened, CancellationToken cancellationToken)
     {
@@ -41,15 +41,15 @@ public sealed class RabbitPoisonLedger : IPoisonLedger, IAsyncDisposable
         ended.Token.ThrowIfCancellationRequested();
         var state = await _replica.AddAsync(happened).WaitAsync(ended.Token);
         // A process that has just started must read the whole stream before it returns a verdict.
-        await _tail.SettledAsync().WaitAsync(ended.Token);
-        return state.JudgeSubject(happened, _time.GetUtcNow());
+        await _tail.WaitForInitialSyncAsync().WaitAsync(ended.Token);
+        return state.GetVerdictForEvent(happened, _time.GetUtcNow());
     }
 
-    public PoisonVerdict Judge(Fingerprint image, Fingerprint request, string tenant, WorkKind? work) =>
-        _replica.Known.Judge(image, request, tenant, work, _time.GetUtcNow());
+    public PoisonVerdict GetVerdict(Fingerprint image, Fingerprint request, string tenant, WorkKind? work) =>
+        _replica.Known.GetVerdict(image, request, tenant, work, _time.GetUtcNow());
 
-    public IReadOnlyList<Strike> Losses(Fingerprint image, Fingerprint request) =>
-        _replica.Known.Losses(image, request, _time.GetUtcNow());
+    public IReadOnlyList<Strike> GetLiftableStrikes(Fingerprint image, Fingerprint request) =>
+        _replica.Known.GetLiftableStrikes(image, request, _time.GetUtcNow());
 
     public IReadOnlyList<PoisonEntry> List() => _replica.Known.List(_time.GetUtcNow());
 

@@ -60,7 +60,7 @@ public sealed record RabbitQueueOptions : IValidatableObject
     public string? ServerName { get; init; }
 
     /// <summary>Number of cells in the region. Range: 1 to 256. Default: 4.</summary>
-    [Range(1, CellChoice.CellsMax)] public int Cells { get; init; } = 4;
+    [Range(1, CellSelector.CellsMax)] public int Cells { get; init; } = 4;
 
     /// <summary>Prefix of all queue names. The cell and lane are appended to it. Default: <c>millrace.v1</c>.</summary>
     [Required, RegularExpression("[A-Za-z0-9._-]{1,100}")] public string QueuePrefix { get; init; } = "millrace.v1";
@@ -158,15 +158,19 @@ public sealed record RabbitQueueOptions : IValidatableObject
         foreach (var node in Nodes)
         {
             if (!node.IsAbsoluteUri || node.Scheme is not ("amqp" or "amqps") || node.AbsolutePath.Length > 1)
-                yield return new($"Nodes: '{Plain(node)}' must have the form amqp://host:port or amqps://host:port.");
+                yield return new(
+                    $"Nodes: '{FormatWithoutCredentials(node)}' must have the form amqp://host:port or "
+                        + $"amqps://host:port.");
             else if (node.UserInfo.Length > 0)
-                yield return new($"Nodes: '{Plain(node)}' contains credentials. Use UserFile and PasswordFile.");
+                yield return new(
+                    $"Nodes: '{FormatWithoutCredentials(node)}' contains credentials. Use UserFile and PasswordFile.");
         }
         if (ClientCertificateFile is null != ClientKeyFile is null)
             yield return new("ClientCertificateFile and ClientKeyFile must be set together.");
     }
 
-    private static string Plain(Uri node) => node.IsAbsoluteUri ? $"{node.Scheme}://{node.Authority}" : "relative";
+    private static string FormatWithoutCredentials(Uri node) =>
+        node.IsAbsoluteUri ? $"{node.Scheme}://{node.Authority}" : "relative";
 }
 
 [OptionsValidator]

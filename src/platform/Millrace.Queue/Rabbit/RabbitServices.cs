@@ -44,13 +44,13 @@ public static class RabbitServices
         services.AddSingleton<RabbitPoisonLedger>();
         services.AddSingleton<IJobQueue>(provider => provider.GetRequiredService<RabbitJobQueue>());
         services.AddSingleton<IPoisonLedger>(provider => provider.GetRequiredService<RabbitPoisonLedger>());
-        services.AddHostedService<RabbitStart>();
+        services.AddHostedService<RabbitHostedService>();
         return services;
     }
 
     // Injecting the queue and the ledger creates them at startup, so that polling and reading begin before the first
     // ticket arrives.
-    private sealed class RabbitStart(RabbitBroker broker, RabbitJobQueue queue, RabbitPoisonLedger ledger)
+    private sealed class RabbitHostedService(RabbitBroker broker, RabbitJobQueue queue, RabbitPoisonLedger ledger)
         : IHostedService
     {
         public Task StartAsync(CancellationToken cancellationToken)

@@ -10,7 +10,7 @@ namespace Millrace.Queue.Sqlite;
 /// </summary>
 internal sealed class EventTable : IDisposable
 {
-    public static readonly FileLayout Layout = new(1, """
+    public static readonly DatabaseSchema Layout = new(1, """
         CREATE TABLE events (
             seq INTEGER PRIMARY KEY, id BLOB NOT NULL UNIQUE, at_ms INTEGER NOT NULL, fingerprint TEXT NOT NULL,
             is_release INTEGER NOT NULL, body BLOB NOT NULL);
@@ -54,8 +54,8 @@ internal sealed class EventTable : IDisposable
         _prune.Run(before.ToUnixTimeMilliseconds(), eventsMax);
 
     /// <summary>Returns the deserialization result of every stored event, in insertion order.</summary>
-    public IReadOnlyList<PoisonReading> Load() =>
-        _all.Rows(reader => PoisonText.Read(reader.GetFieldValue<byte[]>(0)));
+    public IReadOnlyList<PoisonEventReadResult> Load() =>
+        _all.Query(reader => PoisonEventSerializer.Read(reader.GetFieldValue<byte[]>(0)));
 
     public void Dispose()
     {

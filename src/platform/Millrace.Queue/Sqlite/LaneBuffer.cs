@@ -45,15 +45,15 @@ internal sealed class LaneBuffer(int ticketsMax)
     public void Add(WaitingTicket ticket) => _fresh.Enqueue(ticket);
 
     /// <summary>Requeues a previously delivered ticket at its original position.</summary>
-    public void PutBack(WaitingTicket ticket) => _returned.Enqueue(ticket, ticket.Order);
+    public void Requeue(WaitingTicket ticket) => _returned.Enqueue(ticket, ticket.Order);
 
-    /// <summary>Adds a ticket that cannot be delivered until <see cref="EndHold"/> is called.</summary>
-    public void Hold(WaitingTicket ticket) => _delayed.Add(ticket.Order, ticket);
+    /// <summary>Adds a ticket that cannot be delivered until <see cref="EndDelay"/> is called.</summary>
+    public void AddDelayed(WaitingTicket ticket) => _delayed.Add(ticket.Order, ticket);
 
     /// <summary>Makes a delayed ticket available for delivery.</summary>
-    public void EndHold(long order)
+    public void EndDelay(long order)
     {
-        if (_delayed.Remove(order, out var ticket)) PutBack(ticket);
+        if (_delayed.Remove(order, out var ticket)) Requeue(ticket);
     }
 
     /// <summary>Removes and returns the next ticket. <see cref="HasNext"/> must be true.</summary>

@@ -13,7 +13,7 @@ internal sealed class LeaseDispatcher(SqliteQueueOptions options, TimeProvider t
         [.. Lanes.All.Select(lane => lane.IsDurable() ? options.DiskTicketsMax : options.MemoryTicketsMax)
             .Select(ticketsMax => new LaneBuffer(ticketsMax))];
 
-    private readonly LinkedList<LeaseSubscriber> _asking = [];
+    private readonly LinkedList<LeaseSubscriber> _waitingSubscribers = [];
     private readonly Dictionary<(Lane, long), ITimer> _timers = [];
     private long _order;
     private bool _isClosed;
@@ -71,15 +71,15 @@ internal sealed class LeaseDispatcher(SqliteQueueOptions options, TimeProvider t
 
     /// <summary>Waits for the next ticket for a subscriber and counts it against the subscriber's credit.</summary>
     /// <returns>The ticket, or null if the wait is cancelled or the queue is closed.</returns>
-    public ValueTask<WaitingTicket?> AskAsync(LeaseSubscriber subscriber, CancellationToken cancellationToken)
+    public ValueTask<WaitingTicket?> TakeAsync(LeaseSubscriber subscriber, CancellationToken cancellationToken)
     {
         lock (_lock)
         {
             if (_isClosed || cancellationToken.IsCancellationRequested) return default;
-            if (subscriber.Take(_lanes) is { } ticket) return new(ticket);
-            subscriber.Asking = new(TaskCreationOptions.RunContinuationsAsynchronously);
-            _asking.AddLast(subscriber);
-            return new(WaitAsync(subscriber, subscriber.Asking.Task, cancellationToken));
+            if (subscriber.TryTake(_lanes) is { } ticket) return new(ticket);
+            subscriber.PendingRequest = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            _waitingSubscribers.AddLast(subscriber);
+            return new(WaitAsync(subscriber, subscriber.PendingRequest.Task, cancellationToken));
         }
     }
 
@@ -94,13 +94,13 @@ internal sealed class LeaseDispatcher(SqliteQueueOptions options, TimeProvider t
     }
 
     /// <summary>Requeues a leased ticket, optionally after a delay.</summary>
-    public void Return(LeaseSubscriber subscriber, WaitingTicket ticket, TimeSpan delay)
+    public void Requeue(LeaseSubscriber subscriber, WaitingTicket ticket, TimeSpan delay)
     {
         lock (_lock)
         {
             subscriber.Free(ticket.Lane);
-            if (delay > TimeSpan.Zero && !_isClosed) Hold(ticket, delay);
-            else _lanes[(int)ticket.Lane].PutBack(ticket);
+            if (delay > TimeSpan.Zero && !_isClosed) StartDelay(ticket, delay);
+            else _lanes[(int)ticket.Lane].Requeue(ticket);
             MatchAll();
         }
     }
@@ -112,7 +112,7 @@ internal sealed class LeaseDispatcher(SqliteQueueOptions options, TimeProvider t
     }
 
     /// <summary>Returns the backlog of each lane.</summary>
-    public IReadOnlyList<LaneHealth> Health()
+    public IReadOnlyList<LaneHealth> GetLaneHealth()
     {
         var now = time.GetTimestamp();
         lock (_lock)
@@ -129,8 +129,8 @@ internal sealed class LeaseDispatcher(SqliteQueueOptions options, TimeProvider t
         lock (_lock)
         {
             _isClosed = true;
-            foreach (var subscriber in _asking) subscriber.Asking!.TrySetResult(null);
-            _asking.Clear();
+            foreach (var subscriber in _waitingSubscribers) subscriber.PendingRequest!.TrySetResult(null);
+            _waitingSubscribers.Clear();
             foreach (var timer in _timers.Values) timer.Dispose();
             _timers.Clear();
         }
@@ -156,7 +156,7 @@ internal sealed class LeaseDispatcher(SqliteQueueOptions options, TimeProvider t
     {
         lock (_lock)
         {
-            if (_asking.Remove(subscriber)) subscriber.Asking!.TrySetResult(null);
+            if (_waitingSubscribers.Remove(subscriber)) subscriber.PendingRequest!.TrySetResult(null);
         }
     }
 
@@ -168,20 +168,20 @@ internal sealed class LeaseDispatcher(SqliteQueueOptions options, TimeProvider t
         MatchAll();
     }
 
-    private void Hold(WaitingTicket ticket, TimeSpan delay)
+    private void StartDelay(WaitingTicket ticket, TimeSpan delay)
     {
-        _lanes[(int)ticket.Lane].Hold(ticket);
+        _lanes[(int)ticket.Lane].AddDelayed(ticket);
         var key = (ticket.Lane, ticket.Order);
-        _timers[key] = time.CreateTimer(_ => EndHold(key), null, delay, Timeout.InfiniteTimeSpan);
+        _timers[key] = time.CreateTimer(_ => EndDelay(key), null, delay, Timeout.InfiniteTimeSpan);
     }
 
-    private void EndHold((Lane Lane, long Order) key)
+    private void EndDelay((Lane Lane, long Order) key)
     {
         lock (_lock)
         {
             if (!_timers.Remove(key, out var timer)) return;
             timer.Dispose();
-            _lanes[(int)key.Lane].EndHold(key.Order);
+            _lanes[(int)key.Lane].EndDelay(key.Order);
             MatchAll();
         }
     }
@@ -190,13 +190,13 @@ internal sealed class LeaseDispatcher(SqliteQueueOptions options, TimeProvider t
     private void MatchAll()
     {
         if (_isClosed) return;
-        for (var node = _asking.First; node is not null;)
+        for (var node = _waitingSubscribers.First; node is not null;)
         {
             var (subscriber, next) = (node.Value, node.Next);
-            if (subscriber.Take(_lanes) is { } ticket)
+            if (subscriber.TryTake(_lanes) is { } ticket)
             {
-                _asking.Remove(node);
-                subscriber.Asking!.TrySetResult(ticket);
+                _waitingSubscribers.Remove(node);
+                subscriber.PendingRequest!.TrySetResult(ticket);
             }
             node = next;
         }

@@ -8,23 +8,23 @@ namespace Millrace.Queue.Sqlite;
 internal sealed class LeaseSubscriber(IReadOnlyList<Lane> wanted, LeaseCredit credit)
 {
     // A slot is reserved only if the subscriber leases interactive work.
-    private readonly bool _keepsPlace = wanted.Contains(Lane.Interactive);
-    private LaneScheduler _turns;
+    private readonly bool _reservesSlot = wanted.Contains(Lane.Interactive);
+    private LaneScheduler _scheduler;
     private int _held;
     private int _slowHeld;
 
     /// <summary>The pending request for a ticket. It completes with null on cancellation or shutdown.</summary>
-    public TaskCompletionSource<WaitingTicket?>? Asking { get; set; }
+    public TaskCompletionSource<WaitingTicket?>? PendingRequest { get; set; }
 
     /// <summary>Takes the next ticket. Returns null if the credit is exhausted or no ticket is eligible.</summary>
-    public WaitingTicket? Take(LaneBuffer[] lanes)
+    public WaitingTicket? TryTake(LaneBuffer[] lanes)
     {
         var places = credit.Tickets;
-        var slow = _keepsPlace ? _slowHeld : 0;
-        if (!LaneScheduler.HasRoom(_held, slow, places)) return null;
+        var slow = _reservesSlot ? _slowHeld : 0;
+        if (!LaneScheduler.HasCapacity(_held, slow, places)) return null;
         Span<bool> waiting = stackalloc bool[Lanes.All.Count];
         foreach (var lane in wanted) waiting[(int)lane] = lanes[(int)lane].HasNext;
-        (var chosen, _turns) = _turns.Choose(waiting, slow, places);
+        (var chosen, _scheduler) = _scheduler.Choose(waiting, slow, places);
         if (chosen is not { } taken) return null;
         _held++;
         if (taken.IsSlow()) _slowHeld++;

@@ -11,13 +11,14 @@ internal static class QueueFile
     /// <exception cref="SqliteOpenException">
     /// The file is in use, corrupted, inaccessible or was written by a newer build.
     /// </exception>
-    public static HeldFile Open(SqliteQueueOptions options, string name, FileLayout layout) => HeldFile.Open(
+    public static LockedDatabase Open(SqliteQueueOptions options, string name, DatabaseSchema layout) =>
+        LockedDatabase.Open(
         Path.Combine(Path.GetFullPath(options.Folder), name + ".db"), layout, options.FileBytesMax,
         (message, cause) => new SqliteOpenException(message, cause));
 
     /// <summary>
     /// Creates the exception for a file that turns out to be corrupted or unreadable after it was opened.
     /// </summary>
-    public static SqliteOpenException Refusal(HeldFile file, SqliteException exception) =>
-        new(HeldFile.Describe(file.Connection.DataSource, exception), exception);
+    public static SqliteOpenException CreateOpenException(LockedDatabase file, SqliteException exception) =>
+        new(LockedDatabase.DescribeError(file.Connection.DataSource, exception), exception);
 }

@@ -5,14 +5,14 @@ namespace Millrace.Queue.Sqlite;
 
 /// <summary>The group-commit writer for the queue database or the poison ledger database.</summary>
 internal sealed class QueueWriter(SqliteConnection connection)
-    : GroupWriter(connection, "queue writer", TogetherMax, WaitingMax)
+    : GroupCommitWriter(connection, "queue writer", BatchSizeMax, WaitingMax)
 {
-    private const int TogetherMax = 128;
+    private const int BatchSizeMax = 128;
 
     // When this many changes are queued, further callers wait.
     private const int WaitingMax = 1024;
 
-    protected override Exception Explain(SqliteException exception, bool mayBeStored) => new IOException(
+    protected override Exception TranslateException(SqliteException exception, bool mayBeStored) => new IOException(
         $"The disk write failed ({exception.Message}). The change {(mayBeStored ? "may have been" : "was not")} saved.",
         exception);
 }

@@ -23,9 +23,9 @@ public sealed partial class SqliteJobQueue : IJobQueue, IHostedService, IAsyncDi
     private readonly ILogger _logger;
     private readonly TicketTrace _trace;
     private readonly LeaseDispatcher _dispatcher;
-    private HeldFile? _file;
+    private LockedDatabase? _file;
     private TicketTable? _table;
-    private QueueWriter? _disk;
+    private QueueWriter? _writer;
 
     /// <summary>Creates the queue without opening it. <see cref="StartAsync"/> opens the database.</summary>
     public SqliteJobQueue(
@@ -44,13 +44,13 @@ public sealed partial class SqliteJobQueue : IJobQueue, IHostedService, IAsyncDi
     {
         get
         {
-            var fault = _disk is null ? "The queue is not open." : _disk.Fault?.Message ?? "";
-            return [new CellHealth(0, fault.Length == 0, fault, _dispatcher.Health())];
+            var fault = _writer is null ? "The queue is not open." : _writer.Fault?.Message ?? "";
+            return [new CellHealth(0, fault.Length == 0, fault, _dispatcher.GetLaneHealth())];
         }
     }
 
     /// <summary>Whether the last transaction was synced to disk.</summary>
-    internal bool WasSynced => Disk().WasSynced;
+    internal bool WasSynced => GetWriter().WasSynced;
 
     /// <summary>Opens or creates the database and loads the stored tickets.</summary>
     /// <exception cref="SqliteOpenException">
@@ -64,12 +64,12 @@ public sealed partial class SqliteJobQueue : IJobQueue, IHostedService, IAsyncDi
             _table = new TicketTable(_file.Connection);
             var stored = _table.Load();
             _dispatcher.Load(stored);
-            _disk = new QueueWriter(_file.Connection);
+            _writer = new QueueWriter(_file.Connection);
             LogOpened(_file.Connection.DataSource, stored.Count);
         }
         catch (SqliteException exception)
         {
-            var told = QueueFile.Refusal(_file, exception);
+            var told = QueueFile.CreateOpenException(_file, exception);
             CloseFile();
             throw told;
         }
@@ -88,7 +88,7 @@ public sealed partial class SqliteJobQueue : IJobQueue, IHostedService, IAsyncDi
     public async ValueTask DisposeAsync()
     {
         _dispatcher.Close();
-        if (_disk is not null) await _disk.DisposeAsync();
+        if (_writer is not null) await _writer.DisposeAsync();
         CloseFile();
     }
 
@@ -104,8 +104,8 @@ public sealed partial class SqliteJobQueue : IJobQueue, IHostedService, IAsyncDi
         var isStored = ticket.Lane.IsDurable()
             ? await TryStoreAsync(ticket, cancellationToken)
             : _dispatcher.TryAdd(ticket);
-        if (isStored) _metrics.Enqueued(ticket.Lane);
-        else _metrics.Refused(ticket.Lane);
+        if (isStored) _metrics.RecordEnqueued(ticket.Lane);
+        else _metrics.RecordRejected(ticket.Lane);
         return isStored ? EnqueueOutcome.Stored : EnqueueOutcome.Full;
     }
 
@@ -115,15 +115,15 @@ public sealed partial class SqliteJobQueue : IJobQueue, IHostedService, IAsyncDi
         ArgumentOutOfRangeException.ThrowIfZero(lanes.Count, nameof(lanes));
         var subscriber = new LeaseSubscriber(lanes, credit);
         using var watching = credit.Watch(_dispatcher.Match);
-        while (await _dispatcher.AskAsync(subscriber, cancellationToken) is { } taken)
+        while (await _dispatcher.TakeAsync(subscriber, cancellationToken) is { } taken)
         {
-            if (await HandOutAsync(subscriber, taken) is not { } lease) continue;
+            if (await DeliverAsync(subscriber, taken) is not { } lease) continue;
             if (cancellationToken.IsCancellationRequested)
             {
                 await lease.ReleaseAsync(TimeSpan.Zero);
                 yield break;
             }
-            _metrics.Leased(taken.Lane);
+            _metrics.RecordLeased(taken.Lane);
             yield return lease;
         }
     }
@@ -133,54 +133,54 @@ public sealed partial class SqliteJobQueue : IJobQueue, IHostedService, IAsyncDi
         if (_dispatcher.IsClosed) return false;
         if (held.Lane.IsDurable() && !await TryDeleteAsync(subscriber, held)) return false;
         _dispatcher.Free(subscriber, held.Lane);
-        _metrics.Completed(held.Lane);
+        _metrics.RecordCompleted(held.Lane);
         return true;
     }
 
     internal void Release(LeaseSubscriber subscriber, WaitingTicket held, TimeSpan delay)
     {
-        _dispatcher.Return(subscriber, held, delay);
-        _metrics.Released(held.Lane);
+        _dispatcher.Requeue(subscriber, held, delay);
+        _metrics.RecordReleased(held.Lane);
     }
 
     private async Task<bool> TryStoreAsync(Ticket ticket, CancellationToken cancellationToken)
     {
-        var (lane, body) = (ticket.Lane, TicketText.Write(ticket));
+        var (lane, body) = (ticket.Lane, TicketSerializer.Write(ticket));
         var enqueuedMs = _time.GetUtcNow().ToUnixTimeMilliseconds();
-        var disk = Disk();
+        var disk = GetWriter();
         if (!_dispatcher.TryReserve(lane)) return false;
         var change = new Change<long>(
             () => _table!.Insert(lane, enqueuedMs, body), order => _dispatcher.AddStored(lane, order))
         {
             Failed = () => _dispatcher.Unreserve(lane),
         };
-        await disk.DoAsync(change, cancellationToken);
+        await disk.ExecuteAsync(change, cancellationToken);
         return true;
     }
 
-    private SqliteLease Lease(LeaseSubscriber subscriber, WaitingTicket held, Ticket ticket)
+    private SqliteLease CreateLease(LeaseSubscriber subscriber, WaitingTicket held, Ticket ticket)
     {
         _trace.Leased(ticket, held.Deliveries);
         return new SqliteLease(this, subscriber, held, ticket);
     }
 
-    private async ValueTask<ILease?> HandOutAsync(LeaseSubscriber subscriber, WaitingTicket taken)
+    private async ValueTask<ILease?> DeliverAsync(LeaseSubscriber subscriber, WaitingTicket taken)
     {
         var held = taken with { Deliveries = taken.Deliveries + 1 };
-        if (held.Ticket is { } ticket) return Lease(subscriber, held, ticket);
+        if (held.Ticket is { } ticket) return CreateLease(subscriber, held, ticket);
         try
         {
-            var change = new Change<MarkedTicket>(() => _table!.Mark(held.Order)) { IsSynced = false };
-            var marked = await Disk().DoAsync(change, CancellationToken.None);
+            var change = new Change<MarkedTicket>(() => _table!.MarkDelivered(held.Order)) { IsSynced = false };
+            var marked = await GetWriter().ExecuteAsync(change, CancellationToken.None);
             if (marked.Ticket is { } read)
-                return Lease(subscriber, held with { Deliveries = marked.Deliveries }, read);
+                return CreateLease(subscriber, held with { Deliveries = marked.Deliveries }, read);
             if (marked.Reason.Length > 0) LogParked(held.Lane, marked.Reason);
             _dispatcher.Free(subscriber, held.Lane);
         }
         catch (IOException exception)
         {
             LogNotWritten(exception, "leased", held.Lane);
-            _dispatcher.Return(subscriber, taken, _options.RetryDelay);
+            _dispatcher.Requeue(subscriber, taken, _options.RetryDelay);
         }
         catch (ObjectDisposedException) when (_dispatcher.IsClosed)
         {
@@ -193,13 +193,13 @@ public sealed partial class SqliteJobQueue : IJobQueue, IHostedService, IAsyncDi
     {
         try
         {
-            var change = new Change<bool>(() => Deleted(held.Order)) { IsSynced = false };
-            return await Disk().DoAsync(change, CancellationToken.None);
+            var change = new Change<bool>(() => DeleteTicket(held.Order)) { IsSynced = false };
+            return await GetWriter().ExecuteAsync(change, CancellationToken.None);
         }
         catch (IOException exception)
         {
             LogNotWritten(exception, "completed", held.Lane);
-            _dispatcher.Return(subscriber, held, _options.RetryDelay);
+            _dispatcher.Requeue(subscriber, held, _options.RetryDelay);
             throw;
         }
         catch (ObjectDisposedException) when (_dispatcher.IsClosed)
@@ -208,13 +208,13 @@ public sealed partial class SqliteJobQueue : IJobQueue, IHostedService, IAsyncDi
         }
     }
 
-    private bool Deleted(long order)
+    private bool DeleteTicket(long order)
     {
         _table!.Delete(order);
         return true;
     }
 
-    private QueueWriter Disk() => _disk ?? throw new InvalidOperationException("The queue is not open.");
+    private QueueWriter GetWriter() => _writer ?? throw new InvalidOperationException("The queue is not open.");
 
     private void CloseFile()
     {

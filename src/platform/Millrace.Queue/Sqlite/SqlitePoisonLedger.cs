@@ -22,9 +22,9 @@ public sealed partial class SqlitePoisonLedger : IPoisonLedger, IHostedService, 
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private volatile PoisonState _state;
-    private HeldFile? _file;
+    private LockedDatabase? _file;
     private EventTable? _table;
-    private QueueWriter? _disk;
+    private QueueWriter? _writer;
     private int _sincePrune;
 
     /// <summary>Creates the ledger without opening it. <see cref="StartAsync"/> opens the database.</summary>
@@ -38,7 +38,7 @@ public sealed partial class SqlitePoisonLedger : IPoisonLedger, IHostedService, 
         _state = new PoisonState(rules);
     }
 
-    public string? Behind => _disk is null ? "The poison ledger is not open." : null;
+    public string? LagReason => _writer is null ? "The poison ledger is not open." : null;
 
     /// <summary>Opens or creates the database and replays the unexpired events.</summary>
     /// <exception cref="SqliteOpenException">
@@ -51,12 +51,12 @@ public sealed partial class SqlitePoisonLedger : IPoisonLedger, IHostedService, 
         {
             _table = new EventTable(_file.Connection);
             Prune();
-            foreach (var reading in _table.Load()) Fold(reading);
-            _disk = new QueueWriter(_file.Connection);
+            foreach (var reading in _table.Load()) Replay(reading);
+            _writer = new QueueWriter(_file.Connection);
         }
         catch (SqliteException exception)
         {
-            var told = QueueFile.Refusal(_file, exception);
+            var told = QueueFile.CreateOpenException(_file, exception);
             CloseFile();
             throw told;
         }
@@ -72,7 +72,7 @@ public sealed partial class SqlitePoisonLedger : IPoisonLedger, IHostedService, 
     /// <summary>Commits pending writes and closes the database.</summary>
     public async ValueTask DisposeAsync()
     {
-        if (_disk is not null) await _disk.DisposeAsync();
+        if (_writer is not null) await _writer.DisposeAsync();
         CloseFile();
     }
 
@@ -87,24 +87,24 @@ public sealed partial class SqlitePoisonLedger : IPoisonLedger, IHostedService, 
     public async Task<PoisonVerdict> AddAsync(PoisonEvent happened, CancellationToken cancellationToken)
     {
         await StoreAsync(happened, cancellationToken);
-        return _state.JudgeSubject(happened, _time.GetUtcNow());
+        return _state.GetVerdictForEvent(happened, _time.GetUtcNow());
     }
 
-    public PoisonVerdict Judge(Fingerprint image, Fingerprint request, string tenant, WorkKind? work) =>
-        _state.Judge(image, request, tenant, work, _time.GetUtcNow());
+    public PoisonVerdict GetVerdict(Fingerprint image, Fingerprint request, string tenant, WorkKind? work) =>
+        _state.GetVerdict(image, request, tenant, work, _time.GetUtcNow());
 
-    public IReadOnlyList<Strike> Losses(Fingerprint image, Fingerprint request) =>
-        _state.Losses(image, request, _time.GetUtcNow());
+    public IReadOnlyList<Strike> GetLiftableStrikes(Fingerprint image, Fingerprint request) =>
+        _state.GetLiftableStrikes(image, request, _time.GetUtcNow());
 
     public IReadOnlyList<PoisonEntry> List() => _state.List(_time.GetUtcNow());
 
     private async Task StoreAsync(PoisonEvent happened, CancellationToken cancellationToken)
     {
-        var disk = _disk ?? throw new InvalidOperationException("The poison ledger is not open.");
+        var disk = _writer ?? throw new InvalidOperationException("The poison ledger is not open.");
         if (_state.HasApplied(happened.EventId)) return;
-        var body = PoisonText.Write(happened);
+        var body = PoisonEventSerializer.Write(happened);
         var change = new Change<bool>(() => Insert(happened, body), _ => _state = _state.Apply(happened));
-        await disk.DoAsync(change, cancellationToken);
+        await disk.ExecuteAsync(change, cancellationToken);
     }
 
     // Runs only on the writer thread, so the counter needs no lock.
@@ -120,7 +120,7 @@ public sealed partial class SqlitePoisonLedger : IPoisonLedger, IHostedService, 
         _table!.Prune(_time.GetUtcNow() - _rules.EventLifetime, KeptPerFingerprint * _rules.FingerprintsMax);
     }
 
-    private void Fold(PoisonReading reading)
+    private void Replay(PoisonEventReadResult reading)
     {
         if (reading.Event is { } happened) _state = _state.Apply(happened);
         else LogUnread(reading.Reason);

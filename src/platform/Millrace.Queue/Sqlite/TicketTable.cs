@@ -10,7 +10,7 @@ namespace Millrace.Queue.Sqlite;
 /// </summary>
 internal sealed class TicketTable : IDisposable
 {
-    public static readonly FileLayout Layout = new(1, """
+    public static readonly DatabaseSchema Layout = new(1, """
         CREATE TABLE tickets (
             seq INTEGER PRIMARY KEY, lane INTEGER NOT NULL, deliveries INTEGER NOT NULL, enqueued_ms INTEGER NOT NULL,
             body BLOB NOT NULL);
@@ -51,7 +51,7 @@ internal sealed class TicketTable : IDisposable
         foreign.Run("The ticket's lane is not a durable lane in this build.");
         using var all = new Statement(
             _connection, "SELECT seq, lane, deliveries, enqueued_ms FROM tickets ORDER BY seq");
-        var tickets = all.Rows(reader => new StoredTicket(
+        var tickets = all.Query(reader => new StoredTicket(
             reader.GetInt64(0), (Lane)reader.GetInt32(1), reader.GetInt32(2), reader.GetInt64(3)));
         _next = tickets.Count == 0 ? 1 : tickets[^1].Order + 1;
         return tickets;
@@ -68,12 +68,12 @@ internal sealed class TicketTable : IDisposable
     /// <summary>
     /// Increments a ticket's delivery count and returns the ticket. An unreadable ticket is parked instead.
     /// </summary>
-    public MarkedTicket Mark(long order)
+    public MarkedTicket MarkDelivered(long order)
     {
-        var marked = _mark.Rows(reader => (Body: reader.GetFieldValue<byte[]>(0), Count: reader.GetInt32(1)), order);
+        var marked = _mark.Query(reader => (Body: reader.GetFieldValue<byte[]>(0), Count: reader.GetInt32(1)), order);
         if (marked.Count == 0) return new(null, 0, "");
         var (body, deliveries) = marked[0];
-        var reading = TicketText.Read(body);
+        var reading = TicketSerializer.Read(body);
         if (reading.Ticket is null)
         {
             _park.Run(order, reading.Reason);

@@ -13,15 +13,15 @@ internal sealed class ContentFiles : IDisposable
     /// <summary>
     /// The number of subdirectories. The first two hexadecimal digits of an ID select the subdirectory.
     /// </summary>
-    public const int Folders = 256;
+    public const int DirectoryCount = 256;
 
     private const string RootName = "contents";
-    private const uint FolderMode = 0x1C0; // 0700
+    private const uint DirectoryMode = 0x1C0; // 0700
     private const uint FileMode = 0x180; // 0600
 
     private readonly string _path;
     private readonly SafeFileHandle _root;
-    private readonly SafeFileHandle?[] _folders = new SafeFileHandle?[Folders];
+    private readonly SafeFileHandle?[] _directories = new SafeFileHandle?[DirectoryCount];
 
     /// <summary>
     /// Opens the store's directory, creating it if necessary. The directory itself may be a symbolic link, but its
@@ -43,17 +43,19 @@ internal sealed class ContentFiles : IDisposable
             if (!above.IsInvalid) _ = Posix.Sync(above);
         }
         using var store = OpenPath(path);
-        _root = store.IsInvalid ? throw DiskFailure.OfLastCall($"open '{path}'") : OpenOrMake(store, RootName);
+        _root = store.IsInvalid
+            ? throw DiskFailure.FromLastError($"open '{path}'")
+            : OpenOrCreateDirectory(store, RootName);
     }
 
     /// <summary>
     /// Creates an empty file for writing. While the file is open, no process deletes it as an orphan.
     /// </summary>
     /// <param name="id">A unique ID of 32 hexadecimal digits.</param>
-    public SafeFileHandle Make(string id)
+    public SafeFileHandle Create(string id)
     {
-        var file = Posix.Open(FolderOf(id), id, Posix.NewFile, FileMode);
-        if (file.IsInvalid) throw DiskFailure.OfLastCall($"create '{PathOf(id)}'");
+        var file = Posix.Open(GetDirectory(id), id, Posix.NewFile, FileMode);
+        if (file.IsInvalid) throw DiskFailure.FromLastError($"create '{GetPath(id)}'");
 
         // If the file system does not support locks, only the minimum orphan age protects the file.
         _ = Posix.Lock(file, Posix.LockShared);
@@ -61,25 +63,25 @@ internal sealed class ContentFiles : IDisposable
     }
 
     /// <summary>Flushes a file and its directory entry to disk.</summary>
-    public void Settle(string id, SafeFileHandle file)
+    public void Flush(string id, SafeFileHandle file)
     {
-        if (Posix.Sync(file) != 0 || Posix.Sync(FolderOf(id)) != 0)
-            throw DiskFailure.OfLastCall($"sync '{PathOf(id)}'");
+        if (Posix.Sync(file) != 0 || Posix.Sync(GetDirectory(id)) != 0)
+            throw DiskFailure.FromLastError($"sync '{GetPath(id)}'");
     }
 
     /// <summary>Opens a file for reading, or returns null if it does not exist.</summary>
     public SafeFileHandle? Open(string id)
     {
-        var file = Posix.Open(FolderOf(id), id, Posix.ReadFile, 0);
+        var file = Posix.Open(GetDirectory(id), id, Posix.ReadFile, 0);
         if (!file.IsInvalid) return file;
-        return IsNoEntry ? null : throw DiskFailure.OfLastCall($"open '{PathOf(id)}'");
+        return IsNoEntry ? null : throw DiskFailure.FromLastError($"open '{GetPath(id)}'");
     }
 
     /// <summary>Deletes a file if it exists.</summary>
     public void Remove(string id)
     {
-        if (Posix.Remove(FolderOf(id), id, 0) != 0 && !IsNoEntry)
-            throw DiskFailure.OfLastCall($"remove '{PathOf(id)}'");
+        if (Posix.Remove(GetDirectory(id), id, 0) != 0 && !IsNoEntry)
+            throw DiskFailure.FromLastError($"remove '{GetPath(id)}'");
     }
 
     /// <summary>Deletes a file that no row references, unless a write in progress still has it open.</summary>
@@ -90,16 +92,17 @@ internal sealed class ContentFiles : IDisposable
     public bool RemoveOrphan(string id, Func<string, bool> hasRow)
     {
         using var file = Open(id);
-        if (file is null || (Posix.Lock(file, Posix.LockAlone) != 0 && IsHeld) || hasRow(id)) return false;
+        if (file is null || (Posix.Lock(file, Posix.LockExclusive) != 0 && IsLockedElsewhere) || hasRow(id))
+            return false;
         Remove(id);
         return true;
     }
 
     /// <summary>Lists the files in a subdirectory that were last modified before the given time.</summary>
     /// <param name="folder">The subdirectory index, from 0 to 255.</param>
-    public List<string> OlderThan(int folder, DateTimeOffset before)
+    public List<string> ListOlderThan(int folder, DateTimeOffset before)
     {
-        var path = Path.Combine(_path, NameOf(folder));
+        var path = Path.Combine(_path, GetDirectoryName(folder));
         if (!Directory.Exists(path)) return [];
         return [.. new DirectoryInfo(path).EnumerateFiles()
             .Where(file => file.LastWriteTimeUtc < before.UtcDateTime).Select(file => file.Name)];
@@ -107,42 +110,42 @@ internal sealed class ContentFiles : IDisposable
 
     public void Dispose()
     {
-        foreach (var folder in _folders) folder?.Dispose();
+        foreach (var folder in _directories) folder?.Dispose();
         _root.Dispose();
     }
 
-    private static bool IsHeld => Marshal.GetLastPInvokeError() == Posix.WouldWait;
+    private static bool IsLockedElsewhere => Marshal.GetLastPInvokeError() == Posix.WouldBlock;
 
     private static bool IsNoEntry => Marshal.GetLastPInvokeError() == Posix.NoEntry;
 
-    private static string NameOf(int folder) => folder.ToString("x2", CultureInfo.InvariantCulture);
+    private static string GetDirectoryName(int folder) => folder.ToString("x2", CultureInfo.InvariantCulture);
 
-    private string PathOf(string id) => $"{_path}/{id[..2]}/{id}";
+    private string GetPath(string id) => $"{_path}/{id[..2]}/{id}";
 
-    private SafeFileHandle FolderOf(string id)
+    private SafeFileHandle GetDirectory(string id)
     {
-        ref var known = ref _folders[Convert.ToInt32(id[..2], 16)];
+        ref var known = ref _directories[Convert.ToInt32(id[..2], 16)];
         if (Volatile.Read(ref known) is { } open) return open;
-        var made = OpenOrMake(_root, id[..2]);
+        var made = OpenOrCreateDirectory(_root, id[..2]);
         if (Interlocked.CompareExchange(ref known, made, null) is not { } first) return made;
         made.Dispose();
         return first;
     }
 
     // Always sync the parent, because the process that created the directory may have been killed before syncing.
-    private static SafeFileHandle OpenOrMake(SafeFileHandle parent, string name)
+    private static SafeFileHandle OpenOrCreateDirectory(SafeFileHandle parent, string name)
     {
-        if (Posix.MakeFolder(parent, name, FolderMode) != 0 && Marshal.GetLastPInvokeError() != Posix.Exists)
-            throw DiskFailure.OfLastCall($"create the directory '{name}'");
-        if (Posix.Sync(parent) != 0) throw DiskFailure.OfLastCall($"sync the parent directory of '{name}'");
-        var folder = Posix.Open(parent, name, Posix.ReadFolder, 0);
-        return folder.IsInvalid ? throw DiskFailure.OfLastCall($"open '{name}'") : folder;
+        if (Posix.MakeDirectory(parent, name, DirectoryMode) != 0 && Marshal.GetLastPInvokeError() != Posix.Exists)
+            throw DiskFailure.FromLastError($"create the directory '{name}'");
+        if (Posix.Sync(parent) != 0) throw DiskFailure.FromLastError($"sync the parent directory of '{name}'");
+        var folder = Posix.Open(parent, name, Posix.ReadDirectory, 0);
+        return folder.IsInvalid ? throw DiskFailure.FromLastError($"open '{name}'") : folder;
     }
 
     // Appending "." allows the path itself to be a symbolic link despite O_NOFOLLOW.
     private static SafeFileHandle OpenPath(string path)
     {
         using var unused = new SafeFileHandle(-1, ownsHandle: false);
-        return Posix.Open(unused, Path.Combine(Path.GetFullPath(path), "."), Posix.ReadFolder, 0);
+        return Posix.Open(unused, Path.Combine(Path.GetFullPath(path), "."), Posix.ReadDirectory, 0);
     }
 }

@@ -4,7 +4,7 @@ using Microsoft.Win32.SafeHandles;
 namespace Millrace.Storage.Files;
 
 /// <summary>Copies object content from streams to files.</summary>
-internal sealed class ContentTransfer(ContentFiles files, DiskThreads disk, DiskRoom room, Func<Guid> newId)
+internal sealed class ContentTransfer(ContentFiles files, DiskThreads disk, DiskSpaceGuard room, Func<Guid> newId)
 {
     private const int BufferBytes = 512 * 1024;
 
@@ -14,8 +14,9 @@ internal sealed class ContentTransfer(ContentFiles files, DiskThreads disk, Disk
     public static async Task ReadAsync(Stream content, Memory<byte> bytes, CancellationToken cancellationToken)
     {
         var read = await content.ReadAtLeastAsync(bytes, bytes.Length, throwOnEndOfStream: false, cancellationToken);
-        if (read < bytes.Length) throw Ended(read, bytes.Length);
-        if (await content.ReadAsync(new byte[1], cancellationToken) > 0) throw Longer(bytes.Length, nameof(content));
+        if (read < bytes.Length) throw CreateTooShortException(read, bytes.Length);
+        if (await content.ReadAsync(new byte[1], cancellationToken) > 0)
+            throw CreateTooLongException(bytes.Length, nameof(content));
     }
 
     /// <summary>Writes a stream to a new file.</summary>
@@ -24,11 +25,11 @@ internal sealed class ContentTransfer(ContentFiles files, DiskThreads disk, Disk
     /// </returns>
     public Task<WrittenFile> WriteAsync(Stream content, long length, CancellationToken cancellationToken) =>
         length <= BufferBytes
-            ? WriteAtOnceAsync(content, (int)length, cancellationToken)
-            : WriteInPartsAsync(content, length, cancellationToken);
+            ? WriteSmallAsync(content, (int)length, cancellationToken)
+            : WriteChunkedAsync(content, length, cancellationToken);
 
     // Creates, writes and flushes the file in one dispatch to the disk threads instead of three.
-    private async Task<WrittenFile> WriteAtOnceAsync(Stream content, int length, CancellationToken cancellationToken)
+    private async Task<WrittenFile> WriteSmallAsync(Stream content, int length, CancellationToken cancellationToken)
     {
         var buffer = ArrayPool<byte>.Shared.Rent(length);
         await ReadAsync(content, buffer.AsMemory(0, length), cancellationToken);
@@ -36,11 +37,11 @@ internal sealed class ContentTransfer(ContentFiles files, DiskThreads disk, Disk
         var written = await disk.RunAsync(
             () =>
             {
-                var file = Make(id, length);
+                var file = CreateFile(id, length);
                 try
                 {
                     RandomAccess.Write(file, buffer.AsSpan(0, length), 0);
-                    return Settle(id, file);
+                    return Flush(id, file);
                 }
                 catch
                 {
@@ -55,14 +56,14 @@ internal sealed class ContentTransfer(ContentFiles files, DiskThreads disk, Disk
         return written;
     }
 
-    private async Task<WrittenFile> WriteInPartsAsync(Stream content, long length, CancellationToken cancellationToken)
+    private async Task<WrittenFile> WriteChunkedAsync(Stream content, long length, CancellationToken cancellationToken)
     {
         var id = NewId();
-        var file = await disk.RunAsync(() => Make(id, length), cancellationToken);
+        var file = await disk.RunAsync(() => CreateFile(id, length), cancellationToken);
         try
         {
             await CopyAsync(content, file, length, cancellationToken);
-            return await disk.RunAsync(() => Settle(id, file), cancellationToken);
+            return await disk.RunAsync(() => Flush(id, file), cancellationToken);
         }
         catch
         {
@@ -78,7 +79,7 @@ internal sealed class ContentTransfer(ContentFiles files, DiskThreads disk, Disk
         for (var written = 0L; ;)
         {
             var read = await content.ReadAtLeastAsync(buffer, buffer.Length, false, cancellationToken);
-            if (written + read > length) throw Longer(length, nameof(content));
+            if (written + read > length) throw CreateTooLongException(length, nameof(content));
             var at = written;
             written += await disk.RunAsync(
                 () =>
@@ -88,18 +89,18 @@ internal sealed class ContentTransfer(ContentFiles files, DiskThreads disk, Disk
                 },
                 cancellationToken);
             if (read == buffer.Length) continue;
-            if (written < length) throw Ended(written, length);
+            if (written < length) throw CreateTooShortException(written, length);
             break;
         }
         ArrayPool<byte>.Shared.Return(buffer);
     }
 
-    private SafeFileHandle Make(string id, long length) =>
-        room.Refusal(length) is { } refusal ? throw refusal : files.Make(id);
+    private SafeFileHandle CreateFile(string id, long length) =>
+        room.CheckSpace(length) is { } refusal ? throw refusal : files.Create(id);
 
-    private WrittenFile Settle(string id, SafeFileHandle file)
+    private WrittenFile Flush(string id, SafeFileHandle file)
     {
-        files.Settle(id, file);
+        files.Flush(id, file);
         return new WrittenFile(id, file);
     }
 
@@ -112,10 +113,10 @@ internal sealed class ContentTransfer(ContentFiles files, DiskThreads disk, Disk
 
     private string NewId() => newId().ToString("N");
 
-    private static EndOfStreamException Ended(long read, long length) =>
+    private static EndOfStreamException CreateTooShortException(long read, long length) =>
         new($"The content ended after {read} of {length} bytes.");
 
-    private static ArgumentException Longer(long length, string name) =>
+    private static ArgumentException CreateTooLongException(long length, string name) =>
         new($"The content is longer than the declared {length} bytes.", name);
 }
 

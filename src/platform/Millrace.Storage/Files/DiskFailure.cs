@@ -8,20 +8,20 @@ internal static class DiskFailure
 {
     /// <summary>Creates an exception for the last failed system call on this thread.</summary>
     /// <param name="what">The attempted operation, including the file or directory name.</param>
-    public static ObjectStoreException OfLastCall(string what)
+    public static ObjectStoreException FromLastError(string what)
     {
         var error = Marshal.GetLastPInvokeError();
-        return new(Fault(error), $"Object store error: could not {what}: {Marshal.GetPInvokeErrorMessage(error)}.");
+        return new(Classify(error), $"Object store error: could not {what}: {Marshal.GetPInvokeErrorMessage(error)}.");
     }
 
     /// <summary>Wraps an I/O exception, whose <see cref="Exception.HResult"/> is the errno value.</summary>
-    public static ObjectStoreException Of(IOException exception, string what) =>
-        new(Fault(exception.HResult), $"Object store error: could not {what}: {exception.Message}", exception);
+    public static ObjectStoreException From(IOException exception, string what) =>
+        new(Classify(exception.HResult), $"Object store error: could not {what}: {exception.Message}", exception);
 
-    private static ObjectStoreFault Fault(int error) => error switch
+    private static ObjectStoreFault Classify(int error) => error switch
     {
         Posix.NoSpace or Posix.NoQuota => ObjectStoreFault.Full,
-        Posix.Denied or Posix.NotPermitted or Posix.ReadOnlySystem or Posix.NoFolder or Posix.Loop =>
+        Posix.Denied or Posix.NotPermitted or Posix.ReadOnlySystem or Posix.NotDirectory or Posix.Loop =>
             ObjectStoreFault.Refused,
         _ => ObjectStoreFault.Unavailable,
     };

@@ -14,7 +14,7 @@ internal sealed class DiskThreads : IDisposable
     // used because BlockingCollection spins before blocking, which costs 10% of the server's CPU time under a durable
     // job workload.
     private readonly Queue<Action> _waiting = new();
-    private bool _isEnded;
+    private bool _isDisposed;
     private readonly int _waitingMax;
     private readonly TimeSpan _timeout;
     private readonly TimeProvider _time;
@@ -24,7 +24,7 @@ internal sealed class DiskThreads : IDisposable
         (_waitingMax, _timeout, _time) = (options.WaitingMax, options.Timeout, time);
         for (var i = 0; i < options.Threads; i++)
         {
-            new Thread(Work, StackBytes) { IsBackground = true, Name = "object store" }.Start();
+            new Thread(ProcessQueue, StackBytes) { IsBackground = true, Name = "object store" }.Start();
         }
     }
 
@@ -36,43 +36,45 @@ internal sealed class DiskThreads : IDisposable
     {
         cancellationToken.ThrowIfCancellationRequested();
         var done = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
-        Add(() => Run(work, done), _waitingMax);
+        Enqueue(() => Run(work, done), _waitingMax);
         try
         {
             return await done.Task.WaitAsync(_timeout, _time, cancellationToken);
         }
         catch (TimeoutException exception)
         {
-            throw Late($"The disk operation timed out after {_timeout.TotalSeconds:0.#} s.", exception);
+            throw CreateUnavailableException(
+                $"The disk operation timed out after {_timeout.TotalSeconds:0.#} s.", exception);
         }
     }
 
     /// <summary>Queues an action without waiting for it. Exceptions from the action are ignored.</summary>
-    public void Post(Action work) => Add(() => Run(() => { work(); return true; }, new()), int.MaxValue);
+    public void Post(Action work) => Enqueue(() => Run(() => { work(); return true; }, new()), int.MaxValue);
 
     /// <summary>Stops the threads after the queued work has finished.</summary>
     public void Dispose()
     {
         lock (_waiting)
         {
-            _isEnded = true;
+            _isDisposed = true;
             Monitor.PulseAll(_waiting);
         }
     }
 
-    private void Add(Action work, int waitingMax)
+    private void Enqueue(Action work, int waitingMax)
     {
         lock (_waiting)
         {
-            ObjectDisposedException.ThrowIf(_isEnded, this);
+            ObjectDisposedException.ThrowIf(_isDisposed, this);
             if (_waiting.Count >= waitingMax)
-                throw Late("Too many disk operations are queued (Storage:Files:WaitingMax).", null);
+                throw CreateUnavailableException(
+                    "Too many disk operations are queued (Storage:Files:WaitingMax).", null);
             _waiting.Enqueue(work);
             Monitor.Pulse(_waiting);
         }
     }
 
-    private static ObjectStoreException Late(string message, Exception? inner) =>
+    private static ObjectStoreException CreateUnavailableException(string message, Exception? inner) =>
         new(ObjectStoreFault.Unavailable, message, inner);
 
 #pragma warning disable CA1031 // Every exception is passed to the caller through the task.
@@ -84,7 +86,7 @@ internal sealed class DiskThreads : IDisposable
         }
         catch (IOException exception) when (exception is not ObjectStoreException and not EndOfStreamException)
         {
-            done.SetException(DiskFailure.Of(exception, "access the disk"));
+            done.SetException(DiskFailure.From(exception, "access the disk"));
         }
         catch (Exception exception)
         {
@@ -96,18 +98,18 @@ internal sealed class DiskThreads : IDisposable
     }
 #pragma warning restore CA1031
 
-    private void Work()
+    private void ProcessQueue()
     {
-        while (Next() is { } work) work();
+        while (Dequeue() is { } work) work();
     }
 
-    private Action? Next()
+    private Action? Dequeue()
     {
         lock (_waiting)
         {
             while (_waiting.Count == 0)
             {
-                if (_isEnded) return null;
+                if (_isDisposed) return null;
                 Monitor.Wait(_waiting);
             }
             return _waiting.Dequeue();

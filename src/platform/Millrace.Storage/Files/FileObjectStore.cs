@@ -16,7 +16,7 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
     private const int PageObjects = 256;
 
     // A read is retried if the row's file is missing, because the object may have just been replaced or deleted.
-    private const int TriesMax = 8;
+    private const int AttemptsMax = 8;
 
     private readonly FileObjectStoreOptions _options;
     private readonly TimeProvider _time;
@@ -31,9 +31,9 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
     public FileObjectStore(IOptions<FileObjectStoreOptions> options, TimeProvider time, Func<Guid> newId)
     {
         (_options, _time) = (options.Value, time);
-        RefuseEarlierLayout(_options.Folder);
+        ThrowIfLegacyLayout(_options.Folder);
         _files = new ContentFiles(_options.Folder);
-        var room = new DiskRoom(_options);
+        var room = new DiskSpaceGuard(_options);
         _database = new ObjectDatabase(Path.Combine(Path.GetFullPath(_options.Folder), DatabaseName), _options.Timeout);
         _disk = new DiskThreads(_options, time);
         _transfer = new ContentTransfer(_files, _disk, room, newId);
@@ -48,10 +48,10 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
         {
             var bytes = new byte[length];
             await ContentTransfer.ReadAsync(content, bytes, cancellationToken);
-            return await PutAsync(new ObjectRow(HeadOf(key, length), null, bytes), mode, cancellationToken);
+            return await PutAsync(new ObjectRow(CreateHead(key, length), null, bytes), mode, cancellationToken);
         }
         using var file = await _transfer.WriteAsync(content, length, cancellationToken);
-        return await PutAsync(new ObjectRow(HeadOf(key, length), file.Id, null), mode, cancellationToken);
+        return await PutAsync(new ObjectRow(CreateHead(key, length), file.Id, null), mode, cancellationToken);
     }
 
     public Task<StoredObject?> GetAsync(ObjectKey key, ByteRange? range, CancellationToken cancellationToken) =>
@@ -82,7 +82,7 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
 
     public async Task DeleteAsync(ObjectKey key, CancellationToken cancellationToken)
     {
-        var file = await _writer.DoAsync(
+        var file = await _writer.ExecuteAsync(
             table =>
             {
                 var row = table.Find(key);
@@ -90,7 +90,7 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
                 return row?.File;
             },
             bytes: 0, cancellationToken);
-        await DropAsync(file);
+        await DeleteFileAsync(file);
     }
 
     public void Dispose()
@@ -106,7 +106,7 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
     internal async Task<int> SweepAsync(CancellationToken cancellationToken)
     {
         var count = 0;
-        for (var folder = 0; folder < ContentFiles.Folders; folder++)
+        for (var folder = 0; folder < ContentFiles.DirectoryCount; folder++)
         {
             var each = folder;
             count += await _disk.RunAsync(() => Sweep(each), cancellationToken);
@@ -115,7 +115,7 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
     }
 
     // A ".tmp" directory indicates the legacy layout without a database, whose objects this version cannot read.
-    private static void RefuseEarlierLayout(string folder)
+    private static void ThrowIfLegacyLayout(string folder)
     {
         if (!Directory.Exists(Path.Combine(folder, ".tmp"))) return;
         throw new ObjectStoreException(
@@ -127,21 +127,21 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
     // A file that is being written is protected by both its lock and its age. Either one prevents deletion.
     private int Sweep(int folder)
     {
-        var old = _files.OlderThan(folder, _time.GetUtcNow() - _options.OrphanAge);
+        var old = _files.ListOlderThan(folder, _time.GetUtcNow() - _options.OrphanAge);
         var orphans = _database.Read(table => old.FindAll(id => !table.HasFile(id)));
         return orphans.Count(id => _files.RemoveOrphan(id, file => _database.Read(table => table.HasFile(file))));
     }
 
     private StoredObject? Open(ObjectKey key, ByteRange? range)
     {
-        for (var i = 0; i < TriesMax; i++)
+        for (var i = 0; i < AttemptsMax; i++)
         {
             if (_database.Read(table => table.Read(key)) is not { } row) return null;
             var (offset, length) = row.Head.Clamp(range);
             if (row.Bytes is { } bytes)
                 return new StoredObject(row.Head, new MemoryStream(bytes, (int)offset, (int)length, writable: false));
             if (_files.Open(row.File!) is { } file)
-                return new StoredObject(row.Head, FileRange.Open(file, $"{key}", offset, length, _disk));
+                return new StoredObject(row.Head, FileRangeStream.Open(file, $"{key}", offset, length, _disk));
         }
         throw new ObjectStoreException(
             ObjectStoreFault.Broken,
@@ -150,7 +150,7 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
 
     private async Task<PutOutcome> PutAsync(ObjectRow row, PutMode mode, CancellationToken cancellationToken)
     {
-        var (outcome, useless) = await _writer.DoAsync(
+        var (outcome, useless) = await _writer.ExecuteAsync(
             table =>
             {
                 if (mode == PutMode.Create)
@@ -160,12 +160,12 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
                 return (PutOutcome.Stored, old?.File);
             },
             row.Bytes?.Length ?? 0, cancellationToken);
-        await DropAsync(useless);
+        await DeleteFileAsync(useless);
         return outcome;
     }
 
     // Deletes a file that is no longer referenced.
-    private async Task DropAsync(string? file)
+    private async Task DeleteFileAsync(string? file)
     {
         if (file is null) return;
         try
@@ -187,5 +187,5 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
     private Task<T> ReadAsync<T>(Func<ObjectTable, T> read, CancellationToken cancellationToken) =>
         _disk.RunAsync(() => _database.Read(read), cancellationToken);
 
-    private ObjectHead HeadOf(ObjectKey key, long length) => new(key, length, _time.GetUtcNow());
+    private ObjectHead CreateHead(ObjectKey key, long length) => new(key, length, _time.GetUtcNow());
 }

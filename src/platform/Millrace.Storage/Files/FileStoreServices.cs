@@ -17,15 +17,15 @@ public static class FileStoreServices
     /// </summary>
     public static IServiceCollection AddFileObjectStore(this IServiceCollection services)
     {
-        services.AddStorageParts();
+        services.AddCommonStorageServices();
         services.AddOptions<FileObjectStoreOptions>().BindConfiguration("Storage:Files").ValidateOnStart();
         services.AddSingleton<IValidateOptions<FileObjectStoreOptions>, FileObjectStoreOptionsValidator>();
         services.AddSingleton(provider => new FileObjectStore(
             provider.GetRequiredService<IOptions<FileObjectStoreOptions>>(),
             provider.GetRequiredService<TimeProvider>(), NewId));
         services.AddSingleton<IObjectStore>(
-            provider => provider.Metered(provider.GetRequiredService<FileObjectStore>()));
-        services.AddHostedService<ContentSweep>();
+            provider => provider.WithMetrics(provider.GetRequiredService<FileObjectStore>()));
+        services.AddHostedService<OrphanSweepService>();
         return services;
     }
 

@@ -17,7 +17,7 @@ internal sealed class ObjectDatabase : IDisposable
     private readonly string _path;
     private readonly TimeSpan _timeout;
     private readonly ConcurrentBag<ObjectTable> _idle = [];
-    private volatile bool _isEnded;
+    private volatile bool _isDisposed;
 
     /// <summary>Opens the database, creating it if necessary.</summary>
     /// <param name="timeout">How long to wait for another process's write lock.</param>
@@ -30,28 +30,29 @@ internal sealed class ObjectDatabase : IDisposable
         {
             // Take the write lock before checking the version, because another process may be creating the schema.
             table.Connection.Execute("BEGIN IMMEDIATE");
-            var version = table.Connection.Number("PRAGMA user_version");
+            var version = table.Connection.QueryInt64("PRAGMA user_version");
             var change = version switch
             {
                 0 => ObjectTable.Schema,
-                1 => ObjectTable.FromFirstLayout,
+                1 => ObjectTable.MigrateFromVersion1,
                 _ => null,
             };
-            if (change is not null) table.Connection.Execute(Text($"{change} PRAGMA user_version = {Version}"));
+            if (change is not null)
+                table.Connection.Execute(FormatInvariant($"{change} PRAGMA user_version = {Version}"));
             table.Connection.Execute("COMMIT");
-            return version <= Version ? version : throw Newer(version);
+            return version <= Version ? version : throw CreateNewerSchemaException(version);
         });
     }
 
     /// <summary>Runs a query on a pooled connection. Supports any number of concurrent callers.</summary>
-    public T Read<T>(Func<ObjectTable, T> read) => Try(() =>
+    public T Read<T>(Func<ObjectTable, T> read) => TranslateErrors(() =>
     {
         if (!_idle.TryTake(out var table)) table = OpenTable();
         try
         {
             var found = read(table);
             _idle.Add(table);
-            if (_isEnded) Dispose();
+            if (_isDisposed) Dispose();
             return found;
         }
         catch
@@ -63,10 +64,10 @@ internal sealed class ObjectDatabase : IDisposable
     });
 
     /// <summary>Opens a dedicated connection, which the caller must dispose.</summary>
-    public ObjectTable Open() => Try(OpenTable);
+    public ObjectTable Open() => TranslateErrors(OpenTable);
 
     /// <summary>Converts a SQLite error to an <see cref="ObjectStoreException"/>.</summary>
-    public ObjectStoreException Told(SqliteException exception) => exception.SqliteErrorCode switch
+    public ObjectStoreException TranslateError(SqliteException exception) => exception.SqliteErrorCode switch
     {
         SQLitePCL.raw.SQLITE_FULL =>
             new(ObjectStoreFault.Full, $"The disk that contains {_path} is full. Free up disk space.", exception),
@@ -83,16 +84,16 @@ internal sealed class ObjectDatabase : IDisposable
     /// <summary>Closes idle connections. Connections in use are closed when their query completes.</summary>
     public void Dispose()
     {
-        _isEnded = true;
+        _isDisposed = true;
         while (_idle.TryTake(out var table)) table.Dispose();
     }
 
     private ObjectTable OpenTable()
     {
-        var connection = Connections.Open(_path, SqliteOpenMode.ReadWriteCreate, _timeout);
+        var connection = SqliteConnections.Open(_path, SqliteOpenMode.ReadWriteCreate, _timeout);
         try
         {
-            connection.WriteAhead();
+            connection.EnableWriteAheadLog();
             return new ObjectTable(connection);
         }
         catch
@@ -102,11 +103,12 @@ internal sealed class ObjectDatabase : IDisposable
         }
     }
 
-    private ObjectStoreException Newer(long version) => new(
-        ObjectStoreFault.Refused, Text($"{_path} has schema version {version}, but this version of Millrace supports ")
-        + Text($"only versions up to {Version}. Run a newer version."));
+    private ObjectStoreException CreateNewerSchemaException(long version) => new(
+        ObjectStoreFault.Refused,
+        FormatInvariant($"{_path} has schema version {version}, but this version of Millrace supports ")
+        + FormatInvariant($"only versions up to {Version}. Run a newer version."));
 
-    private T Try<T>(Func<T> work)
+    private T TranslateErrors<T>(Func<T> work)
     {
         try
         {
@@ -114,9 +116,9 @@ internal sealed class ObjectDatabase : IDisposable
         }
         catch (SqliteException exception)
         {
-            throw Told(exception);
+            throw TranslateError(exception);
         }
     }
 
-    private static string Text(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
+    private static string FormatInvariant(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
 }

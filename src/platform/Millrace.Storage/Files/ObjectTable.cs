@@ -20,7 +20,7 @@ internal sealed class ObjectTable : IDisposable
         """;
 
     /// <summary>Migrates from schema version 1, in which rows were clustered by key.</summary>
-    public const string FromFirstLayout =
+    public const string MigrateFromVersion1 =
         $"""
         DROP INDEX files;
         ALTER TABLE objects RENAME TO first;
@@ -68,18 +68,18 @@ internal sealed class ObjectTable : IDisposable
     public void Remove(ObjectKey key) => _remove.Run(key.ToString());
 
     /// <summary>Returns a row without its content, or null if the key does not exist.</summary>
-    public ObjectRow? Find(ObjectKey key) => _find.Rows(Row, key.ToString()).SingleOrDefault();
+    public ObjectRow? Find(ObjectKey key) => _find.Query(ReadRow, key.ToString()).SingleOrDefault();
 
     /// <summary>Returns a row with its inline content, or null if the key does not exist.</summary>
-    public ObjectRow? Read(ObjectKey key) => _read.Rows(Row, key.ToString()).SingleOrDefault();
+    public ObjectRow? Read(ObjectKey key) => _read.Query(ReadRow, key.ToString()).SingleOrDefault();
 
     /// <summary>Lists up to <paramref name="count"/> rows in key order, without their content.</summary>
     /// <param name="after">The exclusive lower bound.</param>
     /// <param name="end">The exclusive upper bound.</param>
-    public List<ObjectRow> List(string after, string end, int count) => _list.Rows(Row, after, end, count);
+    public List<ObjectRow> List(string after, string end, int count) => _list.Query(ReadRow, after, end, count);
 
     /// <summary>Checks whether any row references a content file.</summary>
-    public bool HasFile(string file) => _hasFile.Number(file) == 1;
+    public bool HasFile(string file) => _hasFile.QueryInt64(file) == 1;
 
     public void Dispose()
     {
@@ -91,11 +91,11 @@ internal sealed class ObjectTable : IDisposable
     private static int Write(Statement statement, ObjectRow row) => statement.Run(
         row.Head.Key.ToString(), row.Head.Length, row.Head.ModifiedAt.ToUnixTimeMilliseconds(), row.File, row.Bytes);
 
-    private static ObjectRow Row(SqliteDataReader reader)
+    private static ObjectRow ReadRow(SqliteDataReader reader)
     {
         var modified = DateTimeOffset.FromUnixTimeMilliseconds(reader.GetInt64(2));
         return new ObjectRow(
-            new ObjectHead(ObjectKey.Of(reader.GetString(0)), reader.GetInt64(1), modified),
+            new ObjectHead(ObjectKey.Parse(reader.GetString(0)), reader.GetInt64(1), modified),
             reader.IsDBNull(3) ? null : reader.GetString(3),
             reader.IsDBNull(4) ? null : reader.GetFieldValue<byte[]>(4));
     }

@@ -5,23 +5,24 @@ using Millrace.Sqlite;
 namespace Millrace.Storage.Files;
 
 /// <summary>The process's single database writer, which commits changes in batches.</summary>
-internal sealed class ObjectWriter : GroupWriter, IDisposable
+internal sealed class ObjectWriter : GroupCommitWriter, IDisposable
 {
-    private const int TogetherMax = 128;
+    private const int BatchSizeMax = 128;
 
     private readonly ObjectDatabase _database;
     private readonly ObjectTable _table;
-    private readonly DiskRoom _room;
+    private readonly DiskSpaceGuard _diskSpace;
     private readonly TimeSpan _timeout;
     private readonly TimeProvider _time;
 
     /// <summary>Starts the writer.</summary>
     /// <param name="table">A dedicated connection, which is disposed with the writer.</param>
     public ObjectWriter(
-        ObjectDatabase database, ObjectTable table, DiskRoom room, FileObjectStoreOptions options, TimeProvider time)
-        : base(table.Connection, "object rows", TogetherMax, options.WaitingMax)
+        ObjectDatabase database, ObjectTable table, DiskSpaceGuard room, FileObjectStoreOptions options,
+        TimeProvider time)
+        : base(table.Connection, "object rows", BatchSizeMax, options.WaitingMax)
     {
-        (_database, _table, _room) = (database, table, room);
+        (_database, _table, _diskSpace) = (database, table, room);
         (_timeout, _time) = (options.Timeout, time);
     }
 
@@ -30,18 +31,19 @@ internal sealed class ObjectWriter : GroupWriter, IDisposable
     /// <param name="bytes">The approximate disk space that the change needs, or 0 if the change frees space.</param>
     /// <param name="cancellationToken">Cancels the wait. The change may still be applied.</param>
     /// <exception cref="ObjectStoreException">The write failed or timed out.</exception>
-    public async Task<T> DoAsync<T>(Func<ObjectTable, T> run, long bytes, CancellationToken cancellationToken)
+    public async Task<T> ExecuteAsync<T>(Func<ObjectTable, T> run, long bytes, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         var change = new Change<T>(() => run(_table)) { Bytes = bytes };
-        if (!TryAdd(change)) throw Late("Too many disk operations are queued (Storage:Files:WaitingMax).", null);
+        if (!TryAdd(change))
+            throw CreateUnavailableException("Too many disk operations are queued (Storage:Files:WaitingMax).", null);
         try
         {
             return await change.Done.WaitAsync(_timeout, _time, cancellationToken);
         }
         catch (TimeoutException exception)
         {
-            throw Late(
+            throw CreateUnavailableException(
                 $"The disk write timed out after {_timeout.TotalSeconds:0.#} s but may still complete.", exception);
         }
     }
@@ -51,20 +53,21 @@ internal sealed class ObjectWriter : GroupWriter, IDisposable
     /// </summary>
     public void Dispose() => Close(_timeout);
 
-    protected override void Prepare(List<Change> together) => together.RemoveAll(IsRefused);
+    protected override void PrepareBatch(List<Change> together) => together.RemoveAll(RejectIfNoSpace);
 
-    protected override Exception Explain(SqliteException exception, bool mayBeStored) => _database.Told(exception);
+    protected override Exception TranslateException(SqliteException exception, bool mayBeStored) =>
+        _database.TranslateError(exception);
 
     protected override void CloseFile() => _table.Dispose();
 
-    private bool IsRefused(Change change)
+    private bool RejectIfNoSpace(Change change)
     {
-        if (change.Bytes == 0 || _room.Refusal(change.Bytes) is null) return false;
-        if (_room.Refusal(change.Bytes - _table.Connection.BytesFree()) is not { } refusal) return false;
+        if (change.Bytes == 0 || _diskSpace.CheckSpace(change.Bytes) is null) return false;
+        if (_diskSpace.CheckSpace(change.Bytes - _table.Connection.GetFreeBytes()) is not { } refusal) return false;
         change.Fail(refusal);
         return true;
     }
 
-    private static ObjectStoreException Late(string message, Exception? inner) =>
+    private static ObjectStoreException CreateUnavailableException(string message, Exception? inner) =>
         new(ObjectStoreFault.Unavailable, message, inner);
 }

@@ -11,17 +11,17 @@ public static class OriginalServices
     /// Adds a store for <c>local:///photo.jpg</c> source URLs. If the directory does not exist, resolving the service
     /// throws an <see cref="IOException"/>.
     /// </summary>
-    public static IServiceCollection AddFolderOriginals(this IServiceCollection services, string folder) =>
-        services.AddSingleton<IOriginalStore>(_ => new FolderOriginals(folder));
+    public static IServiceCollection AddLocalOriginalStore(this IServiceCollection services, string folder) =>
+        services.AddSingleton<IOriginalStore>(_ => new LocalOriginalStore(folder));
 
     /// <summary>
     /// Adds a store for <c>s3://bucket/key</c> source URLs, configured from the <c>Pictures:Sources:S3</c> section.
     /// </summary>
-    public static IServiceCollection AddBucketOriginals(this IServiceCollection services)
+    public static IServiceCollection AddS3OriginalStore(this IServiceCollection services)
     {
         services.AddOptions<BucketOriginalsOptions>().BindConfiguration("Pictures:Sources:S3").ValidateOnStart();
         services.AddSingleton<IValidateOptions<BucketOriginalsOptions>, BucketOriginalsOptionsValidator>();
         return services.AddSingleton<IOriginalStore>(provider =>
-            new BucketOriginals(provider.GetRequiredService<IOptions<BucketOriginalsOptions>>().Value));
+            new S3OriginalStore(provider.GetRequiredService<IOptions<BucketOriginalsOptions>>().Value));
     }
 }

@@ -9,22 +9,22 @@ namespace Millrace.Storage.S3;
 /// </summary>
 internal sealed class S3Checksums
 {
-    private volatile bool _areWanted;
+    private volatile bool _areRequired;
 
     /// <summary>Whether the bucket requires checksums.</summary>
-    public bool AreWanted => _areWanted;
+    public bool AreRequired => _areRequired;
 
     /// <summary>
     /// Checks whether an upload was rejected for a missing checksum. If so, enables checksums for all later uploads,
     /// and the caller should retry.
     /// </summary>
-    public bool WereMissing(AmazonS3Exception refusal)
+    public bool DetectMissingChecksum(AmazonS3Exception refusal)
     {
         // Amazon: "Content-MD5 OR x-amz-checksum- HTTP header is required for Put Object requests with Object Lock
         // parameters". MinIO: "Missing required header for this request: Content-Md5."
         var isSo = refusal.StatusCode == HttpStatusCode.BadRequest
             && refusal.Message.Contains("Content-MD5", StringComparison.OrdinalIgnoreCase);
-        if (isSo) _areWanted = true;
+        if (isSo) _areRequired = true;
         return isSo;
     }
 }

@@ -13,52 +13,52 @@ internal static class S3Failure
 
     // Multiplies the retry delay after a 429. With the default delay this gives one second, because Cloudflare R2
     // accepts one write per key per second.
-    private const int CrowdedFactor = 5;
+    private const int ThrottleDelayFactor = 5;
 
     private static readonly HashSet<string> FullCodes =
         ["QuotaExceeded", "XMinioStorageFull", "InsufficientStorage", "InsufficientCapacity"];
 
     /// <summary>Checks whether an exception indicates a failed request rather than a bug.</summary>
-    public static bool IsOne(Exception exception) =>
+    public static bool IsRequestFailure(Exception exception) =>
         exception is AmazonServiceException or AmazonClientException or HttpRequestException or IOException;
 
     /// <summary>Checks whether the store reported that the object does not exist.</summary>
-    public static bool IsAbsent(AmazonS3Exception exception) =>
+    public static bool IsNotFound(AmazonS3Exception exception) =>
         exception.StatusCode == HttpStatusCode.NotFound && exception.ErrorCode != "NoSuchBucket";
 
     /// <summary>Wraps an SDK exception.</summary>
     /// <param name="what">The attempted operation, including the object key or bucket name.</param>
-    public static ObjectStoreException Of(Exception exception, string what) => exception as ObjectStoreException
-        ?? new(Fault(exception), $"Object store error: could not {what}: {Text(exception)}", exception);
+    public static ObjectStoreException From(Exception exception, string what) => exception as ObjectStoreException
+        ?? new(GetFault(exception), $"Object store error: could not {what}: {Describe(exception)}", exception);
 
     /// <summary>Classifies a failed attempt. Returns null if the exception is not a request failure.</summary>
     /// <param name="what">The attempted operation, including the object key or bucket name.</param>
-    public static FailedTry? Judge(S3ObjectStoreOptions options, string what, Exception exception)
+    public static AttemptFailure? Classify(S3ObjectStoreOptions options, string what, Exception exception)
     {
         if (exception is OperationCanceledException)
-            return new FailedTry(Silence(options.SilenceTimeout, what, exception), IsPassing: true);
-        if (!IsOne(exception)) return null;
-        var failure = Of(exception, what);
+            return new AttemptFailure(CreateTimeoutException(options.SilenceTimeout, what, exception), IsPassing: true);
+        if (!IsRequestFailure(exception)) return null;
+        var failure = From(exception, what);
         var isCrowded = exception is AmazonS3Exception { StatusCode: HttpStatusCode.TooManyRequests };
-        return new FailedTry(
+        return new AttemptFailure(
             failure, failure.Fault == ObjectStoreFault.Unavailable,
-            isCrowded ? options.RetryDelay * CrowdedFactor : TimeSpan.Zero);
+            isCrowded ? options.RetryDelay * ThrottleDelayFactor : TimeSpan.Zero);
     }
 
-    private static ObjectStoreException Silence(TimeSpan timeout, string what, Exception inner) => new(
+    private static ObjectStoreException CreateTimeoutException(TimeSpan timeout, string what, Exception inner) => new(
         ObjectStoreFault.Unavailable,
         $"Object store error: could not {what}: timed out after {timeout.TotalSeconds:0.#} s of inactivity.", inner);
 
-    private static ObjectStoreFault Fault(Exception exception) => exception switch
+    private static ObjectStoreFault GetFault(Exception exception) => exception switch
     {
-        AmazonServiceException answer when answer.StatusCode != 0 => Fault(answer.StatusCode, answer.ErrorCode),
+        AmazonServiceException answer when answer.StatusCode != 0 => GetFault(answer.StatusCode, answer.ErrorCode),
         AmazonServiceException or HttpRequestException or IOException => ObjectStoreFault.Unavailable,
         AmazonClientException { InnerException: HttpRequestException or IOException } => ObjectStoreFault.Unavailable,
         _ => ObjectStoreFault.Refused,
     };
 
     // 409 means that a conditional write conflicted with another one that is still in progress.
-    private static ObjectStoreFault Fault(HttpStatusCode status, string? code) => status switch
+    private static ObjectStoreFault GetFault(HttpStatusCode status, string? code) => status switch
     {
         _ when code is not null && FullCodes.Contains(code) => ObjectStoreFault.Full,
         InsufficientStorage or HttpStatusCode.RequestEntityTooLarge => ObjectStoreFault.Full,
@@ -70,7 +70,8 @@ internal static class S3Failure
         _ => ObjectStoreFault.Refused,
     };
 
-    private static string Text(Exception exception) => exception is AmazonServiceException { StatusCode: not 0 } answer
+    private static string Describe(Exception exception) =>
+        exception is AmazonServiceException { StatusCode: not 0 } answer
         ? $"{(int)answer.StatusCode} {answer.ErrorCode} {answer.Message}".TrimEnd()
         : exception.GetBaseException().Message;
 }

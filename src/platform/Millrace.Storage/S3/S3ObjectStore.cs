@@ -18,11 +18,11 @@ public sealed class S3ObjectStore : IObjectStore, IDisposable
 {
     private readonly S3ObjectStoreOptions _options;
     private readonly AmazonS3Client _client;
-    private readonly StoreRetries _tries;
-    private readonly S3Put _put;
+    private readonly StoreRetryPolicy _retries;
+    private readonly S3Uploader _put;
     private readonly S3Probe _probe;
     private readonly TimeProvider _time;
-    private volatile bool _isFit;
+    private volatile bool _isVerified;
 
     /// <summary>Creates the client without sending a request.</summary>
     /// <param name="newId">Generates unique IDs.</param>
@@ -35,14 +35,14 @@ public sealed class S3ObjectStore : IObjectStore, IDisposable
         AWSCredentials? credentials = null)
     {
         (_options, _time) = (options.Value, time);
-        _client = S3Client.Make(_options, credentials);
-        _tries = new StoreRetries(
+        _client = S3ClientFactory.Create(_options, credentials);
+        _retries = new StoreRetryPolicy(
             new RetrySettings(_options.SilenceTimeout, _options.RetryDelay, _options.TriesMax),
-            (what, exception) => S3Failure.Judge(_options, what, exception), metrics.Retried, time,
+            (what, exception) => S3Failure.Classify(_options, what, exception), metrics.RecordRetry, time,
             new Jitter(new Random(seed)));
         var checksums = new S3Checksums();
-        _put = new S3Put(_client, _tries, checksums, _options, newId);
-        _probe = new S3Probe(_client, _tries, checksums, _options, newId);
+        _put = new S3Uploader(_client, _retries, checksums, _options, newId);
+        _probe = new S3Probe(_client, _retries, checksums, _options, newId);
     }
 
     /// <summary>
@@ -51,23 +51,23 @@ public sealed class S3ObjectStore : IObjectStore, IDisposable
     /// <exception cref="ObjectStoreException">The store is down or unsuitable.</exception>
     public async Task CheckAsync(CancellationToken cancellationToken)
     {
-        if (_isFit) return;
+        if (_isVerified) return;
         await _probe.RunAsync(cancellationToken);
-        _isFit = true;
+        _isVerified = true;
     }
 
     /// <summary>
     /// Returns warnings about the bucket's settings, each with the command that fixes the problem. The list is empty if
     /// there are no problems or the settings cannot be read.
     /// </summary>
-    public Task<IReadOnlyList<string>> AdviseAsync(CancellationToken cancellationToken) =>
-        S3Advice.OfAsync(_client, _options, cancellationToken);
+    public Task<IReadOnlyList<string>> GetWarningsAsync(CancellationToken cancellationToken) =>
+        S3BucketAdvisor.GetWarningsAsync(_client, _options, cancellationToken);
 
     public async Task<PutOutcome> PutAsync(
         ObjectKey key, Stream content, long length, PutMode mode, CancellationToken cancellationToken)
     {
         if (mode == PutMode.Create) await CheckAsync(cancellationToken);
-        return await _put.RunAsync(Name(key), content, length, mode, cancellationToken);
+        return await _put.RunAsync(GetS3Key(key), content, length, mode, cancellationToken);
     }
 
     public async Task<StoredObject?> GetAsync(ObjectKey key, ByteRange? range, CancellationToken cancellationToken)
@@ -76,7 +76,8 @@ public sealed class S3ObjectStore : IObjectStore, IDisposable
         _ = default(ObjectHead).Clamp(range);
         try
         {
-            return await _tries.RunAsync($"get '{key}'", silence => OpenAsync(key, range, silence), cancellationToken);
+            return await _retries.RunAsync(
+                $"get '{key}'", silence => OpenAsync(key, range, silence), cancellationToken);
         }
         catch (ObjectStoreException exception) when (
             exception.InnerException is AmazonS3Exception { StatusCode: HttpStatusCode.RequestedRangeNotSatisfiable })
@@ -87,16 +88,16 @@ public sealed class S3ObjectStore : IObjectStore, IDisposable
         }
     }
 
-    public Task<ObjectHead?> HeadAsync(ObjectKey key, CancellationToken cancellationToken) => _tries.RunAsync(
+    public Task<ObjectHead?> HeadAsync(ObjectKey key, CancellationToken cancellationToken) => _retries.RunAsync(
         $"get the metadata of '{key}'",
         async silence =>
         {
             try
             {
-                var head = await _client.GetObjectMetadataAsync(_options.Bucket, Name(key), silence.Token);
-                return new ObjectHead(key, head.ContentLength, At(head.LastModified));
+                var head = await _client.GetObjectMetadataAsync(_options.Bucket, GetS3Key(key), silence.Token);
+                return new ObjectHead(key, head.ContentLength, ToUtc(head.LastModified));
             }
-            catch (AmazonS3Exception exception) when (S3Failure.IsAbsent(exception))
+            catch (AmazonS3Exception exception) when (S3Failure.IsNotFound(exception))
             {
                 return (ObjectHead?)null;
             }
@@ -112,34 +113,34 @@ public sealed class S3ObjectStore : IObjectStore, IDisposable
         {
             BucketName = _options.Bucket,
             Prefix = _options.Prefix + prefix,
-            StartAfter = after is { } key ? Name(key) : null,
+            StartAfter = after is { } key ? GetS3Key(key) : null,
             MaxKeys = _options.PageObjects,
         };
         do
         {
-            var page = await _tries.RunAsync(
+            var page = await _retries.RunAsync(
                 $"list '{request.Prefix}'", silence => _client.ListObjectsV2Async(request, silence.Token),
                 cancellationToken);
             foreach (var one in page.S3Objects ?? [])
             {
-                if (Head(one) is { } head) yield return head;
+                if (ToHead(one) is { } head) yield return head;
             }
             request.ContinuationToken = page.IsTruncated == true ? page.NextContinuationToken : null;
         }
         while (request.ContinuationToken is not null);
     }
 
-    public Task DeleteAsync(ObjectKey key, CancellationToken cancellationToken) => _tries.RunAsync(
+    public Task DeleteAsync(ObjectKey key, CancellationToken cancellationToken) => _retries.RunAsync(
         $"delete '{key}'",
-        silence => _client.DeleteObjectAsync(_options.Bucket, Name(key), silence.Token), cancellationToken);
+        silence => _client.DeleteObjectAsync(_options.Bucket, GetS3Key(key), silence.Token), cancellationToken);
 
     public void Dispose() => _client.Dispose();
 
-    private string Name(ObjectKey key) => _options.Prefix + key;
+    private string GetS3Key(ObjectKey key) => _options.Prefix + key;
 
-    private async Task<StoredObject?> OpenAsync(ObjectKey key, ByteRange? range, SilenceLimit silence)
+    private async Task<StoredObject?> OpenAsync(ObjectKey key, ByteRange? range, InactivityTimeout silence)
     {
-        var request = new GetObjectRequest { BucketName = _options.Bucket, Key = Name(key) };
+        var request = new GetObjectRequest { BucketName = _options.Bucket, Key = GetS3Key(key) };
         if (range is { } wanted)
         {
             var last = wanted.Length is { } length ? wanted.Offset + length - 1 : (long?)null;
@@ -148,25 +149,25 @@ public sealed class S3ObjectStore : IObjectStore, IDisposable
         try
         {
             var answer = await _client.GetObjectAsync(request, silence.Token);
-            var head = new ObjectHead(key, WholeLength(answer), At(answer.LastModified));
-            return new StoredObject(head, new IncomingContent(answer, key, _options.SilenceTimeout, _time));
+            var head = new ObjectHead(key, GetTotalLength(answer), ToUtc(answer.LastModified));
+            return new StoredObject(head, new S3DownloadStream(answer, key, _options.SilenceTimeout, _time));
         }
-        catch (AmazonS3Exception exception) when (S3Failure.IsAbsent(exception))
+        catch (AmazonS3Exception exception) when (S3Failure.IsNotFound(exception))
         {
             return null;
         }
     }
 
     // For a range request, the total length is in the Content-Range header, for example "bytes 3-6/10".
-    private static long WholeLength(GetObjectResponse answer) =>
+    private static long GetTotalLength(GetObjectResponse answer) =>
         answer.ContentRange is { Length: > 0 } range
         && long.TryParse(range.AsSpan(range.LastIndexOf('/') + 1), out var whole) ? whole : answer.ContentLength;
 
     // Returns null for objects from other applications whose names are not valid keys.
-    private ObjectHead? Head(S3Object one) => ObjectKey.TryParse(one.Key[_options.Prefix.Length..], out var key)
-        ? new ObjectHead(key, one.Size ?? 0, At(one.LastModified))
+    private ObjectHead? ToHead(S3Object one) => ObjectKey.TryParse(one.Key[_options.Prefix.Length..], out var key)
+        ? new ObjectHead(key, one.Size ?? 0, ToUtc(one.LastModified))
         : null;
 
-    private static DateTimeOffset At(DateTime? modified) =>
+    private static DateTimeOffset ToUtc(DateTime? modified) =>
         modified is { } at ? new DateTimeOffset(at.ToUniversalTime()) : default;
 }

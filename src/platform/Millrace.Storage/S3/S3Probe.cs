@@ -13,7 +13,7 @@ namespace Millrace.Storage.S3;
 /// and concurrently. The service's correctness depends on this guarantee.
 /// </summary>
 internal sealed class S3Probe(
-    IAmazonS3 client, StoreRetries tries, S3Checksums checksums, S3ObjectStoreOptions options, Func<Guid> newId)
+    IAmazonS3 client, StoreRetryPolicy tries, S3Checksums checksums, S3ObjectStoreOptions options, Func<Guid> newId)
 {
     private const int RacersMax = 16;
     private const int Races = 3;
@@ -24,12 +24,12 @@ internal sealed class S3Probe(
     {
         await tries.RunAsync("access the bucket", FindBucketAsync, cancellationToken);
 
-        var name = ProbeName();
+        var name = CreateProbeKey();
         await tries.RunAsync("put a test object", silence => CreateAsync(name, "first", silence), cancellationToken);
         if (await tries.RunAsync(
             "put a test object", silence => CreateAsync(name, "second", silence), cancellationToken))
         {
-            throw Refused(
+            throw CreateBucketException(
                 "ignores 'If-None-Match: *', so two writers could both create the same object. Use a store that "
                 + "supports conditional writes (Amazon S3, MinIO, Ceph), and check that no proxy removes the header.");
         }
@@ -40,17 +40,17 @@ internal sealed class S3Probe(
     // A winner that had to retry may not know that it won, so zero winners is acceptable. Two or more is a failure.
     private async Task RaceAsync(CancellationToken cancellationToken)
     {
-        var name = ProbeName();
+        var name = CreateProbeKey();
         var winners = await Task.WhenAll(Enumerable.Range(0, RacersMax).Select(racer => tries.RunAsync(
             "put a test object", silence => RaceAsync(name, $"racer {racer}", silence), cancellationToken)));
         await DeleteAsync(name, cancellationToken);
         if (winners.Count(won => won) <= 1) return;
-        throw Refused(
+        throw CreateBucketException(
             "allows several concurrent create-only writes to succeed. Use a store with atomic conditional writes "
             + "(Amazon S3, MinIO, Ceph), or set Storage:S3:AllowRacingCreates to accept the risk.");
     }
 
-    private async Task<bool> FindBucketAsync(SilenceLimit silence)
+    private async Task<bool> FindBucketAsync(InactivityTimeout silence)
     {
         try
         {
@@ -60,18 +60,18 @@ internal sealed class S3Probe(
         }
         catch (AmazonS3Exception exception) when (exception.StatusCode == HttpStatusCode.NotFound)
         {
-            throw Refused("does not exist. Create the bucket or correct Storage:S3:Bucket.", exception);
+            throw CreateBucketException("does not exist. Create the bucket or correct Storage:S3:Bucket.", exception);
         }
         catch (AmazonS3Exception exception) when (
             exception.StatusCode is HttpStatusCode.Forbidden or HttpStatusCode.Unauthorized)
         {
-            throw Refused(
+            throw CreateBucketException(
                 $"denied access ({exception.ErrorCode}). Check the credentials and their permissions.", exception);
         }
     }
 
     // Cloudflare R2 accepts one write per key per second and returns 429 for the rest, which counts as losing the race.
-    private async Task<bool> RaceAsync(string name, string text, SilenceLimit silence)
+    private async Task<bool> RaceAsync(string name, string text, InactivityTimeout silence)
     {
         try
         {
@@ -83,19 +83,19 @@ internal sealed class S3Probe(
         }
     }
 
-    private async Task<bool> CreateAsync(string name, string text, SilenceLimit silence)
+    private async Task<bool> CreateAsync(string name, string text, InactivityTimeout silence)
     {
         try
         {
             return await CreateOnceAsync(name, Encoding.UTF8.GetBytes(text), silence);
         }
-        catch (AmazonS3Exception refusal) when (checksums.WereMissing(refusal))
+        catch (AmazonS3Exception refusal) when (checksums.DetectMissingChecksum(refusal))
         {
             return await CreateOnceAsync(name, Encoding.UTF8.GetBytes(text), silence);
         }
     }
 
-    private async Task<bool> CreateOnceAsync(string name, byte[] bytes, SilenceLimit silence)
+    private async Task<bool> CreateOnceAsync(string name, byte[] bytes, InactivityTimeout silence)
     {
         using var content = new MemoryStream(bytes);
         try
@@ -108,7 +108,7 @@ internal sealed class S3Probe(
                     InputStream = content,
                     IfNoneMatch = "*",
                     UseChunkEncoding = false,
-                    ChecksumSHA256 = checksums.AreWanted ? Convert.ToBase64String(SHA256.HashData(bytes)) : null,
+                    ChecksumSHA256 = checksums.AreRequired ? Convert.ToBase64String(SHA256.HashData(bytes)) : null,
                 },
                 silence.Token);
             return true;
@@ -117,10 +117,10 @@ internal sealed class S3Probe(
         {
             return false;
         }
-        catch (AmazonS3Exception exception) when (!checksums.WereMissing(exception)
+        catch (AmazonS3Exception exception) when (!checksums.DetectMissingChecksum(exception)
             && exception.StatusCode is (HttpStatusCode.NotImplemented or HttpStatusCode.BadRequest))
         {
-            throw Refused(
+            throw CreateBucketException(
                 $"does not support create-only writes ({(int)exception.StatusCode} {exception.ErrorCode}). Use a store "
                 + "that supports conditional writes (Amazon S3, MinIO, Ceph).", exception);
         }
@@ -135,9 +135,9 @@ internal sealed class S3Probe(
     }
 
     // Cannot collide with an object key, because key segments cannot start with a dot.
-    private string ProbeName() => $"{options.Prefix}.probe/{newId():N}";
+    private string CreateProbeKey() => $"{options.Prefix}.probe/{newId():N}";
 
-    private ObjectStoreException Refused(string sentence, Exception? inner = null)
+    private ObjectStoreException CreateBucketException(string sentence, Exception? inner = null)
     {
         var where = options.Endpoint?.Authority ?? options.Region;
         return new(ObjectStoreFault.Refused, $"The bucket '{options.Bucket}' at {where} {sentence}", inner);

@@ -18,15 +18,16 @@ public static class S3StoreServices
     /// </summary>
     public static IServiceCollection AddS3ObjectStore(this IServiceCollection services)
     {
-        services.AddStorageParts();
+        services.AddCommonStorageServices();
         services.AddOptions<S3ObjectStoreOptions>().BindConfiguration("Storage:S3").ValidateOnStart();
         services.AddSingleton<IValidateOptions<S3ObjectStoreOptions>, S3ObjectStoreOptionsValidator>();
         services.AddSingleton(provider => new S3ObjectStore(
             provider.GetRequiredService<IOptions<S3ObjectStoreOptions>>(),
             provider.GetRequiredService<StorageMetrics>(), provider.GetRequiredService<TimeProvider>(),
             () => new Guid(RandomNumberGenerator.GetBytes(IdBytes)), RandomNumberGenerator.GetInt32(int.MaxValue)));
-        services.AddSingleton<IObjectStore>(provider => provider.Metered(provider.GetRequiredService<S3ObjectStore>()));
-        services.AddHostedService<S3Start>();
+        services.AddSingleton<IObjectStore>(
+            provider => provider.WithMetrics(provider.GetRequiredService<S3ObjectStore>()));
+        services.AddHostedService<S3StartupCheck>();
         return services;
     }
 }

@@ -11,7 +11,7 @@ internal sealed class ArchiveChain(IObjectStore hot, IObjectStore cold)
     private const long ManifestsMax = 1_000_000;
     private readonly List<ArchiveManifest> _manifests = [];
     private readonly List<string> _faults = [];
-    private string _head = ArchiveText.NoHash;
+    private string _head = ArchiveSerializer.NoHash;
 
     /// <summary>The manifests that could be read, ordered by number.</summary>
     public IReadOnlyList<ArchiveManifest> Manifests => _manifests;
@@ -23,7 +23,7 @@ internal sealed class ArchiveChain(IObjectStore hot, IObjectStore cold)
     /// <exception cref="ObjectStoreException">A request to the hot or cold store failed.</exception>
     public async Task ReadAsync(CancellationToken cancellationToken)
     {
-        var last = await LastAsync(cancellationToken);
+        var last = await FindLastNumberAsync(cancellationToken);
         for (long number = _manifests.Count + 1; number <= Math.Min(last, ManifestsMax); number++)
             await ReadAsync(number, cancellationToken);
     }
@@ -37,21 +37,22 @@ internal sealed class ArchiveChain(IObjectStore hot, IObjectStore cold)
         Func<long, string, ArchiveManifest> make, CancellationToken cancellationToken)
     {
         var manifest = make(_manifests.Count + 1, _head);
-        var bytes = ArchiveText.Write(manifest);
-        if (!await StoredText.CreateAsync(cold, ArchiveText.Manifest(manifest.Number), bytes, cancellationToken))
+        var bytes = ArchiveSerializer.Write(manifest);
+        if (!await SmallObjects.CreateAsync(
+            cold, ArchiveSerializer.GetManifestKey(manifest.Number), bytes, cancellationToken))
             return false;
-        _head = StoredText.Hash(bytes);
+        _head = SmallObjects.Hash(bytes);
         _manifests.Add(manifest);
-        await MarkAsync(manifest.Number, cancellationToken);
+        await WriteMarkerAsync(manifest.Number, cancellationToken);
         return true;
     }
 
     private async Task ReadAsync(long number, CancellationToken cancellationToken)
     {
-        var key = ArchiveText.Manifest(number);
+        var key = ArchiveSerializer.GetManifestKey(number);
         try
         {
-            if (await ArchiveText.ReadAsync(cold, number, cancellationToken) is not { } read)
+            if (await ArchiveSerializer.ReadAsync(cold, number, cancellationToken) is not { } read)
             {
                 _faults.Add($"The manifest '{key}' is missing.");
                 _head = "";
@@ -59,10 +60,10 @@ internal sealed class ArchiveChain(IObjectStore hot, IObjectStore cold)
             }
             if (_head.Length > 0 && read.Manifest.Previous != _head)
             {
-                var before = ArchiveText.Manifest(number - 1);
+                var before = ArchiveSerializer.GetManifestKey(number - 1);
                 _faults.Add($"The manifest hash chain is broken: '{before}' or '{key}' was altered.");
             }
-            if (await AlteredAsync(number, read.Hash, cancellationToken))
+            if (await IsAlteredAsync(number, read.Hash, cancellationToken))
                 _faults.Add($"The manifest '{key}' was altered.");
             _manifests.Add(read.Manifest);
             _head = read.Hash;
@@ -75,25 +76,27 @@ internal sealed class ArchiveChain(IObjectStore hot, IObjectStore cold)
     }
 
     // A missing marker is not an error: the process may have crashed between writing the manifest and the marker.
-    private async Task<bool> AlteredAsync(long number, string hash, CancellationToken cancellationToken)
+    private async Task<bool> IsAlteredAsync(long number, string hash, CancellationToken cancellationToken)
     {
-        var mark = await StoredText.ReadAsync(hot, ArchiveText.Mark(number), hash.Length, cancellationToken);
+        var mark = await SmallObjects.ReadAsync(
+            hot, ArchiveSerializer.GetMarkerKey(number), hash.Length, cancellationToken);
         return mark is not null && System.Text.Encoding.ASCII.GetString(mark) != hash;
     }
 
-    private async Task MarkAsync(long number, CancellationToken cancellationToken) => await hot.PutAsync(
-        ArchiveText.Mark(number), System.Text.Encoding.ASCII.GetBytes(_head), PutMode.Create, cancellationToken);
+    private async Task WriteMarkerAsync(long number, CancellationToken cancellationToken) => await hot.PutAsync(
+        ArchiveSerializer.GetMarkerKey(number), System.Text.Encoding.ASCII.GetBytes(_head), PutMode.Create,
+        cancellationToken);
 
-    private async Task<long> LastAsync(CancellationToken cancellationToken)
+    private async Task<long> FindLastNumberAsync(CancellationToken cancellationToken)
     {
         var last = 0L;
-        await foreach (var head in cold.ListAsync(ArchiveText.Manifests, null, cancellationToken))
-            last = Math.Max(last, NumberOf(head.Key));
+        await foreach (var head in cold.ListAsync(ArchiveSerializer.ManifestPrefix, null, cancellationToken))
+            last = Math.Max(last, ParseNumber(head.Key));
         await foreach (var head in hot.ListAsync("billing/archived/", null, cancellationToken))
-            last = Math.Max(last, NumberOf(head.Key));
+            last = Math.Max(last, ParseNumber(head.Key));
         return last;
     }
 
-    private static long NumberOf(ObjectKey key) =>
+    private static long ParseNumber(ObjectKey key) =>
         long.TryParse(Path.GetFileNameWithoutExtension(key.ToString()), out var number) ? number : 0;
 }

@@ -41,10 +41,10 @@ internal sealed record ArchiveVolume(string Key, long Bytes, string Hash, IReadO
 internal sealed record ArchiveFile(string Key, long Offset, long Bytes, string Hash);
 
 /// <summary>Builds archive object keys and serializes manifests deterministically.</summary>
-internal static class ArchiveText
+internal static class ArchiveSerializer
 {
     /// <summary>Key prefix of all manifests.</summary>
-    public const string Manifests = "archive/manifests/";
+    public const string ManifestPrefix = "archive/manifests/";
 
     /// <summary>Placeholder for the previous hash in the first manifest.</summary>
     public const string NoHash = "0000000000000000000000000000000000000000000000000000000000000000";
@@ -53,16 +53,16 @@ internal static class ArchiveText
     private const int BytesMax = 256 * 1024 * 1024;
 
     /// <summary>Returns the key of a manifest in the cold store.</summary>
-    public static ObjectKey Manifest(long number) => Key($"{Manifests}{number:D8}.json");
+    public static ObjectKey GetManifestKey(long number) => CreateKey($"{ManifestPrefix}{number:D8}.json");
 
     /// <summary>
     /// Returns the key of a manifest's hash marker in the hot store. The marker makes it possible to detect that the
     /// last manifest in the chain was modified or deleted.
     /// </summary>
-    public static ObjectKey Mark(long number) => Key($"billing/archived/{number:D8}");
+    public static ObjectKey GetMarkerKey(long number) => CreateKey($"billing/archived/{number:D8}");
 
     /// <summary>Returns the key of a volume in the cold store.</summary>
-    public static ObjectKey Volume(string day, string hash) => Key($"archive/volumes/{day}/{hash}.tar");
+    public static ObjectKey GetVolumeKey(string day, string hash) => CreateKey($"archive/volumes/{day}/{hash}.tar");
 
     public static byte[] Write(ArchiveManifest manifest) => JsonSerializer.SerializeToUtf8Bytes(
         new StoredManifest(Version, manifest), ArchiveJson.Default.StoredManifest);
@@ -73,13 +73,13 @@ internal static class ArchiveText
     public static async Task<(ArchiveManifest Manifest, string Hash)?> ReadAsync(
         IObjectStore store, long number, CancellationToken cancellationToken)
     {
-        var key = Manifest(number);
-        if (await StoredText.ReadAsync(store, key, BytesMax, cancellationToken) is not { } bytes) return null;
+        var key = GetManifestKey(number);
+        if (await SmallObjects.ReadAsync(store, key, BytesMax, cancellationToken) is not { } bytes) return null;
         try
         {
             var read = JsonSerializer.Deserialize(bytes, ArchiveJson.Default.StoredManifest)!;
             return read.V == Version
-                ? (read.Manifest, StoredText.Hash(bytes))
+                ? (read.Manifest, SmallObjects.Hash(bytes))
                 : throw new InvalidDataException($"'{key}' has format version {read.V}, which is not supported.");
         }
         catch (JsonException exception)
@@ -88,7 +88,8 @@ internal static class ArchiveText
         }
     }
 
-    private static ObjectKey Key(FormattableString text) => ObjectKey.Of(text.ToString(CultureInfo.InvariantCulture));
+    private static ObjectKey CreateKey(FormattableString text) =>
+        ObjectKey.Parse(text.ToString(CultureInfo.InvariantCulture));
 }
 
 /// <summary>A manifest together with its format version.</summary>

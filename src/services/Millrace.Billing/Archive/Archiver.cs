@@ -16,7 +16,7 @@ internal sealed class Archiver(
     private readonly string _work =
         Directory.CreateDirectory(Path.Combine(billing.WorkFolder!, "archive")).FullName;
 
-    private readonly RawListing _listing = new(hot, billing);
+    private readonly RawSegmentCatalog _listing = new(hot, billing);
 
     /// <summary>Archives every day that is due.</summary>
     /// <exception cref="ObjectStoreException">A request to the hot or cold store failed.</exception>
@@ -30,7 +30,7 @@ internal sealed class Archiver(
             throw new InvalidDataException($"The archive is damaged: {string.Join(" ", chain.Faults)}");
         var run = new ArchiveRun();
         var segments = await _listing.ListAsync(DateTimeOffset.UnixEpoch, cancellationToken);
-        foreach (var day in segments.GroupBy(segment => DayOf(segment.Hour)).OrderBy(day => day.Key))
+        foreach (var day in segments.GroupBy(segment => GetDayStart(segment.Hour)).OrderBy(day => day.Key))
         {
             cancellationToken.ThrowIfCancellationRequested();
             if (day.Key.AddDays(1 + options.HotDays) > time.GetUtcNow()) continue;
@@ -43,10 +43,10 @@ internal sealed class Archiver(
         DateTimeOffset day, List<RawSegment> segments, ArchiveChain chain, ArchiveRun run,
         CancellationToken cancellationToken)
     {
-        var name = NameOf(day);
-        if (await NotDueAsync(day, cancellationToken) is { } reason)
+        var name = FormatDay(day);
+        if (await GetSkipReasonAsync(day, cancellationToken) is { } reason)
         {
-            run.Left(name, reason);
+            run.AddSkippedDay(name, reason);
             return;
         }
         var packed = chain.Manifests.Where(manifest => manifest.Day == name)
@@ -68,19 +68,21 @@ internal sealed class Archiver(
                 },
                 cancellationToken);
             if (!isMine) throw new IOException("Another process has updated the archive. Run the command again.");
-            run.Packed(chain.Manifests[^1]);
+            run.AddManifest(chain.Manifests[^1]);
         }
         await RemoveAsync(name, segments, chain, run, cancellationToken);
     }
 
-    private async Task<string?> NotDueAsync(DateTimeOffset day, CancellationToken cancellationToken)
+    private async Task<string?> GetSkipReasonAsync(DateTimeOffset day, CancellationToken cancellationToken)
     {
         for (var hour = day; hour < day.AddDays(1); hour = hour.AddHours(1))
         {
-            if (!log.Has(hour) && hour >= log.First) return $"the hour starting at {hour:HH}:00 UTC is not sealed";
+            if (!log.IsSealed(hour) && hour >= log.First) return $"the hour starting at {hour:HH}:00 UTC is not sealed";
         }
-        var close = BillingKeys.Close(Period.Of(day));
-        return await hot.HeadAsync(close, cancellationToken) is null ? $"{Period.Of(day)} has not been billed" : null;
+        var close = BillingKeys.Close(Period.FromTime(day));
+        return await hot.HeadAsync(close, cancellationToken) is null
+            ? $"{Period.FromTime(day)} has not been billed"
+            : null;
     }
 
     private async Task<List<ArchiveVolume>?> PackAsync(
@@ -97,11 +99,11 @@ internal sealed class Archiver(
                 while (waiting.Count > 0 && writer.Bytes < options.VolumeMebibytes * 1024L * 1024)
                 {
                     if (await AddAsync(writer, waiting.Dequeue(), cancellationToken) is not { } fault) continue;
-                    run.Left(NameOf(day), fault);
+                    run.AddSkippedDay(FormatDay(day), fault);
                     return null;
                 }
-                var (bytes, hash) = await writer.EndAsync(cancellationToken);
-                var key = ArchiveText.Volume(NameOf(day), hash);
+                var (bytes, hash) = await writer.CompleteAsync(cancellationToken);
+                var key = ArchiveSerializer.GetVolumeKey(FormatDay(day), hash);
                 volumes.Add(new ArchiveVolume(key.ToString(), bytes, hash, writer.Files));
             }
             await StoreAsync(path, volumes[^1], cancellationToken);
@@ -113,12 +115,12 @@ internal sealed class Archiver(
     private async Task<string?> AddAsync(VolumeWriter writer, RawSegment segment, CancellationToken cancellationToken)
     {
         var manifestKey = UsageKeys.Manifest(segment.Key);
-        var text = await StoredText.ReadAsync(hot, manifestKey, UsageText.BytesMax, cancellationToken);
-        var (manifest, reason) = text is null ? (null, "The manifest is missing.") : UsageText.ReadManifest(text);
+        var text = await SmallObjects.ReadAsync(hot, manifestKey, UsageSerializer.BytesMax, cancellationToken);
+        var (manifest, reason) = text is null ? (null, "The manifest is missing.") : UsageSerializer.ReadManifest(text);
         if (manifest is null) return $"'{manifestKey}': {reason}";
-        var bytes = await StoredText.ReadAsync(hot, segment.Key, int.MaxValue, cancellationToken);
+        var bytes = await SmallObjects.ReadAsync(hot, segment.Key, int.MaxValue, cancellationToken);
         if (bytes is null) return $"the segment '{segment.Key}' is missing, although its manifest exists";
-        if (StoredText.Hash(bytes) != manifest.Hash)
+        if (SmallObjects.Hash(bytes) != manifest.Hash)
             return $"the segment '{segment.Key}' is corrupt: its hash does not match its manifest";
         await writer.AddAsync(segment.Key, bytes, cancellationToken);
         await writer.AddAsync(manifestKey, text!, cancellationToken);
@@ -130,7 +132,7 @@ internal sealed class Archiver(
     {
         await using (var file = File.OpenRead(path))
         {
-            var key = ObjectKey.Of(volume.Key);
+            var key = ObjectKey.Parse(volume.Key);
             await cold.Objects.PutAsync(key, file, volume.Bytes, PutMode.Create, cancellationToken);
         }
         var faults = await VolumeReader.ReadAsync(cold.Objects, volume, take: null, cancellationToken);
@@ -152,13 +154,13 @@ internal sealed class Archiver(
             if (head is { } found && found.ModifiedAt + options.RestoredFor > time.GetUtcNow()) continue;
             await hot.DeleteAsync(segment.Key, cancellationToken);
             await hot.DeleteAsync(UsageKeys.Manifest(segment.Key), cancellationToken);
-            run.Removed();
+            run.RecordRemovedSegment();
         }
     }
 
-    private static DateTimeOffset DayOf(DateTimeOffset hour) => new(hour.UtcDateTime.Date, TimeSpan.Zero);
+    private static DateTimeOffset GetDayStart(DateTimeOffset hour) => new(hour.UtcDateTime.Date, TimeSpan.Zero);
 
-    private static string NameOf(DateTimeOffset day) =>
+    private static string FormatDay(DateTimeOffset day) =>
         day.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
 }
 
@@ -172,14 +174,14 @@ internal sealed class ArchiveRun
     public IReadOnlyList<ArchiveManifest> Manifests => _packed;
 
     /// <summary>The days that were old enough to archive but were skipped, each with the reason.</summary>
-    public IReadOnlyList<(string Day, string Reason)> LeftDays => _left;
+    public IReadOnlyList<(string Day, string Reason)> SkippedDays => _left;
 
     /// <summary>Number of segments deleted from the hot store.</summary>
     public int SegmentsRemoved { get; private set; }
 
-    public void Packed(ArchiveManifest manifest) => _packed.Add(manifest);
+    public void AddManifest(ArchiveManifest manifest) => _packed.Add(manifest);
 
-    public void Left(string day, string reason) => _left.Add((day, reason));
+    public void AddSkippedDay(string day, string reason) => _left.Add((day, reason));
 
-    public void Removed() => SegmentsRemoved++;
+    public void RecordRemovedSegment() => SegmentsRemoved++;
 }

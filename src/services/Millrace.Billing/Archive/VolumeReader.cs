@@ -17,7 +17,7 @@ internal static class VolumeReader
         IObjectStore cold, ArchiveVolume volume, Func<ArchiveFile, byte[], Task>? take,
         CancellationToken cancellationToken)
     {
-        await using var stored = await cold.GetAsync(ObjectKey.Of(volume.Key), range: null, cancellationToken);
+        await using var stored = await cold.GetAsync(ObjectKey.Parse(volume.Key), range: null, cancellationToken);
         if (stored is null) return [$"The volume '{volume.Key}' is missing."];
         if (stored.Head.Length != volume.Bytes)
             return [$"The volume '{volume.Key}' has {stored.Head.Length} bytes; expected {volume.Bytes}."];
@@ -33,7 +33,7 @@ internal static class VolumeReader
             await stored.Content.ReadExactlyAsync(bytes, cancellationToken);
             hash.AppendData(bytes);
             place = file.Offset + file.Bytes;
-            if (StoredText.Hash(bytes) != file.Hash)
+            if (SmallObjects.Hash(bytes) != file.Hash)
                 faults.Add($"'{file.Key}' in '{volume.Key}' was altered: its SHA-256 hash does not match {file.Hash}.");
             else if (take is not null) await take(file, bytes);
         }

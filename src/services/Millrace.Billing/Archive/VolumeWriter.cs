@@ -47,11 +47,11 @@ internal sealed class VolumeWriter : IAsyncDisposable
             },
             cancellationToken);
         var padded = (bytes.LongLength + BlockBytes - 1) / BlockBytes * BlockBytes;
-        _files.Add(new(key.ToString(), _file.Position - padded, bytes.Length, StoredText.Hash(bytes)));
+        _files.Add(new(key.ToString(), _file.Position - padded, bytes.Length, SmallObjects.Hash(bytes)));
     }
 
     /// <summary>Completes the tar file and returns its length and SHA-256 hash.</summary>
-    public async Task<(long Bytes, string Hash)> EndAsync(CancellationToken cancellationToken)
+    public async Task<(long Bytes, string Hash)> CompleteAsync(CancellationToken cancellationToken)
     {
         await _tar.DisposeAsync();
         await _file.FlushAsync(cancellationToken);

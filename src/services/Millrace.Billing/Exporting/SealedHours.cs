@@ -30,17 +30,17 @@ public sealed class SealedHours(IObjectStore store, IOptions<BillingOptions> opt
     /// sealed yet. Hours before the first seal count as sealed.
     /// </summary>
     /// <param name="from">The start of an hour.</param>
-    public async Task<DateTimeOffset?> CompleteUntilAsync(DateTimeOffset from, CancellationToken cancellationToken)
+    public async Task<DateTimeOffset?> GetCompleteUntilAsync(DateTimeOffset from, CancellationToken cancellationToken)
     {
         await _log.ReadAsync(cancellationToken);
-        return _log.First is { } first ? _log.NextOf(first > from ? first : from) : null;
+        return _log.First is { } first ? _log.GetNextUnsealedHour(first > from ? first : from) : null;
     }
 
     /// <inheritdoc/>
     /// <remarks>
     /// Returns the hours that start within the range. Rows are grouped by seal and then ordered by tenant.
     /// </remarks>
-    public async IAsyncEnumerable<UsageRow> RowsAsync(
+    public async IAsyncEnumerable<UsageRow> ReadRowsAsync(
         string? tenant, DateTimeOffset from, DateTimeOffset until,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -50,15 +50,15 @@ public sealed class SealedHours(IObjectStore store, IOptions<BillingOptions> opt
         var own = options.Value with { WorkFolder = folder };
         try
         {
-            using var engine = new DuckEngine(own);
-            var reading = new UseReading(store, engine, own);
+            using var engine = new DuckDbEngine(own);
+            var reading = new SealedUsageReader(store, engine, own);
             foreach (var seal in _log.Seals.Where(seal => seal.Hour >= from && seal.Hour < until))
             {
                 if (seal.Sums is null) continue;
-                engine.SeeSums("sums", await reading.BringAsync([seal.Sums], cancellationToken));
-                foreach (var sum in engine.Query(DuckEngine.Statement("hours-used"), Sum))
+                engine.CreateSumsView("sums", await reading.DownloadAsync([seal.Sums], cancellationToken));
+                foreach (var sum in engine.Query(DuckDbEngine.LoadSql("hours-used"), ReadSum))
                 {
-                    if (tenant is null || sum.Tenant == tenant) yield return new UsageRow(IdOf(seal, sum), sum);
+                    if (tenant is null || sum.Tenant == tenant) yield return new UsageRow(ComputeRowId(seal, sum), sum);
                 }
                 reading.Remove([new BilledSeal(seal.Number, seal.Hour, seal.Sums)]);
             }
@@ -72,8 +72,8 @@ public sealed class SealedHours(IObjectStore store, IOptions<BillingOptions> opt
     /// <summary>
     /// Merges consecutive rows with the same tenant and hour. A merged row keeps the lane and class of its first row.
     /// </summary>
-    /// <param name="rows">Rows in the order returned by <see cref="RowsAsync"/>.</param>
-    public static async IAsyncEnumerable<UsageRow> TogetherAsync(IAsyncEnumerable<UsageRow> rows)
+    /// <param name="rows">Rows in the order returned by <see cref="ReadRowsAsync"/>.</param>
+    public static async IAsyncEnumerable<UsageRow> MergeByHourAsync(IAsyncEnumerable<UsageRow> rows)
     {
         UsageRow? all = null;
         await foreach (var row in rows)
@@ -96,7 +96,7 @@ public sealed class SealedHours(IObjectStore store, IOptions<BillingOptions> opt
     }
 
     // The inputs hash covers the region and recorder names, which makes the IDs unique across regions.
-    private static string IdOf(Seal seal, UsageSum sum)
+    private static string ComputeRowId(Seal seal, UsageSum sum)
     {
         var name = string.Create(
             CultureInfo.InvariantCulture,
@@ -104,7 +104,7 @@ public sealed class SealedHours(IObjectStore store, IOptions<BillingOptions> opt
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)).AsSpan(0, 16));
     }
 
-    private static UsageSum Sum(DbDataReader row) => new()
+    private static UsageSum ReadSum(DbDataReader row) => new()
     {
         Tenant = row.GetString(0),
         Minute = DateTimeOffset.FromUnixTimeMilliseconds(row.GetInt64(1)),

@@ -22,25 +22,25 @@ internal sealed class Biller(
     /// </exception>
     /// <exception cref="ObjectStoreException">An object store request failed.</exception>
     public async Task<BillOutcome> RunAsync(
-        Period period, Func<MadeInvoice, Task>? take, CancellationToken cancellationToken)
+        Period period, Func<RenderedInvoice, Task>? take, CancellationToken cancellationToken)
     {
         await log.ReadAsync(cancellationToken);
-        var closes = await ClosedAsync(cancellationToken);
-        var refusals = PeriodRules.Refusals(period, time.GetUtcNow(), log, closes.Keys.ToHashSet());
+        var closes = await ListClosedPeriodsAsync(cancellationToken);
+        var refusals = PeriodRules.Validate(period, time.GetUtcNow(), log, closes.Keys.ToHashSet());
         if (refusals.Count > 0) return new BillOutcome(refusals, null, null);
-        var before = new List<Freeze>();
+        var before = new List<PeriodFreeze>();
         foreach (var earlier in closes.Keys.Where(earlier => earlier.From < period.From).OrderBy(each => each.From))
-            before.Add((await FrozenAsync(earlier, cancellationToken))!.Value.Freeze);
-        var (freeze, hash) = await FrozenAsync(period, cancellationToken)
+            before.Add((await ReadFreezeAsync(earlier, cancellationToken))!.Value.Freeze);
+        var (freeze, hash) = await ReadFreezeAsync(period, cancellationToken)
             ?? await FreezeAsync(period, before, cancellationToken);
-        using var engine = new DuckEngine(options);
+        using var engine = new DuckDbEngine(options);
         var making = new InvoiceRun(store, engine, options, freeze, before);
         var close = await CloseAsync(period, hash, freeze, making, take, cancellationToken);
         return new BillOutcome([], freeze, close);
     }
 
     /// <summary>Lists the months that have been billed.</summary>
-    public async Task<SortedDictionary<Period, ObjectKey>> ClosedAsync(CancellationToken cancellationToken)
+    public async Task<SortedDictionary<Period, ObjectKey>> ListClosedPeriodsAsync(CancellationToken cancellationToken)
     {
         var closed = new SortedDictionary<Period, ObjectKey>(
             Comparer<Period>.Create((one, other) => one.From.CompareTo(other.From)));
@@ -53,39 +53,40 @@ internal sealed class Biller(
         return closed;
     }
 
-    private async Task<(Freeze Freeze, string Hash)?> FrozenAsync(Period period, CancellationToken cancellationToken) =>
-        await PeriodText.ReadFreezeAsync(store, period, cancellationToken) is { } frozen
+    private async Task<(PeriodFreeze Freeze, string Hash)?> ReadFreezeAsync(
+        Period period, CancellationToken cancellationToken) =>
+        await PeriodSerializer.ReadFreezeAsync(store, period, cancellationToken) is { } frozen
             ? (frozen.Value, frozen.Hash)
             : null;
 
-    private async Task<(Freeze Freeze, string Hash)> FreezeAsync(
-        Period period, List<Freeze> before, CancellationToken cancellationToken)
+    private async Task<(PeriodFreeze Freeze, string Hash)> FreezeAsync(
+        Period period, List<PeriodFreeze> before, CancellationToken cancellationToken)
     {
-        var previous = await PeriodText.ReadCloseAsync(store, period.Before, cancellationToken);
-        var (planPeriods, prices) = await PlanPeriodsAsync(period, cancellationToken);
-        var lost = await new EpochReports(store, null, options).LostAsync(cancellationToken);
-        var freeze = new Freeze
+        var previous = await PeriodSerializer.ReadCloseAsync(store, period.Previous, cancellationToken);
+        var (planPeriods, prices) = await ReadPlanPeriodsAsync(period, cancellationToken);
+        var lost = await new EpochStatusReader(store, null, options).ReadLossesAsync(cancellationToken);
+        var freeze = new PeriodFreeze
         {
             Period = period.ToString(),
             Previous = previous?.Hash ?? Seal.NoHash,
             FirstNumber = previous?.Value.NextNumber ?? 1,
             NumberPrefix = options.NumberPrefix,
             Seller = options.Seller,
-            Forms = InvoiceForms.Latest,
+            Forms = InvoiceRenderer.Latest,
             SealsThrough = log.Seals.Count,
-            Seals = PeriodRules.Seals(period, log, before),
+            Seals = PeriodRules.SelectSeals(period, log, before),
             Prices = prices,
             PlanPeriods = planPeriods,
             Lost = [.. lost.Where(each => each.Epoch < period.Until.ToUnixTimeMilliseconds())],
         };
-        var bytes = PeriodText.Write(freeze);
+        var bytes = PeriodSerializer.Write(freeze);
         await store.PutAsync(BillingKeys.Freeze(period), bytes, PutMode.Create, cancellationToken);
 
         // Read the freeze back, because another process may have created it first.
-        return (await FrozenAsync(period, cancellationToken))!.Value;
+        return (await ReadFreezeAsync(period, cancellationToken))!.Value;
     }
 
-    private async Task<(List<FrozenPlanPeriod> PlanPeriods, List<PlanPrices> Prices)> PlanPeriodsAsync(
+    private async Task<(List<FrozenPlanPeriod> PlanPeriods, List<PlanPrices> Prices)> ReadPlanPeriodsAsync(
         Period period, CancellationToken cancellationToken)
     {
         var (planPeriods, prices) = (new List<FrozenPlanPeriod>(), new List<PlanPrices>());
@@ -104,21 +105,21 @@ internal sealed class Biller(
         return (planPeriods, prices);
     }
 
-    private async Task<Close> CloseAsync(
-        Period period, string inputs, Freeze freeze, InvoiceRun making, Func<MadeInvoice, Task>? take,
+    private async Task<PeriodClose> CloseAsync(
+        Period period, string inputs, PeriodFreeze freeze, InvoiceRun making, Func<RenderedInvoice, Task>? take,
         CancellationToken cancellationToken)
     {
         var invoices = new List<ClosedInvoice>();
-        var unrated = new List<UnratedUse>();
-        var waiting = new List<MadeInvoice>();
+        var unrated = new List<UnratedUsage>();
+        var waiting = new List<RenderedInvoice>();
         await foreach (var invoice in making.RunAsync(unrated, cancellationToken))
         {
-            waiting.Add(InvoiceForms.Write(invoice, freeze.Forms));
+            waiting.Add(InvoiceRenderer.Render(invoice, freeze.Forms));
             if (waiting.Count == options.StoreParallelism)
                 await StoreAsync(period, waiting, invoices, take, cancellationToken);
         }
         await StoreAsync(period, waiting, invoices, take, cancellationToken);
-        var close = new Close
+        var close = new PeriodClose
         {
             Period = period.ToString(),
             Inputs = inputs,
@@ -126,15 +127,15 @@ internal sealed class Biller(
             Invoices = invoices,
             Unrated = unrated,
         };
-        await CreateAsync(BillingKeys.Close(period), PeriodText.Write(close), cancellationToken);
+        await CreateAsync(BillingKeys.Close(period), PeriodSerializer.Write(close), cancellationToken);
         return close;
     }
 
     private async Task StoreAsync(
-        Period period, List<MadeInvoice> waiting, List<ClosedInvoice> invoices, Func<MadeInvoice, Task>? take,
+        Period period, List<RenderedInvoice> waiting, List<ClosedInvoice> invoices, Func<RenderedInvoice, Task>? take,
         CancellationToken cancellationToken)
     {
-        await Task.WhenAll(waiting.SelectMany(made => made.Forms().Select(
+        await Task.WhenAll(waiting.SelectMany(made => made.GetFiles().Select(
             form => CreateAsync(
                 BillingKeys.Invoice(period, made.Invoice.Number, form.Name), form.Bytes, cancellationToken))));
         foreach (var made in waiting)
@@ -147,7 +148,7 @@ internal sealed class Biller(
 
     private async Task CreateAsync(ObjectKey key, byte[] bytes, CancellationToken cancellationToken)
     {
-        if (await StoredText.CreateAsync(store, key, bytes, cancellationToken)) return;
+        if (await SmallObjects.CreateAsync(store, key, bytes, cancellationToken)) return;
         throw new InvalidDataException(
             $"The stored object '{key}' differs from the regenerated one. It was altered or was created by another "
             + "version of Millrace. The stored object was left unchanged.");
@@ -158,4 +159,4 @@ internal sealed class Biller(
 /// <param name="Refusals">The reasons why the month cannot be billed. Empty on success.</param>
 /// <param name="Freeze">The frozen inputs, or null if the month was not billed.</param>
 /// <param name="Close">The closing record, or null if the month was not billed.</param>
-internal sealed record BillOutcome(IReadOnlyList<string> Refusals, Freeze? Freeze, Close? Close);
+internal sealed record BillOutcome(IReadOnlyList<string> Refusals, PeriodFreeze? Freeze, PeriodClose? Close);

@@ -40,7 +40,7 @@ internal sealed record Invoice
     public required BigInteger TotalMicros { get; init; }
 
     /// <summary>The amount due, formatted with the currency's number of decimal places.</summary>
-    public string Total => Rating.Currency.Text(TotalMicros, Currency);
+    public string Total => Rating.Currency.Format(TotalMicros, Currency);
 }
 
 /// <summary>An invoice line item.</summary>
@@ -84,7 +84,7 @@ internal static class InvoiceBuilder
     /// Builds an invoice. Each line gets a whole number of millionths, and remainders carry over so that the lines add
     /// up to the exact total, rounded down. The exact total is rounded once, to the currency's minor unit.
     /// </summary>
-    public static Invoice Make(
+    public static Invoice Build(
         string number, Period period, string seller, string tenant, string currency,
         IEnumerable<(RatedLine Rated, InvoiceLine Line)> lines)
     {
@@ -96,7 +96,7 @@ internal static class InvoiceBuilder
             written += amount;
             made.Add(line with { AmountMicros = amount });
         }
-        var smallest = Rating.Currency.MicrosOfSmallest(currency);
+        var smallest = Rating.Currency.GetMinorUnitMicros(currency);
         var total = exact.RoundTo(smallest) * smallest;
         return new Invoice
         {

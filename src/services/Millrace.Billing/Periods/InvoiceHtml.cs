@@ -31,62 +31,65 @@ internal static class InvoiceHtml
     public static byte[] Write(Invoice invoice)
     {
         var page = new StringBuilder();
-        Head(page, invoice);
+        AppendHeader(page, invoice);
         page.Append("<table>\n<thead><tr><th>For</th><th class=\"n\">Units</th><th class=\"n\">Price</th>")
             .Append("<th class=\"n\">Amount</th></tr></thead>\n<tbody>\n");
-        foreach (var line in invoice.Lines) Row(page, invoice, line);
+        foreach (var line in invoice.Lines) AppendRow(page, invoice, line);
         page.Append("</tbody>\n");
-        Foot(page, invoice);
+        AppendFooter(page, invoice);
         page.Append("</table>\n</body>\n</html>\n");
         return Encoding.UTF8.GetBytes(page.ToString());
     }
 
-    private static void Head(StringBuilder page, Invoice invoice) => page
+    private static void AppendHeader(StringBuilder page, Invoice invoice) => page
         .Append("<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n")
         .Append("<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n")
         .Append(CultureInfo.InvariantCulture,
-            $"<title>Invoice {Safe(invoice.Number)}</title>\n<style>\n{Style}\n</style>\n")
+            $"<title>Invoice {Escape(invoice.Number)}</title>\n<style>\n{Style}\n</style>\n")
         .Append("</head>\n<body>\n<header>\n<div>")
         .Append(CultureInfo.InvariantCulture,
-            $"<h1>Invoice {Safe(invoice.Number)}</h1>Usage of {Safe(invoice.Period)}</div>\n")
-        .Append(CultureInfo.InvariantCulture, $"<div class=\"seller\">{Safe(invoice.Seller)}</div>\n</header>\n<dl>\n")
-        .Append(CultureInfo.InvariantCulture, $"<dt>For</dt><dd>{Safe(invoice.Tenant)}</dd>\n")
-        .Append(CultureInfo.InvariantCulture, $"<dt>Date</dt><dd>{Safe(invoice.Date)}</dd>\n")
-        .Append(CultureInfo.InvariantCulture, $"<dt>Currency</dt><dd>{Safe(invoice.Currency)}</dd>\n</dl>\n");
+            $"<h1>Invoice {Escape(invoice.Number)}</h1>Usage of {Escape(invoice.Period)}</div>\n")
+        .Append(
+            CultureInfo.InvariantCulture, $"<div class=\"seller\">{Escape(invoice.Seller)}</div>\n</header>\n<dl>\n")
+        .Append(CultureInfo.InvariantCulture, $"<dt>For</dt><dd>{Escape(invoice.Tenant)}</dd>\n")
+        .Append(CultureInfo.InvariantCulture, $"<dt>Date</dt><dd>{Escape(invoice.Date)}</dd>\n")
+        .Append(CultureInfo.InvariantCulture, $"<dt>Currency</dt><dd>{Escape(invoice.Currency)}</dd>\n</dl>\n");
 
-    private static void Row(StringBuilder page, Invoice invoice, InvoiceLine line) => page
+    private static void AppendRow(StringBuilder page, Invoice invoice, InvoiceLine line) => page
         .Append(CultureInfo.InvariantCulture,
-            $"<tr><td>{Safe(InvoiceLabels.Text(line))}<small>{Safe(InvoiceLabels.Span(line))}</small></td>")
-        .Append(CultureInfo.InvariantCulture, $"<td class=\"n\">{(line.Unit is null ? "" : Grouped(line.Units))}</td>")
-        .Append(CultureInfo.InvariantCulture, $"<td class=\"n\">{Price(invoice, line)}</td>")
+            $"<tr><td>{Escape(InvoiceLabels.GetDescription(line))}<small>{Escape(InvoiceLabels.FormatDateRange(line))}"
+                + $"</small></td>")
         .Append(CultureInfo.InvariantCulture,
-            $"<td class=\"n\">{Currency.Exact(line.AmountMicros, invoice.Currency)}</td></tr>\n");
+            $"<td class=\"n\">{(line.Unit is null ? "" : FormatGrouped(line.Units))}</td>")
+        .Append(CultureInfo.InvariantCulture, $"<td class=\"n\">{FormatPrice(invoice, line)}</td>")
+        .Append(CultureInfo.InvariantCulture,
+            $"<td class=\"n\">{Currency.FormatExact(line.AmountMicros, invoice.Currency)}</td></tr>\n");
 
-    private static void Foot(StringBuilder page, Invoice invoice)
+    private static void AppendFooter(StringBuilder page, Invoice invoice)
     {
         page.Append("<tfoot>\n");
         if (!invoice.RoundingMicros.IsZero)
         {
-            var rounding = Currency.Exact(invoice.RoundingMicros, invoice.Currency);
+            var rounding = Currency.FormatExact(invoice.RoundingMicros, invoice.Currency);
             page.Append(CultureInfo.InvariantCulture,
                 $"<tr><td colspan=\"3\">Rounding</td><td class=\"n\">{rounding}</td></tr>\n");
         }
         page.Append(CultureInfo.InvariantCulture,
-            $"<tr class=\"total\"><td colspan=\"3\">To pay, {Safe(invoice.Currency)}</td>")
+            $"<tr class=\"total\"><td colspan=\"3\">To pay, {Escape(invoice.Currency)}</td>")
             .Append(CultureInfo.InvariantCulture, $"<td class=\"n\">{invoice.Total}</td></tr>\n</tfoot>\n");
     }
 
-    private static string Price(Invoice invoice, InvoiceLine line)
+    private static string FormatPrice(Invoice invoice, InvoiceLine line)
     {
         if (line.Kind is LineKind.Included) return "included";
         if (line.PriceMicros is not { } price) return "";
-        var text = Currency.Exact(price, invoice.Currency);
+        var text = Currency.FormatExact(price, invoice.Currency);
         if (line.Unit is null) return text + " a month";
-        return line.PerUnits == 1 ? text : $"{text} for {Grouped(line.PerUnits)}";
+        return line.PerUnits == 1 ? text : $"{text} for {FormatGrouped(line.PerUnits)}";
     }
 
-    private static string Grouped(long number) =>
+    private static string FormatGrouped(long number) =>
         number.ToString("#,0", CultureInfo.InvariantCulture).Replace(",", "\u202f", StringComparison.Ordinal);
 
-    private static string Safe(string text) => WebUtility.HtmlEncode(text);
+    private static string Escape(string text) => WebUtility.HtmlEncode(text);
 }

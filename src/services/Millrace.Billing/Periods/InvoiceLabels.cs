@@ -9,24 +9,24 @@ namespace Millrace.Billing.Periods;
 /// <summary>The labels printed on invoices. The text is part of the invoice format and must not change.</summary>
 internal static class InvoiceLabels
 {
-    public static string Text(InvoiceLine line) => line.Kind switch
+    public static string GetDescription(InvoiceLine line) => line.Kind switch
     {
         LineKind.Monthly => $"Plan {line.Plan}",
-        LineKind.Included => $"{UnitText(line.Unit)}, included in {line.Plan}",
-        LineKind.Use => $"{UnitText(line.Unit)}, {line.Plan}",
-        LineKind.Late => $"{UnitText(line.Unit)} of {line.Period}, told after that month was billed",
+        LineKind.Included => $"{GetUnitLabel(line.Unit)}, included in {line.Plan}",
+        LineKind.Use => $"{GetUnitLabel(line.Unit)}, {line.Plan}",
+        LineKind.Late => $"{GetUnitLabel(line.Unit)} of {line.Period}, told after that month was billed",
         _ => throw new ArgumentOutOfRangeException(nameof(line), line.Kind, "Unknown invoice line kind."),
     };
 
     /// <summary>Formats the start and end of a line's plan period, in UTC.</summary>
-    public static string Span(InvoiceLine line) =>
-        FormattableString.Invariant($"{Moment(line.From)} to {Moment(line.Until)}");
+    public static string FormatDateRange(InvoiceLine line) =>
+        FormattableString.Invariant($"{FormatTime(line.From)} to {FormatTime(line.Until)}");
 
-    private static string Moment(DateTimeOffset time) => time.UtcDateTime.TimeOfDay == TimeSpan.Zero
+    private static string FormatTime(DateTimeOffset time) => time.UtcDateTime.TimeOfDay == TimeSpan.Zero
         ? FormattableString.Invariant($"{time.UtcDateTime:yyyy-MM-dd}")
         : FormattableString.Invariant($"{time.UtcDateTime:yyyy-MM-dd HH:mm:ss}");
 
-    private static string UnitText(UsageUnit? unit) => unit switch
+    private static string GetUnitLabel(UsageUnit? unit) => unit switch
     {
         UsageUnit.StandardResults => "Results",
         UsageUnit.AvifResults => "AVIF results",
@@ -51,32 +51,33 @@ internal static class InvoiceCsv
     public static byte[] Write(Invoice invoice)
     {
         var text = new StringBuilder(Header).Append("\r\n");
-        foreach (var line in invoice.Lines) Append(text, Fields(invoice, line));
-        Append(text, Fields(invoice, "Rounding", invoice.RoundingMicros));
-        Append(text, Fields(invoice, "Total", invoice.TotalMicros));
+        foreach (var line in invoice.Lines) Append(text, GetFields(invoice, line));
+        Append(text, GetFields(invoice, "Rounding", invoice.RoundingMicros));
+        Append(text, GetFields(invoice, "Total", invoice.TotalMicros));
         return Encoding.UTF8.GetBytes(text.ToString());
     }
 
-    private static string[] Fields(Invoice invoice, InvoiceLine line) =>
+    private static string[] GetFields(Invoice invoice, InvoiceLine line) =>
     [
         invoice.Number, invoice.Period, invoice.Tenant, invoice.Currency, line.Kind.ToString(), line.Period, line.Plan,
-        Number(line.PlanVersion), Time(line.From), Time(line.Until), line.Unit?.ToString() ?? "", Number(line.Units),
-        Number(line.PerUnits),
-        line.PriceMicros is { } price ? Currency.Exact(price, invoice.Currency) : "",
-        Currency.Exact(line.AmountMicros, invoice.Currency),
+        FormatNumber(line.PlanVersion), FormatTimestamp(line.From), FormatTimestamp(line.Until),
+        line.Unit?.ToString() ?? "", FormatNumber(line.Units),
+        FormatNumber(line.PerUnits),
+        line.PriceMicros is { } price ? Currency.FormatExact(price, invoice.Currency) : "",
+        Currency.FormatExact(line.AmountMicros, invoice.Currency),
     ];
 
-    private static string[] Fields(Invoice invoice, string kind, BigInteger micros) =>
+    private static string[] GetFields(Invoice invoice, string kind, BigInteger micros) =>
     [
         invoice.Number, invoice.Period, invoice.Tenant, invoice.Currency, kind, "", "", "", "", "", "", "", "", "",
-        Currency.Exact(micros, invoice.Currency),
+        Currency.FormatExact(micros, invoice.Currency),
     ];
 
     private static void Append(StringBuilder text, string[] fields) =>
-        text.AppendJoin(',', fields.Select(Quoted)).Append("\r\n");
+        text.AppendJoin(',', fields.Select(EscapeField)).Append("\r\n");
 
     // Prefix an apostrophe to any field that a spreadsheet would interpret as a formula.
-    private static string Quoted(string field)
+    private static string EscapeField(string field)
     {
         if (field.Length > 0 && "=+@\t\r".Contains(field[0])) field = "'" + field;
         return field.AsSpan().IndexOfAny("\",\r\n") < 0
@@ -84,8 +85,8 @@ internal static class InvoiceCsv
             : $"\"{field.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
     }
 
-    private static string Number(long number) => number.ToString(CultureInfo.InvariantCulture);
+    private static string FormatNumber(long number) => number.ToString(CultureInfo.InvariantCulture);
 
-    private static string Time(DateTimeOffset time) => FormattableString.Invariant(
+    private static string FormatTimestamp(DateTimeOffset time) => FormattableString.Invariant(
         $"{time.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss.fff}Z");
 }

@@ -10,41 +10,42 @@ namespace Millrace.Billing.Periods;
 /// <summary>Generates all invoices of a month deterministically from the month's frozen inputs.</summary>
 /// <param name="before">The frozen inputs of all earlier months, in chronological order.</param>
 internal sealed class InvoiceRun(
-    IObjectStore store, DuckEngine engine, BillingOptions options, Freeze freeze, IReadOnlyList<Freeze> before)
+    IObjectStore store, DuckDbEngine engine, BillingOptions options, PeriodFreeze freeze,
+    IReadOnlyList<PeriodFreeze> before)
 {
-    private readonly UseReading _reading = new(store, engine, options);
+    private readonly SealedUsageReader _reading = new(store, engine, options);
     private readonly Period _period = freeze.ToPeriod();
 
     /// <summary>Generates the invoices, numbered in order of tenant and then currency.</summary>
     /// <param name="unrated">Receives the usage that is not covered by any plan.</param>
     public async IAsyncEnumerable<Invoice> RunAsync(
-        List<UnratedUse> unrated, [EnumeratorCancellation] CancellationToken cancellationToken)
+        List<UnratedUsage> unrated, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var used = await _reading.ReadAsync(
             freeze.Seals.Where(seal => seal.Hour >= _period.From), freeze.PlanPeriods, cancellationToken);
-        var late = await LateAsync(unrated, cancellationToken);
+        var late = await RateLateUsageAsync(unrated, cancellationToken);
         _reading.Remove(freeze.Seals.Concat(before.SelectMany(each => each.Seals)));
         foreach (var (tenant, ofTenant) in used.OrderBy(each => each.Key, StringComparer.Ordinal))
         {
-            if (ofTenant.GetValueOrDefault(UseReading.NoPlanPeriod) is { Answers: > 0 } none)
+            if (ofTenant.GetValueOrDefault(SealedUsageReader.NoPlanPeriod) is { Answers: > 0 } none)
                 unrated.Add(new(tenant, freeze.Period, none.Answers));
         }
         var number = freeze.FirstNumber;
-        foreach (var (tenant, lines) in LinesByTenant(used, late))
+        foreach (var (tenant, lines) in GetLinesByTenant(used, late))
         {
             cancellationToken.ThrowIfCancellationRequested();
             foreach (var currency in lines.GroupBy(line => line.Currency)
                 .OrderBy(each => each.Key, StringComparer.Ordinal))
             {
                 var text = string.Create(CultureInfo.InvariantCulture, $"{freeze.NumberPrefix}{number++:D8}");
-                yield return InvoiceBuilder.Make(
+                yield return InvoiceBuilder.Build(
                     text, _period, freeze.Seller, tenant, currency.Key,
                     currency.Select(line => (line.Rated, line.Line)));
             }
         }
     }
 
-    private IEnumerable<(string Tenant, List<Row> Rows)> LinesByTenant(
+    private IEnumerable<(string Tenant, List<Row> Rows)> GetLinesByTenant(
         Dictionary<string, SortedDictionary<int, UsedUnits>> used, Dictionary<string, List<Row>> late)
     {
         var planPeriods = freeze.PlanPeriods.Index().ToLookup(each => each.Item.Tenant, StringComparer.Ordinal);
@@ -53,7 +54,7 @@ internal sealed class InvoiceRun(
         foreach (var tenant in tenants)
         {
             var ofTenant = used.GetValueOrDefault(tenant);
-            var rows = planPeriods[tenant].SelectMany(planPeriod => Rows(
+            var rows = planPeriods[tenant].SelectMany(planPeriod => CreateRows(
                 freeze, planPeriod.Item,
                 (prices, share) => Rater.Rate(
                     prices, share, ofTenant?.GetValueOrDefault(planPeriod.Index) ?? UsedUnits.None)));
@@ -64,17 +65,17 @@ internal sealed class InvoiceRun(
 
     // Rates late usage of earlier months. Each month is rated again with the late usage included, and the difference is
     // charged.
-    private async Task<Dictionary<string, List<Row>>> LateAsync(
-        List<UnratedUse> unrated, CancellationToken cancellationToken)
+    private async Task<Dictionary<string, List<Row>>> RateLateUsageAsync(
+        List<UnratedUsage> unrated, CancellationToken cancellationToken)
     {
         var rows = new Dictionary<string, List<Row>>(StringComparer.Ordinal);
-        var months = freeze.Seals.Where(seal => seal.Hour < _period.From).GroupBy(seal => Period.Of(seal.Hour))
+        var months = freeze.Seals.Where(seal => seal.Hour < _period.From).GroupBy(seal => Period.FromTime(seal.Hour))
             .OrderBy(month => month.Key.From);
         foreach (var month in months)
         {
             var then = before.FirstOrDefault(each => each.Period == month.Key.ToString()) ?? throw new
                 InvalidDataException($"{month.Key} has sealed usage but has not been billed. Bill that month first.");
-            var earlier = before.SelectMany(each => each.Seals).Where(seal => Period.Of(seal.Hour) == month.Key)
+            var earlier = before.SelectMany(each => each.Seals).Where(seal => Period.FromTime(seal.Hour) == month.Key)
                 .ToList();
             var more = await _reading.ReadAsync(month, then.PlanPeriods, cancellationToken);
             var billed = await _reading.ReadAsync(earlier, then.PlanPeriods, cancellationToken);
@@ -85,30 +86,30 @@ internal sealed class InvoiceRun(
     }
 
     private static void AddLate(
-        Dictionary<string, List<Row>> rows, List<UnratedUse> unrated, Freeze then, string tenant,
+        Dictionary<string, List<Row>> rows, List<UnratedUsage> unrated, PeriodFreeze then, string tenant,
         SortedDictionary<int, UsedUnits> more, SortedDictionary<int, UsedUnits>? billed)
     {
         foreach (var (planPeriod, units) in more)
         {
-            if (planPeriod == UseReading.NoPlanPeriod)
+            if (planPeriod == SealedUsageReader.NoPlanPeriod)
             {
                 unrated.Add(new(tenant, then.Period, units.Answers));
                 continue;
             }
             var known = billed?.GetValueOrDefault(planPeriod) ?? UsedUnits.None;
             if (!rows.TryGetValue(tenant, out var ofTenant)) rows[tenant] = ofTenant = [];
-            ofTenant.AddRange(Rows(
+            ofTenant.AddRange(CreateRows(
                 then, then.PlanPeriods[planPeriod],
-                (prices, share) => Rater.RateLate(prices, share, known, known.With(units))));
+                (prices, share) => Rater.RateLate(prices, share, known, known.Add(units))));
         }
     }
 
-    private static IEnumerable<Row> Rows(
-        Freeze month, FrozenPlanPeriod planPeriod, Func<PlanPrices, Share, IEnumerable<RatedLine>> rate)
+    private static IEnumerable<Row> CreateRows(
+        PeriodFreeze month, FrozenPlanPeriod planPeriod, Func<PlanPrices, MonthFraction, IEnumerable<RatedLine>> rate)
     {
         var prices = month.Prices[planPeriod.Prices];
         var period = month.ToPeriod();
-        var share = new Share(
+        var share = new MonthFraction(
             (long)(planPeriod.Until - planPeriod.From).TotalMilliseconds,
             (long)(period.Until - period.From).TotalMilliseconds);
         return rate(prices, share).Select(rated => new Row(prices.Currency, rated, new InvoiceLine

@@ -7,32 +7,33 @@ namespace Millrace.Billing.Periods;
 /// <param name="Failures">Problems that need the operator's attention.</param>
 internal sealed record PeriodReport(IReadOnlyList<string> Lines, IReadOnlyList<string> Failures)
 {
-    public static PeriodReport Of(Freeze freeze, Close close)
+    public static PeriodReport Create(PeriodFreeze freeze, PeriodClose close)
     {
         var late = freeze.Seals.Count(seal => seal.Hour < freeze.ToPeriod().From);
         var lines = new List<string>
         {
-            $"{close.Period}: {Text(close.Invoices.Count)} invoices, numbers {Text(freeze.FirstNumber)} to "
-            + $"{Text(close.NextNumber - 1)}",
+            $"{close.Period}: {Format(close.Invoices.Count)} invoices, numbers {Format(freeze.FirstNumber)} to "
+            + $"{Format(close.NextNumber - 1)}",
         };
         lines.AddRange(close.Invoices.GroupBy(invoice => invoice.Currency)
             .OrderBy(each => each.Key, StringComparer.Ordinal)
-            .Select(currency => $"total {currency.Key}: {Sum(currency)}"));
-        lines.Add($"from {Text(freeze.Seals.Count)} seals, {Text(late)} of them late of months before");
+            .Select(currency => $"total {currency.Key}: {FormatTotal(currency)}"));
+        lines.Add($"from {Format(freeze.Seals.Count)} seals, {Format(late)} of them late of months before");
         lines.Add($"inputs {close.Inputs}");
         lines.AddRange(freeze.Lost.Select(lost =>
-            $"declared lost: {lost.Recorder}, epoch {Text(lost.Epoch)}, sequences "
+            $"declared lost: {lost.Recorder}, epoch {Format(lost.Epoch)}, sequences "
             + $"{(lost.Ranges.Count > 0 ? string.Join(", ", lost.Ranges) : "none")}; {lost.Reason} ({lost.Operator})"));
         return new(lines, [.. close.Unrated.Select(use =>
-            $"{use.Tenant} had no plan for {Text(use.Answers)} answers of {use.Period}: nobody is billed for them.")]);
+            $"{use.Tenant} had no plan for {Format(use.Answers)} answers of {use.Period}: nobody is billed for "
+                + $"them.")]);
     }
 
     /// <summary>Formats the complete report as the contents of a text file.</summary>
-    public string Text() => string.Concat(Lines.Concat(Failures).Select(line => line + "\n"));
+    public string Format() => string.Concat(Lines.Concat(Failures).Select(line => line + "\n"));
 
-    private static string Sum(IEnumerable<ClosedInvoice> invoices) => invoices
+    private static string FormatTotal(IEnumerable<ClosedInvoice> invoices) => invoices
         .Sum(invoice => decimal.Parse(invoice.Total, CultureInfo.InvariantCulture))
         .ToString(CultureInfo.InvariantCulture);
 
-    private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
+    private static string Format(long number) => number.ToString(CultureInfo.InvariantCulture);
 }

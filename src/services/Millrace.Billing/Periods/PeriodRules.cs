@@ -9,7 +9,7 @@ internal static class PeriodRules
 
     /// <summary>Returns the reasons why a month cannot be billed, or an empty list if it can.</summary>
     /// <param name="billed">The months that have already been billed.</param>
-    public static IReadOnlyList<string> Refusals(
+    public static IReadOnlyList<string> Validate(
         Period period, DateTimeOffset now, SealLog log, IReadOnlySet<Period> billed)
     {
         if (now < period.Until) return [$"{period} has not ended yet."];
@@ -17,8 +17,8 @@ internal static class PeriodRules
             return ["No hours have been sealed. Check the object store settings and run 'millrace bill status'."];
         if (period.Until <= first)
             return [FormattableString.Invariant($"No usage was recorded before {first.UtcDateTime:yyyy-MM-dd'T'HH}Z.")];
-        if (Order(period, first, billed) is { } order) return [order];
-        var open = Hours(period, first).Where(hour => !log.Has(hour)).ToList();
+        if (ValidateOrder(period, first, billed) is { } order) return [order];
+        var open = EnumerateHours(period, first).Where(hour => !log.IsSealed(hour)).ToList();
         if (open.Count == 0) return [];
         var named = open.Take(HoursNamedMax).Select(hour => hour.UtcDateTime.ToString(
             "yyyy-MM-dd'T'HH'Z'", System.Globalization.CultureInfo.InvariantCulture));
@@ -32,7 +32,7 @@ internal static class PeriodRules
     /// Selects the seals to bill: all seals of hours before the end of the month that no earlier month included.
     /// </summary>
     /// <param name="before">The frozen inputs of all earlier months.</param>
-    public static IReadOnlyList<BilledSeal> Seals(Period period, SealLog log, IEnumerable<Freeze> before)
+    public static IReadOnlyList<BilledSeal> SelectSeals(Period period, SealLog log, IEnumerable<PeriodFreeze> before)
     {
         var taken = before.SelectMany(freeze => freeze.Seals).Select(seal => seal.Number).ToHashSet();
         return
@@ -42,16 +42,16 @@ internal static class PeriodRules
         ];
     }
 
-    private static string? Order(Period period, DateTimeOffset first, IReadOnlySet<Period> billed)
+    private static string? ValidateOrder(Period period, DateTimeOffset first, IReadOnlySet<Period> billed)
     {
-        if (billed.Contains(period) || billed.Contains(period.Before)) return null;
+        if (billed.Contains(period) || billed.Contains(period.Previous)) return null;
         var begin = billed.Count > 0 ? billed.Min(each => each.From) : first;
         if (period.From < begin && billed.Count > 0) return $"{period} is earlier than the first billed month.";
-        var next = billed.Count > 0 ? Period.Of(billed.Max(each => each.Until)) : Period.Of(first);
+        var next = billed.Count > 0 ? Period.FromTime(billed.Max(each => each.Until)) : Period.FromTime(first);
         return next == period ? null : $"Months must be billed in order. The next month to bill is {next}.";
     }
 
-    private static IEnumerable<DateTimeOffset> Hours(Period period, DateTimeOffset first)
+    private static IEnumerable<DateTimeOffset> EnumerateHours(Period period, DateTimeOffset first)
     {
         for (var hour = first > period.From ? first : period.From; hour < period.Until; hour = hour.AddHours(1))
             yield return hour;

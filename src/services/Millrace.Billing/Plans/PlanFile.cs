@@ -35,8 +35,8 @@ public sealed class PlanFile : IPlanHistory
     {
         try
         {
-            var form = JsonSerializer.Deserialize(text, PlanFileJson.Default.PlanFileForm)!;
-            var failures = form.Failures().ToList();
+            var form = JsonSerializer.Deserialize(text, PlanFileJson.Default.PlanFileDto)!;
+            var failures = form.Validate().ToList();
             if (failures.Count > 0) throw new InvalidDataException($"'{name}': {string.Join(" ", failures)}");
             return new([.. form.ToPeriods()]);
         }
@@ -59,20 +59,20 @@ public sealed class PlanFile : IPlanHistory
 }
 
 /// <summary>The JSON structure of a plan file.</summary>
-internal sealed record PlanFileForm
+internal sealed record PlanFileDto
 {
-    public required IReadOnlyDictionary<string, IReadOnlyList<PlanVersionForm>> Plans { get; init; }
+    public required IReadOnlyDictionary<string, IReadOnlyList<PlanFileVersionDto>> Plans { get; init; }
 
     public required IReadOnlyDictionary<string, IReadOnlyList<PlanChoice>> Tenants { get; init; }
 
-    public IEnumerable<string> Failures()
+    public IEnumerable<string> Validate()
     {
         foreach (var (name, versions) in Plans)
         {
             if (versions.Count == 0) yield return $"Plan '{name}' must have at least one version.";
             if (!IsAscending(versions.Select(version => version.From)))
                 yield return $"The versions of plan '{name}' must be in chronological order.";
-            foreach (var failure in versions.SelectMany(version => version.Failures()).Distinct())
+            foreach (var failure in versions.SelectMany(version => version.Validate()).Distinct())
                 yield return $"Plan '{name}': {failure}";
         }
         foreach (var (tenant, choices) in Tenants)
@@ -91,7 +91,7 @@ internal sealed record PlanFileForm
             plan => (IReadOnlyList<PriceVersion>)[.. plan.Value.Select(
                 (version, index) => new PriceVersion(index + 1, version.From, version.ToPrices()))]);
         return Tenants.OrderBy(tenant => tenant.Key, StringComparer.Ordinal)
-            .SelectMany(tenant => PlanPeriods.Of(tenant.Key, tenant.Value, plan => versions[plan]));
+            .SelectMany(tenant => PlanPeriods.Build(tenant.Key, tenant.Value, plan => versions[plan]));
     }
 
     private static bool IsAscending(IEnumerable<DateTimeOffset> times) =>
@@ -99,7 +99,7 @@ internal sealed record PlanFileForm
 }
 
 /// <summary>The JSON structure of a plan version.</summary>
-internal sealed record PlanVersionForm
+internal sealed record PlanFileVersionDto
 {
     public required DateTimeOffset From { get; init; }
 
@@ -111,11 +111,12 @@ internal sealed record PlanVersionForm
 
     public PlanPrices ToPrices() => new(Currency, MonthlyMicros, Charges);
 
-    public IEnumerable<string> Failures() => PlanRules.Failures(
-        new PlanTerms { Limits = Any, Currency = Currency, MonthlyMicros = MonthlyMicros, Charges = Charges });
+    public IEnumerable<string> Validate() => PlanRules.Validate(
+        new PlanTerms { Limits = PlaceholderLimits, Currency = Currency, MonthlyMicros = MonthlyMicros,
+            Charges = Charges });
 
     // Limits are irrelevant for billing, but PlanRules needs valid limits in order to validate the prices.
-    private static TenantLimits Any { get; } = new()
+    private static TenantLimits PlaceholderLimits { get; } = new()
     {
         RequestsPerSecond = 1,
         Burst = 1,
@@ -132,5 +133,5 @@ internal sealed record PlanVersionForm
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, UseStringEnumConverter = true,
     UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow, RespectNullableAnnotations = true,
     RespectRequiredConstructorParameters = false)]
-[JsonSerializable(typeof(PlanFileForm))]
+[JsonSerializable(typeof(PlanFileDto))]
 internal sealed partial class PlanFileJson : JsonSerializerContext;

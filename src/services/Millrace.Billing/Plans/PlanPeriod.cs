@@ -16,7 +16,7 @@ public sealed record PlanPeriod(
 public sealed record PlanPrices(string Currency, long MonthlyMicros, IReadOnlyList<PlanCharge> Charges)
 {
     /// <summary>Extracts the prices from a plan's terms.</summary>
-    public static PlanPrices Of(PlanTerms terms) => new(terms.Currency, terms.MonthlyMicros, terms.Charges);
+    public static PlanPrices FromTerms(PlanTerms terms) => new(terms.Currency, terms.MonthlyMicros, terms.Charges);
 }
 
 /// <summary>The assignment of a plan to a tenant.</summary>
@@ -37,29 +37,29 @@ public static class PlanPeriods
     /// </summary>
     /// <param name="choices">The tenant's plan assignments, in chronological order.</param>
     /// <param name="versions">Returns the versions of a plan in chronological order. Must return at least one.</param>
-    public static IEnumerable<PlanPeriod> Of(
+    public static IEnumerable<PlanPeriod> Build(
         string tenant, IReadOnlyList<PlanChoice> choices, Func<string, IReadOnlyList<PriceVersion>> versions)
     {
         for (var i = 0; i < choices.Count; i++)
         {
-            var until = Earlier(choices[i].Until, i + 1 < choices.Count ? choices[i + 1].From : null);
-            foreach (var planPeriod in Of(tenant, choices[i] with { Until = until }, versions(choices[i].Plan)))
+            var until = GetEarlier(choices[i].Until, i + 1 < choices.Count ? choices[i + 1].From : null);
+            foreach (var planPeriod in Build(tenant, choices[i] with { Until = until }, versions(choices[i].Plan)))
                 yield return planPeriod;
         }
     }
 
-    private static IEnumerable<PlanPeriod> Of(
+    private static IEnumerable<PlanPeriod> Build(
         string tenant, PlanChoice choice, IReadOnlyList<PriceVersion> versions)
     {
         for (var i = 0; i < versions.Count; i++)
         {
             var from = i == 0 || versions[i].From < choice.From ? choice.From : versions[i].From;
-            var until = Earlier(choice.Until, i + 1 < versions.Count ? versions[i + 1].From : null);
+            var until = GetEarlier(choice.Until, i + 1 < versions.Count ? versions[i + 1].From : null);
             if (until is { } end && end <= from) continue;
             yield return new(tenant, choice.Plan, versions[i].Version, from, until, versions[i].Prices);
         }
     }
 
-    private static DateTimeOffset? Earlier(DateTimeOffset? one, DateTimeOffset? other) =>
+    private static DateTimeOffset? GetEarlier(DateTimeOffset? one, DateTimeOffset? other) =>
         one is null || other < one ? other : one;
 }

@@ -13,7 +13,7 @@ internal static class Rater
     /// <summary>
     /// Returns the line items of a plan period: the monthly fee, followed by each charge broken down by tier.
     /// </summary>
-    public static IEnumerable<RatedLine> Rate(PlanPrices prices, Share share, UsedUnits used)
+    public static IEnumerable<RatedLine> Rate(PlanPrices prices, MonthFraction share, UsedUnits used)
     {
         if (prices.MonthlyMicros > 0)
         {
@@ -22,7 +22,7 @@ internal static class Rater
         }
         foreach (var charge in prices.Charges.OrderBy(charge => charge.Unit))
         {
-            foreach (var line in Rate(charge, share, used.Of(charge.Unit))) yield return line;
+            foreach (var line in Rate(charge, share, used.GetQuantity(charge.Unit))) yield return line;
         }
     }
 
@@ -30,25 +30,27 @@ internal static class Rater
     /// <param name="share">The fraction of the month that the plan period covers.</param>
     /// <param name="before">The usage that has already been billed.</param>
     /// <param name="now">The total usage, including the late usage.</param>
-    public static IEnumerable<RatedLine> RateLate(PlanPrices prices, Share share, UsedUnits before, UsedUnits now) =>
+    public static IEnumerable<RatedLine> RateLate(
+        PlanPrices prices, MonthFraction share, UsedUnits before, UsedUnits now) =>
         from charge in prices.Charges.OrderBy(charge => charge.Unit)
-        let units = now.Of(charge.Unit) - before.Of(charge.Unit)
+        let units = now.GetQuantity(charge.Unit) - before.GetQuantity(charge.Unit)
         where units != 0
-        let amount = Cost(charge, share, now.Of(charge.Unit)) - Cost(charge, share, before.Of(charge.Unit))
+        let amount = ComputeCost(charge, share, now.GetQuantity(charge.Unit)) - ComputeCost(
+            charge, share, before.GetQuantity(charge.Unit))
         select new RatedLine(LineKind.Late, charge.Unit, units, charge.PerUnits, null, amount);
 
-    public static Fraction Cost(PlanCharge charge, Share share, long units) =>
+    public static Fraction ComputeCost(PlanCharge charge, MonthFraction share, long units) =>
         Rate(charge, share, units).Aggregate(Fraction.Zero, (sum, line) => sum + line.Amount);
 
-    private static IEnumerable<RatedLine> Rate(PlanCharge charge, Share share, long units)
+    private static IEnumerable<RatedLine> Rate(PlanCharge charge, MonthFraction share, long units)
     {
-        var included = share.Of(charge.IncludedUnits);
+        var included = share.Prorate(charge.IncludedUnits);
         var free = Math.Min(units, included);
         if (free > 0) yield return new(LineKind.Included, charge.Unit, free, charge.PerUnits, 0, Fraction.Zero);
         var begin = included;
         foreach (var tier in charge.Tiers)
         {
-            var end = tier.UpToUnits is { } border ? Math.Max(begin, share.Of(border)) : long.MaxValue;
+            var end = tier.UpToUnits is { } border ? Math.Max(begin, share.Prorate(border)) : long.MaxValue;
             var inTier = Math.Min(units, end) - begin;
             if (inTier > 0)
             {
@@ -63,10 +65,10 @@ internal static class Rater
 /// <summary>A fraction of a month, used for proration.</summary>
 /// <param name="Part">Length of the plan period, in milliseconds.</param>
 /// <param name="Whole">Length of the month, in milliseconds.</param>
-internal readonly record struct Share(long Part, long Whole)
+internal readonly record struct MonthFraction(long Part, long Whole)
 {
     /// <summary>Prorates a number of units, rounding down.</summary>
-    public long Of(long units) => (long)(new BigInteger(units) * Part / Whole);
+    public long Prorate(long units) => (long)(new BigInteger(units) * Part / Whole);
 }
 
 /// <summary>An invoice line item before rounding.</summary>

@@ -15,7 +15,7 @@ internal sealed record UsedUnits
     public long Answers { get; private init; }
 
     /// <summary>Returns the quantity used of the specified unit.</summary>
-    public long Of(UsageUnit unit) => _units[(int)unit];
+    public long GetQuantity(UsageUnit unit) => _units[(int)unit];
 
     /// <summary>Returns a copy with the usage of one class added.</summary>
     /// <param name="answers">Number of responses, including those that are not billable.</param>
@@ -23,11 +23,11 @@ internal sealed record UsedUnits
     /// <param name="pixels">Source image pixels of the billable results.</param>
     /// <param name="bytesIn">Source image bytes of the billable results.</param>
     /// <param name="bytesOut">Size of the billable results, in bytes.</param>
-    public UsedUnits With(UsageClass @class, long answers, long results, long pixels, long bytesIn, long bytesOut)
+    public UsedUnits Add(UsageClass @class, long answers, long results, long pixels, long bytesIn, long bytesOut)
     {
         var more = new UsedUnits { Answers = Answers + answers };
         _units.CopyTo(more._units, 0);
-        more._units[(int)UnitOf(@class)] += @class == UsageClass.Hit ? answers : results;
+        more._units[(int)GetUnit(@class)] += @class == UsageClass.Hit ? answers : results;
         more._units[(int)UsageUnit.Pixels] += pixels;
         more._units[(int)UsageUnit.BytesIn] += bytesIn;
         more._units[(int)UsageUnit.BytesOut] += bytesOut;
@@ -35,14 +35,14 @@ internal sealed record UsedUnits
     }
 
     /// <summary>Returns the sum of this usage and <paramref name="other"/>.</summary>
-    public UsedUnits With(UsedUnits other)
+    public UsedUnits Add(UsedUnits other)
     {
         var more = new UsedUnits { Answers = Answers + other.Answers };
         for (var i = 0; i < _units.Length; i++) more._units[i] = _units[i] + other._units[i];
         return more;
     }
 
-    private static UsageUnit UnitOf(UsageClass @class) => @class switch
+    private static UsageUnit GetUnit(UsageClass @class) => @class switch
     {
         UsageClass.Avif => UsageUnit.AvifResults,
         UsageClass.Animation => UsageUnit.AnimationResults,

@@ -12,30 +12,30 @@ namespace Millrace.Billing.Raw;
 internal sealed partial record RawSegment(
     ObjectKey Key, DateTimeOffset Hour, string Recorder, long Epoch, long First, long Last)
 {
-    public EpochId Of => new(Recorder, Epoch);
+    public EpochId EpochId => new(Recorder, Epoch);
 
     /// <summary>Parses an object key. Returns null if the key is not a segment key.</summary>
     public static RawSegment? TryParse(ObjectKey key)
     {
         var match = Pattern().Match(key.ToString());
-        if (!match.Success || HourOf(match) is not { } hour) return null;
-        var isRight = Number(match, "epoch", out var epoch) & Number(match, "first", out var first)
-            & Number(match, "last", out var last);
+        if (!match.Success || ParseHour(match) is not { } hour) return null;
+        var isRight = TryParseNumber(match, "epoch", out var epoch) & TryParseNumber(match, "first", out var first)
+            & TryParseNumber(match, "last", out var last);
         return isRight && first >= 1 && first <= last
             ? new(key, hour, match.Groups["recorder"].Value, epoch, first, last)
             : null;
     }
 
     /// <summary>Returns whether two segments belong to the same epoch and have overlapping sequence ranges.</summary>
-    public bool Overlaps(RawSegment other) => Of == other.Of && First <= other.Last && other.First <= Last;
+    public bool Overlaps(RawSegment other) => EpochId == other.EpochId && First <= other.Last && other.First <= Last;
 
-    private static DateTimeOffset? HourOf(Match match) => DateTimeOffset.TryParseExact(
+    private static DateTimeOffset? ParseHour(Match match) => DateTimeOffset.TryParseExact(
         $"{match.Groups["date"].Value} {match.Groups["hour"].Value}", "yyyy-MM-dd HH", CultureInfo.InvariantCulture,
         DateTimeStyles.AssumeUniversal, out var hour)
         ? hour
         : null;
 
-    private static bool Number(Match match, string group, out long number) =>
+    private static bool TryParseNumber(Match match, string group, out long number) =>
         long.TryParse(match.Groups[group].ValueSpan, NumberStyles.None, CultureInfo.InvariantCulture, out number);
 
     [GeneratedRegex("^" + UsageKeys.Raw + @"region=[^/]+/date=(?<date>[0-9-]{10})/hour=(?<hour>[0-9]{2})/"

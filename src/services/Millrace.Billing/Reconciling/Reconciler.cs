@@ -25,16 +25,16 @@ internal sealed class Reconciler(IObjectStore store, IUsageLedger ledger, SealLo
         await log.ReadAsync(cancellationToken);
         var seals = log.Seals.Where(seal => seal.Hour >= period.From && seal.Hour < period.Until)
             .Select(seal => new BilledSeal(seal.Number, seal.Hour, seal.Sums)).ToList();
-        using var engine = new DuckEngine(options);
-        var reading = new UseReading(store, engine, options);
-        engine.SeeSums("sums", await reading.BringAsync(seals.Select(seal => seal.Sums), cancellationToken));
-        var raw = engine.Query(DuckEngine.Statement("hours-used"), row => (
+        using var engine = new DuckDbEngine(options);
+        var reading = new SealedUsageReader(store, engine, options);
+        engine.CreateSumsView("sums", await reading.DownloadAsync(seals.Select(seal => seal.Sums), cancellationToken));
+        var raw = engine.Query(DuckDbEngine.LoadSql("hours-used"), row => (
             Place: new ReconciledKey(
                 row.GetString(0), DateTimeOffset.FromUnixTimeMilliseconds(row.GetInt64(1)), (Lane)row.GetInt32(2),
                 (UsageClass)row.GetInt32(3)),
-            Sums: new UseSums(
+            Sums: new ReconciledTotals(
                 row.GetInt64(4), row.GetInt64(5), row.GetInt64(6), row.GetInt64(7), row.GetInt64(8))));
-        var differences = new List<UseDifference>();
+        var differences = new List<UsageDifference>();
         var answers = 0L;
         var asked = new HashSet<string>(StringComparer.Ordinal);
         foreach (var ofTenant in raw.GroupBy(row => row.Place.Tenant))
@@ -52,21 +52,23 @@ internal sealed class Reconciler(IObjectStore store, IUsageLedger ledger, SealLo
     }
 
     private async Task CompareAsync(
-        Period period, string tenant, Dictionary<ReconciledKey, UseSums> raw, List<UseDifference> differences,
+        Period period, string tenant, Dictionary<ReconciledKey, ReconciledTotals> raw,
+        List<UsageDifference> differences,
         CancellationToken cancellationToken)
     {
-        var told = new Dictionary<ReconciledKey, UseSums>();
+        var told = new Dictionary<ReconciledKey, ReconciledTotals>();
         await foreach (var sum in ledger.ReadAsync(tenant, period.From, period.Until, cancellationToken))
         {
-            var hour = Inventory.HourOf(sum.Minute);
-            if (!log.Has(hour)) continue;
+            var hour = Inventory.TruncateToHour(sum.Minute);
+            if (!log.IsSealed(hour)) continue;
             var place = new ReconciledKey(tenant, hour, sum.Lane, sum.Class);
-            told[place] = told.GetValueOrDefault(place, UseSums.None).With(sum);
+            told[place] = told.GetValueOrDefault(place, ReconciledTotals.None).Add(sum);
         }
         differences.AddRange(raw.Keys.Union(told.Keys).OrderBy(place => place.Hour).ThenBy(place => place.Lane)
             .ThenBy(place => place.Class)
-            .Select(place => new UseDifference(
-                place, raw.GetValueOrDefault(place, UseSums.None), told.GetValueOrDefault(place, UseSums.None)))
+            .Select(place => new UsageDifference(
+                place, raw.GetValueOrDefault(place, ReconciledTotals.None),
+                told.GetValueOrDefault(place, ReconciledTotals.None)))
             .Where(difference => difference.Raw != difference.Ledger));
     }
 }
@@ -75,25 +77,25 @@ internal sealed class Reconciler(IObjectStore store, IUsageLedger ledger, SealLo
 internal sealed record ReconciledKey(string Tenant, DateTimeOffset Hour, Lane Lane, UsageClass Class);
 
 /// <summary>The usage totals for one <see cref="ReconciledKey"/>.</summary>
-internal sealed record UseSums(long Answers, long Billable, long BytesIn, long BytesOut, long Pixels)
+internal sealed record ReconciledTotals(long Answers, long Billable, long BytesIn, long BytesOut, long Pixels)
 {
     /// <summary>Totals with all values set to zero.</summary>
-    public static UseSums None { get; } = new(0, 0, 0, 0, 0);
+    public static ReconciledTotals None { get; } = new(0, 0, 0, 0, 0);
 
     /// <summary>Returns a copy with one minute of ledger usage added.</summary>
-    public UseSums With(UsageSum sum) => new(
+    public ReconciledTotals Add(UsageSum sum) => new(
         Answers + sum.Answers, Billable + sum.Billable, BytesIn + sum.BytesIn, BytesOut + sum.BytesOut,
         Pixels + sum.Pixels);
 }
 
 /// <summary>A mismatch between the sealed usage and the usage ledger.</summary>
-internal sealed record UseDifference(ReconciledKey Place, UseSums Raw, UseSums Ledger)
+internal sealed record UsageDifference(ReconciledKey Place, ReconciledTotals Raw, ReconciledTotals Ledger)
 {
     public override string ToString() => FormattableString.Invariant(
         $"{Place.Tenant}, {Place.Hour.UtcDateTime:yyyy-MM-dd'T'HH}Z, {Place.Lane.Name()}, {Place.Class}: ")
-        + $"raw {Text(Raw)}, ledger {Text(Ledger)}";
+        + $"raw {FormatTotals(Raw)}, ledger {FormatTotals(Ledger)}";
 
-    private static string Text(UseSums sums) => FormattableString.Invariant(
+    private static string FormatTotals(ReconciledTotals sums) => FormattableString.Invariant(
         $"{sums.Answers} responses, {sums.Billable} billable, {sums.BytesIn} B in, {sums.BytesOut} B out, ")
         + FormattableString.Invariant($"{sums.Pixels} pixels");
 }
@@ -104,4 +106,4 @@ internal sealed record UseDifference(ReconciledKey Place, UseSums Raw, UseSums L
 /// <param name="HoursOpen">Number of hours that were skipped because they are not sealed.</param>
 /// <param name="Differences">The mismatches, by tenant and hour. Empty if both sources agree.</param>
 internal sealed record Reconciliation(
-    int Tenants, long Answers, int HoursOpen, IReadOnlyList<UseDifference> Differences);
+    int Tenants, long Answers, int HoursOpen, IReadOnlyList<UsageDifference> Differences);

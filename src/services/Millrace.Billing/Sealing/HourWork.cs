@@ -15,22 +15,23 @@ internal sealed record HourWork(
     /// <summary>
     /// Returns the objects to download: all segments of the hour and the totals files of its earlier seals.
     /// </summary>
-    public IReadOnlyList<(ObjectKey Key, string Hash)> Wanted() =>
+    public IReadOnlyList<(ObjectKey Key, string Hash)> GetRequiredObjects() =>
     [
         .. Earlier.SelectMany(inputs => inputs.Segments).Select(segment => (segment.ToKey(), segment.Hash)),
         .. Found.Select(found => (found.Segment.Key, found.Manifest!.Hash)),
-        .. SumsBefore().Select(hash => (BillingKeys.Sums(hash), hash)),
+        .. GetEarlierSumHashes().Select(hash => (BillingKeys.Sums(hash), hash)),
     ];
 
-    public IEnumerable<RawSegment> Segments() =>
+    public IEnumerable<RawSegment> GetSegments() =>
         Earlier.SelectMany(inputs => inputs.Segments).Select(segment => RawSegment.TryParse(segment.ToKey())!)
             .Concat(Found.Select(found => found.Segment));
 
     /// <summary>Returns the hashes of the totals files of the hour's earlier seals.</summary>
-    public IEnumerable<string> SumsBefore() => Seals.Select(seal => seal.Sums).OfType<string>();
+    public IEnumerable<string> GetEarlierSumHashes() => Seals.Select(seal => seal.Sums).OfType<string>();
 
     /// <summary>Builds the inputs record of the new seal.</summary>
-    public SealInputs ToInputs(SummedHour summed, IReadOnlyList<PlanCut> cuts, IReadOnlyList<LostRecords> lost) => new()
+    public SealInputs ToInputs(SummedHour summed, IReadOnlyList<PlanBoundary> cuts, IReadOnlyList<LostRecords> lost) =>
+        new()
     {
         Hour = Hour,
         Segments =
@@ -48,7 +49,7 @@ internal sealed record HourWork(
     /// <param name="before">The cumulative counts before the new seal.</param>
     /// <param name="now">The counts for the entire hour, including its earlier seals.</param>
     /// <param name="isDone">Selects the epochs whose counts no longer need to be carried forward.</param>
-    public IReadOnlyList<EpochCount> CountsAfter(
+    public IReadOnlyList<EpochCount> ComputeCumulativeCounts(
         IReadOnlyList<EpochCount> before, IReadOnlyList<EpochCount> now, Func<EpochId, bool> isDone)
     {
         var counts = new SortedDictionary<EpochId, long>();

@@ -20,20 +20,21 @@ internal sealed class Inventory
     public required IReadOnlyList<LostRecords> Lost { get; init; }
 
     /// <summary>Returns all segments of an epoch that are in the hot store.</summary>
-    public IEnumerable<RawSegment> SegmentsOf(EpochId epoch) =>
+    public IEnumerable<RawSegment> GetSegments(EpochId epoch) =>
         Open.SelectMany(hour => hour).Select(found => found.Segment).Concat(Sealed.SelectMany(hour => hour))
-            .Where(segment => segment.Of == epoch);
+            .Where(segment => segment.EpochId == epoch);
 
     /// <summary>
     /// Returns the earliest hour that has an unsealed segment or the start of an epoch, or null if there is none.
     /// </summary>
-    public DateTimeOffset? FirstHour()
+    public DateTimeOffset? GetFirstHour()
     {
-        var hours = Open.Select(hour => hour.Key).Concat(Epochs.Select(epoch => HourOf(epoch.BeganAt))).ToList();
+        var hours = Open.Select(hour => hour.Key).Concat(
+            Epochs.Select(epoch => TruncateToHour(epoch.BeganAt))).ToList();
         return hours.Count == 0 ? null : hours.Min();
     }
 
-    public static DateTimeOffset HourOf(DateTimeOffset time) =>
+    public static DateTimeOffset TruncateToHour(DateTimeOffset time) =>
         DateTimeOffset.FromUnixTimeSeconds(time.ToUnixTimeSeconds() / 3600 * 3600);
 }
 
@@ -41,8 +42,8 @@ internal sealed class Inventory
 internal sealed class InventoryReader(
     IObjectStore store, IUsageLedger? ledger, SealLog log, BillingOptions options, TimeProvider time)
 {
-    private readonly RawListing _listing = new(store, options);
-    private readonly EpochReports _words = new(store, ledger, options);
+    private readonly RawSegmentCatalog _listing = new(store, options);
+    private readonly EpochStatusReader _epochReader = new(store, ledger, options);
 
     // Seal inputs are immutable, so they are cached. Entries are evicted when their hour leaves the scanned range.
     private readonly Dictionary<string, SealInputs> _inputs = [];
@@ -51,46 +52,46 @@ internal sealed class InventoryReader(
     /// <exception cref="ObjectStoreException">An object store request failed.</exception>
     /// <exception cref="UsageLedgerException">A usage ledger request failed.</exception>
     /// <exception cref="InvalidDataException">Stored data is missing or malformed.</exception>
-    public async Task<Inventory> TakeAsync(CancellationToken cancellationToken)
+    public async Task<Inventory> ReadAsync(CancellationToken cancellationToken)
     {
-        var from = From();
+        var from = GetScanStart();
 
         // Read the checkpoints first, so that every segment they report as delivered exists when the segments are
         // listed.
-        var epochs = await _words.ReadAsync(from - SealStep.Afterlife, cancellationToken);
-        var lost = await _words.LostAsync(cancellationToken);
+        var epochs = await _epochReader.ReadAsync(from - SealRules.EndedEpochGracePeriod, cancellationToken);
+        var lost = await _epochReader.ReadLossesAsync(cancellationToken);
         var segments = await _listing.ListAsync(from, cancellationToken);
-        var sealedKeys = await SealedAsync(from, cancellationToken);
+        var sealedKeys = await GetSealedKeysAsync(from, cancellationToken);
         var parts = segments.ToLookup(segment => sealedKeys.Contains(segment.Key.ToString()));
         var open = await _listing.ReadAsync([.. parts[false]], cancellationToken);
         return new Inventory
         {
             Open = open.ToLookup(found => found.Segment.Hour),
             Sealed = parts[true].ToLookup(segment => segment.Hour),
-            Epochs = [.. epochs.Select(epoch => Count(epoch, open, lost))],
+            Epochs = [.. epochs.Select(epoch => WithRecordCounts(epoch, open, lost))],
             Lost = lost,
         };
     }
 
     /// <summary>Reads a seal's inputs and verifies their hash.</summary>
-    public async Task<SealInputs> InputsAsync(Seal seal, CancellationToken cancellationToken)
+    public async Task<SealInputs> GetInputsAsync(Seal seal, CancellationToken cancellationToken)
     {
         if (_inputs.TryGetValue(seal.Inputs, out var known)) return known;
         var key = BillingKeys.Inputs(seal.Inputs);
-        var (inputs, hash) = await SealText.ReadInputsAsync(store, key, cancellationToken)
+        var (inputs, hash) = await SealSerializer.ReadInputsAsync(store, key, cancellationToken)
             ?? throw new InvalidDataException($"The inputs of seal {seal.Number} ('{key}') are missing.");
         if (hash != seal.Inputs) throw new InvalidDataException($"'{key}' was altered: its SHA-256 hash is {hash}.");
         return _inputs[seal.Inputs] = inputs;
     }
 
-    private DateTimeOffset From()
+    private DateTimeOffset GetScanStart()
     {
         if (log.First is not { } first) return DateTimeOffset.UnixEpoch;
-        var (late, next) = (time.GetUtcNow() - options.LateWindow, log.NextOf(first));
+        var (late, next) = (time.GetUtcNow() - options.LateWindow, log.GetNextUnsealedHour(first));
         return late < next ? late : next;
     }
 
-    private async Task<HashSet<string>> SealedAsync(DateTimeOffset from, CancellationToken cancellationToken)
+    private async Task<HashSet<string>> GetSealedKeysAsync(DateTimeOffset from, CancellationToken cancellationToken)
     {
         var seals = log.Seals.Where(seal => seal.Hour >= from.AddDays(-1)).ToList();
         var wanted = seals.Select(seal => seal.Inputs).ToHashSet();
@@ -98,13 +99,13 @@ internal sealed class InventoryReader(
         var keys = new HashSet<string>(StringComparer.Ordinal);
         foreach (var seal in seals)
         {
-            foreach (var segment in (await InputsAsync(seal, cancellationToken)).Segments) keys.Add(segment.Key);
+            foreach (var segment in (await GetInputsAsync(seal, cancellationToken)).Segments) keys.Add(segment.Key);
         }
         return keys;
     }
 
     // Do not count segments beyond the epoch's checkpoint. A later checkpoint will cover them.
-    private EpochStatus Count(EpochStatus epoch, List<FoundSegment> open, IReadOnlyList<LostRecords> lost)
+    private EpochStatus WithRecordCounts(EpochStatus epoch, List<FoundSegment> open, IReadOnlyList<LostRecords> lost)
     {
         var ofEpoch = lost.Where(each => each.Recorder == epoch.Id.Recorder && each.Epoch == epoch.Id.Epoch).ToList();
         var sealedCount = log.Counts.SingleOrDefault(
@@ -112,7 +113,8 @@ internal sealed class InventoryReader(
         var delivered = epoch.Raw?.Delivered ?? 0;
         return epoch with
         {
-            Counted = sealedCount + open.Where(found => found.Segment.Of == epoch.Id && found.Segment.Last <= delivered)
+            Counted = sealedCount
+                + open.Where(found => found.Segment.EpochId == epoch.Id && found.Segment.Last <= delivered)
                 .Sum(found => found.Manifest?.Records ?? 0),
             Lost = ofEpoch.SelectMany(each => each.Ranges).Sum(range => range.Count),
             IsGivenUp = ofEpoch.Exists(each => each.IsGivenUp),

@@ -17,18 +17,18 @@ internal sealed class LossDeclarer(IObjectStore store, Sealer sealer, TimeProvid
     /// <exception cref="ObjectStoreException">An object store request failed.</exception>
     /// <exception cref="InvalidDataException">Stored data is missing or malformed.</exception>
     public async Task<(LostRecords? Lost, string? Refusal)> RunAsync(
-        Declaration declaration, CancellationToken cancellationToken)
+        LossDeclaration declaration, CancellationToken cancellationToken)
     {
         await sealer.Log.ReadAsync(cancellationToken);
-        var inventory = await sealer.Inventory.TakeAsync(cancellationToken);
+        var inventory = await sealer.Inventory.ReadAsync(cancellationToken);
         var id = new EpochId(declaration.Recorder, declaration.Epoch);
         if (inventory.Epochs.FirstOrDefault(epoch => epoch.Id == id) is not { } epoch)
             return (null, $"Recorder {id.Recorder} has no epoch {id.Epoch}. 'millrace bill status' lists the epochs.");
         if (epoch.IsGivenUp && declaration.Range is null) return (null, $"Epoch {id} has already been abandoned.");
-        var missing = await sealer.MissingAsync(GivenUp(epoch, declaration), inventory, cancellationToken);
+        var missing = await sealer.FindMissingAsync(ApplyAbandonment(epoch, declaration), inventory, cancellationToken);
         if (declaration.Range is { } range)
         {
-            missing = SequenceRange.Within(missing, range);
+            missing = SequenceRange.Intersect(missing, range);
             if (missing.Count == 0) return (null, $"Epoch {id} has no missing records in the range {range}.");
         }
         var lost = new LostRecords
@@ -47,12 +47,12 @@ internal sealed class LossDeclarer(IObjectStore store, Sealer sealer, TimeProvid
     }
 
     // When an epoch is abandoned, records that reached only the usage ledger also count as lost.
-    private static EpochStatus GivenUp(EpochStatus epoch, Declaration declaration) =>
+    private static EpochStatus ApplyAbandonment(EpochStatus epoch, LossDeclaration declaration) =>
         declaration.Range is null ? epoch with { IsGivenUp = true } : epoch;
 
     private async Task<bool> StoreAsync(LostRecords lost, CancellationToken cancellationToken)
     {
-        var bytes = SealText.Write(lost);
+        var bytes = SealSerializer.Write(lost);
         for (var number = 1; number <= DeclarationsMax; number++)
         {
             var key = BillingKeys.Loss(lost.Recorder, lost.Epoch, number);
@@ -66,11 +66,11 @@ internal sealed class LossDeclarer(IObjectStore store, Sealer sealer, TimeProvid
 /// <param name="Range">
 /// The lost sequence numbers. Null declares all missing records lost and abandons the epoch.
 /// </param>
-internal sealed record Declaration(
+internal sealed record LossDeclaration(
     string Recorder, long Epoch, SequenceRange? Range, string Reason, string Operator)
 {
     /// <summary>Parses <c>FROM-TO</c> or a single number. Returns false if the text is not a valid range.</summary>
-    public static bool TryRange(string text, out SequenceRange range)
+    public static bool TryParseRange(string text, out SequenceRange range)
     {
         var parts = text.Split('-');
         var isRange = long.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out var first)

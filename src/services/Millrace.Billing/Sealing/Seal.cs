@@ -58,7 +58,7 @@ internal sealed record SealInputs
     public required IReadOnlyList<EpochCount> Epochs { get; init; }
 
     /// <summary>The plan changes within the hour. A late seal reuses those of the hour's first seal.</summary>
-    public required IReadOnlyList<PlanCut> Cuts { get; init; }
+    public required IReadOnlyList<PlanBoundary> Cuts { get; init; }
 
     /// <summary>Declared losses of epochs that started before the end of the hour.</summary>
     public required IReadOnlyList<LostRecords> Lost { get; init; }
@@ -67,11 +67,11 @@ internal sealed record SealInputs
 /// <summary>The key, hash and record count of a segment at the time it was sealed.</summary>
 internal sealed record SealedSegment(string Key, string Hash, long Records)
 {
-    public ObjectKey ToKey() => ObjectKey.Of(Key);
+    public ObjectKey ToKey() => ObjectKey.Parse(Key);
 }
 
 /// <summary>A time within an hour at which a tenant's plan or prices changed.</summary>
-internal sealed record PlanCut(string Tenant, DateTimeOffset At);
+internal sealed record PlanBoundary(string Tenant, DateTimeOffset At);
 
 /// <summary>Usage records that an operator has declared lost.</summary>
 internal sealed record LostRecords

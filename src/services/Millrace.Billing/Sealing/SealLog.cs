@@ -28,15 +28,15 @@ internal sealed class SealLog
     public DateTimeOffset? First => _ofHour.Count == 0 ? null : _ofHour.Keys.Min();
 
     /// <summary>Returns an hour's seals in log order, or an empty list if the hour is not sealed.</summary>
-    public IReadOnlyList<Seal> Of(DateTimeOffset hour) => _ofHour.TryGetValue(hour, out var seals) ? seals : [];
+    public IReadOnlyList<Seal> GetSeals(DateTimeOffset hour) => _ofHour.TryGetValue(hour, out var seals) ? seals : [];
 
     /// <summary>Returns whether an hour is sealed.</summary>
-    public bool Has(DateTimeOffset hour) => _ofHour.ContainsKey(hour);
+    public bool IsSealed(DateTimeOffset hour) => _ofHour.ContainsKey(hour);
 
     /// <summary>Returns the first unsealed hour at or after <paramref name="hour"/>.</summary>
-    public DateTimeOffset NextOf(DateTimeOffset hour)
+    public DateTimeOffset GetNextUnsealedHour(DateTimeOffset hour)
     {
-        while (Has(hour)) hour = hour.AddHours(1);
+        while (IsSealed(hour)) hour = hour.AddHours(1);
         return hour;
     }
 
@@ -51,8 +51,8 @@ internal sealed class SealLog
         foreach (var chunk in keys.Chunk(_parallelism))
         {
             var read = await Task.WhenAll(
-                chunk.Select(key => SealText.ReadSealAsync(_store, key, cancellationToken)));
-            foreach (var (key, entry) in chunk.Zip(read)) Take(key, entry);
+                chunk.Select(key => SealSerializer.ReadSealAsync(_store, key, cancellationToken)));
+            foreach (var (key, entry) in chunk.Zip(read)) VerifyAndAdd(key, entry);
         }
     }
 
@@ -62,14 +62,14 @@ internal sealed class SealLog
     public async Task<bool> AppendAsync(Func<long, string, Seal> make, CancellationToken cancellationToken)
     {
         var seal = make(_seals.Count + 1, _head);
-        var bytes = SealText.Write(seal);
+        var bytes = SealSerializer.Write(seal);
         var key = BillingKeys.Seal(seal.Number);
-        if (!await StoredText.CreateAsync(_store, key, bytes, cancellationToken)) return false;
-        Add(seal, StoredText.Hash(bytes));
+        if (!await SmallObjects.CreateAsync(_store, key, bytes, cancellationToken)) return false;
+        Add(seal, SmallObjects.Hash(bytes));
         return true;
     }
 
-    private void Take(ObjectKey key, (Seal Value, string Hash)? entry)
+    private void VerifyAndAdd(ObjectKey key, (Seal Value, string Hash)? entry)
     {
         var number = _seals.Count + 1;
         if (entry is not { } found || key != BillingKeys.Seal(number))

@@ -14,7 +14,7 @@ internal sealed class SealReport
     /// </summary>
     public IReadOnlyDictionary<DateTimeOffset, IReadOnlyList<Blocker>> OpenHours => _open;
 
-    public void Sealed(Seal seal) => _sealed.Add(seal);
+    public void AddSeal(Seal seal) => _sealed.Add(seal);
 
-    public void Open(DateTimeOffset hour, IReadOnlyList<Blocker> blockers) => _open[hour] = blockers;
+    public void AddBlockedHour(DateTimeOffset hour, IReadOnlyList<Blocker> blockers) => _open[hour] = blockers;
 }

@@ -8,20 +8,21 @@ namespace Millrace.Billing.Sealing;
 internal interface ISealStorage : IDisposable
 {
     /// <summary>Downloads objects to the local disk and verifies their hashes.</summary>
-    Task<IReadOnlyList<Staged>> BringAsync(
+    Task<IReadOnlyList<StagedObject>> DownloadAsync(
         IReadOnlyList<(ObjectKey Key, string Hash)> wanted, IProgress<StagingProgress>? progress,
         CancellationToken cancellationToken);
 
-    /// <inheritdoc cref="Staging.Remove"/>
+    /// <inheritdoc cref="StagingArea.Remove"/>
     void Remove(IEnumerable<string> hashes);
 
-    /// <inheritdoc cref="HourSums.Sum"/>
+    /// <inheritdoc cref="HourAggregator.Sum"/>
     SummedHour Sum(
-        DateTimeOffset hour, IReadOnlyList<(RawSegment Segment, string Path)> segments, IReadOnlyList<PlanCut> cuts,
+        DateTimeOffset hour, IReadOnlyList<(RawSegment Segment, string Path)> segments,
+        IReadOnlyList<PlanBoundary> cuts,
         IReadOnlyList<string> before);
 
-    /// <inheritdoc cref="HourSums.Runs"/>
-    List<SequenceRange> Runs(IReadOnlyList<string> paths);
+    /// <inheritdoc cref="HourAggregator.GetSequenceRanges"/>
+    List<SequenceRange> GetSequenceRanges(IReadOnlyList<string> paths);
 
     /// <summary>Reads a local totals file.</summary>
     Task<byte[]> ReadAsync(string path, CancellationToken cancellationToken);
@@ -30,28 +31,29 @@ internal interface ISealStorage : IDisposable
 /// <summary>Implements <see cref="ISealStorage"/> with a local directory and an embedded DuckDB instance.</summary>
 internal sealed class SealStorage : ISealStorage
 {
-    private readonly Staging _staging;
-    private readonly DuckEngine _engine;
-    private readonly HourSums _sums;
+    private readonly StagingArea _staging;
+    private readonly DuckDbEngine _engine;
+    private readonly HourAggregator _sums;
 
     public SealStorage(IObjectStore store, BillingOptions options)
     {
-        _staging = new Staging(store, options);
-        _engine = new DuckEngine(options);
-        _sums = new HourSums(_engine, _staging);
+        _staging = new StagingArea(store, options);
+        _engine = new DuckDbEngine(options);
+        _sums = new HourAggregator(_engine, _staging);
     }
 
-    public Task<IReadOnlyList<Staged>> BringAsync(
+    public Task<IReadOnlyList<StagedObject>> DownloadAsync(
         IReadOnlyList<(ObjectKey Key, string Hash)> wanted, IProgress<StagingProgress>? progress,
-        CancellationToken cancellationToken) => _staging.BringAsync(wanted, progress, cancellationToken);
+        CancellationToken cancellationToken) => _staging.DownloadAsync(wanted, progress, cancellationToken);
 
     public void Remove(IEnumerable<string> hashes) => _staging.Remove(hashes);
 
     public SummedHour Sum(
-        DateTimeOffset hour, IReadOnlyList<(RawSegment Segment, string Path)> segments, IReadOnlyList<PlanCut> cuts,
+        DateTimeOffset hour, IReadOnlyList<(RawSegment Segment, string Path)> segments,
+        IReadOnlyList<PlanBoundary> cuts,
         IReadOnlyList<string> before) => _sums.Sum(hour, segments, cuts, before);
 
-    public List<SequenceRange> Runs(IReadOnlyList<string> paths) => _sums.Runs(paths);
+    public List<SequenceRange> GetSequenceRanges(IReadOnlyList<string> paths) => _sums.GetSequenceRanges(paths);
 
     public Task<byte[]> ReadAsync(string path, CancellationToken cancellationToken) =>
         File.ReadAllBytesAsync(path, cancellationToken);

@@ -54,13 +54,13 @@ internal sealed class Sealer : IDisposable
         IProgress<SealProgress>? progress, CancellationToken cancellationToken)
     {
         await Log.ReadAsync(cancellationToken);
-        var inventory = await Inventory.TakeAsync(cancellationToken);
+        var inventory = await Inventory.ReadAsync(cancellationToken);
         var report = new SealReport();
         _missing.Clear();
-        foreach (var hour in HoursOf(inventory))
+        foreach (var hour in GetDueHours(inventory))
         {
             cancellationToken.ThrowIfCancellationRequested();
-            await TryAsync(hour, inventory, report, progress, cancellationToken);
+            await TrySealHourAsync(hour, inventory, report, progress, cancellationToken);
         }
         return report;
     }
@@ -69,110 +69,118 @@ internal sealed class Sealer : IDisposable
     /// Scans an epoch's segments in the hot store and returns the missing sequence numbers. If the epoch has sealed
     /// records, numbers below the first available one count as present, because their segments may have been archived.
     /// </summary>
-    public async Task<List<SequenceRange>> MissingAsync(
+    public async Task<List<SequenceRange>> FindMissingAsync(
         EpochStatus epoch, Inventory inventory, CancellationToken cancellationToken)
     {
         var delivered = epoch.Delivered;
-        var segments = inventory.SegmentsOf(epoch.Id).Where(segment => segment.First <= delivered).ToList();
+        var segments = inventory.GetSegments(epoch.Id).Where(segment => segment.First <= delivered).ToList();
         var wanted = new List<(ObjectKey, string)>();
-        foreach (var found in await new RawListing(_store, _options).ReadAsync(segments, cancellationToken))
+        foreach (var found in await new RawSegmentCatalog(_store, _options).ReadAsync(segments, cancellationToken))
         {
             if (found.Manifest is { } manifest) wanted.Add((found.Segment.Key, manifest.Hash));
         }
-        var staged = await _storage.BringAsync(wanted, null, cancellationToken);
-        var runs = _storage.Runs([.. staged.Select(each => each.Path).OfType<string>().Distinct()]);
+        var staged = await _storage.DownloadAsync(wanted, null, cancellationToken);
+        var runs = _storage.GetSequenceRanges([.. staged.Select(each => each.Path).OfType<string>().Distinct()]);
         _storage.Remove(staged.Select(each => each.Hash));
-        return SequenceRange.Missing(WithKnown(epoch, runs, inventory), delivered);
+        return SequenceRange.FindMissing(AddLostAndArchivedRanges(epoch, runs, inventory), delivered);
     }
 
     public void Dispose() => _storage.Dispose();
 
-    private List<SequenceRange> WithKnown(EpochStatus epoch, List<SequenceRange> runs, Inventory inventory)
+    private List<SequenceRange> AddLostAndArchivedRanges(
+        EpochStatus epoch, List<SequenceRange> runs, Inventory inventory)
     {
         var lost = inventory.Lost.Where(each => each.Recorder == epoch.Id.Recorder && each.Epoch == epoch.Id.Epoch)
             .SelectMany(each => each.Ranges);
         var isArchived = Log.Counts.Any(count =>
             count.Recorder == epoch.Id.Recorder && count.Epoch == epoch.Id.Epoch && count.Records > 0)
-            && !inventory.Sealed.SelectMany(hour => hour).Any(segment => segment.Of == epoch.Id && segment.First == 1);
+            && !inventory.Sealed.SelectMany(hour => hour).Any(
+                segment => segment.EpochId == epoch.Id && segment.First == 1);
         IEnumerable<SequenceRange> archived =
             isArchived && runs is [{ First: > 1 } first, ..] ? [new(1, first.First - 1)] : [];
         return [.. runs.Concat(lost).Concat(archived).OrderBy(range => range.First)];
     }
 
-    private List<DateTimeOffset> HoursOf(Inventory inventory)
+    private List<DateTimeOffset> GetDueHours(Inventory inventory)
     {
-        if ((Log.First ?? inventory.FirstHour()) is not { } first) return [];
+        if ((Log.First ?? inventory.GetFirstHour()) is not { } first) return [];
         var now = _time.GetUtcNow();
         var hours = new SortedSet<DateTimeOffset>(inventory.Open.Select(hour => hour.Key));
-        for (var hour = Log.NextOf(first); SealStep.IsDue(hour, now, _options.SealDelay); hour = hour.AddHours(1))
+        for (var hour = Log.GetNextUnsealedHour(first); SealRules.IsDue(
+            hour, now, _options.SealDelay); hour = hour.AddHours(1))
         {
-            if (!Log.Has(hour)) hours.Add(hour);
+            if (!Log.IsSealed(hour)) hours.Add(hour);
         }
-        return [.. hours.Where(hour => SealStep.IsDue(hour, now, _options.SealDelay))];
+        return [.. hours.Where(hour => SealRules.IsDue(hour, now, _options.SealDelay))];
     }
 
-    private async Task TryAsync(
+    private async Task TrySealHourAsync(
         DateTimeOffset hour, Inventory inventory, SealReport report, IProgress<SealProgress>? progress,
         CancellationToken cancellationToken)
     {
-        var blockers = Log.Has(hour) ? [] : await BlockersAsync(hour, inventory, cancellationToken);
-        blockers = [.. blockers, .. Unusable(inventory.Open[hour])];
+        var blockers = Log.IsSealed(hour) ? [] : await GetBlockersAsync(hour, inventory, cancellationToken);
+        blockers = [.. blockers, .. GetSegmentBlockers(inventory.Open[hour])];
         if (blockers.Count > 0)
         {
-            report.Open(hour, blockers);
+            report.AddBlockedHour(hour, blockers);
             return;
         }
-        var seals = Log.Of(hour);
+        var seals = Log.GetSeals(hour);
         var earlier = new List<SealInputs>();
-        foreach (var seal in seals) earlier.Add(await Inventory.InputsAsync(seal, cancellationToken));
+        foreach (var seal in seals) earlier.Add(await Inventory.GetInputsAsync(seal, cancellationToken));
         var told = new Progress(progress, hour);
         var work = new HourWork(hour, seals, earlier, [.. inventory.Open[hour]]);
-        var staged = await _storage.BringAsync(work.Wanted(), told, cancellationToken);
-        var faults = staged.Where(each => each.Fault is not null).Select(each => Fault(each.Key, each.Fault!)).ToList();
+        var staged = await _storage.DownloadAsync(work.GetRequiredObjects(), told, cancellationToken);
+        var faults = staged.Where(each => each.Fault is not null).Select(
+            each => CreateSegmentBlocker(each.Key, each.Fault!)).ToList();
         if (faults.Count > 0)
         {
-            report.Open(hour, faults);
+            report.AddBlockedHour(hour, faults);
             return;
         }
         await SealAsync(work, staged, inventory, report, cancellationToken);
         _storage.Remove(staged.Select(each => each.Hash));
     }
 
-    private async Task<IReadOnlyList<Blocker>> BlockersAsync(
+    private async Task<IReadOnlyList<Blocker>> GetBlockersAsync(
         DateTimeOffset hour, Inventory inventory, CancellationToken cancellationToken)
     {
-        var epochs = inventory.Epochs.Where(epoch => SealStep.Matters(hour, epoch)).ToList();
-        var gaps = SealStep.Blockers(hour, epochs).Where(blocker => blocker.Kind == BlockerKind.Gap)
+        var epochs = inventory.Epochs.Where(epoch => SealRules.IsRelevant(hour, epoch)).ToList();
+        var gaps = SealRules.GetBlockers(hour, epochs).Where(blocker => blocker.Kind == BlockerKind.Gap)
             .Select(blocker => blocker.Epoch).ToHashSet();
         for (var i = 0; i < epochs.Count; i++)
         {
             if (!gaps.Contains(epochs[i].Id)) continue;
             if (!_missing.TryGetValue(epochs[i].Id, out var missing))
-                _missing[epochs[i].Id] = missing = await MissingAsync(epochs[i], inventory, cancellationToken);
+                _missing[epochs[i].Id] = missing = await FindMissingAsync(epochs[i], inventory, cancellationToken);
             epochs[i] = epochs[i] with { Missing = missing };
         }
-        return SealStep.Blockers(hour, epochs);
+        return SealRules.GetBlockers(hour, epochs);
     }
 
-    private static IEnumerable<Blocker> Unusable(IEnumerable<FoundSegment> segments) =>
-        segments.Where(found => found.Fault is not null).Select(found => Fault(found.Segment.Key, found.Fault!));
+    private static IEnumerable<Blocker> GetSegmentBlockers(IEnumerable<FoundSegment> segments) =>
+        segments.Where(found => found.Fault is not null).Select(
+            found => CreateSegmentBlocker(found.Segment.Key, found.Fault!));
 
-    private static Blocker Fault(ObjectKey key, string fault) => new(
-        RawSegment.TryParse(key) is { } segment ? segment.Of : new EpochId("billing", 0), BlockerKind.Segment, fault);
+    private static Blocker CreateSegmentBlocker(ObjectKey key, string fault) => new(
+        RawSegment.TryParse(key) is { } segment ? segment.EpochId : new EpochId("billing", 0), BlockerKind.Segment,
+        fault);
 
     private async Task SealAsync(
-        HourWork work, IReadOnlyList<Staged> staged, Inventory inventory, SealReport report,
+        HourWork work, IReadOnlyList<StagedObject> staged, Inventory inventory, SealReport report,
         CancellationToken cancellationToken)
     {
         var paths = staged.DistinctBy(each => each.Key).ToDictionary(each => each.Key, each => each.Path!);
-        var cuts = work.Earlier is [var first, ..] ? first.Cuts : await CutsAsync(work.Hour, cancellationToken);
+        var cuts = work.Earlier is [var first, ..]
+            ? first.Cuts
+            : await ReadPlanBoundariesAsync(work.Hour, cancellationToken);
         var summed = _storage.Sum(
-            work.Hour, [.. work.Segments().Select(segment => (segment, paths[segment.Key]))], cuts,
-            [.. work.SumsBefore().Select(hash => paths[BillingKeys.Sums(hash)])]);
+            work.Hour, [.. work.GetSegments().Select(segment => (segment, paths[segment.Key]))], cuts,
+            [.. work.GetEarlierSumHashes().Select(hash => paths[BillingKeys.Sums(hash)])]);
         var inputs = work.ToInputs(summed, cuts, inventory.Lost);
         var hash = await StoreAsync(inputs, cancellationToken);
         var sums = summed.Path is { } path ? await StoreAsync(path, cancellationToken) : null;
-        var counts = work.CountsAfter(Log.Counts, summed.Epochs, epoch => IsDone(epoch, inventory));
+        var counts = work.ComputeCumulativeCounts(Log.Counts, summed.Epochs, epoch => IsDone(epoch, inventory));
         var isMine = await Log.AppendAsync(
             (number, previous) => new Seal
             {
@@ -187,20 +195,21 @@ internal sealed class Sealer : IDisposable
             },
             cancellationToken);
         if (!isMine) throw new SealRaceException(work.Hour);
-        report.Sealed(Log.Seals[^1]);
+        report.AddSeal(Log.Seals[^1]);
     }
 
     // An epoch is complete when it can no longer affect an unsealed hour. Later seals omit its record count.
     private bool IsDone(EpochId id, Inventory inventory)
     {
-        var frontier = Log.First is { } first ? Log.NextOf(first) : DateTimeOffset.MinValue;
+        var frontier = Log.First is { } first ? Log.GetNextUnsealedHour(first) : DateTimeOffset.MinValue;
         return inventory.Epochs.FirstOrDefault(epoch => epoch.Id == id) is { } epoch
-            && epoch.HasEnded && epoch.Reaches + SealStep.Afterlife < frontier;
+            && epoch.HasEnded && epoch.Reaches + SealRules.EndedEpochGracePeriod < frontier;
     }
 
-    private async Task<IReadOnlyList<PlanCut>> CutsAsync(DateTimeOffset hour, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<PlanBoundary>> ReadPlanBoundariesAsync(
+        DateTimeOffset hour, CancellationToken cancellationToken)
     {
-        var cuts = new List<PlanCut>();
+        var cuts = new List<PlanBoundary>();
         await foreach (var planPeriod in _plans.ReadAsync(hour, hour.AddHours(1), cancellationToken))
         {
             if (planPeriod.From > hour) cuts.Add(new(planPeriod.Tenant, planPeriod.From));
@@ -211,8 +220,8 @@ internal sealed class Sealer : IDisposable
 
     private async Task<string> StoreAsync(SealInputs inputs, CancellationToken cancellationToken)
     {
-        var bytes = SealText.Write(inputs);
-        var hash = StoredText.Hash(bytes);
+        var bytes = SealSerializer.Write(inputs);
+        var hash = SmallObjects.Hash(bytes);
         await _store.PutAsync(BillingKeys.Inputs(hash), bytes, PutMode.Create, cancellationToken);
         return hash;
     }
@@ -220,7 +229,7 @@ internal sealed class Sealer : IDisposable
     private async Task<string> StoreAsync(string path, CancellationToken cancellationToken)
     {
         var bytes = await _storage.ReadAsync(path, cancellationToken);
-        var hash = StoredText.Hash(bytes);
+        var hash = SmallObjects.Hash(bytes);
         await _store.PutAsync(BillingKeys.Sums(hash), bytes, PutMode.Create, cancellationToken);
         return hash;
     }

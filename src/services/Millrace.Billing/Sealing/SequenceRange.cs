@@ -12,7 +12,7 @@ internal readonly record struct SequenceRange(long First, long Last)
     /// </summary>
     /// <param name="known">The known ranges, ordered by start. They may overlap.</param>
     /// <param name="last">The last expected sequence number, or 0 if no records are expected.</param>
-    public static List<SequenceRange> Missing(IEnumerable<SequenceRange> known, long last)
+    public static List<SequenceRange> FindMissing(IEnumerable<SequenceRange> known, long last)
     {
         var (missing, next) = (new List<SequenceRange>(), 1L);
         foreach (var range in known)
@@ -28,7 +28,7 @@ internal readonly record struct SequenceRange(long First, long Last)
     /// <summary>
     /// Intersects each range with <paramref name="limit"/>, preserving the order and omitting empty results.
     /// </summary>
-    public static List<SequenceRange> Within(IEnumerable<SequenceRange> ranges, SequenceRange limit) =>
+    public static List<SequenceRange> Intersect(IEnumerable<SequenceRange> ranges, SequenceRange limit) =>
     [
         .. ranges.Select(range => new SequenceRange(
                 Math.Max(range.First, limit.First), Math.Min(range.Last, limit.Last)))

@@ -9,7 +9,7 @@ using Millrace.Imaging.Formats;
 namespace Millrace.Edge.Admission;
 
 /// <summary>
-/// A thread-safe wrapper that makes all changes to the edge's <see cref="TenantPlaces"/>. A rejected request holds no
+/// A thread-safe wrapper that makes all changes to the edge's <see cref="TenantSlots"/>. A rejected request holds no
 /// slot.
 /// </summary>
 internal sealed class AdmissionGate
@@ -17,7 +17,7 @@ internal sealed class AdmissionGate
     // All tenants without limits have the same weight.
     private const long OpenWeight = 1;
 
-    private readonly TenantPlaces _places;
+    private readonly TenantSlots _slots;
     private readonly LiveEdges _edges;
     private readonly ImageLimits _images;
     private readonly AdmissionMetrics _metrics;
@@ -30,9 +30,9 @@ internal sealed class AdmissionGate
         TimeProvider time)
     {
         var limits = new AdmissionLimits(options.Value.RequestsMax, options.Value.BytesMax, options.Value.Lanes);
-        (_places, _edges, _images, _metrics, _time) = (new TenantPlaces(limits), edges, images, metrics, time);
+        (_slots, _edges, _images, _metrics, _time) = (new TenantSlots(limits), edges, images, metrics, time);
         _start = time.GetTimestamp();
-        metrics.Watch(() => Tenants, () => _edges());
+        metrics.RegisterGauges(() => Tenants, () => _edges());
     }
 
     /// <summary>A snapshot of the admission state, for gauges.</summary>
@@ -40,7 +40,7 @@ internal sealed class AdmissionGate
     {
         get
         {
-            lock (_lock) return _places.State;
+            lock (_lock) return _slots.State;
         }
     }
 
@@ -48,16 +48,16 @@ internal sealed class AdmissionGate
     {
         get
         {
-            lock (_lock) return _places.Tenants;
+            lock (_lock) return _slots.Tenants;
         }
     }
 
     /// <summary>Takes a token from the tenant's rate limit.</summary>
     /// <param name="caller">A caller whose <c>Limits</c> is not null.</param>
-    public RateStep Ask(in Caller caller)
+    public RateStep TakeToken(in Caller caller)
     {
-        var share = ShareOf(caller);
-        lock (_lock) return _places.Ask(caller.Tenant, share, Now());
+        var share = GetQuota(caller);
+        lock (_lock) return _slots.TakeToken(caller.Tenant, share, Now());
     }
 
     /// <summary>Admits a request, or returns an error with a retry delay.</summary>
@@ -66,23 +66,23 @@ internal sealed class AdmissionGate
     /// <param name="deadline">How long the client is willing to wait.</param>
     /// <param name="refusal">The error, or null if the request is admitted.</param>
     /// <returns>A permit to dispose when the request ends, or null if the request is rejected.</returns>
-    public Admitted? Enter(in Caller caller, Lane lane, long bytes, TimeSpan deadline, out Problem? refusal)
+    public AdmissionPermit? Enter(in Caller caller, Lane lane, long bytes, TimeSpan deadline, out Problem? refusal)
     {
         var limits = caller.Limits;
-        if (limits is not null && PlanRefusal.OfLane(limits, lane, isKnown: lane != Lane.Interactive) is { } barred)
+        if (limits is not null && PlanErrors.CheckLane(limits, lane, isKnown: lane != Lane.Interactive) is { } barred)
         {
-            _metrics.Refused(barred);
+            _metrics.Rejected(barred);
             refusal = barred;
             return null;
         }
-        var admitted = new Admitted(this, limits, PlanRefusal.Smaller(_images, limits));
+        var admitted = new AdmissionPermit(this, limits, PlanErrors.GetEffectiveLimits(_images, limits));
         var requested = new AdmissionRequest(
             caller.Tenant, limits?.InFlight ?? OpenWeight, lane, LaneMax(caller, lane), bytes, deadline,
-            admitted.GiveUp);
-        PlaceStep step;
-        lock (_lock) step = _places.Arrive(requested, Now());
-        Tell(step);
-        refusal = step.Place is null ? Explain(step.Verdict, step.RetryAfter, limits, lane) : null;
+            admitted.CancelAsShed);
+        SlotStep step;
+        lock (_lock) step = _slots.Arrive(requested, Now());
+        NotifyShed(step);
+        refusal = step.Place is null ? CreateRejection(step.Verdict, step.RetryAfter, limits, lane) : null;
         if (step.Place is null) return null;
         admitted.Begin(step.Place, caller);
         _metrics.Admitted();
@@ -92,56 +92,58 @@ internal sealed class AdmissionGate
     /// <summary>Returns the retry delay for a request that is rejected after admission.</summary>
     public TimeSpan RetryAfter() => State.RetryAfter(Now());
 
-    internal Problem? Grow(Place place, long bytes)
+    internal Problem? Grow(AdmissionSlot place, long bytes)
     {
-        PlaceStep step;
-        lock (_lock) step = _places.Grow(place, bytes, Now());
-        Tell(step);
-        return step.Verdict == AdmissionVerdict.Admitted ? null : Explain(step.Verdict, step.RetryAfter, null, default);
+        SlotStep step;
+        lock (_lock) step = _slots.Grow(place, bytes, Now());
+        NotifyShed(step);
+        return step.Verdict == AdmissionVerdict.Admitted
+            ? null
+            : CreateRejection(step.Verdict, step.RetryAfter, null, default);
     }
 
-    internal Problem? Switch(Place place, Lane lane, in Caller caller)
+    internal Problem? SwitchLane(AdmissionSlot place, Lane lane, in Caller caller)
     {
         if (caller.Limits is not { } limits) return null;
-        if (PlanRefusal.OfLane(limits, lane, isKnown: true) is { } barred)
+        if (PlanErrors.CheckLane(limits, lane, isKnown: true) is { } barred)
         {
-            _metrics.Refused(barred);
+            _metrics.Rejected(barred);
             return barred;
         }
         AdmissionVerdict verdict;
         var laneMax = LaneMax(caller, lane);
-        lock (_lock) verdict = TenantPlaces.Switch(place, lane, laneMax);
+        lock (_lock) verdict = TenantSlots.SwitchLane(place, lane, laneMax);
         return verdict == AdmissionVerdict.Admitted
             ? null
-            : Explain(verdict, AdmissionState.RetryAfterMin, limits, lane);
+            : CreateRejection(verdict, AdmissionState.RetryAfterMin, limits, lane);
     }
 
-    internal Problem? Settle(Place place)
+    internal Problem? Pin(AdmissionSlot place)
     {
         lock (_lock)
         {
-            if (_places.Settle(place)) return null;
+            if (_slots.Pin(place)) return null;
         }
-        return Overload.Of(AdmissionVerdict.Shed, RetryAfter());
+        return OverloadErrors.From(AdmissionVerdict.Shed, RetryAfter());
     }
 
-    internal bool Finish(Place place, TimeSpan converted)
+    internal bool Finish(AdmissionSlot place, TimeSpan converted)
     {
-        lock (_lock) return _places.Finish(place, Now(), converted);
+        lock (_lock) return _slots.Finish(place, Now(), converted);
     }
 
-    private Problem Explain(AdmissionVerdict verdict, TimeSpan retryAfter, TenantLimits? limits, Lane lane)
+    private Problem CreateRejection(AdmissionVerdict verdict, TimeSpan retryAfter, TenantLimits? limits, Lane lane)
     {
         var problem = verdict == AdmissionVerdict.LaneFull
-            ? PlanRefusal.OfInFlight(limits!, lane, retryAfter)
-            : Overload.Of(verdict, retryAfter);
+            ? PlanErrors.ConcurrencyExceeded(limits!, lane, retryAfter)
+            : OverloadErrors.From(verdict, retryAfter);
         // A shed request was already counted when its slot was revoked.
-        if (verdict != AdmissionVerdict.Shed) _metrics.Refused(problem);
+        if (verdict != AdmissionVerdict.Shed) _metrics.Rejected(problem);
         return problem;
     }
 
     // Must be called outside the lock, because a notified request continues its own processing.
-    private void Tell(PlaceStep step)
+    private void NotifyShed(SlotStep step)
     {
         foreach (var place in step.Shed ?? [])
         {
@@ -151,9 +153,9 @@ internal sealed class AdmissionGate
     }
 
     private int? LaneMax(in Caller caller, Lane lane) =>
-        caller.Limits is null || lane.IsDurable() ? null : ShareOf(caller).InFlight;
+        caller.Limits is null || lane.IsDurable() ? null : GetQuota(caller).InFlight;
 
-    private TenantShare ShareOf(in Caller caller) => TenantShare.Of(caller.Limits!, _edges());
+    private TenantQuota GetQuota(in Caller caller) => TenantQuota.From(caller.Limits!, _edges());
 
     private TimeSpan Now() => _time.GetElapsedTime(_start);
 }
@@ -165,18 +167,18 @@ internal sealed class AdmissionGate
 internal delegate int LiveEdges();
 
 /// <summary>Creates the 503 errors for requests that are rejected because the edge is overloaded.</summary>
-internal static class Overload
+internal static class OverloadErrors
 {
     /// <summary>
     /// Creates the error for a verdict. The connection is closed because the request body has not been read.
     /// </summary>
-    public static Problem Of(AdmissionVerdict verdict, TimeSpan retryAfter) => Problem.Of(KindOf(verdict)) with
+    public static Problem From(AdmissionVerdict verdict, TimeSpan retryAfter) => Problem.Create(GetKind(verdict)) with
     {
         RetryAfter = retryAfter,
-        Closes = true,
+        ClosesConnection = true,
     };
 
-    private static ProblemKind KindOf(AdmissionVerdict verdict) => verdict switch
+    private static ProblemKind GetKind(AdmissionVerdict verdict) => verdict switch
     {
         AdmissionVerdict.RequestsFull => ProblemKinds.RequestsFull,
         AdmissionVerdict.BytesFull => ProblemKinds.BytesFull,

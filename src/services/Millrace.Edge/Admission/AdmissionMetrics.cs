@@ -7,7 +7,7 @@ namespace Millrace.Edge.Admission;
 /// <summary>Admission metrics. Tag values come from a fixed set and never include a tenant.</summary>
 internal sealed class AdmissionMetrics
 {
-    private static readonly ProblemKind[] Refusals =
+    private static readonly ProblemKind[] RejectionKinds =
     [
         ProblemKinds.RateLimited, ProblemKinds.InFlightLimited, ProblemKinds.JobsOpenLimited,
         ProblemKinds.LaneNotAllowed, ProblemKinds.RequestsFull, ProblemKinds.BytesFull, ProblemKinds.WaitTooLong,
@@ -23,13 +23,13 @@ internal sealed class AdmissionMetrics
         _decisions = _meter.CreateCounter<long>(
             "millrace.admission.decisions", "{decision}",
             "Admission decisions by verdict: admitted, or rejected because of a tenant limit or edge overload.")
-            .FromZero("verdict", Refusals.Select(kind => kind.Code).Prepend("admitted"));
+            .InitializeToZero("verdict", RejectionKinds.Select(kind => kind.Code).Prepend("admitted"));
     }
 
     /// <summary>Registers the gauges.</summary>
     /// <param name="tenants">Returns the number of tracked tenants.</param>
     /// <param name="edges">Returns the number of edges that share tenant limits.</param>
-    public void Watch(Func<int> tenants, Func<int> edges)
+    public void RegisterGauges(Func<int> tenants, Func<int> edges)
     {
         _meter.CreateObservableUpDownCounter("millrace.admission.tenants", tenants, "{tenant}",
             "Tenants that have a request in flight or a partially used rate limit.");
@@ -45,7 +45,7 @@ internal sealed class AdmissionMetrics
 
     /// <summary>Counts a rejected request.</summary>
     /// <param name="problem">The error, whose kind must come from a fixed set because it becomes a tag value.</param>
-    public void Refused(Problem problem) => Count(problem.Kind.Code);
+    public void Rejected(Problem problem) => Count(problem.Kind.Code);
 
     private void Count(string verdict) =>
         _decisions.Add(1, new KeyValuePair<string, object?>("verdict", verdict));

@@ -20,28 +20,29 @@ internal sealed class RateGate(AdmissionGate gate, AdmissionMetrics metrics)
     /// <summary>Passes the request to the next middleware, or rejects it if the rate limit is exceeded.</summary>
     public Task HandleAsync(HttpContext context, RequestDelegate next)
     {
-        if (context.Features.Get<KnownCaller>()?.Caller is not { Limits: { } limits } caller) return next(context);
-        var step = gate.Ask(caller);
-        Tell(context.Response.Headers, limits, step);
+        if (context.Features.Get<AuthenticatedCaller>()?.Caller is not { Limits: { } limits } caller)
+            return next(context);
+        var step = gate.TakeToken(caller);
+        SetHeaders(context.Response.Headers, limits, step);
         if (step.IsTaken) return next(context);
-        var problem = PlanRefusal.OfRate(limits, step.RetryAfter) with { Closes = HasBody(context) };
-        metrics.Refused(problem);
+        var problem = PlanErrors.RateExceeded(limits, step.RetryAfter) with { ClosesConnection = HasBody(context) };
+        metrics.Rejected(problem);
         return ProblemWriter.WriteAsync(context, problem);
     }
 
     // The policy header reports the tenant's regional limit. The remaining count refers to this edge's quota only.
-    private void Tell(IHeaderDictionary headers, TenantLimits limits, RateStep step)
+    private void SetHeaders(IHeaderDictionary headers, TenantLimits limits, RateStep step)
     {
-        headers[RateHeaders.Policy] = _policies.GetValue(limits, static known => Policy(known.RequestsPerSecond));
-        RateHeaders.SetLeft(headers, step.Left, step.MoreIn);
+        headers[RateHeaders.Policy] = _policies.GetValue(limits, static known => FormatPolicy(known.RequestsPerSecond));
+        RateHeaders.SetRemaining(headers, step.Left, step.MoreIn);
     }
 
     // The header requires integers, so a rate of 0.5 per second is reported as one request per two seconds.
-    private static string Policy(double perSecond)
+    private static string FormatPolicy(double perSecond)
     {
         var quota = Math.Max(1, Math.Min(Math.Floor(perSecond), long.MaxValue / 2));
         var window = perSecond >= 1 ? 1 : Math.Ceiling(Math.Min(1 / perSecond, int.MaxValue));
-        return RateHeaders.WritePolicy((long)quota, (long)window);
+        return RateHeaders.FormatPolicy((long)quota, (long)window);
     }
 
     private static bool HasBody(HttpContext context) =>

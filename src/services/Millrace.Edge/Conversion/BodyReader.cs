@@ -18,13 +18,13 @@ internal sealed class BodyReader(ImageLimits limits, EdgeMetrics metrics, IOptio
     /// Canceled when the body timeout expires, the request is shed, or the client disconnects.
     /// </param>
     /// <exception cref="OperationCanceledException">The client disconnected.</exception>
-    public async Task<UploadReading> ReadAsync(
-        HttpContext context, MediaKind media, Admitted admitted, CancellationToken cancellationToken)
+    public async Task<UploadReadResult> ReadAsync(
+        HttpContext context, MediaKind media, AdmissionPermit admitted, CancellationToken cancellationToken)
     {
-        using var span = EdgeActivities.Read();
+        using var span = EdgeActivities.StartRead();
         try
         {
-            using var form = new UploadForm(admitted.Limits.BytesMax, admitted);
+            using var form = new UploadReader(admitted.Limits.BytesMax, admitted);
             var problem = media == MediaKind.Multipart
                 ? await form.ReadPartsAsync(context.Request, cancellationToken)
                 : await form.ReadRawAsync(context.Request, cancellationToken);
@@ -35,32 +35,34 @@ internal sealed class BodyReader(ImageLimits limits, EdgeMetrics metrics, IOptio
         catch (IOException e)
         {
             // Kestrel throws BadHttpRequestException, or a plain IOException if a chunk size overflows.
-            return new(null, Explain(context, e));
+            return new(null, ToProblem(context, e));
         }
         catch (OperationCanceledException) when (!context.RequestAborted.IsCancellationRequested)
         {
-            return new(null, admitted.Reason(TooSlow()));
+            return new(null, admitted.GetEffectiveError(CreateTimeoutProblem()));
         }
     }
 
     /// <summary>Creates the error for a body that was not received before the timeout.</summary>
-    public Problem TooSlow()
+    public Problem CreateTimeoutProblem()
     {
         var found = $"The request body was not received within {options.Value.BodyTimeout.TotalSeconds:0.###} s.";
-        return Problem.Of(ProblemKinds.BodyTooSlow, found) with { Closes = true };
+        return Problem.Create(ProblemKinds.BodyTooSlow, found) with { ClosesConnection = true };
     }
 
     /// <summary>Creates the error for a truncated or malformed request body.</summary>
-    public Problem Explain(HttpContext context, IOException e) => (e as BadHttpRequestException)?.StatusCode switch
+    public Problem ToProblem(HttpContext context, IOException e) => (e as BadHttpRequestException)?.StatusCode switch
     {
         StatusCodes.Status413PayloadTooLarge => HashedBuffer.TooManyBytes(limits.BytesMax),
-        StatusCodes.Status408RequestTimeout => Problem.Of(ProblemKinds.BodyTooSlow) with { Closes = true },
-        _ => Problem.Of(ProblemKinds.BadRequest, "The request body is truncated or has invalid chunked encoding.") with
+        StatusCodes.Status408RequestTimeout =>
+            Problem.Create(ProblemKinds.BodyTooSlow) with { ClosesConnection = true },
+        _ => Problem.Create(
+            ProblemKinds.BadRequest, "The request body is truncated or has invalid chunked encoding.") with
         {
-            Closes = true,
+            ClosesConnection = true,
             // With Content-Length, the only possible failure is truncation, which means that the client disconnected.
             // Invalid chunked encoding can come from a client that is still connected.
-            IsUnheard = context.Request.ContentLength is not null || e is ConnectionResetException
+            IsClientDisconnected = context.Request.ContentLength is not null || e is ConnectionResetException
                 || context.RequestAborted.IsCancellationRequested,
         },
     };
@@ -70,7 +72,7 @@ internal sealed class BodyReader(ImageLimits limits, EdgeMetrics metrics, IOptio
 /// Detects images that were probably sent with <c>curl -d</c>, which strips line breaks or sends the file name instead
 /// of the content.
 /// </summary>
-internal static class FormBody
+internal static class CurlHint
 {
     private const string Form = "application/x-www-form-urlencoded";
     private const string Hint =
@@ -79,7 +81,7 @@ internal static class FormBody
     /// <summary>
     /// Appends a hint to the error if the image is unreadable and was sent with the form content type.
     /// </summary>
-    public static Problem? Explain(HttpRequest request, Problem? problem)
+    public static Problem? Append(HttpRequest request, Problem? problem)
     {
         var isUnread = problem is { Kind: var kind }
             && (kind == ProblemKinds.Damaged || kind == ProblemKinds.UnsupportedFormat);

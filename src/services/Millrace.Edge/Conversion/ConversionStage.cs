@@ -16,7 +16,7 @@ namespace Millrace.Edge.Conversion;
 /// Converts a buffered image for an admitted request. All synchronous endpoints reach the kernels through this class.
 /// </summary>
 internal sealed partial class ConversionStage(
-    IConverter converter, WrittenFormats written, AdmissionGate gate, ConversionProgress progress,
+    IConverter converter, OutputFormatCheck written, AdmissionGate gate, ConversionProgress progress,
     IOptions<ConvertOptions> options, ILogger<ConversionStage> log)
 {
     private readonly ConvertOptions _options = options.Value;
@@ -31,35 +31,35 @@ internal sealed partial class ConversionStage(
     /// <param name="aborted">Canceled when no client is waiting for the result.</param>
     /// <param name="cancellationToken">Canceled when the request is aborted, is shed, or times out.</param>
     /// <exception cref="OperationCanceledException">No client is waiting for the result.</exception>
-    public async Task<ConversionEnd> RunAsync(
-        ConvertCall call, Upload upload, Admitted admitted, CancellationToken aborted,
+    public async Task<ConversionStageResult> RunAsync(
+        ConversionContext call, Upload upload, AdmissionPermit admitted, CancellationToken aborted,
         CancellationToken cancellationToken)
     {
         if (written.Check(call) is { } unwritten) return new(null, unwritten);
         var outcome = await ConvertAsync(call, upload, aborted, cancellationToken);
         admitted.Converted = call.Timing.Converted;
-        if (admitted.Settle() is { } shed)
+        if (admitted.Pin() is { } shed)
         {
             outcome.Image?.Dispose();
             return new(null, shed);
         }
-        return outcome.Image is { } image ? new(image, null) : new(null, Explain(call, outcome));
+        return outcome.Image is { } image ? new(image, null) : new(null, ToProblem(call, outcome));
     }
 
     private async Task<ConversionOutcome> ConvertAsync(
-        ConvertCall call, Upload upload, CancellationToken aborted, CancellationToken cancellationToken)
+        ConversionContext call, Upload upload, CancellationToken aborted, CancellationToken cancellationToken)
     {
-        using var span = EdgeActivities.Convert();
+        using var span = EdgeActivities.StartConvert();
         ConversionOutcome? outcome = null;
         progress.Begin();
         try
         {
-            outcome = await converter.ConvertAsync(OrderOf(call, upload), cancellationToken);
+            outcome = await converter.ConvertAsync(CreateOrder(call, upload), cancellationToken);
             return outcome;
         }
         catch (OperationCanceledException) when (!aborted.IsCancellationRequested)
         {
-            return ConversionOutcome.Of(ConversionFailure.QueueDeadline,
+            return ConversionOutcome.From(ConversionFailure.QueueDeadline,
                 $"The conversion did not finish within {_options.RequestTimeout.TotalSeconds:0.###} s.");
         }
         finally
@@ -71,7 +71,7 @@ internal sealed partial class ConversionStage(
         }
     }
 
-    private ConversionOrder OrderOf(ConvertCall call, Upload upload) => new()
+    private ConversionOrder CreateOrder(ConversionContext call, Upload upload) => new()
     {
         Id = Guid.Parse(call.Job),
         Tenant = call.Tenant,
@@ -79,18 +79,18 @@ internal sealed partial class ConversionStage(
         ContentHash = System.Convert.ToHexStringLower(upload.SourceHash),
         Header = call.Header!,
         Remaining = _options.RequestTimeout,
-        Trace = EdgeActivities.TraceOf(call.TraceParent),
+        Trace = EdgeActivities.GetTraceParent(call.TraceParent),
         KeepSource = upload.Abandon,
     };
 
-    private Problem Explain(ConvertCall call, ConversionOutcome outcome)
+    private Problem ToProblem(ConversionContext call, ConversionOutcome outcome)
     {
         var failure = outcome.Failure!.Value;
-        var kind = ProblemKinds.Of(failure);
+        var kind = ProblemKinds.FromFailure(failure);
         if (failure.Kind() == FailureKind.Death) LogKernelDied(kind.Code, call.Job);
-        var problem = Problem.Of(kind, outcome.Reason);
+        var problem = Problem.Create(kind, outcome.Reason);
         return kind.Status == StatusCodes.Status503ServiceUnavailable
-            ? problem with { RetryAfter = gate.RetryAfter(), Closes = failure == ConversionFailure.Stopping }
+            ? problem with { RetryAfter = gate.RetryAfter(), ClosesConnection = failure == ConversionFailure.Stopping }
             : problem;
     }
 
@@ -99,21 +99,21 @@ internal sealed partial class ConversionStage(
 }
 
 /// <summary>The result of the conversion stage: either an image, which the caller must dispose, or an error.</summary>
-internal readonly record struct ConversionEnd(ConvertedImage? Image, Problem? Problem);
+internal readonly record struct ConversionStageResult(ConvertedImage? Image, Problem? Problem);
 
 /// <summary>Rejects an output format that some workers cannot encode, before the image is dispatched.</summary>
 /// <param name="workers">The worker builds. If null, the check is left to the workers.</param>
-internal sealed class WrittenFormats(IWorkerBuilds? workers = null)
+internal sealed class OutputFormatCheck(IWorkerBuilds? workers = null)
 {
     /// <summary>
     /// Returns an error if the output format of the resolved transform is unsupported, or null otherwise.
     /// </summary>
-    public Problem? Check(ConvertCall call)
+    public Problem? Check(ConversionContext call)
     {
-        var format = call.Transform.ResultFormat(call.Header!.Format);
+        var format = call.Transform.GetOutputFormat(call.Header!.Format);
         if (workers is null || KernelBuild.CanWrite(workers.Builds, format)) return null;
-        var written = KernelBuild.Written(workers.Builds).Select(ImageFormats.Name);
-        return new Problem(ProblemKinds.BadParameter, KernelBuild.NotWritten(format))
+        var written = KernelBuild.GetOutputFormats(workers.Builds).Select(ImageFormats.Name);
+        return new Problem(ProblemKinds.BadParameter, KernelBuild.GetMissingEncoderMessage(format))
         {
             Parameter = "format",
             Allowed = string.Join(", ", written),

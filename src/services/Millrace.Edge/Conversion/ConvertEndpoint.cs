@@ -33,34 +33,34 @@ internal sealed class ConvertEndpoint(
     private readonly ConvertOptions _options = options.Value;
 
     /// <summary>Handles a conversion request.</summary>
-    public Task HandleAsync(HttpContext context) => errors.AnswerAsync(
-        context, CallOf(context),
-        async (asked, call) => FormBody.Explain(
-            asked.Request, await AnswerAsync(asked, call, RequestHead.Read(asked.Request, call, call.Limits))));
+    public Task HandleAsync(HttpContext context) => errors.HandleAsync(
+        context, CreateContext(context),
+        async (asked, call) => CurlHint.Append(
+            asked.Request, await ProcessAsync(asked, call, RequestHead.Read(asked.Request, call, call.Limits))));
 
     /// <summary>Handles an image metadata request.</summary>
-    public Task HandleInfoAsync(HttpContext context) => errors.AnswerAsync(
-        context, CallOf(context),
-        async (asked, call) => FormBody.Explain(
-            asked.Request, await AnswerAsync(asked, call, RequestHead.ReadInfo(asked.Request, call, call.Limits))));
+    public Task HandleInfoAsync(HttpContext context) => errors.HandleAsync(
+        context, CreateContext(context),
+        async (asked, call) => CurlHint.Append(
+            asked.Request, await ProcessAsync(asked, call, RequestHead.ReadInfo(asked.Request, call, call.Limits))));
 
-    private ConvertCall CallOf(HttpContext context)
+    private ConversionContext CreateContext(HttpContext context)
     {
-        var known = KnownCaller.Of(context);
-        return new ConvertCall(time)
+        var known = AuthenticatedCaller.From(context);
+        return new ConversionContext(time)
         {
             Job = context.TraceIdentifier,
             TraceParent = context.Request.Headers.TraceParent.ToString(),
             Tenant = known.Caller.Tenant,
             Authenticated = known.Took,
-            Limits = PlanRefusal.Smaller(limits, known.Caller.Limits),
+            Limits = PlanErrors.GetEffectiveLimits(limits, known.Caller.Limits),
         };
     }
 
-    private async Task<Problem?> AnswerAsync(HttpContext context, ConvertCall call, Problem? opening)
+    private async Task<Problem?> ProcessAsync(HttpContext context, ConversionContext call, Problem? opening)
     {
         if (opening is not null) return opening;
-        using var admitted = Enter(context, call, out var refusal);
+        using var admitted = Admit(context, call, out var refusal);
         if (admitted is null) return refusal;
         call.MarkAdmitted();
         using var deadline = new RequestDeadline(_options.BodyTimeout, time, context.RequestAborted, admitted.Shed);
@@ -71,45 +71,46 @@ internal sealed class ConvertEndpoint(
             call.MarkRead();
             call.BytesIn = upload.Source.Length + upload.Watermark.Length;
             deadline.Restart(_options.RequestTimeout);
-            return await AnswerAsync(context, call, upload, admitted, deadline.Token);
+            return await ProcessAsync(context, call, upload, admitted, deadline.Token);
         }
     }
 
-    private async Task<Problem?> AnswerAsync(
-        HttpContext context, ConvertCall call, Upload upload, Admitted admitted, CancellationToken cancellationToken)
+    private async Task<Problem?> ProcessAsync(
+        HttpContext context, ConversionContext call, Upload upload, AdmissionPermit admitted,
+        CancellationToken cancellationToken)
     {
         var accept = context.Request.Headers.Accept.ToString();
         if (SourceResolution.Resolve(accept, call, upload, call.Limits) is { } problem) return problem;
-        if (admitted.Take(LaneChoice.Of(call.Header!, call.Transform)) is { } barred) return barred;
-        call.Tag = ResultTag.Of(upload.SourceHash, call.Transform, _options.Build);
-        if (ResultTag.Matches(context.Request.Headers.IfNoneMatch, call.Tag)) return TellUnchanged(context, call);
-        call.Hashes = InfoAnswer.Hash(upload.Source, call.Info);
+        if (admitted.SwitchLane(LaneSelector.SelectLane(call.Header!, call.Transform)) is { } barred) return barred;
+        call.Tag = ResultETag.Compute(upload.SourceHash, call.Transform, _options.Build);
+        if (ResultETag.Matches(context.Request.Headers.IfNoneMatch, call.Tag)) return RespondNotModified(context, call);
+        call.Hashes = InfoResponse.ComputeHashes(upload.Source, call.Info);
         var end = await conversion.RunAsync(call, upload, admitted, context.RequestAborted, cancellationToken);
         if (end.Image is not { } image) return end.Problem;
-        using (image) return usage.Made(call, image) ?? await SendAsync(context, call, image);
+        using (image) return usage.RecordConversion(call, image) ?? await SendAsync(context, call, image);
     }
 
-    private Admitted? Enter(HttpContext context, ConvertCall call, out Problem? refusal)
+    private AdmissionPermit? Admit(HttpContext context, ConversionContext call, out Problem? refusal)
     {
-        var bytes = context.Request.ContentLength ?? HashedBuffer.FirstBytes;
+        var bytes = context.Request.ContentLength ?? HashedBuffer.InitialBytes;
         return gate.Enter(
-            KnownCaller.Of(context).Caller, call.LaneAsked, bytes, _options.RequestTimeout, out refusal);
+            AuthenticatedCaller.From(context).Caller, call.RequestedLane, bytes, _options.RequestTimeout, out refusal);
     }
 
-    private Problem? TellUnchanged(HttpContext context, ConvertCall call)
+    private Problem? RespondNotModified(HttpContext context, ConversionContext call)
     {
-        if (usage.NotMade(call, StatusCodes.Status304NotModified) is { } unrecorded) return unrecorded;
+        if (usage.RecordWithoutImage(call, StatusCodes.Status304NotModified) is { } unrecorded) return unrecorded;
         context.Response.StatusCode = StatusCodes.Status304NotModified;
         SetHeaders(context.Response, call);
         metrics.Unchanged();
         return null;
     }
 
-    private async Task<Problem?> SendAsync(HttpContext context, ConvertCall call, ConvertedImage image)
+    private async Task<Problem?> SendAsync(HttpContext context, ConversionContext call, ConvertedImage image)
     {
         var response = context.Response;
-        var bytes = call.Info is { } info ? InfoAnswer.Write(call, info, image) : image.Bytes;
-        response.ContentType = call.Info is null ? image.Format.MediaType() : InfoAnswer.MediaType;
+        var bytes = call.Info is { } info ? InfoResponse.Write(call, info, image) : image.Bytes;
+        response.ContentType = call.Info is null ? image.Format.MediaType() : InfoResponse.MediaType;
         response.ContentLength = bytes.Length;
         if (image.IsDamaged) response.Headers[DamagedHeader] = "true";
         SetHeaders(response, call);
@@ -119,13 +120,13 @@ internal sealed class ConvertEndpoint(
         return null;
     }
 
-    private static void SetHeaders(HttpResponse response, ConvertCall call)
+    private static void SetHeaders(HttpResponse response, ConversionContext call)
     {
         var headers = response.Headers;
         headers.ETag = call.Tag;
         // Clients can cache the result but must revalidate it. Proxies must not re-encode the image.
         headers.CacheControl = "private, no-cache, no-transform";
         if (call.Negotiated) headers.Vary = "Accept";
-        headers["Server-Timing"] = call.ServerTiming();
+        headers["Server-Timing"] = call.FormatServerTiming();
     }
 }

@@ -17,18 +17,18 @@ internal sealed partial class ConvertErrorHandler(
 {
     /// <summary>Runs the handler for an authenticated request and writes any error response.</summary>
     /// <param name="answer">The handler, which writes a successful response or returns an error.</param>
-    public async Task AnswerAsync(
-        HttpContext context, ConvertCall call, Func<HttpContext, ConvertCall, Task<Problem?>> answer)
+    public async Task HandleAsync(
+        HttpContext context, ConversionContext call, Func<HttpContext, ConversionContext, Task<Problem?>> answer)
     {
         try
         {
-            var problem = usage.Refusal ?? await answer(context, call);
-            if (problem is not null) await RefuseAsync(context, call, problem);
+            var problem = usage.UnavailableProblem ?? await answer(context, call);
+            if (problem is not null) await RejectAsync(context, call, problem);
         }
         catch (Exception e) when (context.RequestAborted.IsCancellationRequested
             && e is OperationCanceledException or IOException)
         {
-            metrics.HungUp();
+            metrics.ClientDisconnected();
             LogHungUp(context.TraceIdentifier);
         }
         catch (Exception) when (CountFailure(call))
@@ -37,7 +37,7 @@ internal sealed partial class ConvertErrorHandler(
         }
         finally
         {
-            RequestFacts.Of(context).Note(call.BytesIn, call.Timing);
+            RequestLogData.From(context).Record(call.BytesIn, call.Timing);
         }
     }
 
@@ -45,26 +45,26 @@ internal sealed partial class ConvertErrorHandler(
     /// An exception filter that records an unhandled exception. Always returns false, so that the global exception
     /// handler logs the exception and writes the response.
     /// </summary>
-    private bool CountFailure(ConvertCall call)
+    private bool CountFailure(ConversionContext call)
     {
-        usage.NotMade(call, ProblemKinds.InternalError.Status);
-        metrics.Refused(ProblemKinds.InternalError.Status, ProblemKinds.InternalError.Code);
+        usage.RecordWithoutImage(call, ProblemKinds.InternalError.Status);
+        metrics.Rejected(ProblemKinds.InternalError.Status, ProblemKinds.InternalError.Code);
         return false;
     }
 
-    private Task RefuseAsync(HttpContext context, ConvertCall call, Problem problem)
+    private Task RejectAsync(HttpContext context, ConversionContext call, Problem problem)
     {
-        problem = PlanRefusal.Named(problem, limits, KnownCaller.Of(context).Caller.Limits);
-        if (problem.IsUnheard)
+        problem = PlanErrors.WithPlanLimit(problem, limits, AuthenticatedCaller.From(context).Caller.Limits);
+        if (problem.IsClientDisconnected)
         {
-            metrics.HungUp();
+            metrics.ClientDisconnected();
             LogHungUp(context.TraceIdentifier);
         }
         else
         {
             if (problem.Kind != ProblemKinds.UsageUnrecorded)
-                problem = usage.NotMade(call, problem.Kind.Status) ?? problem;
-            metrics.Refused(problem.Kind.Status, problem.Kind.Code);
+                problem = usage.RecordWithoutImage(call, problem.Kind.Status) ?? problem;
+            metrics.Rejected(problem.Kind.Status, problem.Kind.Code);
             LogRefused(problem.Kind.Code, context.TraceIdentifier);
         }
         return ProblemWriter.WriteAsync(context, problem);

@@ -13,19 +13,19 @@ namespace Millrace.Edge.Conversion;
 /// </summary>
 internal sealed class RequestMetering(IUsageRecorder recorder, TimeProvider time)
 {
-    private static readonly Problem Unrecorded = Problem.Of(ProblemKinds.UsageUnrecorded) with
+    private static readonly Problem Unrecorded = Problem.Create(ProblemKinds.UsageUnrecorded) with
     {
         RetryAfter = TimeSpan.FromSeconds(5),
     };
 
     /// <summary>The error for new requests while usage cannot be recorded, or null if recording works.</summary>
-    public Problem? Refusal => recorder.Refusing is null ? null : Unrecorded;
+    public Problem? UnavailableProblem => recorder.RejectionReason is null ? null : Unrecorded;
 
     /// <summary>Records a billable conversion. Call this method before sending the first byte of the image.</summary>
     /// <returns>Null on success, or the error to send instead of the image.</returns>
-    public Problem? Made(ConvertCall call, ConvertedImage image)
+    public Problem? RecordConversion(ConversionContext call, ConvertedImage image)
     {
-        var record = Of(call, StatusCodes.Status200OK) with
+        var record = CreateRecord(call, StatusCodes.Status200OK) with
         {
             Result = image.Format,
             BytesOut = image.Bytes.Length,
@@ -37,9 +37,9 @@ internal sealed class RequestMetering(IUsageRecorder recorder, TimeProvider time
 
     /// <summary>Records a response served from the cache or from another request's conversion.</summary>
     /// <returns>Null on success, or the error to send instead of the image.</returns>
-    public Problem? Hit(ConvertCall call, ConvertedImage image)
+    public Problem? RecordCacheHit(ConversionContext call, ConvertedImage image)
     {
-        var record = Of(call, StatusCodes.Status200OK) with
+        var record = CreateRecord(call, StatusCodes.Status200OK) with
         {
             Lane = Lane.Interactive,
             Class = UsageClass.Hit,
@@ -53,30 +53,30 @@ internal sealed class RequestMetering(IUsageRecorder recorder, TimeProvider time
 
     /// <summary>Records a response that has no converted image, such as an error or a 304 response.</summary>
     /// <returns>Null on success, or the error to send instead. That error is not recorded.</returns>
-    public Problem? NotMade(ConvertCall call, int status) =>
-        call.IsRecorded ? null : Record(call, Of(call, status));
+    public Problem? RecordWithoutImage(ConversionContext call, int status) =>
+        call.IsRecorded ? null : Record(call, CreateRecord(call, status));
 
-    private Problem? Record(ConvertCall call, UsageRecord record)
+    private Problem? Record(ConversionContext call, UsageRecord record)
     {
         call.IsRecorded = recorder.Record(record);
         return call.IsRecorded ? null : Unrecorded;
     }
 
-    private UsageRecord Of(ConvertCall call, int status)
+    private UsageRecord CreateRecord(ConversionContext call, int status)
     {
         var header = call.Transform.Format == OutputFormat.Auto ? null : call.Header;
-        var frames = header is null ? 1 : UsageClasses.Frames(header, call.Transform);
+        var frames = header is null ? 1 : UsageClasses.CountFrames(header, call.Transform);
         return new UsageRecord
         {
             Id = Guid.Parse(call.Job),
             Tenant = call.Tenant,
             At = DateTimeOffset.FromUnixTimeMilliseconds(time.GetUtcNow().ToUnixTimeMilliseconds()),
-            Lane = header is null ? call.LaneAsked : LaneChoice.Of(header, call.Transform),
-            Class = header is null ? UsageClass.Standard : UsageClasses.Of(header, call.Transform),
+            Lane = header is null ? call.RequestedLane : LaneSelector.SelectLane(header, call.Transform),
+            Class = header is null ? UsageClass.Standard : UsageClasses.Classify(header, call.Transform),
             Source = call.Header?.Format,
             BytesIn = call.BytesIn,
             BytesOut = 0,
-            Pixels = call.Header?.PixelsOf(frames) ?? 0,
+            Pixels = call.Header?.GetPixelCount(frames) ?? 0,
             Results = 0,
             Status = status,
             Duration = TimeSpan.FromMilliseconds(Math.Floor(call.Elapsed.TotalMilliseconds)),

@@ -18,47 +18,47 @@ internal static class SourceResolution
     /// Validates the upload and resolves the transform. Returns an error if the image cannot be converted.
     /// </summary>
     /// <param name="accept">The Accept header, which selects the output format for <c>format=auto</c>.</param>
-    public static Problem? Resolve(string accept, ConvertCall call, Upload upload, ImageLimits limits) =>
+    public static Problem? Resolve(string accept, ConversionContext call, Upload upload, ImageLimits limits) =>
         Resolve(source => ResolveFormat(accept, call, source, upload), call, upload, limits);
 
     /// <summary>Validates the upload and resolves the transform, with custom format selection.</summary>
     /// <param name="settleFormat">Sets the final output format after the source image has been probed.</param>
     public static Problem? Resolve(
-        Action<ImageHeader> settleFormat, ConvertCall call, Upload upload, ImageLimits limits) =>
+        Action<ImageHeader> settleFormat, ConversionContext call, Upload upload, ImageLimits limits) =>
         CheckFirstFrame(call, upload, limits)
         ?? CheckFrames(settleFormat, call, limits)
         ?? ResolveWatermark(call, upload, limits);
 
-    private static Problem? CheckFirstFrame(ConvertCall call, Upload upload, ImageLimits limits)
+    private static Problem? CheckFirstFrame(ConversionContext call, Upload upload, ImageLimits limits)
     {
         var verdict = SourceCheck.Check(upload.Source.Span, 1, limits);
         call.Header = verdict.Header;
-        return Of(verdict);
+        return ToProblem(verdict);
     }
 
     /// <summary>Checks the limits on all frames, which apply only if the output keeps more than one frame.</summary>
-    private static Problem? CheckFrames(Action<ImageHeader> settleFormat, ConvertCall call, ImageLimits limits)
+    private static Problem? CheckFrames(Action<ImageHeader> settleFormat, ConversionContext call, ImageLimits limits)
     {
         var source = call.Header!;
         settleFormat(source);
-        return Of(SourceCheck.Check(source, call.Transform.FramesUsedMax(source.Format), limits));
+        return ToProblem(SourceCheck.Check(source, call.Transform.GetMaxDecodedFrames(source.Format), limits));
     }
 
     /// <summary>Replaces <c>format=auto</c> with the format that the Accept header prefers.</summary>
-    private static void ResolveFormat(string accept, ConvertCall call, ImageHeader source, Upload upload)
+    private static void ResolveFormat(string accept, ConversionContext call, ImageHeader source, Upload upload)
     {
         if (call.Transform.Format != OutputFormat.Auto) return;
         var animated = source.Frames > 1 && call.Transform.FramesMax is null or > 1;
-        var photograph = ContentGuess.IsOpaquePhotograph(upload.Source.Span, source);
+        var photograph = ContentHeuristics.IsOpaquePhotograph(upload.Source.Span, source);
         var format = AcceptNegotiation.Choose(accept, source.Format, animated, photograph);
-        var result = Geometry.ResultSize(call.Transform, source.Width, source.Height);
+        var result = Geometry.GetResultSize(call.Transform, source.Width, source.Height);
         if (Math.Max(result.Width, result.Height) > format.SideMax())
             format = AcceptNegotiation.Choose(accept: null, source.Format, animated, photograph);
-        call.Transform = CanonicalTransform.For(call.Transform, format);
+        call.Transform = CanonicalTransform.WithFormat(call.Transform, format);
         call.Negotiated = true;
     }
 
-    private static Problem? ResolveWatermark(ConvertCall call, Upload upload, ImageLimits limits)
+    private static Problem? ResolveWatermark(ConversionContext call, Upload upload, ImageLimits limits)
     {
         if (call.Transform.Watermark is not { IsText: false } mark)
         {
@@ -75,11 +75,11 @@ internal static class SourceResolution
         }
         call.Transform = call.Transform with { Watermark = mark with { Source = name } };
         var verdict = SourceCheck.Check(upload.Watermark.Span, 1, limits);
-        return verdict.Failure is null ? null : Problem.Of(ProblemKinds.WatermarkUnreadable, verdict.Reason);
+        return verdict.Failure is null ? null : Problem.Create(ProblemKinds.WatermarkUnreadable, verdict.Reason);
     }
 
-    private static Problem Mismatch(string found) => Problem.Of(ProblemKinds.WatermarkMismatch, found);
+    private static Problem Mismatch(string found) => Problem.Create(ProblemKinds.WatermarkMismatch, found);
 
-    private static Problem? Of(SourceVerdict verdict) =>
-        verdict.Failure is { } failure ? Problem.Of(ProblemKinds.Of(failure), verdict.Reason) : null;
+    private static Problem? ToProblem(SourceCheckResult verdict) =>
+        verdict.Failure is { } failure ? Problem.Create(ProblemKinds.FromFailure(failure), verdict.Reason) : null;
 }

@@ -19,20 +19,20 @@ internal sealed record ClientHints(double? Width, double? Dpr)
     private const double DprMax = 8;
 
     // Of a URL that names neither, these change the size.
-    private static readonly ClientHints Some = new(30, 3);
+    private static readonly ClientHints ProbeHints = new(30, 3);
 
     /// <summary>Reads them; what is malformed counts as not there.</summary>
-    public static ClientHints Of(IHeaderDictionary headers) => new(
-        Number(headers, "Sec-CH-Width", "Width", Imaging.Transforms.Transform.SideMax),
-        Number(headers, "Sec-CH-DPR", "DPR", DprMax));
+    public static ClientHints From(IHeaderDictionary headers) => new(
+        ParseNumber(headers, "Sec-CH-Width", "Width", Imaging.Transforms.Transform.SideMax),
+        ParseNumber(headers, "Sec-CH-DPR", "DPR", DprMax));
 
     /// <summary>Whether hints can decide on a URL's picture.</summary>
-    public static bool Decide(string path, PictureUrlRules rules) =>
-        PictureUrlReader.Read(path, Some.Apply(rules)).Url?.Transform
-            != PictureUrlReader.Read(path, rules).Url?.Transform;
+    public static bool AffectResult(string path, ImageUrlRules rules) =>
+        ImageUrlReader.Read(path, ProbeHints.Apply(rules)).Url?.Transform
+            != ImageUrlReader.Read(path, rules).Url?.Transform;
 
     /// <summary>The rules with these as defaults.</summary>
-    public PictureUrlRules Apply(PictureUrlRules rules)
+    public ImageUrlRules Apply(ImageUrlRules rules)
     {
         var options = new List<string>();
         if (rules.Defaults.Length > 0) options.Add(rules.Defaults);
@@ -45,7 +45,7 @@ internal sealed record ClientHints(double? Width, double? Dpr)
         return options.Count == 0 ? rules : rules with { Defaults = string.Join('/', options) };
     }
 
-    private static double? Number(IHeaderDictionary headers, string name, string older, double max)
+    private static double? ParseNumber(IHeaderDictionary headers, string name, string older, double max)
     {
         var text = headers[name].ToString() is { Length: > 0 } newer ? newer : headers[older].ToString();
         var isNumber = double.TryParse(

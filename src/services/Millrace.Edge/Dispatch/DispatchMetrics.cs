@@ -23,25 +23,27 @@ internal sealed class DispatchMetrics
     {
         _meter = meters.Create(EdgeMetrics.MeterName);
         _tickets = _meter.CreateCounter<long>("millrace.dispatch.tickets", "{ticket}", "Tickets enqueued, by lane.")
-            .FromZero("lane", Lanes.Images.Select(lane => lane.Name()));
+            .InitializeToZero("lane", Lanes.Images.Select(lane => lane.Name()));
         _retries = _meter.CreateCounter<long>(
             "millrace.dispatch.retries", "{ticket}", "Tickets enqueued as retries, by cause.")
-            .FromZero("cause", "worker_lost", "no_outcome");
+            .InitializeToZero("cause", "worker_lost", "no_outcome");
         _hedges = _meter.CreateCounter<long>(
             "millrace.dispatch.hedges", "{ticket}", "Hedge tickets sent for slow or delayed conversions, by cause.")
-            .FromZero("cause", "slow", "overtaken");
+            .InitializeToZero("cause", "slow", "overtaken");
         _hedgeWins = _meter.CreateCounter<long>(
-            "millrace.dispatch.hedge_wins", "{ticket}", "Hedges that finished before the original ticket.").FromZero();
+            "millrace.dispatch.hedge_wins", "{ticket}",
+            "Hedges that finished before the original ticket.").InitializeToZero();
         _expired = _meter.CreateCounter<long>(
-            "millrace.dispatch.expired", "{request}", "Requests that timed out without a result.").FromZero();
+            "millrace.dispatch.expired", "{request}", "Requests that timed out without a result.").InitializeToZero();
         _gateWaits = _meter.CreateCounter<long>(
             "millrace.dispatch.gate_waits", "{request}",
-            "Requests that waited for the first conversion of an identical image.").FromZero();
+            "Requests that waited for the first conversion of an identical image.").InitializeToZero();
         _lost = _meter.CreateCounter<long>(
-            "millrace.dispatch.lost_workers", "{worker}", "Worker sessions that ended unexpectedly.").FromZero();
+            "millrace.dispatch.lost_workers", "{worker}",
+            "Worker sessions that ended unexpectedly.").InitializeToZero();
         _quarantined = _meter.CreateCounter<long>(
             "millrace.dispatch.quarantined", "{request}",
-            "Requests rejected because the image is quarantined.").FromZero();
+            "Requests rejected because the image is quarantined.").InitializeToZero();
         _meter.CreateObservableUpDownCounter(
             "millrace.dispatch.workers", () => fleet.Count, "{worker}", "Workers connected to this edge.");
         _meter.CreateObservableUpDownCounter(
@@ -79,5 +81,5 @@ internal sealed class DispatchMetrics
     public void LostWorker() => _lost.Add(1);
 
     /// <summary>Counts a request that was rejected because its image is quarantined.</summary>
-    public void RefusedQuarantined() => _quarantined.Add(1);
+    public void RejectedQuarantined() => _quarantined.Add(1);
 }

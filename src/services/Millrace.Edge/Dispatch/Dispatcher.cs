@@ -60,31 +60,31 @@ internal sealed partial class Dispatcher : IConverter
     /// A hook that the simulation uses to inject bugs. It receives the previous state and the computed step, and
     /// returns the step to apply. The default returns the step unchanged.
     /// </summary>
-    internal Func<DispatchState, DispatchStep, DispatchStep> Distort { get; init; } = static (_, step) => step;
+    internal Func<DispatchState, DispatchStep, DispatchStep> FaultHook { get; init; } = static (_, step) => step;
 
     public async Task<ConversionOutcome> ConvertAsync(ConversionOrder order, CancellationToken cancellationToken)
     {
-        if (Poison.Judge(order) == PoisonVerdict.Quarantined) return Quarantined();
+        if (Poison.GetVerdict(order) == PoisonVerdict.Quarantined) return Quarantined();
         var arrivedAt = Time.GetTimestamp();
         var entering = _gate.EnterAsync(order.ContentHash, order.Id, cancellationToken);
         if (!entering.IsCompleted) Metrics.WaitedAtGate();
-        if (await entering is not { } permit) return Refused(ConversionFailure.QueueFull);
+        if (await entering is not { } permit) return Reject(ConversionFailure.QueueFull);
         var waited = Time.GetElapsedTime(arrivedAt);
-        var verdict = Poison.Judge(order);
+        var verdict = Poison.GetVerdict(order);
         if (verdict == PoisonVerdict.Quarantined)
         {
             // No ticket was sent, so the next waiting request performs the same check.
-            permit.End(FirstSightEnd.Unknown);
+            permit.End(FirstSightOutcome.Unknown);
             return Quarantined();
         }
-        var losses = verdict == PoisonVerdict.Suspect ? Poison.UnsharedLosses(order) : [];
+        var losses = verdict == PoisonVerdict.Suspect ? Poison.GetUnreplicatedLosses(order) : [];
         var outcome = await SendAsync(order, permit, waited, verdict, cancellationToken);
         if (losses.Count > 0 && outcome.Image is not null) _ = Task.WhenAll(losses.Select(Poison.AcquitAsync));
         return outcome with { Timing = outcome.Timing with { Queued = outcome.Timing.Queued + waited } };
     }
 
     /// <summary>Returns the client-facing message for a failure that the edge itself detects.</summary>
-    public static string ReasonOf(ConversionFailure failure) => failure switch
+    public static string GetFailureMessage(ConversionFailure failure) => failure switch
     {
         ConversionFailure.Quarantined => "The image is quarantined because it has repeatedly crashed the decoder.",
         ConversionFailure.QueueFull => "The conversion queue is full.",
@@ -108,14 +108,14 @@ internal sealed partial class Dispatcher : IConverter
     /// <param name="isHedge">Whether the worker leased the hedge ticket.</param>
     public FetchReply Fetch(Guid id, Guid worker, bool isHedge)
     {
-        if (Find(id) is not { } conversion) return new FetchReply(FetchAnswer.Gone);
-        return Fleet.Admits(worker) ? conversion.Fetch(worker, isHedge) : new FetchReply(FetchAnswer.Later);
+        if (Find(id) is not { } conversion) return new FetchReply(ClaimStatus.Gone);
+        return Fleet.TryAdmit(worker) ? conversion.Fetch(worker, isHedge) : new FetchReply(ClaimStatus.Later);
     }
 
     /// <summary>
     /// Returns whether a client is waiting for the ticket's outcome or a worker still holds a claim on it.
     /// </summary>
-    public bool Knows(Guid id) => Find(id) is not null;
+    public bool Contains(Guid id) => Find(id) is not null;
 
     /// <inheritdoc cref="OpenConversion.Started"/>
     public void Started(Guid id, Guid worker) => Find(id)?.Started(worker);
@@ -136,7 +136,7 @@ internal sealed partial class Dispatcher : IConverter
     /// <summary>Handles an invalid outcome from a worker.</summary>
     public void Abandoned(Guid id, Guid worker)
     {
-        Fleet.Failed(worker);
+        Fleet.RecordFailure(worker);
         Find(id)?.Abandoned(worker);
         LogInvalidOutcome(id, Fleet.Find(worker)?.Name ?? "");
     }
@@ -155,7 +155,7 @@ internal sealed partial class Dispatcher : IConverter
             foreach (var conversion in _all.Values) conversion.Abandoned(worker.Instance);
             return Task.CompletedTask;
         }
-        Fleet.Failed(worker.Instance);
+        Fleet.RecordFailure(worker.Instance);
         Volatile.Write(ref _workerLostAt, Time.GetTimestamp());
         Metrics.LostWorker();
         return Task.WhenAll(_all.Values.Select(conversion => conversion.WorkerLostAsync(worker)));
@@ -172,20 +172,20 @@ internal sealed partial class Dispatcher : IConverter
         // The conversion disposes itself, because it can outlive this call while a worker still holds a claim.
         var conversion = new OpenConversion(order with { Remaining = order.Remaining - waited }, permit, this);
         var outcome = await conversion.RunAsync(verdict == PoisonVerdict.Clear ? 0 : 1, cancellationToken);
-        if (outcome.Failure == ConversionFailure.QueueUnavailable) LogUnavailable(order.Id, Cells());
+        if (outcome.Failure == ConversionFailure.QueueUnavailable) LogUnavailable(order.Id, DescribeUnhealthyCells());
         return outcome;
     }
 
     private ConversionOutcome Quarantined()
     {
-        Metrics.RefusedQuarantined();
-        return Refused(ConversionFailure.Quarantined);
+        Metrics.RejectedQuarantined();
+        return Reject(ConversionFailure.Quarantined);
     }
 
-    private static ConversionOutcome Refused(ConversionFailure failure) =>
-        ConversionOutcome.Of(failure, ReasonOf(failure));
+    private static ConversionOutcome Reject(ConversionFailure failure) =>
+        ConversionOutcome.From(failure, GetFailureMessage(failure));
 
-    private string Cells() => string.Join("; ", Queue.Health.Where(cell => !cell.IsHealthy)
+    private string DescribeUnhealthyCells() => string.Join("; ", Queue.Health.Where(cell => !cell.IsHealthy)
         .Select(cell => $"cell {cell.Cell}: {cell.Reason}"));
 
     private OpenConversion? Find(Guid id) => _all.GetValueOrDefault(id);

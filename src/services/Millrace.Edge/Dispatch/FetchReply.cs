@@ -11,7 +11,7 @@ internal sealed class FetchReply : IDisposable
     private int _ended;
 
     /// <summary>Creates a reply that denies the claim.</summary>
-    public FetchReply(FetchAnswer answer) => Answer = answer;
+    public FetchReply(ClaimStatus answer) => Status = answer;
 
     /// <summary>Creates a reply that grants the claim.</summary>
     /// <param name="number">The claim number.</param>
@@ -19,11 +19,11 @@ internal sealed class FetchReply : IDisposable
     public FetchReply(OpenConversion conversion, Guid worker, int number, TimeSpan remaining)
     {
         (_conversion, _worker, _number, Remaining) = (conversion, worker, number, remaining);
-        Answer = FetchAnswer.Granted;
+        Status = ClaimStatus.Granted;
     }
 
     /// <summary>The status of the fetch.</summary>
-    public FetchAnswer Answer { get; }
+    public ClaimStatus Status { get; }
 
     /// <summary>The time until the client's deadline. Zero unless the fetch was granted.</summary>
     public TimeSpan Remaining { get; }
@@ -37,7 +37,7 @@ internal sealed class FetchReply : IDisposable
     /// <summary>
     /// Releases the claim after a failed transfer, unless the claim has been renewed in the meantime.
     /// </summary>
-    public void BreakOff() => _conversion?.GaveUp(_worker, _number);
+    public void Abort() => _conversion?.GaveUp(_worker, _number);
 
     public void Dispose()
     {

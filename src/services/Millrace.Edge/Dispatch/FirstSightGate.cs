@@ -5,13 +5,13 @@ using Millrace.Core.Poison;
 namespace Millrace.Edge.Dispatch;
 
 /// <summary>
-/// A thread-safe wrapper around this edge's <see cref="FirstSight"/>. Requests for a new image wait until the first
-/// conversion of that image has finished.
+/// A thread-safe wrapper around this edge's <see cref="FirstSightTracker"/>. Requests for a new image wait until the
+/// first conversion of that image has finished.
 /// </summary>
 internal sealed class FirstSightGate(IOptions<DispatchOptions> options)
 {
     private readonly Lock _lock = new();
-    private readonly FirstSight _sight = new(options.Value.SeenMax, options.Value.GateWaitingMax);
+    private readonly FirstSightTracker _sight = new(options.Value.SeenMax, options.Value.GateWaitingMax);
     private readonly ConcurrentDictionary<Guid, TaskCompletionSource<FirstSightPermit>> _waiting = new();
 
     /// <summary>The number of requests that are currently waiting.</summary>
@@ -33,11 +33,11 @@ internal sealed class FirstSightGate(IOptions<DispatchOptions> options)
     {
         lock (_lock)
         {
-            switch (_sight.Arrive(contentHash, request))
+            switch (_sight.Enter(contentHash, request))
             {
-                case FirstSightAnswer.Full:
+                case FirstSightDecision.Full:
                     return Task.FromResult<FirstSightPermit?>(null);
-                case FirstSightAnswer.Wait:
+                case FirstSightDecision.Wait:
                     break;
                 case var answer:
                     return Task.FromResult<FirstSightPermit?>(new FirstSightPermit(this, contentHash, answer));
@@ -57,7 +57,7 @@ internal sealed class FirstSightGate(IOptions<DispatchOptions> options)
                 (_, gone) => Leave(contentHash, request, gone), null);
             var permit = await _waiting[request].Task;
             // The permit was granted just as the request was canceled, so pass it on to the next waiter.
-            if (cancellationToken.IsCancellationRequested) permit.End(FirstSightEnd.Unknown);
+            if (cancellationToken.IsCancellationRequested) permit.End(FirstSightOutcome.Unknown);
             cancellationToken.ThrowIfCancellationRequested();
             return permit;
         }
@@ -74,14 +74,14 @@ internal sealed class FirstSightGate(IOptions<DispatchOptions> options)
         if (left && _waiting.TryGetValue(request, out var permit)) permit.TrySetCanceled(gone);
     }
 
-    internal void Ended(string contentHash, bool wasFirst, FirstSightEnd end)
+    internal void Ended(string contentHash, bool wasFirst, FirstSightOutcome end)
     {
         lock (_lock)
         {
-            if (end == FirstSightEnd.Death) _sight.Died(contentHash);
+            if (end == FirstSightOutcome.Death) _sight.RecordCrash(contentHash);
             if (!wasFirst) return;
-            var answer = end == FirstSightEnd.Harmless ? FirstSightAnswer.Free : FirstSightAnswer.First;
-            foreach (var request in _sight.Ended(contentHash, end))
+            var answer = end == FirstSightOutcome.Harmless ? FirstSightDecision.Free : FirstSightDecision.First;
+            foreach (var request in _sight.RecordOutcome(contentHash, end))
             {
                 _waiting[request].SetResult(new FirstSightPermit(this, contentHash, answer) { Waited = true });
             }
@@ -90,7 +90,7 @@ internal sealed class FirstSightGate(IOptions<DispatchOptions> options)
 }
 
 /// <summary>Permission from the first-sight gate to dispatch a request.</summary>
-internal sealed class FirstSightPermit(FirstSightGate gate, string contentHash, FirstSightAnswer answer)
+internal sealed class FirstSightPermit(FirstSightGate gate, string contentHash, FirstSightDecision answer)
 {
     private int _ended;
 
@@ -98,8 +98,8 @@ internal sealed class FirstSightPermit(FirstSightGate gate, string contentHash, 
     public bool Waited { get; init; }
 
     /// <summary>Reports how the request ended. Only the first call has an effect.</summary>
-    public void End(FirstSightEnd end)
+    public void End(FirstSightOutcome end)
     {
-        if (Interlocked.Exchange(ref _ended, 1) == 0) gate.Ended(contentHash, answer == FirstSightAnswer.First, end);
+        if (Interlocked.Exchange(ref _ended, 1) == 0) gate.Ended(contentHash, answer == FirstSightDecision.First, end);
     }
 }

@@ -11,7 +11,7 @@ internal sealed class Fleet(TimeProvider time) : IWorkerBuilds
     private readonly long _start = time.GetTimestamp();
     private readonly Lock _lock = new();
     private readonly Dictionary<Guid, Membership> _members = [];
-    private readonly PaceTable _pace = new();
+    private readonly WorkerSpeedTable _pace = new();
     private volatile IReadOnlyList<string> _builds = [];
 
     /// <summary>The distinct kernel builds of the connected workers.</summary>
@@ -46,7 +46,7 @@ internal sealed class Fleet(TimeProvider time) : IWorkerBuilds
             before = _members.GetValueOrDefault(worker.Instance);
             _members[worker.Instance] = joined;
             _pace.Join(worker.Instance);
-            CountBuilds();
+            UpdateBuilds();
         }
         before?.Replaced();
         return joined;
@@ -61,7 +61,7 @@ internal sealed class Fleet(TimeProvider time) : IWorkerBuilds
             if (_members.GetValueOrDefault(member.Worker.Instance) != member) return false;
             _members.Remove(member.Worker.Instance);
             _pace.Leave(member.Worker.Instance);
-            CountBuilds();
+            UpdateBuilds();
             return true;
         }
     }
@@ -73,27 +73,27 @@ internal sealed class Fleet(TimeProvider time) : IWorkerBuilds
     }
 
     /// <summary>Returns whether to serve a worker's fetch now or to defer it in favor of faster workers.</summary>
-    public bool Admits(Guid instance)
+    public bool TryAdmit(Guid instance)
     {
-        lock (_lock) return _pace.Admits(instance, Now());
+        lock (_lock) return _pace.TryAdmit(instance, Now());
     }
 
     /// <summary>Records the duration of a worker's successful conversion.</summary>
-    public void Learn(Guid instance, ImageFormat result, TimeSpan converted, long pixels)
+    public void RecordConversion(Guid instance, ImageFormat result, TimeSpan converted, long pixels)
     {
-        lock (_lock) _pace.Learn(instance, result, converted, pixels);
+        lock (_lock) _pace.RecordConversion(instance, result, converted, pixels);
     }
 
     /// <summary>Records that a worker was lost or returned an invalid outcome.</summary>
-    public void Failed(Guid instance)
+    public void RecordFailure(Guid instance)
     {
-        lock (_lock) _pace.Failed(instance, Now());
+        lock (_lock) _pace.RecordFailure(instance, Now());
     }
 
     /// <summary>Returns the speed ratio to report to a worker, or null if it is not known yet.</summary>
-    public double? Pace(Guid instance)
+    public double? GetReportedRatio(Guid instance)
     {
-        lock (_lock) return _pace.Told(instance, Now());
+        lock (_lock) return _pace.GetReportedRatio(instance, Now());
     }
 
     /// <summary>Returns a snapshot of all connected workers.</summary>
@@ -102,11 +102,11 @@ internal sealed class Fleet(TimeProvider time) : IWorkerBuilds
         lock (_lock)
         {
             return [.. _members.Values.Select(member => new FleetMember(member.Worker,
-                _pace.Ratio(member.Worker.Instance, Now()), _pace.IsPassedOver(member.Worker.Instance, Now())))];
+                _pace.GetRatio(member.Worker.Instance, Now()), _pace.IsSkipped(member.Worker.Instance, Now())))];
         }
     }
 
-    private void CountBuilds() => _builds = [.. _members.Values.Select(member => member.Worker.Build).Distinct()];
+    private void UpdateBuilds() => _builds = [.. _members.Values.Select(member => member.Worker.Build).Distinct()];
 
     private TimeSpan Now() => time.GetElapsedTime(_start);
 }

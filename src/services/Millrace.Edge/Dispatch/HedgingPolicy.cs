@@ -10,10 +10,10 @@ internal interface IHedgingPolicy
     /// <summary>Whether delayed tickets can be duplicated.</summary>
     bool MayRepeat => false;
 
-    /// <inheritdoc cref="HedgeClock.After"/>
-    TimeSpan? After(Lane lane) => null;
+    /// <inheritdoc cref="HedgeTimer.GetDelay"/>
+    TimeSpan? GetDelay(Lane lane) => null;
 
-    /// <inheritdoc cref="HedgeClock.TryTake"/>
+    /// <inheritdoc cref="HedgeTimer.TryTake"/>
     bool TryTake() => false;
 
     /// <summary>
@@ -21,14 +21,14 @@ internal interface IHedgingPolicy
     /// </summary>
     bool TryRepeat(Lane lane, int cell, long storedAt) => false;
 
-    /// <inheritdoc cref="HedgeClock.Sent"/>
-    void Sent() { }
+    /// <inheritdoc cref="HedgeTimer.RecordSent"/>
+    void RecordSent() { }
 
-    /// <inheritdoc cref="HedgeClock.Learn"/>
-    void Learn(Lane lane, TimeSpan took) { }
+    /// <inheritdoc cref="HedgeTimer.RecordLatency"/>
+    void RecordLatency(Lane lane, TimeSpan took) { }
 
-    /// <inheritdoc cref="LaneProgress.Claimed"/>
-    void Claimed(Lane lane, int cell, long enqueuedAt) { }
+    /// <inheritdoc cref="LaneProgress.RecordClaim"/>
+    void RecordClaim(Lane lane, int cell, long enqueuedAt) { }
 }
 
 /// <summary>Disables hedging, for an edge whose only worker runs in the same process.</summary>
@@ -41,7 +41,7 @@ internal sealed class HedgingPolicy(IOptions<DispatchOptions> options) : IHedgin
     private const int RepeatsSavedMax = 10;
 
     private readonly Lock _lock = new();
-    private readonly HedgeClock _clock = new(new HedgeRules(
+    private readonly HedgeTimer _clock = new(new HedgeRules(
         options.Value.HedgeShare, options.Value.HedgeMultiple, options.Value.HedgeMin));
 
     private readonly LaneProgress _progress = new();
@@ -49,23 +49,23 @@ internal sealed class HedgingPolicy(IOptions<DispatchOptions> options) : IHedgin
 
     public bool MayRepeat { get; } = options.Value.RepeatShare > 0;
 
-    public void Sent()
+    public void RecordSent()
     {
         lock (_lock)
         {
-            _clock.Sent();
+            _clock.RecordSent();
             _repeats.Earn();
         }
     }
 
-    public void Learn(Lane lane, TimeSpan took)
+    public void RecordLatency(Lane lane, TimeSpan took)
     {
-        lock (_lock) _clock.Learn(lane, took);
+        lock (_lock) _clock.RecordLatency(lane, took);
     }
 
-    public TimeSpan? After(Lane lane)
+    public TimeSpan? GetDelay(Lane lane)
     {
-        lock (_lock) return _clock.After(lane);
+        lock (_lock) return _clock.GetDelay(lane);
     }
 
     public bool TryTake()
@@ -73,13 +73,13 @@ internal sealed class HedgingPolicy(IOptions<DispatchOptions> options) : IHedgin
         lock (_lock) return _clock.TryTake();
     }
 
-    public void Claimed(Lane lane, int cell, long enqueuedAt)
+    public void RecordClaim(Lane lane, int cell, long enqueuedAt)
     {
-        lock (_lock) _progress.Claimed(lane, cell, enqueuedAt);
+        lock (_lock) _progress.RecordClaim(lane, cell, enqueuedAt);
     }
 
     public bool TryRepeat(Lane lane, int cell, long storedAt)
     {
-        lock (_lock) return MayRepeat && _progress.HasPassed(lane, cell, storedAt) && _repeats.TryTake();
+        lock (_lock) return MayRepeat && _progress.IsOvertaken(lane, cell, storedAt) && _repeats.TryTake();
     }
 }

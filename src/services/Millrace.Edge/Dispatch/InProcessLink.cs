@@ -11,7 +11,7 @@ namespace Millrace.Edge.Dispatch;
 /// </summary>
 internal sealed class InProcessLink : IEdgeLink, IDisposable
 {
-    private readonly Dispatcher _open;
+    private readonly Dispatcher _dispatcher;
     private readonly Lazy<Membership> _member;
     private readonly ConcurrentDictionary<Guid, FetchReply> _reading = new();
 
@@ -21,25 +21,25 @@ internal sealed class InProcessLink : IEdgeLink, IDisposable
     /// </param>
     public InProcessLink(Dispatcher open, Func<WorkerIdentity> worker)
     {
-        _open = open;
+        _dispatcher = open;
         _member = new Lazy<Membership>(() => open.Fleet.Join(worker(), static () => { }));
     }
 
     private Guid Instance => _member.Value.Worker.Instance;
 
-    public Task<Fetched> FetchAsync(Ticket ticket, CancellationToken cancellationToken)
+    public Task<ClaimResult> FetchAsync(Ticket ticket, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        var reply = _open.Fetch(ticket.Id, Instance, ticket.Hedge);
-        if (reply.Answer != FetchAnswer.Granted) return Task.FromResult(new Fetched(reply.Answer));
+        var reply = _dispatcher.Fetch(ticket.Id, Instance, ticket.Hedge);
+        if (reply.Status != ClaimStatus.Granted) return Task.FromResult(new ClaimResult(reply.Status));
         _reading[ticket.Id] = reply;
-        return Task.FromResult(new Fetched(
-            FetchAnswer.Granted, reply.Source, reply.Watermark, reply.Remaining, reply.Dispose));
+        return Task.FromResult(new ClaimResult(
+            ClaimStatus.Granted, reply.Source, reply.Watermark, reply.Remaining, reply.Dispose));
     }
 
-    public ValueTask StartedAsync(Ticket ticket)
+    public ValueTask NotifyStartedAsync(Ticket ticket)
     {
-        _open.Started(ticket.Id, Instance);
+        _dispatcher.Started(ticket.Id, Instance);
         return ValueTask.CompletedTask;
     }
 
@@ -48,21 +48,21 @@ internal sealed class InProcessLink : IEdgeLink, IDisposable
         // The kernel has finished reading the source image, so the edge can reuse the buffer.
         EndReading(ticket.Id);
         var shared = outcome with { Image = outcome.Image?.Share() };
-        var isTaken = _open.Deliver(ticket.Id, Instance, shared);
+        var isTaken = _dispatcher.Deliver(ticket.Id, Instance, shared);
         if (!isTaken) shared.Image?.Dispose();
         return Task.FromResult(isTaken);
     }
 
-    public ValueTask GiveUpAsync(Ticket ticket)
+    public ValueTask ReleaseClaimAsync(Ticket ticket)
     {
         _reading.TryRemove(ticket.Id, out _);
-        _open.GaveUp(ticket.Id, Instance);
+        _dispatcher.GaveUp(ticket.Id, Instance);
         return ValueTask.CompletedTask;
     }
 
     public void Dispose()
     {
-        if (_member.IsValueCreated) _open.Fleet.Leave(_member.Value);
+        if (_member.IsValueCreated) _dispatcher.Fleet.Leave(_member.Value);
     }
 
     private void EndReading(Guid id)

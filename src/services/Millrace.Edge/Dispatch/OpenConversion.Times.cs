@@ -11,7 +11,7 @@ internal sealed partial class OpenConversion
     /// The maximum part of the client's deadline that is reserved for sending the response. A tenth of the deadline is
     /// reserved if that is shorter.
     /// </summary>
-    private static readonly TimeSpan AnswerTimeMax = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan ResponseReserveMax = TimeSpan.FromMilliseconds(50);
 
     /// <summary>The interval at which a ticket in an unhealthy cell is checked again.</summary>
     private static readonly TimeSpan UnhealthyRecheck = TimeSpan.FromMilliseconds(500);
@@ -28,10 +28,10 @@ internal sealed partial class OpenConversion
     private int _cell;
     private bool _isExtended;
 
-    private static TimeSpan AnswerTime(TimeSpan remaining) =>
-        remaining / 10 < AnswerTimeMax ? remaining / 10 : AnswerTimeMax;
+    private static TimeSpan GetResponseReserve(TimeSpan remaining) =>
+        remaining / 10 < ResponseReserveMax ? remaining / 10 : ResponseReserveMax;
 
-    private TimeSpan Now() => _edge.Time.GetElapsedTime(_startedAt);
+    private TimeSpan Now() => _dispatcher.Time.GetElapsedTime(_startedAt);
 
     private TimeSpan Remaining()
     {
@@ -39,7 +39,7 @@ internal sealed partial class OpenConversion
         return left > TimeSpan.Zero ? left : TimeSpan.Zero;
     }
 
-    private ConversionTiming Timed(ConversionTiming worked)
+    private ConversionTiming WithQueueTime(ConversionTiming worked)
     {
         var queued = Now() - worked.Converted;
         return worked with { Queued = queued > TimeSpan.Zero ? queued : TimeSpan.Zero };
@@ -51,27 +51,27 @@ internal sealed partial class OpenConversion
         lock (_lock)
         {
             if (!_state.IsStored || !_state.IsUnclaimed) return;
-            _unclaimedDue = Now() + _edge.Options.QueueTimeout;
-            if (_state.MayRepeat && _edge.Hedging.MayRepeat) _repeatDue = Now() + _edge.Options.HedgeMin;
+            _unclaimedDue = Now() + _dispatcher.Options.QueueTimeout;
+            if (_state.MayRepeat && _dispatcher.Hedging.MayRepeat) _repeatDue = Now() + _dispatcher.Options.HedgeMin;
         }
-        Arm();
+        ArmTimer();
     }
 
     /// <summary>Schedules a hedge after a worker has claimed the conversion.</summary>
-    private void PlanHedge()
+    private void ScheduleHedge()
     {
-        if (_edge.Hedging.After(Lane) is not { } after) return;
+        if (_dispatcher.Hedging.GetDelay(Lane) is not { } after) return;
         lock (_lock)
         {
             if (!_state.MayHedge || _hedgeDue != TimeSpan.MaxValue) return;
             // A conversion that waited a long time in the queue still gets the minimum delay with its first worker.
-            _hedgeDue = Later(after, Now() + _edge.Options.HedgeMin);
+            _hedgeDue = Later(after, Now() + _dispatcher.Options.HedgeMin);
         }
-        Arm();
+        ArmTimer();
     }
 
     /// <summary>Sets the timer to the earliest due time. A spurious timer callback is harmless.</summary>
-    private void Arm()
+    private void ArmTimer()
     {
         lock (_lock)
         {
@@ -84,7 +84,7 @@ internal sealed partial class OpenConversion
         }
     }
 
-    private void OnTime()
+    private void OnTimer()
     {
         if (_closed)
         {
@@ -92,17 +92,17 @@ internal sealed partial class OpenConversion
             return;
         }
         lock (_lock) _armedFor = TimeSpan.MaxValue;
-        var step = Due(Now());
-        Act(step, step.State.IsUnclaimed ? "overtaken" : "slow");
-        Arm();
+        var step = ProcessDueEvents(Now());
+        ApplyEffects(step, step.State.IsUnclaimed ? "overtaken" : "slow");
+        ArmTimer();
     }
 
-    private DispatchStep Due(TimeSpan now)
+    private DispatchStep ProcessDueEvents(TimeSpan now)
     {
-        if (now >= _deadline) return Change(state => state.DeadlinePassed());
+        if (now >= _deadline) return Transition(state => state.DeadlinePassed());
         // Cell health is read on every timer callback, so that an outage is detected even without other traffic.
-        var isHealthy = _edge.Tickets.IsHealthy(_cell);
-        if (now >= _unclaimedDue && !TryExtendWait(now, isHealthy)) return Change(state => state.Unclaimed());
+        var isHealthy = _dispatcher.Tickets.IsHealthy(_cell);
+        if (now >= _unclaimedDue && !TryExtendWait(now, isHealthy)) return Transition(state => state.Unclaimed());
         if (now >= _repeatDue && RepeatDue(now) is { Enqueue: not null } repeat) return repeat;
         return now < _hedgeDue ? default : HedgeDue();
     }
@@ -113,36 +113,36 @@ internal sealed partial class OpenConversion
         lock (_lock)
         {
             if (!isHealthy) _unclaimedDue = now + UnhealthyRecheck;
-            else if (_isExtended || Extension() is not { } more) _unclaimedDue = TimeSpan.MaxValue;
+            else if (_isExtended || GetWaitExtension() is not { } more) _unclaimedDue = TimeSpan.MaxValue;
             else (_isExtended, _unclaimedDue) = (true, now + more);
             return _unclaimedDue != TimeSpan.MaxValue;
         }
     }
 
-    private TimeSpan? Extension()
+    private TimeSpan? GetWaitExtension()
     {
-        var timeout = _edge.Options.QueueTimeout;
+        var timeout = _dispatcher.Options.QueueTimeout;
         // A hung worker keeps receiving and holding tickets until the broker detects the failure. That takes up to
         // three heartbeats, much longer than it takes this edge.
-        if (_edge.LostWorkerWithin(timeout * 2)) return timeout;
+        if (_dispatcher.LostWorkerWithin(timeout * 2)) return timeout;
         // A hung broker also delays healthy cells whose consumers are connected to it, for two heartbeats.
-        return _edge.Tickets.SawOutageSince(_startedAt) ? timeout / 2 : null;
+        return _dispatcher.Tickets.SawOutageSince(_startedAt) ? timeout / 2 : null;
     }
 
     private DispatchStep HedgeDue()
     {
         lock (_lock) _hedgeDue = TimeSpan.MaxValue;
         // An image that crashed a kernel is slow because it is being retried in isolation, so it must not be hedged.
-        var isClear = _edge.Poison.Judge(Order) == PoisonVerdict.Clear;
-        return Change(state =>
-            isClear && state.MayHedge && _edge.Hedging.TryTake() ? state.HedgeDue() : new DispatchStep(state));
+        var isClear = _dispatcher.Poison.GetVerdict(Order) == PoisonVerdict.Clear;
+        return Transition(state =>
+            isClear && state.MayHedge && _dispatcher.Hedging.TryTake() ? state.HedgeDue() : new DispatchStep(state));
     }
 
     // An unclaimed ticket is checked repeatedly, because other tickets may overtake it later.
     private DispatchStep RepeatDue(TimeSpan now)
     {
-        lock (_lock) _repeatDue = _state.MayRepeat ? now + _edge.Options.HedgeMin : TimeSpan.MaxValue;
-        return Change(state => state.MayRepeat && _edge.Hedging.TryRepeat(Lane, _cell, _storedAt)
+        lock (_lock) _repeatDue = _state.MayRepeat ? now + _dispatcher.Options.HedgeMin : TimeSpan.MaxValue;
+        return Transition(state => state.MayRepeat && _dispatcher.Hedging.TryRepeat(Lane, _cell, _storedAt)
             ? state.Overtaken()
             : new DispatchStep(state));
     }
@@ -150,30 +150,31 @@ internal sealed partial class OpenConversion
     /// <summary>Stops tracking a conversion whose workers have not reported within the time limit.</summary>
     private void Forget()
     {
-        _edge.Remove(Order.Id);
+        _dispatcher.Remove(Order.Id);
         Dispose();
         _permit.End(_sightEnd);
     }
 
-    private void Learn(Guid worker, ConversionOutcome outcome)
+    private void RecordTimings(Guid worker, ConversionOutcome outcome)
     {
         if (outcome.Image is not { } image) return;
-        _edge.Hedging.Learn(Lane, Now());
+        _dispatcher.Hedging.RecordLatency(Lane, Now());
         var transform = Order.Request.Transform;
-        var frames = Math.Min(Order.Header.Frames, transform.FramesUsedMax(Order.Header.Format));
+        var frames = Math.Min(Order.Header.Frames, transform.GetMaxDecodedFrames(Order.Header.Format));
         if (outcome.Timing.Attempts == 1)
-            _edge.Fleet.Learn(worker, image.Format, outcome.Timing.Converted, Order.Header.PixelsOf(frames));
+            _dispatcher.Fleet.RecordConversion(
+                worker, image.Format, outcome.Timing.Converted, Order.Header.GetPixelCount(frames));
     }
 
     /// <summary>
     /// Classifies an outcome for the first-sight gate. A success that follows a crash does not prove that the image is
     /// safe.
     /// </summary>
-    private FirstSightEnd SightEndOf(ConversionOutcome outcome)
+    private FirstSightOutcome GetFirstSightResult(ConversionOutcome outcome)
     {
         var isDeath = outcome.Failure?.Kind() is FailureKind.Death or FailureKind.Quarantine;
-        if (isDeath || outcome.Timing.Attempts > 1 || _state.Strikes > _strikesBefore) return FirstSightEnd.Death;
-        return outcome.Timing.Attempts == 1 ? FirstSightEnd.Harmless : FirstSightEnd.Unknown;
+        if (isDeath || outcome.Timing.Attempts > 1 || _state.Strikes > _strikesBefore) return FirstSightOutcome.Death;
+        return outcome.Timing.Attempts == 1 ? FirstSightOutcome.Harmless : FirstSightOutcome.Unknown;
     }
 
     private static TimeSpan Earlier(TimeSpan one, TimeSpan other) => one < other ? one : other;

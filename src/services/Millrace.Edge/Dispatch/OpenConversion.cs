@@ -12,32 +12,32 @@ namespace Millrace.Edge.Dispatch;
 /// </summary>
 internal sealed partial class OpenConversion : IDisposable
 {
-    private readonly Dispatcher _edge;
+    private readonly Dispatcher _dispatcher;
     private readonly FirstSightPermit _permit;
     private readonly Lock _lock = new();
-    private readonly TaskCompletionSource<ConversionOutcome> _answer =
+    private readonly TaskCompletionSource<ConversionOutcome> _completion =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private readonly CancellationTokenSource _stop = new();
     private readonly CancellationToken _stopped;
     private readonly List<Task> _enqueues = [];
     private DispatchState _state;
-    private FirstSightEnd _sightEnd = FirstSightEnd.Unknown;
+    private FirstSightOutcome _sightEnd = FirstSightOutcome.Unknown;
     private int _strikesBefore;
     private int _readers;
-    private bool _isTold;
+    private bool _hasOutcome;
     private bool _closed;
 
     /// <summary>Creates the conversion. Call <see cref="RunAsync"/> to start it.</summary>
     public OpenConversion(ConversionOrder order, FirstSightPermit permit, Dispatcher edge)
     {
-        (Order, _permit, _edge) = (order, permit, edge);
+        (Order, _permit, _dispatcher) = (order, permit, edge);
         _stopped = _stop.Token;
-        Lane = LaneChoice.Of(order.Header, order.Request.Transform);
+        Lane = LaneSelector.SelectLane(order.Header, order.Request.Transform);
         _startedAt = edge.Time.GetTimestamp();
-        _deadline = order.Remaining - AnswerTime(order.Remaining);
+        _deadline = order.Remaining - GetResponseReserve(order.Remaining);
         _timer = edge.Time.CreateTimer(
-            static open => ((OpenConversion)open!).OnTime(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+            static open => ((OpenConversion)open!).OnTimer(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>The requested conversion.</summary>
@@ -61,14 +61,14 @@ internal sealed partial class OpenConversion : IDisposable
     public async Task<ConversionOutcome> RunAsync(int strikes, CancellationToken cancellationToken)
     {
         _strikesBefore = strikes;
-        _edge.Add(this);
+        _dispatcher.Add(this);
         try
         {
-            Arm();
-            Act(Change(_ => DispatchState.Begin(strikes)), "");
+            ArmTimer();
+            ApplyEffects(Transition(_ => DispatchState.Begin(strikes)), "");
             await using var hangingUp = cancellationToken.UnsafeRegister(
-                static (open, gone) => ((OpenConversion)open!).Leave(gone), this);
-            return await _answer.Task;
+                static (open, gone) => ((OpenConversion)open!).OnClientDisconnected(gone), this);
+            return await _completion.Task;
         }
         finally
         {
@@ -84,22 +84,22 @@ internal sealed partial class OpenConversion : IDisposable
         {
             step = _state.Fetch(worker, isHedge);
             _state = step.State;
-            if (step.Answer == FetchAnswer.Granted)
+            if (step.Answer == ClaimStatus.Granted)
             {
                 _readers++;
-                if (!_state.IsHedged) _edge.Hedging.Claimed(Lane, _cell, _enqueuedAt);
+                if (!_state.IsHedged) _dispatcher.Hedging.RecordClaim(Lane, _cell, _enqueuedAt);
             }
         }
-        _edge.Trace.Fetched(Order.Id, worker, step.Answer);
-        if (step.Answer != FetchAnswer.Granted) return new FetchReply(step.Answer);
-        PlanHedge();
+        _dispatcher.Trace.Fetched(Order.Id, worker, step.Answer);
+        if (step.Answer != ClaimStatus.Granted) return new FetchReply(step.Answer);
+        ScheduleHedge();
         return new FetchReply(this, worker, step.Number, Remaining());
     }
 
     /// <summary>Records that the worker has passed the image to a kernel.</summary>
     public void Started(Guid worker)
     {
-        _edge.Trace.Started(Order.Id, worker);
+        _dispatcher.Trace.Started(Order.Id, worker);
         lock (_lock) _state = _state.Started(worker);
     }
 
@@ -107,10 +107,10 @@ internal sealed partial class OpenConversion : IDisposable
     /// <param name="number">The claim to release, or null to release any claim of the worker.</param>
     public void GaveUp(Guid worker, int? number)
     {
-        _edge.Trace.Ended(nameof(GaveUp), Order.Id, worker);
+        _dispatcher.Trace.Ended(nameof(GaveUp), Order.Id, worker);
         lock (_lock) _state = _state.GaveUp(worker, number);
         RestartWait();
-        TidyUp();
+        CleanUp();
     }
 
     /// <summary>Handles an outcome from a worker.</summary>
@@ -120,26 +120,26 @@ internal sealed partial class OpenConversion : IDisposable
         bool isTaken, isHedge;
         lock (_lock)
         {
-            isHedge = _state.IsHedgeOf(worker);
+            isHedge = _state.HoldsHedge(worker);
             (_state, isTaken) = _state.Delivered(worker);
-            (_isTold, _sightEnd) = (true, SightEndOf(outcome));
+            (_hasOutcome, _sightEnd) = (true, GetFirstSightResult(outcome));
         }
-        _edge.Trace.Ended(isTaken ? "Delivered" : "DeliveredLate", Order.Id, worker);
-        Learn(worker, outcome);
+        _dispatcher.Trace.Ended(isTaken ? "Delivered" : "DeliveredLate", Order.Id, worker);
+        RecordTimings(worker, outcome);
         if (isTaken)
         {
-            if (isHedge) _edge.Metrics.HedgeWon();
-            _answer.TrySetResult(outcome with { Timing = Timed(outcome.Timing) });
+            if (isHedge) _dispatcher.Metrics.HedgeWon();
+            _completion.TrySetResult(outcome with { Timing = WithQueueTime(outcome.Timing) });
         }
-        TidyUp();
+        CleanUp();
         return isTaken;
     }
 
     /// <summary>Ends the claim of a worker that returned an invalid outcome, gave up or shut down.</summary>
     public void Abandoned(Guid worker)
     {
-        Act(Change(state => state.Abandoned(worker)), "no_outcome");
-        TidyUp();
+        ApplyEffects(Transition(state => state.Abandoned(worker)), "no_outcome");
+        CleanUp();
     }
 
     /// <summary>
@@ -147,16 +147,16 @@ internal sealed partial class OpenConversion : IDisposable
     /// </summary>
     public async Task WorkerLostAsync(WorkerIdentity worker)
     {
-        _edge.Trace.Ended("WorkerLost", Order.Id, worker.Instance);
-        var step = Change(state => state.WorkerLost(worker.Instance));
+        _dispatcher.Trace.Ended("WorkerLost", Order.Id, worker.Instance);
+        var step = Transition(state => state.WorkerLost(worker.Instance));
         if (step.IsStrike)
         {
-            lock (_lock) _sightEnd = FirstSightEnd.Death;
-            var verdict = await _edge.Poison.StrikeAsync(Order, worker);
-            step = Change(state => state.StrikeCounted(verdict));
+            lock (_lock) _sightEnd = FirstSightOutcome.Death;
+            var verdict = await _dispatcher.Poison.StrikeAsync(Order, worker);
+            step = Transition(state => state.StrikeCounted(verdict));
         }
-        Act(step, "worker_lost");
-        TidyUp();
+        ApplyEffects(step, "worker_lost");
+        CleanUp();
     }
 
     /// <summary>Records that a worker has finished reading the source image.</summary>
@@ -171,38 +171,38 @@ internal sealed partial class OpenConversion : IDisposable
         _stop.Dispose();
     }
 
-    private DispatchStep Change(Func<DispatchState, DispatchStep> happen)
+    private DispatchStep Transition(Func<DispatchState, DispatchStep> happen)
     {
         lock (_lock)
         {
-            var step = _edge.Distort(_state, happen(_state));
+            var step = _dispatcher.FaultHook(_state, happen(_state));
             _state = step.State;
             return step;
         }
     }
 
     // Handles a client disconnect. An outcome that arrives at the same time takes precedence over the cancellation.
-    private void Leave(CancellationToken gone)
+    private void OnClientDisconnected(CancellationToken gone)
     {
-        if (HangUp()) _answer.TrySetCanceled(gone);
+        if (TryMarkDisconnected()) _completion.TrySetCanceled(gone);
     }
 
-    private bool HangUp()
+    private bool TryMarkDisconnected()
     {
         lock (_lock)
         {
             if (_state.HasEnded) return false;
-            _state = _state.HungUp();
+            _state = _state.ClientDisconnected();
             return true;
         }
     }
 
-    private void Act(DispatchStep step, string cause)
+    private void ApplyEffects(DispatchStep step, string cause)
     {
         if (step.End is { } failure) Fail(failure);
         if (step.Enqueue is not { } copy) return;
-        if (!copy.IsHedge) _edge.Hedging.Sent();
-        _edge.Metrics.Enqueued(Lane, copy, cause);
+        if (!copy.IsHedge) _dispatcher.Hedging.RecordSent();
+        _dispatcher.Metrics.Enqueued(Lane, copy, cause);
         var enqueue = EnqueueAsync(copy);
         lock (_lock) _enqueues.Add(enqueue);
     }
@@ -211,39 +211,41 @@ internal sealed partial class OpenConversion : IDisposable
     {
         try
         {
-            var ticket = _edge.Tickets.Write(Order, Lane, copy, Remaining());
-            lock (_lock) (_cell, _enqueuedAt) = (ticket.Cell, _edge.Time.GetTimestamp());
-            _edge.Trace.Enqueueing(ticket);
-            var outcome = await _edge.Queue.EnqueueAsync(ticket, _stopped);
-            if (outcome == EnqueueOutcome.Stored) _edge.Trace.Stored(ticket);
-            lock (_lock) _storedAt = _edge.Time.GetTimestamp();
-            Act(Change(state => After(state, copy, outcome)), "");
+            var ticket = _dispatcher.Tickets.Write(Order, Lane, copy, Remaining());
+            lock (_lock) (_cell, _enqueuedAt) = (ticket.Cell, _dispatcher.Time.GetTimestamp());
+            _dispatcher.Trace.Enqueueing(ticket);
+            var outcome = await _dispatcher.Queue.EnqueueAsync(ticket, _stopped);
+            if (outcome == EnqueueOutcome.Stored) _dispatcher.Trace.Stored(ticket);
+            lock (_lock) _storedAt = _dispatcher.Time.GetTimestamp();
+            ApplyEffects(Transition(state => GetStepAfterEnqueue(state, copy, outcome)), "");
             RestartWait();
         }
         catch (OperationCanceledException) when (_stopped.IsCancellationRequested)
         {
             // The request has already been completed or canceled. A worker that leases the ticket will find it gone.
         }
-        catch (Exception exception) when (!_answer.TrySetException(exception))
+        catch (Exception exception) when (!_completion.TrySetException(exception))
         {
             // Queue errors are passed to the waiting request by the filter, and are ignored once the request has
             // completed.
         }
     }
 
-    private static DispatchStep After(DispatchState state, TicketCopy copy, EnqueueOutcome outcome) =>
-        outcome == EnqueueOutcome.Full ? state.Refused(copy) : new DispatchStep(state.Stored(copy));
+    private static DispatchStep GetStepAfterEnqueue(DispatchState state, TicketCopy copy, EnqueueOutcome outcome) =>
+        outcome == EnqueueOutcome.Full ? state.Rejected(copy) : new DispatchStep(state.Stored(copy));
 
     private void Fail(ConversionFailure failure)
     {
-        if (failure is ConversionFailure.QueueDeadline or ConversionFailure.QueueUnavailable) _edge.Metrics.Expired();
-        if (failure is ConversionFailure.Quarantined) _edge.Metrics.RefusedQuarantined();
-        _answer.TrySetResult(ConversionOutcome.Of(failure, Dispatcher.ReasonOf(failure), Timed(default)));
+        if (failure is ConversionFailure.QueueDeadline or ConversionFailure.QueueUnavailable)
+            _dispatcher.Metrics.Expired();
+        if (failure is ConversionFailure.Quarantined) _dispatcher.Metrics.RejectedQuarantined();
+        _completion.TrySetResult(
+            ConversionOutcome.From(failure, Dispatcher.GetFailureMessage(failure), WithQueueTime(default)));
     }
 
     private async Task CloseAsync()
     {
-        HangUp();
+        TryMarkDisconnected();
         // Canceling synchronously is safe, because it only ends enqueue operations, which have no further work to do.
         _stop.Cancel();
         Task[] enqueues;
@@ -252,27 +254,27 @@ internal sealed partial class OpenConversion : IDisposable
         await Task.WhenAll(enqueues);
         if (isRead) Order.KeepSource?.Invoke();
         lock (_lock) _closed = true;
-        _timer.Change(_edge.Options.AftermathMax, Timeout.InfiniteTimeSpan);
-        TidyUp();
+        _timer.Change(_dispatcher.Options.AftermathMax, Timeout.InfiniteTimeSpan);
+        CleanUp();
     }
 
     /// <summary>
     /// Ends the first-sight permit once a kernel has produced an outcome. Removes the conversion once no client is
     /// waiting and no worker holds a claim.
     /// </summary>
-    private void TidyUp()
+    private void CleanUp()
     {
         bool isOver;
-        FirstSightEnd end;
+        FirstSightOutcome end;
         lock (_lock)
         {
-            isOver = _closed && _state.IsUnclaimed && _state.Striking == 0;
-            if (!isOver && !_isTold) return;
+            isOver = _closed && _state.IsUnclaimed && _state.PendingStrikes == 0;
+            if (!isOver && !_hasOutcome) return;
             end = _sightEnd;
         }
         if (isOver)
         {
-            _edge.Remove(Order.Id);
+            _dispatcher.Remove(Order.Id);
             Dispose();
         }
         _permit.End(end);

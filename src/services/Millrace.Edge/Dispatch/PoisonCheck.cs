@@ -22,18 +22,18 @@ internal sealed partial class PoisonCheck(
     /// connected build, because another build may be able to decode it. The result is clear only if the image is clear
     /// for every build, and suspect otherwise.
     /// </summary>
-    public PoisonVerdict Judge(ConversionOrder order)
+    public PoisonVerdict GetVerdict(ConversionOrder order)
     {
         var builds = Builds();
         if (builds.Count == 0) return PoisonVerdict.Clear;
         var transform = order.Request.Transform.ToString();
-        var work = WorkKind.Of(order.Header.Format, order.Request.Transform);
+        var work = WorkKind.From(order.Header.Format, order.Request.Transform);
         var (quarantined, clear) = (0, 0);
         foreach (var build in builds)
         {
-            var verdict = ledger.Judge(
-                Fingerprint.OfImage(order.ContentHash, build),
-                Fingerprint.OfRequest(order.ContentHash, build, transform),
+            var verdict = ledger.GetVerdict(
+                Fingerprint.ForImage(order.ContentHash, build),
+                Fingerprint.ForRequest(order.ContentHash, build, transform),
                 order.Tenant,
                 work);
             if (verdict == PoisonVerdict.Quarantined) quarantined++;
@@ -52,21 +52,21 @@ internal sealed partial class PoisonCheck(
     {
         LogStrike(order.Id, worker.Name);
         _lostBuild = worker.Build;
-        var (fingerprint, request) = OfLoss(order, worker.Build);
+        var (fingerprint, request) = GetLossFingerprints(order, worker.Build);
         // The strike does not count against the tenant's crash budget. Most workers are lost for reasons unrelated to
         // the many images they are processing, and a quarantine kernel would not prevent the next loss.
         var strike = new Strike(
-            LossId(worker.Instance, fingerprint), fingerprint, order.Tenant, DeathCause.Worker, options.Value.Name,
+            LossId(worker.Instance, fingerprint), fingerprint, order.Tenant, CrashCause.Worker, options.Value.Name,
             time.GetUtcNow(), request, WorkKind.None);
         using var timeout = new CancellationTokenSource(options.Value.StrikeTimeout, time);
         try
         {
-            return await ledger.StrikeAsync(strike, timeout.Token).WaitAsync(timeout.Token);
+            return await ledger.AddStrikeAsync(strike, timeout.Token).WaitAsync(timeout.Token);
         }
         catch (Exception exception) when (exception is OperationCanceledException or IOException or TimeoutException)
         {
             LogStrikeLost(order.Id, exception.Message);
-            return Judge(order) == PoisonVerdict.Quarantined ? PoisonVerdict.Quarantined : PoisonVerdict.Suspect;
+            return GetVerdict(order) == PoisonVerdict.Quarantined ? PoisonVerdict.Quarantined : PoisonVerdict.Suspect;
         }
     }
 
@@ -75,23 +75,26 @@ internal sealed partial class PoisonCheck(
     /// Workers normally record acquittals, but they cannot see these strikes. Call this before dispatching the
     /// conversion.
     /// </summary>
-    public IReadOnlyList<Strike> UnsharedLosses(ConversionOrder order)
+    public IReadOnlyList<Strike> GetUnreplicatedLosses(ConversionOrder order)
     {
         // If several builds are connected, the edge cannot tell which build succeeded.
-        if (ledger.Behind is null || fleet.Builds is not [var build]) return [];
-        return OfLoss(order, build) is (var image, { } request) ? ledger.Losses(image, request) : [];
+        if (ledger.LagReason is null || fleet.Builds is not [var build]) return [];
+        return GetLossFingerprints(order, build) is (var image, { } request)
+            ? ledger.GetLiftableStrikes(image, request)
+            : [];
     }
 
     /// <summary>
-    /// Records an acquittal for a strike returned by <see cref="UnsharedLosses"/>. Responses must not wait for this
-    /// task.
+    /// Records an acquittal for a strike returned by <see cref="GetUnreplicatedLosses"/>. Responses must not wait for
+    /// this task.
     /// </summary>
     public async Task AcquitAsync(Strike loss)
     {
         using var timeout = new CancellationTokenSource(options.Value.StrikeTimeout, time);
         try
         {
-            await ledger.AddAsync(PoisonEvent.Acquitted.Of(loss, options.Value.Name, time.GetUtcNow()), timeout.Token);
+            await ledger.AddAsync(
+                PoisonEvent.Acquitted.Create(loss, options.Value.Name, time.GetUtcNow()), timeout.Token);
         }
         catch (Exception exception) when (exception is OperationCanceledException or IOException or TimeoutException)
         {
@@ -105,18 +108,18 @@ internal sealed partial class PoisonCheck(
     /// strike. If the request has a watermark, the watermark may be the cause. The strike then counts against the
     /// request only and cannot be disproved, because the request text does not identify the watermark.
     /// </summary>
-    public static (Fingerprint Subject, Fingerprint? Request) OfLoss(ConversionOrder order, string build)
+    public static (Fingerprint Subject, Fingerprint? Request) GetLossFingerprints(ConversionOrder order, string build)
     {
-        var request = Fingerprint.OfRequest(order.ContentHash, build, order.Request.Transform.ToString());
+        var request = Fingerprint.ForRequest(order.ContentHash, build, order.Request.Transform.ToString());
         return order.Request.Watermark.IsEmpty
-            ? (Fingerprint.OfImage(order.ContentHash, build), request)
+            ? (Fingerprint.ForImage(order.ContentHash, build), request)
             : (request, null);
     }
 
     // When no worker is connected, the next worker to connect normally checks the ledger itself. While the ledger is
     // unavailable, only this edge can apply the strikes.
     private IReadOnlyList<string> Builds() =>
-        fleet.Builds is [] && ledger.Behind is not null && _lostBuild is { } lost ? [lost] : fleet.Builds;
+        fleet.Builds is [] && ledger.LagReason is not null && _lostBuild is { } lost ? [lost] : fleet.Builds;
 
     // The ID is deterministic, so one worker loss produces one strike regardless of how many copies of the image the
     // worker held or how many edges report it. Otherwise, a single kill could quarantine a popular image.

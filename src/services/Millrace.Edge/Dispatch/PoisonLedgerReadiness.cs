@@ -14,5 +14,5 @@ internal sealed class PoisonLedgerReadiness(IPoisonLedger ledger, TimeProvider t
 
     private readonly long _startedAt = time.GetTimestamp();
 
-    public string? Unready => time.GetElapsedTime(_startedAt) < WaitMax ? ledger.Behind : null;
+    public string? NotReadyReason => time.GetElapsedTime(_startedAt) < WaitMax ? ledger.LagReason : null;
 }

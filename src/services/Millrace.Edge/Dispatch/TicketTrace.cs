@@ -21,7 +21,7 @@ internal sealed partial class TicketTrace(ILoggerFactory logs)
         Log(nameof(Stored), ticket.Id, ticket.Tenant, ticket.Lane.Name(), ticket.Cell, ticket.Attempt);
 
     /// <summary>Logs a worker's request for the source image.</summary>
-    public void Fetched(Guid job, Guid worker, FetchAnswer answer) => LogWorker(nameof(Fetched), job, worker, answer);
+    public void Fetched(Guid job, Guid worker, ClaimStatus answer) => LogWorker(nameof(Fetched), job, worker, answer);
 
     /// <summary>Logs that a worker has passed the image to a kernel.</summary>
     public void Started(Guid job, Guid worker) => LogWorker(nameof(Started), job, worker, null);
@@ -33,7 +33,7 @@ internal sealed partial class TicketTrace(ILoggerFactory logs)
     public void Ended(string how, Guid job, Guid worker) => LogWorker(how, job, worker, null);
 
     [LoggerMessage(3034, LogLevel.Debug, "{Step}: job {Job}, worker {Worker}, fetch status {Answer}.")]
-    private partial void LogWorker(string step, Guid job, Guid worker, FetchAnswer? answer);
+    private partial void LogWorker(string step, Guid job, Guid worker, ClaimStatus? answer);
 
     [LoggerMessage(
         3033, LogLevel.Debug, "{Step}: job {Job}, tenant {Tenant}, lane {Lane}, cell {Cell}, attempt {Attempt}.")]

@@ -19,7 +19,7 @@ internal sealed class TicketWriter(IJobQueue queue, EdgeAddress address, TimePro
         Id = order.Id,
         Tenant = order.Tenant,
         Lane = lane,
-        Cell = CellOf(order.Tenant),
+        Cell = SelectCell(order.Tenant),
         Transform = order.Request.Transform.ToString(),
         Source = address.Source,
         ContentHash = order.ContentHash,
@@ -46,10 +46,11 @@ internal sealed class TicketWriter(IJobQueue queue, EdgeAddress address, TimePro
         return health;
     }
 
-    private int CellOf(string tenant)
+    private int SelectCell(string tenant)
     {
         var health = ReadHealth();
-        return CellChoice.For(CellChoice.Of(tenant, Math.Max(1, health.Count)), cell => IsHealthy(health, cell));
+        return CellSelector.SelectCell(
+            CellSelector.GetCells(tenant, Math.Max(1, health.Count)), cell => IsHealthy(health, cell));
     }
 
     private static bool IsHealthy(IReadOnlyList<CellHealth> health, int cell)
@@ -66,5 +67,5 @@ internal sealed class TicketWriter(IJobQueue queue, EdgeAddress address, TimePro
 internal sealed class EdgeAddress
 {
     /// <summary>The address written into every ticket. Set once, before the first ticket is created.</summary>
-    public string Source { get; set; } = Ticket.Here;
+    public string Source { get; set; } = Ticket.InProcessSource;
 }

@@ -10,37 +10,37 @@ namespace Millrace.Edge.Internal;
 internal sealed partial class BearerCheck(AcceptedSecrets secrets, TimeProvider time, ILogger<BearerCheck> log)
 {
     private const string Scheme = "Bearer ";
-    private static readonly TimeSpan ToldEvery = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(1);
 
     private readonly Lock _lock = new();
-    private long? _toldAt;
-    private int _untold;
+    private long? _loggedAt;
+    private int _suppressed;
 
     /// <summary>Passes an authenticated request to the next middleware, and rejects any other request.</summary>
     public Task HandleAsync(HttpContext context, RequestDelegate next)
     {
-        if (Holds(context.Request.Headers.Authorization.ToString())) return next(context);
-        Tell(context.Connection.RemoteIpAddress?.ToString() ?? "");
+        if (IsAuthorized(context.Request.Headers.Authorization.ToString())) return next(context);
+        LogRejection(context.Connection.RemoteIpAddress?.ToString() ?? "");
         context.Response.StatusCode = StatusCodes.Status401Unauthorized;
         context.Response.Headers.WWWAuthenticate = Scheme.TrimEnd();
         context.Response.Headers.Connection = "close";
         return Task.CompletedTask;
     }
 
-    private bool Holds(string header) =>
-        header.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase) && secrets.Have(header[Scheme.Length..]);
+    private bool IsAuthorized(string header) =>
+        header.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase) && secrets.Contains(header[Scheme.Length..]);
 
-    private void Tell(string peer)
+    private void LogRejection(string peer)
     {
         int untold;
         lock (_lock)
         {
-            if (_toldAt is { } at && time.GetElapsedTime(at) < ToldEvery)
+            if (_loggedAt is { } at && time.GetElapsedTime(at) < LogInterval)
             {
-                _untold++;
+                _suppressed++;
                 return;
             }
-            (_toldAt, untold, _untold) = (time.GetTimestamp(), _untold, 0);
+            (_loggedAt, untold, _suppressed) = (time.GetTimestamp(), _suppressed, 0);
         }
         LogWrong(peer, untold);
     }

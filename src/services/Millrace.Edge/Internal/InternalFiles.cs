@@ -16,31 +16,31 @@ internal sealed class InternalFiles : IValidateOptions<InternalOptions>
         try
         {
             AcceptedSecrets.Read(options.SecretFile);
-            var addresses = Addresses(options);
-            if (addresses.Any(IsSecure)) Certificate(options);
-            if (options.ClientAuthority.Length > 0) Authority(options);
+            var addresses = ParseAddresses(options);
+            if (addresses.Any(IsSecure)) LoadCertificate(options);
+            if (options.ClientAuthority.Length > 0) LoadClientAuthority(options);
             return options.Advertised.Length == 0 && IsWildcard(addresses[0])
-                ? Refuse($"Advertised must be set because workers cannot connect to the wildcard in '{options.Urls}'")
+                ? Fail($"Advertised must be set because workers cannot connect to the wildcard in '{options.Urls}'")
                 : ValidateOptionsResult.Success;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or FormatException
             or CryptographicException or ArgumentException)
         {
-            return Refuse(exception.Message);
+            return Fail(exception.Message);
         }
     }
 
     /// <summary>Parses the addresses to listen on.</summary>
     /// <exception cref="FormatException">An address is invalid.</exception>
-    public static IReadOnlyList<BindingAddress> Addresses(InternalOptions options) =>
+    public static IReadOnlyList<BindingAddress> ParseAddresses(InternalOptions options) =>
         [.. options.Urls.Split(';', StringSplitOptions.RemoveEmptyEntries).Select(url => BindingAddress.Parse(url))];
 
     /// <summary>Loads the server certificate and its private key.</summary>
-    public static X509Certificate2 Certificate(InternalOptions options) =>
+    public static X509Certificate2 LoadCertificate(InternalOptions options) =>
         X509Certificate2.CreateFromPemFile(options.Certificate, options.CertificateKey);
 
     /// <summary>Loads the certificate of the authority that signs worker certificates.</summary>
-    public static X509Certificate2 Authority(InternalOptions options) =>
+    public static X509Certificate2 LoadClientAuthority(InternalOptions options) =>
         X509CertificateLoader.LoadCertificateFromFile(options.ClientAuthority);
 
     /// <summary>Returns whether an address uses HTTPS.</summary>
@@ -49,6 +49,6 @@ internal sealed class InternalFiles : IValidateOptions<InternalOptions>
 
     private static bool IsWildcard(BindingAddress address) => address.Host is "*" or "+" or "0.0.0.0" or "[::]";
 
-    private static ValidateOptionsResult Refuse(string reason) =>
+    private static ValidateOptionsResult Fail(string reason) =>
         ValidateOptionsResult.Fail($"The Edge:Internal settings are invalid: {reason.TrimEnd('.')}.");
 }

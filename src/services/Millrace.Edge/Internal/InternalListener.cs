@@ -24,7 +24,7 @@ internal static class InternalListener
         server.Limits.KeepAliveTimeout = KeepAlive;
         server.Limits.RequestHeadersTimeout = HeadersTimeout;
         server.Limits.MaxRequestBodySize = ResultBodyMax(options);
-        foreach (var address in InternalFiles.Addresses(options)) Listen(server, address, options);
+        foreach (var address in InternalFiles.ParseAddresses(options)) Listen(server, address, options);
     }
 
     /// <summary>
@@ -38,7 +38,7 @@ internal static class InternalListener
         void Use(ListenOptions listen)
         {
             listen.Protocols = HttpProtocols.Http1;
-            if (InternalFiles.IsSecure(address)) listen.UseHttps(https => Secure(https, options));
+            if (InternalFiles.IsSecure(address)) listen.UseHttps(https => ConfigureTls(https, options));
         }
 
         if (IPAddress.TryParse(address.Host.Trim('[', ']'), out var ip)) server.Listen(ip, address.Port, Use);
@@ -46,11 +46,11 @@ internal static class InternalListener
         else server.ListenAnyIP(address.Port, Use);
     }
 
-    private static void Secure(HttpsConnectionAdapterOptions https, InternalOptions options)
+    private static void ConfigureTls(HttpsConnectionAdapterOptions https, InternalOptions options)
     {
-        https.ServerCertificate = InternalFiles.Certificate(options);
+        https.ServerCertificate = InternalFiles.LoadCertificate(options);
         if (options.ClientAuthority.Length == 0) return;
-        var authority = InternalFiles.Authority(options);
+        var authority = InternalFiles.LoadClientAuthority(options);
         https.ClientCertificateMode = ClientCertificateMode.RequireCertificate;
         https.ClientCertificateValidation = (certificate, _, errors) =>
             (errors & SslPolicyErrors.RemoteCertificateNotAvailable) == 0 && IsSignedBy(authority, certificate);

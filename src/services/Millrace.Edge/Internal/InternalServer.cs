@@ -69,28 +69,30 @@ internal sealed partial class InternalServer(
         });
         app.UseRouting();
         app.Use(next => context => KnownQuery.HandleAsync(context, next));
-        MapForWorkers(app.MapGroup("").ReadsWhatItKnows(), app.Lifetime.ApplicationStopping);
-        MapForOperators(app.MapGroup("").Reads());
+        MapForWorkers(app.MapGroup("").IgnoresUnknownQuery(), app.Lifetime.ApplicationStopping);
+        MapForOperators(app.MapGroup("").AcceptsQuery());
         return app;
     }
 
     private void MapForWorkers(RouteGroupBuilder routes, CancellationToken stopping)
     {
-        routes.Map(HandoverWire.SessionPath, (RequestDelegate)(context => session.HandleAsync(context, stopping)));
-        routes.MapGet(HandoverWire.SourcePath + "{id}", (RequestDelegate)source.FetchAsync);
-        routes.MapDelete(HandoverWire.SourcePath + "{id}", (RequestDelegate)source.GiveUpAsync);
-        routes.MapPost(HandoverWire.ResultPath + "{id}", (RequestDelegate)result.HandleAsync);
+        routes.Map(
+            WorkerProtocolHttp.SessionPath, (RequestDelegate)(context => session.HandleAsync(context, stopping)));
+        routes.MapGet(WorkerProtocolHttp.SourcePath + "{id}", (RequestDelegate)source.FetchAsync);
+        routes.MapDelete(WorkerProtocolHttp.SourcePath + "{id}", (RequestDelegate)source.ReleaseClaimAsync);
+        routes.MapPost(WorkerProtocolHttp.ResultPath + "{id}", (RequestDelegate)result.HandleAsync);
     }
 
     private void MapForOperators(RouteGroupBuilder routes)
     {
-        routes.MapGet(Prefix + "poison", (RequestDelegate)operators.ListAsync).Reads("limit");
+        routes.MapGet(Prefix + "poison", (RequestDelegate)operators.ListAsync).AcceptsQuery("limit");
         routes.MapDelete(Prefix + "poison/{**fingerprint}", (RequestDelegate)operators.ReleaseAsync);
-        routes.MapGet(Prefix + "dead", (RequestDelegate)operators.ListDeadAsync).Reads("limit");
+        routes.MapGet(Prefix + "dead", (RequestDelegate)operators.ListDeadAsync).AcceptsQuery("limit");
         routes.MapGet(Prefix + "status", (RequestDelegate)operators.StatusAsync);
-        routes.MapDelete(Prefix + "pictures", (RequestDelegate)purge.HandleAsync).Reads(PurgeEndpoint.Names);
+        routes.MapDelete(Prefix + "pictures", (RequestDelegate)purge.HandleAsync).AcceptsQuery(PurgeEndpoint.Names);
         if (usage is null) return;
-        routes.MapGet(Prefix + "usage", (RequestDelegate)usage.GetAnyAsync).Reads(["tenant", .. UsageQuery.Names]);
+        routes.MapGet(Prefix + "usage", (RequestDelegate)usage.GetForOperatorAsync).AcceptsQuery(
+            ["tenant", .. UsageQuery.Names]);
     }
 
     [LoggerMessage(3045, LogLevel.Information, "Listening for workers on {Urls}, advertised as {Advertised}.")]

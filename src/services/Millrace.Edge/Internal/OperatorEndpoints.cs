@@ -23,7 +23,7 @@ internal sealed partial class OperatorEndpoints(
     private const int LimitDefault = 100;
     private const int LimitMax = 1000;
     private const int OperatorLengthMax = 64;
-    private const string LimitRefusal = "The limit parameter must be an integer from 0 to 1000.";
+    private const string InvalidLimitMessage = "The limit parameter must be an integer from 0 to 1000.";
 
     private readonly Guid _instance = Guid.CreateVersion7(time.GetUtcNow());
 
@@ -32,11 +32,11 @@ internal sealed partial class OperatorEndpoints(
     /// </summary>
     public Task ListAsync(HttpContext context)
     {
-        if (LimitOf(context) is not { } limit) return RefuseAsync(context, LimitRefusal);
-        IReadOnlyList<PoisonAnswer> list =
-            [.. ledger.List().OrderByDescending(entry => entry.LastAt).Take(limit).Select(Answer)];
+        if (ParseLimit(context) is not { } limit) return RejectAsync(context, InvalidLimitMessage);
+        IReadOnlyList<PoisonEntryResponse> list =
+            [.. ledger.List().OrderByDescending(entry => entry.LastAt).Take(limit).Select(ToResponse)];
         return context.Response.WriteAsJsonAsync(
-            list, OperatorAnswers.Default.IReadOnlyListPoisonAnswer, cancellationToken: context.RequestAborted);
+            list, OperatorJson.Default.IReadOnlyListPoisonEntryResponse, cancellationToken: context.RequestAborted);
     }
 
     /// <summary>
@@ -49,12 +49,12 @@ internal sealed partial class OperatorEndpoints(
         var name = context.Request.Headers[Operator].ToString();
         if (text.Length is 0 or > Fingerprint.LengthMax || !text.All(c => c == '/' || char.IsAsciiHexDigitLower(c)))
         {
-            await RefuseAsync(context, "The fingerprint is not valid.");
+            await RejectAsync(context, "The fingerprint is not valid.");
             return;
         }
         if (name.Length is 0 or > OperatorLengthMax)
         {
-            await RefuseAsync(context, $"The {Operator} header must contain the operator's name (1 to 64 characters).");
+            await RejectAsync(context, $"The {Operator} header must contain the operator's name (1 to 64 characters).");
             return;
         }
         var isKnown = await ledger.ReleaseAsync(
@@ -68,36 +68,37 @@ internal sealed partial class OperatorEndpoints(
     /// </summary>
     public async Task ListDeadAsync(HttpContext context)
     {
-        if (LimitOf(context) is not { } limit)
+        if (ParseLimit(context) is not { } limit)
         {
-            await RefuseAsync(context, LimitRefusal);
+            await RejectAsync(context, InvalidLimitMessage);
             return;
         }
         IReadOnlyList<DeadJob> list = dead is null ? [] : await dead.ListAsync(limit, context.RequestAborted);
         await context.Response.WriteAsJsonAsync(
-            list, OperatorAnswers.Default.IReadOnlyListDeadJob, cancellationToken: context.RequestAborted);
+            list, OperatorJson.Default.IReadOnlyListDeadJob, cancellationToken: context.RequestAborted);
     }
 
     /// <summary>Handles <c>GET /internal/v1/status</c>.</summary>
     public Task StatusAsync(HttpContext context) => context.Response.WriteAsJsonAsync(
-        new StatusAnswer(
-            options.Value.Name, _instance, [.. fleet.List().Select(Answer)], [.. queue.Health.Select(Answer)],
-            open.Count, open.Claimed, gate.Waiting, ledger.Behind),
-        OperatorAnswers.Default.StatusAnswer, cancellationToken: context.RequestAborted);
+        new EdgeStatusResponse(
+            options.Value.Name, _instance, [.. fleet.List().Select(ToResponse)], [.. queue.Health.Select(ToResponse)],
+            open.Count, open.Claimed, gate.Waiting, ledger.LagReason),
+        OperatorJson.Default.EdgeStatusResponse, cancellationToken: context.RequestAborted);
 
-    private static PoisonAnswer Answer(PoisonEntry entry) => new(
+    private static PoisonEntryResponse ToResponse(PoisonEntry entry) => new(
         entry.Fingerprint.Text, entry.Strikes, entry.IsQuarantined, entry.Tenant,
         entry.Cause.ToString().ToLowerInvariant(), entry.Witness, entry.LastAt, entry.ExpiresAt);
 
-    private static WorkerAnswer Answer(FleetMember member) => new(
+    private static WorkerStatusResponse ToResponse(FleetMember member) => new(
         member.Worker.Name, member.Worker.Instance, member.Worker.Build, member.Worker.Kernels, member.Pace,
         member.IsPassedOver);
 
-    private static CellAnswer Answer(CellHealth cell) => new(
+    private static CellStatusResponse ToResponse(CellHealth cell) => new(
         cell.Cell, cell.IsHealthy, cell.Reason,
-        [.. cell.Lanes.Select(lane => new LaneAnswer(lane.Lane.Name(), lane.Depth, lane.OldestAge.TotalSeconds))]);
+        [.. cell.Lanes.Select(
+            lane => new LaneStatusResponse(lane.Lane.Name(), lane.Depth, lane.OldestAge.TotalSeconds))]);
 
-    private static int? LimitOf(HttpContext context)
+    private static int? ParseLimit(HttpContext context)
     {
         var text = context.Request.Query["limit"].ToString();
         if (text.Length == 0) return LimitDefault;
@@ -106,7 +107,7 @@ internal sealed partial class OperatorEndpoints(
             : null;
     }
 
-    private static Task RefuseAsync(HttpContext context, string reason)
+    private static Task RejectAsync(HttpContext context, string reason)
     {
         context.Response.StatusCode = StatusCodes.Status400BadRequest;
         return context.Response.WriteAsync(reason + "\n", context.RequestAborted);

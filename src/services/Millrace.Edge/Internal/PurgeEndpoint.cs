@@ -8,7 +8,7 @@ namespace Millrace.Edge.Internal;
 /// Handles <c>DELETE /internal/v1/pictures?tenant=…</c>, which purges a tenant's images from this edge's cache,
 /// optionally filtered by <c>source</c> or <c>tag</c>. Each edge has its own cache and must be purged separately.
 /// </summary>
-internal sealed partial class PurgeEndpoint(ILogger<PurgeEndpoint> log, PictureCache? cache = null)
+internal sealed partial class PurgeEndpoint(ILogger<PurgeEndpoint> log, ImageCache? cache = null)
 {
     /// <summary>The accepted query parameters.</summary>
     public static readonly string[] Names = ["tenant", "source", "tag"];
@@ -25,12 +25,12 @@ internal sealed partial class PurgeEndpoint(ILogger<PurgeEndpoint> log, PictureC
         var name = context.Request.Headers[OperatorEndpoints.Operator].ToString();
         if (tenant is null)
         {
-            await RefuseAsync(context, StatusCodes.Status400BadRequest, "The tenant parameter is required.");
+            await RejectAsync(context, StatusCodes.Status400BadRequest, "The tenant parameter is required.");
             return;
         }
         if (name.Length is 0 or > OperatorLengthMax)
         {
-            await RefuseAsync(context, StatusCodes.Status400BadRequest,
+            await RejectAsync(context, StatusCodes.Status400BadRequest,
                 $"The {OperatorEndpoints.Operator} header must contain the operator's name (1 to 64 characters).");
             return;
         }
@@ -38,14 +38,14 @@ internal sealed partial class PurgeEndpoint(ILogger<PurgeEndpoint> log, PictureC
         LogPurged(tenant, source?.Split('?')[0], tag, name, purged);
         await (purged is { } count
             ? context.Response.WriteAsJsonAsync(
-                new PurgeAnswer(count), OperatorAnswers.Default.PurgeAnswer, cancellationToken: context.RequestAborted)
-            : RefuseAsync(context, StatusCodes.Status503ServiceUnavailable,
+                new PurgeResponse(count), OperatorJson.Default.PurgeResponse, cancellationToken: context.RequestAborted)
+            : RejectAsync(context, StatusCodes.Status503ServiceUnavailable,
                 "The disk cache cannot delete images at the moment. Retry shortly."));
 
         string? Text(string wanted) => query[wanted].ToString() is { Length: > 0 } text ? text : null;
     }
 
-    private static Task RefuseAsync(HttpContext context, int status, string reason)
+    private static Task RejectAsync(HttpContext context, int status, string reason)
     {
         context.Response.StatusCode = status;
         return context.Response.WriteAsync(reason + "\n", context.RequestAborted);

@@ -7,25 +7,25 @@ using Millrace.Imaging.Conversions;
 namespace Millrace.Edge.Internal;
 
 /// <summary>
-/// Handles <c>POST /internal/v1/results/{id}</c> as defined by <see cref="HandoverWire"/>. Returns 204 if the result is
-/// accepted, 410 if no client is waiting, 412 if the worker has no session, or 400 if the result is invalid. After an
-/// invalid result, the conversion is retried.
+/// Handles <c>POST /internal/v1/results/{id}</c> as defined by <see cref="WorkerProtocolHttp"/>. Returns 204 if the
+/// result is accepted, 410 if no client is waiting, 412 if the worker has no session, or 400 if the result is invalid.
+/// After an invalid result, the conversion is retried.
 /// </summary>
 internal sealed class ResultEndpoint(Dispatcher open, Fleet fleet, IOptions<InternalOptions> options)
 {
     public async Task HandleAsync(HttpContext context)
     {
-        context.Response.StatusCode = WorkerHeaders.Ticket(context) is { } id
-            && WorkerHeaders.Worker(context) is { } worker
-                ? await TakeAsync(context, id, worker)
+        context.Response.StatusCode = WorkerHeaders.GetTicketId(context) is { } id
+            && WorkerHeaders.GetWorkerId(context) is { } worker
+                ? await ReceiveAsync(context, id, worker)
                 : StatusCodes.Status400BadRequest;
     }
 
-    private async Task<int> TakeAsync(HttpContext context, Guid id, Guid worker)
+    private async Task<int> ReceiveAsync(HttpContext context, Guid id, Guid worker)
     {
         if (fleet.Find(worker) is null) return StatusCodes.Status412PreconditionFailed;
         // Skip reading the body, because the result is no longer needed.
-        if (!open.Knows(id)) return StatusCodes.Status410Gone;
+        if (!open.Contains(id)) return StatusCodes.Status410Gone;
         try
         {
             if (await ReadAsync(context) is { } outcome) return Deliver(id, worker, outcome);
@@ -38,7 +38,7 @@ internal sealed class ResultEndpoint(Dispatcher open, Fleet fleet, IOptions<Inte
         catch (Exception exception) when (exception is IOException or OperationCanceledException)
         {
             // The connection failed. The worker either delivers the result again or is detected as lost.
-            fleet.Failed(worker);
+            fleet.RecordFailure(worker);
             return StatusCodes.Status408RequestTimeout;
         }
         open.Abandoned(id, worker);
@@ -46,7 +46,7 @@ internal sealed class ResultEndpoint(Dispatcher open, Fleet fleet, IOptions<Inte
     }
 
     private async Task<ConversionOutcome?> ReadAsync(HttpContext context) =>
-        WorkerHeaders.Converted(context) is { } timing
+        WorkerHeaders.GetTiming(context) is { } timing
             ? await ResultReader.ReadAsync(
                 context.Request.Body, timing, options.Value.ResultBytesMax, context.RequestAborted)
             : null;

@@ -31,9 +31,9 @@ internal static class ResultReader
         Stream body, KernelReplyHeader header, ConversionTiming timing, CancellationToken cancellationToken)
     {
         var text = new byte[header.TextBytes];
-        var isWhole = await FillAsync(body, text, cancellationToken) && await EndsAsync(body, cancellationToken);
+        var isWhole = await FillAsync(body, text, cancellationToken) && await IsAtEndAsync(body, cancellationToken);
         return isWhole && Enum.IsDefined((ConversionFailure)header.Failure)
-            ? ConversionOutcome.Of((ConversionFailure)header.Failure, Encoding.UTF8.GetString(text), timing)
+            ? ConversionOutcome.From((ConversionFailure)header.Failure, Encoding.UTF8.GetString(text), timing)
             : null;
     }
 
@@ -46,14 +46,14 @@ internal static class ResultReader
         var isWhole = false;
         try
         {
-            isWhole = await FillAsync(body, bytes, cancellationToken) && await EndsAsync(body, cancellationToken);
+            isWhole = await FillAsync(body, bytes, cancellationToken) && await IsAtEndAsync(body, cancellationToken);
         }
         finally
         {
             if (!isWhole) ArrayPool<byte>.Shared.Return(buffer);
         }
         return isWhole
-            ? ConversionOutcome.Of(
+            ? ConversionOutcome.From(
                 new ConvertedImage(bytes, header.Format, header.Width, header.Height, header.Frames, header.Source!,
                     () => ArrayPool<byte>.Shared.Return(buffer))
                 { IsDamaged = header.IsDamaged },
@@ -65,6 +65,6 @@ internal static class ResultReader
         await body.ReadAtLeastAsync(target, target.Length, throwOnEndOfStream: false, cancellationToken)
             == target.Length;
 
-    private static async Task<bool> EndsAsync(Stream body, CancellationToken cancellationToken) =>
+    private static async Task<bool> IsAtEndAsync(Stream body, CancellationToken cancellationToken) =>
         await body.ReadAsync(new byte[1], cancellationToken) == 0;
 }

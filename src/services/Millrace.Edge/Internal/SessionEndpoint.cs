@@ -27,20 +27,20 @@ internal sealed partial class SessionEndpoint(
         }
         using var socket = await context.WebSockets.AcceptWebSocketAsync();
         var session = new WorkerSession(socket, open, fleet, options.Value, time);
-        if (await session.HelloAsync(context.RequestAborted) is not { } worker)
+        if (await session.HandshakeAsync(context.RequestAborted) is not { } worker)
         {
             LogNoHello(context.Connection.RemoteIpAddress?.ToString() ?? "");
             return;
         }
-        var store = context.Request.Headers[HandoverWire.Store].FirstOrDefault();
-        if (stores is not null) Tell(stores, worker.Name, store);
+        var store = context.Request.Headers[WorkerProtocolHttp.Store].FirstOrDefault();
+        if (stores is not null) CheckStore(stores, worker.Name, store);
         await ServeAsync(session, worker with { Store = store }, stopping);
     }
 
-    private void Tell(WorkerStores stores, string worker, string? store)
+    private void CheckStore(WorkerStores stores, string worker, string? store)
     {
         if (store is null) LogUntoldStore(worker);
-        else if (stores.IsOther(store)) LogOtherStore(worker);
+        else if (stores.IsMismatch(store)) LogOtherStore(worker);
     }
 
     private async Task ServeAsync(WorkerSession session, WorkerIdentity worker, CancellationToken stopping)

@@ -5,7 +5,7 @@ using Millrace.Edge.Dispatch;
 
 namespace Millrace.Edge.Internal;
 
-/// <summary>Handles the fetch and release requests defined by <see cref="HandoverWire"/>.</summary>
+/// <summary>Handles the fetch and release requests defined by <see cref="WorkerProtocolHttp"/>.</summary>
 internal sealed class SourceEndpoint(Dispatcher open, Fleet fleet)
 {
     /// <summary>
@@ -13,7 +13,7 @@ internal sealed class SourceEndpoint(Dispatcher open, Fleet fleet)
     /// </summary>
     public async Task FetchAsync(HttpContext context)
     {
-        if (WorkerHeaders.Ticket(context) is not { } id || WorkerHeaders.Worker(context) is not { } worker
+        if (WorkerHeaders.GetTicketId(context) is not { } id || WorkerHeaders.GetWorkerId(context) is not { } worker
             || WorkerHeaders.IsHedge(context) is not { } isHedge)
         {
             context.Response.StatusCode = StatusCodes.Status400BadRequest;
@@ -25,17 +25,17 @@ internal sealed class SourceEndpoint(Dispatcher open, Fleet fleet)
             return;
         }
         using var reply = open.Fetch(id, worker, isHedge);
-        context.Response.StatusCode = StatusOf(reply.Answer);
-        if (reply.Answer == FetchAnswer.Granted) await SendAsync(context, reply);
+        context.Response.StatusCode = GetStatusCode(reply.Status);
+        if (reply.Status == ClaimStatus.Granted) await SendAsync(context, reply);
     }
 
     /// <summary>
     /// Handles <c>DELETE /internal/v1/sources/{id}</c>, which releases a claim when the ticket is returned to the
     /// queue.
     /// </summary>
-    public Task GiveUpAsync(HttpContext context)
+    public Task ReleaseClaimAsync(HttpContext context)
     {
-        if (WorkerHeaders.Ticket(context) is { } id && WorkerHeaders.Worker(context) is { } worker)
+        if (WorkerHeaders.GetTicketId(context) is { } id && WorkerHeaders.GetWorkerId(context) is { } worker)
         {
             open.GaveUp(id, worker);
             context.Response.StatusCode = StatusCodes.Status204NoContent;
@@ -52,8 +52,8 @@ internal sealed class SourceEndpoint(Dispatcher open, Fleet fleet)
         var response = context.Response;
         response.ContentType = "application/octet-stream";
         response.ContentLength = reply.Source.Length + reply.Watermark.Length;
-        response.Headers[HandoverWire.SourceBytes] = Text(reply.Source.Length);
-        response.Headers[HandoverWire.RemainingMs] = Text((long)reply.Remaining.TotalMilliseconds);
+        response.Headers[WorkerProtocolHttp.SourceBytes] = Text(reply.Source.Length);
+        response.Headers[WorkerProtocolHttp.RemainingMs] = Text((long)reply.Remaining.TotalMilliseconds);
         try
         {
             await response.Body.WriteAsync(reply.Source, context.RequestAborted);
@@ -62,16 +62,16 @@ internal sealed class SourceEndpoint(Dispatcher open, Fleet fleet)
         catch (Exception exception) when (exception is OperationCanceledException or IOException)
         {
             // Release the claim so that this worker or another one can fetch the image again.
-            reply.BreakOff();
+            reply.Abort();
             context.Abort();
         }
     }
 
-    private static int StatusOf(FetchAnswer answer) => answer switch
+    private static int GetStatusCode(ClaimStatus answer) => answer switch
     {
-        FetchAnswer.Granted => StatusCodes.Status200OK,
-        FetchAnswer.Taken => StatusCodes.Status409Conflict,
-        FetchAnswer.Later => StatusCodes.Status429TooManyRequests,
+        ClaimStatus.Granted => StatusCodes.Status200OK,
+        ClaimStatus.Taken => StatusCodes.Status409Conflict,
+        ClaimStatus.Later => StatusCodes.Status429TooManyRequests,
         _ => StatusCodes.Status410Gone,
     };
 

@@ -11,15 +11,16 @@ internal static class WorkerHeaders
     private const string RouteId = "id";
 
     /// <summary>Returns the ticket ID from the route, or null if it is invalid.</summary>
-    public static Guid? Ticket(HttpContext context) => Read(context.Request.RouteValues[RouteId] as string);
+    public static Guid? GetTicketId(HttpContext context) => Read(context.Request.RouteValues[RouteId] as string);
 
     /// <summary>Returns the worker's instance ID, or null if the header is missing or invalid.</summary>
-    public static Guid? Worker(HttpContext context) => Read(context.Request.Headers[HandoverWire.Worker].ToString());
+    public static Guid? GetWorkerId(HttpContext context) =>
+        Read(context.Request.Headers[WorkerProtocolHttp.Worker].ToString());
 
     /// <summary>Returns whether the fetched ticket is a hedge, or null if the header is missing or invalid.</summary>
     public static bool? IsHedge(HttpContext context)
     {
-        var text = context.Request.Headers[HandoverWire.Attempt].ToString();
+        var text = context.Request.Headers[WorkerProtocolHttp.Attempt].ToString();
         var isHedge = text.EndsWith('h');
         var isNumber = int.TryParse(
             text.AsSpan(0, text.Length - (isHedge ? 1 : 0)), NumberStyles.None, CultureInfo.InvariantCulture, out _);
@@ -29,9 +30,9 @@ internal static class WorkerHeaders
     /// <summary>
     /// Returns the kernel time and the number of attempts, or null if the header is missing or invalid.
     /// </summary>
-    public static ConversionTiming? Converted(HttpContext context)
+    public static ConversionTiming? GetTiming(HttpContext context)
     {
-        var parts = context.Request.Headers[HandoverWire.Converted].ToString().Split(',');
+        var parts = context.Request.Headers[WorkerProtocolHttp.Converted].ToString().Split(',');
         return parts.Length == 2
             && long.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out var microseconds)
             && microseconds <= TimeSpan.MaxValue.TotalMicroseconds / 2

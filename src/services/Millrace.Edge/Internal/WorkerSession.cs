@@ -6,26 +6,26 @@ using Millrace.Edge.Dispatch;
 namespace Millrace.Edge.Internal;
 
 /// <summary>
-/// A worker's WebSocket session, which carries the text messages defined by <see cref="SessionText"/>.
+/// A worker's WebSocket session, which carries the text messages defined by <see cref="SessionMessages"/>.
 /// </summary>
 internal sealed class WorkerSession(
     WebSocket socket, Dispatcher dispatcher, Fleet fleet, InternalOptions options, TimeProvider time)
 {
     private const double PaceChange = 0.05;
 
-    private readonly byte[] _buffer = new byte[SessionText.LengthMax];
+    private readonly byte[] _buffer = new byte[SessionMessages.LengthMax];
 
     /// <summary>Waits for the worker's hello message and replies with a welcome message.</summary>
     /// <returns>The worker's identity, or null if no valid hello message arrived in time.</returns>
-    public async Task<WorkerIdentity?> HelloAsync(CancellationToken aborted)
+    public async Task<WorkerIdentity?> HandshakeAsync(CancellationToken aborted)
     {
         using var timeout = new CancellationTokenSource(options.HelloTimeout, time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, aborted);
         try
         {
-            if (await ReceiveAsync(linked.Token) is not { } text || SessionText.ReadHello(text) is not { } worker)
+            if (await ReceiveAsync(linked.Token) is not { } text || SessionMessages.ParseHello(text) is not { } worker)
                 return null;
-            await SendAsync(SessionText.Welcome(time.GetUtcNow()), linked.Token);
+            await SendAsync(SessionMessages.FormatWelcome(time.GetUtcNow()), linked.Token);
             return worker;
         }
         catch (Exception exception) when (exception is OperationCanceledException or WebSocketException)
@@ -43,7 +43,7 @@ internal sealed class WorkerSession(
     public async Task<SessionEnd> RunAsync(Guid worker, CancellationToken stopping)
     {
         using var over = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-        var telling = TellPaceAsync(worker, over.Token);
+        var telling = SendSpeedUpdatesAsync(worker, over.Token);
         try
         {
             return await ListenAsync(worker, over.Token);
@@ -69,8 +69,8 @@ internal sealed class WorkerSession(
     {
         while (await ReceiveAsync(over) is { } text)
         {
-            if (SessionText.ReadStarted(text) is { } started) dispatcher.Started(started, worker);
-            else if (SessionText.ReadLeft(text) is { } left) dispatcher.Left(left, worker);
+            if (SessionMessages.ParseStarted(text) is { } started) dispatcher.Started(started, worker);
+            else if (SessionMessages.ParseLeft(text) is { } left) dispatcher.Left(left, worker);
             else return SessionEnd.Broken("The worker sent an unrecognized message.");
         }
         return socket.CloseStatus is null
@@ -78,7 +78,7 @@ internal sealed class WorkerSession(
             : SessionEnd.Orderly("The worker closed the session.");
     }
 
-    private async Task TellPaceAsync(Guid worker, CancellationToken over)
+    private async Task SendSpeedUpdatesAsync(Guid worker, CancellationToken over)
     {
         using var timer = new PeriodicTimer(options.PaceInterval, time);
         var told = 0d;
@@ -86,8 +86,8 @@ internal sealed class WorkerSession(
         {
             while (await timer.WaitForNextTickAsync(over))
             {
-                if (fleet.Pace(worker) is not { } now || Math.Abs(now - told) < PaceChange) continue;
-                await SendAsync(SessionText.Pace(now), over);
+                if (fleet.GetReportedRatio(worker) is not { } now || Math.Abs(now - told) < PaceChange) continue;
+                await SendAsync(SessionMessages.FormatPace(now), over);
                 told = now;
             }
         }

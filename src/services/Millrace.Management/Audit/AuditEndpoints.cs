@@ -17,7 +17,7 @@ internal sealed class AuditEndpoints(AuditReader audit)
         new OperationMap(routes, "/admin/v1/audit", AuditJson.Default).Get(
             "", AccessPolicy.Operator(OperatorRole.Viewer), new("listAudit", "List audit log entries, newest first")
             {
-                Answer = AuditJson.Default.PageAuditForm,
+                ResponseType = AuditJson.Default.PageAuditForm,
                 IsList = true,
                 Query = new Dictionary<string, string>
                 {
@@ -25,31 +25,31 @@ internal sealed class AuditEndpoints(AuditReader audit)
                 },
             }, ListAsync);
 
-    private async Task<Answer> ListAsync(Call call)
+    private async Task<ApiResponse> ListAsync(ApiRequest call)
     {
         if (call.ReadPage(out var page) is { } problem) return problem;
-        if (page.After is not null && ReadMark(page.After) is null)
-            return FieldProblem.Of("after", "the cursor is malformed", "the 'next' value of the previous page");
-        var subject = call.Query("subject");
+        if (page.After is not null && ParseCursor(page.After) is null)
+            return FieldProblem.Invalid("after", "the cursor is malformed", "the 'next' value of the previous page");
+        var subject = call.GetQueryValue("subject");
         if (subject?.Length > SubjectLengthMax)
-            return FieldProblem.Of("subject", "the value is too long", "tenant/ID, key/ID, plan/NAME or similar");
-        var before = page.After is null ? null : ReadMark(page.After);
-        var entries = await audit.ListAsync(before, subject, page.Limit, call.Gone);
-        var next = entries.Count == page.Limit ? Write(entries[^1].Mark) : null;
-        return Answer.Of(
-            new Page<AuditForm>([.. entries.Select(AuditForm.Of)], next), AuditJson.Default.PageAuditForm);
+            return FieldProblem.Invalid("subject", "the value is too long", "tenant/ID, key/ID, plan/NAME or similar");
+        var before = page.After is null ? null : ParseCursor(page.After);
+        var entries = await audit.ListAsync(before, subject, page.Limit, call.RequestAborted);
+        var next = entries.Count == page.Limit ? FormatCursor(entries[^1].Mark) : null;
+        return ApiResponse.Json(
+            new Page<AuditForm>([.. entries.Select(AuditForm.From)], next), AuditJson.Default.PageAuditForm);
     }
 
-    private static string Write(AuditMark mark) =>
+    private static string FormatCursor(AuditCursor mark) =>
         string.Create(CultureInfo.InvariantCulture, $"{mark.Revision}.{mark.Part}");
 
-    private static AuditMark? ReadMark(string text)
+    private static AuditCursor? ParseCursor(string text)
     {
         var parts = text.Split('.');
         return parts.Length == 2
             && long.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out var revision)
             && int.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out var part)
-                ? new AuditMark(revision, part)
+                ? new AuditCursor(revision, part)
                 : null;
     }
 }
@@ -75,7 +75,7 @@ internal sealed record AuditForm
     [Description("Value after the change. Omitted if there is none.")]
     public string? After { get; init; }
 
-    public static AuditForm Of(AuditEntry entry) => new()
+    public static AuditForm From(AuditEntry entry) => new()
     {
         At = entry.At,
         Actor = entry.Actor,

@@ -23,7 +23,7 @@ public sealed record AuditFilter
     /// <summary>The end of the time range (exclusive).</summary>
     public DateTimeOffset? Until { get; init; }
 
-    internal IQueryable<AuditRow> Of(IQueryable<AuditRow> rows)
+    internal IQueryable<AuditRow> Apply(IQueryable<AuditRow> rows)
     {
         if (Subject is not null) rows = rows.Where(row => row.Subject == Subject);
         if (Tenant is not null) rows = rows.Where(row => row.Tenant == Tenant);

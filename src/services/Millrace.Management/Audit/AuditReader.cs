@@ -19,17 +19,17 @@ public sealed class AuditReader
     /// <param name="limit">The page size, from 1 to <see cref="PageMax"/>.</param>
     /// <exception cref="ManagementStoreException">The database operation failed.</exception>
     public Task<IReadOnlyList<AuditEntry>> ListAsync(
-        AuditMark? before, string? subject, int limit, CancellationToken cancellationToken) =>
+        AuditCursor? before, string? subject, int limit, CancellationToken cancellationToken) =>
         FindAsync(new AuditFilter { Subject = subject }, before, limit, cancellationToken);
 
     /// <summary>Lists the entries that match a filter, newest first.</summary>
     /// <exception cref="ManagementStoreException">The database operation failed.</exception>
     public async Task<IReadOnlyList<AuditEntry>> FindAsync(
-        AuditFilter filter, AuditMark? before, int limit, CancellationToken cancellationToken)
+        AuditFilter filter, AuditCursor? before, int limit, CancellationToken cancellationToken)
     {
         var page = await _database.ReadAsync(db =>
         {
-            var rows = filter.Of(db.Audit.AsNoTracking());
+            var rows = filter.Apply(db.Audit.AsNoTracking());
             if (before is { } mark)
             {
                 rows = rows.Where(row => row.Revision < mark.Revision
@@ -46,7 +46,7 @@ public sealed class AuditReader
 /// <summary>The position of an entry in the audit log.</summary>
 /// <param name="Revision">The revision of the change.</param>
 /// <param name="Part">The zero-based index of the entry within the change.</param>
-public readonly record struct AuditMark(long Revision, int Part);
+public readonly record struct AuditCursor(long Revision, int Part);
 
 /// <summary>An audit log entry.</summary>
 /// <param name="Actor">The operator or API key that made the change.</param>
@@ -55,4 +55,4 @@ public readonly record struct AuditMark(long Revision, int Part);
 /// <param name="Before">The value before the change, or null if there was none.</param>
 /// <param name="After">The value after the change, or null if there is none.</param>
 public sealed record AuditEntry(
-    AuditMark Mark, DateTimeOffset At, string Actor, string Action, string Subject, string? Before, string? After);
+    AuditCursor Mark, DateTimeOffset At, string Actor, string Action, string Subject, string? Before, string? After);

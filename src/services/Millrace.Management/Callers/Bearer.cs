@@ -17,7 +17,7 @@ internal static class Bearer
     private const int LengthMax = 8 * 1024;
 
     /// <summary>Returns the bearer token, or null if the header is missing, repeated or malformed.</summary>
-    public static string? Of(HttpRequest request)
+    public static string? GetToken(HttpRequest request)
     {
         var header = request.Headers.Authorization;
         if (header.Count != 1 || !header[0]!.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase)) return null;
@@ -28,5 +28,5 @@ internal static class Bearer
     /// <summary>
     /// Computes the SHA-256 hash of a token. Hashes have a fixed length, so they can be compared in constant time.
     /// </summary>
-    public static byte[] HashOf(string token) => SHA256.HashData(Encoding.UTF8.GetBytes(token));
+    public static byte[] ComputeHash(string token) => SHA256.HashData(Encoding.UTF8.GetBytes(token));
 }

@@ -37,7 +37,7 @@ public sealed record CallerOptions
 internal sealed partial class CallerOptionsValidator : IValidateOptions<CallerOptions>;
 
 /// <summary>Validates the configured secret files at startup.</summary>
-internal sealed class CallerFiles : IValidateOptions<CallerOptions>
+internal sealed class CallerSecretFiles : IValidateOptions<CallerOptions>
 {
     private const int LengthMin = 16;
 

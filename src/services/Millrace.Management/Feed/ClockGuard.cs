@@ -18,7 +18,7 @@ internal sealed class ClockGuard(TimeProvider time, TimeSpan rest)
     /// Checks whether the system clock has been stable long enough. Call this regularly, because all drift since the
     /// previous call counts as one jump.
     /// </summary>
-    public bool IsSteady()
+    public bool IsStable()
     {
         var now = time.GetUtcNow();
         var jump = now - _seen - time.GetElapsedTime(_seenAt);

@@ -19,18 +19,18 @@ internal sealed partial class Housekeeping(
     private const int RoundsMax = 100;
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(10);
 
-    private readonly ClockGuard _calendar = new(time, options.Value.ClockRest);
+    private readonly ClockGuard _clockGuard = new(time, options.Value.ClockRest);
 
     /// <summary>Runs one cleanup pass. Skipped shortly after startup or a system clock jump.</summary>
     /// <exception cref="ManagementStoreException">The database operation failed.</exception>
     public async Task RunOnceAsync(CancellationToken cancellationToken)
     {
-        if (!_calendar.IsSteady()) return;
-        for (var round = 0; round < RoundsMax && await IsNeededAsync(cancellationToken); round++)
+        if (!_clockGuard.IsStable()) return;
+        for (var round = 0; round < RoundsMax && await HasTenantsToPurgeAsync(cancellationToken); round++)
         {
             LogPurged(await tenants.PurgeAsync(Actor, cancellationToken));
         }
-        await ForgetAsync(cancellationToken);
+        await DeleteRevokedKeysAsync(cancellationToken);
     }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
@@ -58,7 +58,7 @@ internal sealed partial class Housekeeping(
     }
 
     // Checks with a read first, so that an idle pass does not start a change.
-    private async Task<bool> IsNeededAsync(CancellationToken cancellationToken)
+    private async Task<bool> HasTenantsToPurgeAsync(CancellationToken cancellationToken)
     {
         var before = time.GetUtcNow() - options.Value.DeletionGrace;
         return await database.ReadAsync(db => db.Tenants.AnyAsync(
@@ -66,7 +66,7 @@ internal sealed partial class Housekeeping(
     }
 
     // Deletes the rows of revoked keys. Tenant rows are retained so that tenant IDs are never reused.
-    private async Task ForgetAsync(CancellationToken cancellationToken) => await changes.RunAsync<int>(
+    private async Task DeleteRevokedKeysAsync(CancellationToken cancellationToken) => await changes.RunAsync<int>(
         Actor,
         async change =>
         {

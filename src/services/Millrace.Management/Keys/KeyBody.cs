@@ -40,11 +40,11 @@ internal record KeyForm
     [Description("Revocation time. Omitted if the key has not been revoked.")]
     public DateTimeOffset? RevokedAt { get; init; }
 
-    public static KeyForm Of(KeyView key) => new()
+    public static KeyForm From(KeyView key) => new()
     {
         Id = key.Id,
         Name = key.Name,
-        Scopes = ScopeNames.Of(key.Scopes),
+        Scopes = ScopeNames.Format(key.Scopes),
         CreatedAt = key.CreatedAt,
         ExpiresAt = key.ExpiresAt,
         RevokedAt = key.RevokedAt,
@@ -57,12 +57,12 @@ internal sealed record NewKeyForm : KeyForm
     [Description("The secret key. Store it securely, because it cannot be retrieved again.")]
     public required string Key { get; init; }
 
-    public static NewKeyForm Of(NewKey made) => new()
+    public static NewKeyForm From(NewKey made) => new()
     {
         Key = made.Text,
         Id = made.Key.Id,
         Name = made.Key.Name,
-        Scopes = ScopeNames.Of(made.Key.Scopes),
+        Scopes = ScopeNames.Format(made.Key.Scopes),
         CreatedAt = made.Key.CreatedAt,
         ExpiresAt = made.Key.ExpiresAt,
     };
@@ -77,10 +77,10 @@ internal static class ScopeNames
         ("account", KeyScopes.Account),
     ];
 
-    public static IReadOnlyList<string> Of(KeyScopes scopes) =>
+    public static IReadOnlyList<string> Format(KeyScopes scopes) =>
         [.. All.Where(each => scopes.HasFlag(each.Scope)).Select(each => each.Name)];
 
-    public static Problem? Read(IReadOnlyList<string> names, out KeyScopes scopes)
+    public static Problem? Parse(IReadOnlyList<string> names, out KeyScopes scopes)
     {
         scopes = KeyScopes.None;
         foreach (var name in names)
@@ -88,13 +88,13 @@ internal static class ScopeNames
             var found = Array.Find(All, each => each.Name == name).Scope;
             if (found == KeyScopes.None)
             {
-                return FieldProblem.Of(
+                return FieldProblem.Invalid(
                     "scopes", "the list contains an unknown scope", "one or more of convert, jobs, usage and account");
             }
             scopes |= found;
         }
         return scopes == KeyScopes.None
-            ? FieldProblem.Of("scopes", "the list is empty", "one or more of convert, jobs, usage and account")
+            ? FieldProblem.Invalid("scopes", "the list is empty", "one or more of convert, jobs, usage and account")
             : null;
     }
 }

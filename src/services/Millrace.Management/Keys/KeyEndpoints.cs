@@ -12,95 +12,98 @@ internal sealed class KeyEndpoints(KeyRepository keys)
     private const int OverlapSecondsMax = 90 * 24 * 60 * 60;
     private const int OverlapSecondsDefault = 24 * 60 * 60;
 
-    public void Map(RouteTable routes, TenantAddress at)
+    public void Map(RouteTable routes, TenantRoute at)
     {
         var map = new OperationMap(routes, at.Prefix + "/keys", KeyJson.Default);
-        map.Get("", at.Read, new(at.Name("list", "Keys"), "List API keys, including revoked keys")
+        map.Get("", at.Read, new(at.GetOperationId("list", "Keys"), "List API keys, including revoked keys")
         {
-            Answer = KeyJson.Default.PageKeyForm,
+            ResponseType = KeyJson.Default.PageKeyForm,
             IsList = true,
         }, ListAsync);
-        map.Post<KeyBody>("", at.Write, new(at.Name("create", "Key"), "Create an API key")
+        map.Post<KeyBody>("", at.Write, new(at.GetOperationId("create", "Key"), "Create an API key")
         {
-            Answer = KeyJson.Default.NewKeyForm,
+            ResponseType = KeyJson.Default.NewKeyForm,
             Status = StatusCodes.Status201Created,
-            Problems = [ProblemKinds.ThingNotFound, ProblemKinds.ScopeBeyond, ProblemKinds.NotNow,
-                ProblemKinds.TooMany],
+            Problems = [ProblemKinds.ResourceNotFound, ProblemKinds.ScopeEscalation, ProblemKinds.InvalidState,
+                ProblemKinds.LimitReached],
         }, (call, body) => CreateAsync(call, body, at));
-        map.Post("/{key}:rotate", at.Write, new(at.Name("rotate", "Key"), "Rotate an API key")
+        map.Post("/{key}:rotate", at.Write, new(at.GetOperationId("rotate", "Key"), "Rotate an API key")
         {
             Description = "Creates a replacement key. The old key remains valid for the overlap period, so that the "
                 + "new key can be deployed without downtime.",
-            Answer = KeyJson.Default.NewKeyForm,
+            ResponseType = KeyJson.Default.NewKeyForm,
             Status = StatusCodes.Status201Created,
             Query = new Dictionary<string, string>
             {
                 ["overlapSeconds"] =
                     $"Seconds for which the old key remains valid. Range: 0 to {OverlapSecondsMax}. Default: 1 day.",
             },
-            Problems = [ProblemKinds.BadField, ProblemKinds.ThingNotFound, ProblemKinds.ScopeBeyond,
-                ProblemKinds.NotNow, ProblemKinds.TooMany],
+            Problems = [ProblemKinds.BadField, ProblemKinds.ResourceNotFound, ProblemKinds.ScopeEscalation,
+                ProblemKinds.InvalidState, ProblemKinds.LimitReached],
         }, call => RotateAsync(call, at));
-        map.Delete("/{key}", at.Write, new(at.Name("revoke", "Key"), "Revoke an API key")
+        map.Delete("/{key}", at.Write, new(at.GetOperationId("revoke", "Key"), "Revoke an API key")
         {
             Description = "Permanently disables the key on all edges within seconds. This operation is idempotent.",
             Status = StatusCodes.Status204NoContent,
-            Problems = [ProblemKinds.ThingNotFound],
+            Problems = [ProblemKinds.ResourceNotFound],
         }, RevokeAsync);
     }
 
-    private async Task<Answer> ListAsync(Call call)
+    private async Task<ApiResponse> ListAsync(ApiRequest call)
     {
         if (call.ReadPage(out var page) is { } problem) return problem;
-        var all = await keys.ListAsync(call.Tenant, call.Gone);
-        return Answer.Of(
-            Pages.Of(page, [.. all.Select(KeyForm.Of)], key => key.Id), KeyJson.Default.PageKeyForm);
+        var all = await keys.ListAsync(call.Tenant, call.RequestAborted);
+        return ApiResponse.Json(
+            Pages.Create(page, [.. all.Select(KeyForm.From)], key => key.Id), KeyJson.Default.PageKeyForm);
     }
 
-    private async Task<Answer> CreateAsync(Call call, KeyBody body, TenantAddress at)
+    private async Task<ApiResponse> CreateAsync(ApiRequest call, KeyBody body, TenantRoute at)
     {
-        if (ScopeNames.Read(body.Scopes, out var scopes) is { } bad) return bad;
-        if (IsBeyond(call, scopes)) return Problem.Of(ProblemKinds.ScopeBeyond);
-        return Tell(call, at, await keys.CreateAsync(
-            call.Caller.Actor, call.Tenant, new KeyRequest(body.Name, scopes, body.ExpiresAt), call.Gone));
+        if (ScopeNames.Parse(body.Scopes, out var scopes) is { } bad) return bad;
+        if (ExceedsCallerScopes(call, scopes)) return Problem.Create(ProblemKinds.ScopeEscalation);
+        return ToResponse(call, at, await keys.CreateAsync(
+            call.Caller.Actor, call.Tenant, new KeyRequest(body.Name, scopes, body.ExpiresAt), call.RequestAborted));
     }
 
-    private async Task<Answer> RotateAsync(Call call, TenantAddress at)
+    private async Task<ApiResponse> RotateAsync(ApiRequest call, TenantRoute at)
     {
         if (ReadOverlap(call, out var overlap) is { } bad) return bad;
-        var key = call.Part("key");
+        var key = call.GetRouteValue("key");
         // Check scopes only for this tenant's keys, so that the response reveals nothing about other tenants' keys.
-        var old = (await keys.ListAsync(call.Tenant, call.Gone)).FirstOrDefault(each => each.Id == key);
-        if (old is not null && IsBeyond(call, old.Scopes)) return Problem.Of(ProblemKinds.ScopeBeyond);
-        return Tell(call, at, await keys.RotateAsync(call.Caller.Actor, call.Tenant, key, overlap, call.Gone));
+        var old = (await keys.ListAsync(call.Tenant, call.RequestAborted)).FirstOrDefault(each => each.Id == key);
+        if (old is not null && ExceedsCallerScopes(call, old.Scopes))
+            return Problem.Create(ProblemKinds.ScopeEscalation);
+        return ToResponse(
+            call, at, await keys.RotateAsync(call.Caller.Actor, call.Tenant, key, overlap, call.RequestAborted));
     }
 
-    private async Task<Answer> RevokeAsync(Call call)
+    private async Task<ApiResponse> RevokeAsync(ApiRequest call)
     {
-        var outcome = await keys.RevokeAsync(call.Caller.Actor, call.Tenant, call.Part("key"), call.Gone);
-        return outcome.Refusal is { } refusal ? Refusals.Tell(refusal) : Answer.Nothing;
+        var outcome = await keys.RevokeAsync(
+            call.Caller.Actor, call.Tenant, call.GetRouteValue("key"), call.RequestAborted);
+        return outcome.Error is { } refusal ? ManagementErrors.ToProblem(refusal) : ApiResponse.NoContent;
     }
 
-    private static bool IsBeyond(Call call, KeyScopes scopes) =>
+    private static bool ExceedsCallerScopes(ApiRequest call, KeyScopes scopes) =>
         call.Caller.Key is { } own && (scopes & ~own.Scopes) != 0;
 
-    private static Problem? ReadOverlap(Call call, out TimeSpan overlap)
+    private static Problem? ReadOverlap(ApiRequest call, out TimeSpan overlap)
     {
         overlap = TimeSpan.FromSeconds(OverlapSecondsDefault);
-        if (call.Query("overlapSeconds") is not { } text) return null;
+        if (call.GetQueryValue("overlapSeconds") is not { } text) return null;
         var isTime = int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
             && seconds <= OverlapSecondsMax;
         overlap = TimeSpan.FromSeconds(seconds);
         return isTime
             ? null
-            : FieldProblem.Of(
+            : FieldProblem.Invalid(
                 "overlapSeconds", "expected an integer in the allowed range", $"0 to {OverlapSecondsMax}");
     }
 
-    private static Answer Tell(Call call, TenantAddress at, Outcome<NewKey> outcome) =>
-        outcome.Refusal is { } refusal
-            ? Refusals.Tell(refusal)
-            : Answer.Of(
-                NewKeyForm.Of(outcome.Value!), KeyJson.Default.NewKeyForm, status: StatusCodes.Status201Created,
-                location: at.Of(call.Tenant, "/keys/" + outcome.Value!.Key.Id));
+    private static ApiResponse ToResponse(ApiRequest call, TenantRoute at, Outcome<NewKey> outcome) =>
+        outcome.Error is { } refusal
+            ? ManagementErrors.ToProblem(refusal)
+            : ApiResponse.Json(
+                NewKeyForm.From(outcome.Value!), KeyJson.Default.NewKeyForm, status: StatusCodes.Status201Created,
+                location: at.GetPath(call.Tenant, "/keys/" + outcome.Value!.Key.Id));
 }

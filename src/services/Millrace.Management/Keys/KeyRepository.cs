@@ -10,7 +10,7 @@ namespace Millrace.Management.Keys;
 public sealed class KeyRepository
 {
     private const int NameMax = 200;
-    private const int IdLetters = 16;
+    private const int IdLength = 16;
     private static readonly TimeSpan OverlapMax = TimeSpan.FromDays(90);
 
     private readonly ChangeLog _changes;
@@ -46,11 +46,11 @@ public sealed class KeyRepository
             actor,
             async change =>
             {
-                if (await FindAsync(change, tenant, key) is not { } row) return Refusal.NotFound("API key");
-                if (row.IsRemoved) return View(row);
+                if (await FindAsync(change, tenant, key) is not { } row) return ManagementError.NotFound("API key");
+                if (row.IsRemoved) return ToView(row);
                 (row.RevokedAt, row.IsRemoved) = (change.Now, true);
                 change.Audit("key.revoke", $"key/{row.Id}", row.Scopes.ToString(), null, tenant);
-                return View(row);
+                return ToView(row);
             },
             cancellationToken);
 
@@ -61,10 +61,10 @@ public sealed class KeyRepository
     {
         var rows = await _database.ReadAsync(db => db.Keys.AsNoTracking().Where(row => row.Tenant == tenant)
             .OrderBy(row => row.CreatedAt).ThenBy(row => row.Id).ToListAsync(cancellationToken));
-        return [.. rows.Select(View)];
+        return [.. rows.Select(ToView)];
     }
 
-    private static KeyView View(KeyRow row) =>
+    private static KeyView ToView(KeyRow row) =>
         new(row.Id, row.Name, row.Scopes, row.CreatedAt, row.ExpiresAt, row.RevokedAt);
 
     private static Task<KeyRow?> FindAsync(Change change, string tenant, string key) =>
@@ -76,39 +76,40 @@ public sealed class KeyRepository
         return Add(change, tenant, wanted);
     }
 
-    private async Task<Refusal?> CheckAsync(Change change, string tenant, KeyRequest wanted)
+    private async Task<ManagementError?> CheckAsync(Change change, string tenant, KeyRequest wanted)
     {
         if (Check(change, wanted) is { } wrong) return wrong;
         var row = await change.Db.Tenants.AsNoTracking().SingleOrDefaultAsync(
             each => each.Id == tenant && !each.IsRemoved, change.CancellationToken);
-        if (row is null) return Refusal.NotFound("tenant");
+        if (row is null) return ManagementError.NotFound("tenant");
         if (row.State == TenantState.Deleted)
-            return Refusal.Conflict("The tenant is pending deletion and must be resumed first.");
+            return ManagementError.Conflict("The tenant is pending deletion and must be resumed first.");
         var now = change.Now;
         var live = await change.Db.Keys.CountAsync(
             each => each.Tenant == tenant && !each.IsRemoved && (each.ExpiresAt == null || each.ExpiresAt > now),
             change.CancellationToken);
         return live >= _options.KeysMax
-            ? Refusal.Limit($"A tenant can have at most {_options.KeysMax} active API keys.")
+            ? ManagementError.Limit($"A tenant can have at most {_options.KeysMax} active API keys.")
             : null;
     }
 
-    private static Refusal? Check(Change change, KeyRequest wanted)
+    private static ManagementError? Check(Change change, KeyRequest wanted)
     {
-        if (!PlainText.Is(wanted.Name, NameMax))
-            return Refusal.Invalid($"The key name must have at most {NameMax} characters and no control characters.");
+        if (!PlainText.IsValid(wanted.Name, NameMax))
+            return ManagementError.Invalid(
+                $"The key name must have at most {NameMax} characters and no control characters.");
         if (wanted.Scopes == KeyScopes.None || (wanted.Scopes & ~KeyScopes.All) != 0)
-            return Refusal.Invalid("scopes must contain one or more of convert, jobs, usage and account.");
-        return wanted.ExpiresAt <= change.Now ? Refusal.Invalid("expiresAt must be in the future.") : null;
+            return ManagementError.Invalid("scopes must contain one or more of convert, jobs, usage and account.");
+        return wanted.ExpiresAt <= change.Now ? ManagementError.Invalid("expiresAt must be in the future.") : null;
     }
 
     private async Task<Outcome<NewKey>> RotateAsync(Change change, string tenant, string key, TimeSpan overlap)
     {
         if (overlap < TimeSpan.Zero || overlap > OverlapMax)
-            return Refusal.Invalid($"The overlap must be between 0 and {OverlapMax.TotalDays:0} days.");
-        if (await FindAsync(change, tenant, key) is not { } old) return Refusal.NotFound("API key");
+            return ManagementError.Invalid($"The overlap must be between 0 and {OverlapMax.TotalDays:0} days.");
+        if (await FindAsync(change, tenant, key) is not { } old) return ManagementError.NotFound("API key");
         if (old.IsRemoved || old.ExpiresAt <= change.Now)
-            return Refusal.Conflict("A revoked or expired API key cannot be rotated.");
+            return ManagementError.Conflict("A revoked or expired API key cannot be rotated.");
         var wanted = new KeyRequest(old.Name, old.Scopes, old.ExpiresAt);
         if (await CheckAsync(change, tenant, wanted) is { } refusal) return refusal;
         var end = change.Now + overlap;
@@ -119,13 +120,14 @@ public sealed class KeyRepository
 
     private static NewKey Add(Change change, string tenant, KeyRequest wanted)
     {
-        var text = ApiKeyText.Of(RandomNumberGenerator.GetString(ApiKeyText.Letters, ApiKeyText.RandomLetters));
+        var text = ApiKeyFormat.Create(
+            RandomNumberGenerator.GetString(ApiKeyFormat.Alphabet, ApiKeyFormat.RandomLength));
         var hash = new byte[KeyHash.Length];
-        KeyHash.Of(text).CopyTo(hash);
+        KeyHash.Compute(text).CopyTo(hash);
         var row = new KeyRow
         {
             Hash = hash,
-            Id = "key_" + RandomNumberGenerator.GetString(ApiKeyText.Letters, IdLetters),
+            Id = "key_" + RandomNumberGenerator.GetString(ApiKeyFormat.Alphabet, IdLength),
             Tenant = tenant,
             Name = wanted.Name,
             Scopes = wanted.Scopes,
@@ -134,7 +136,7 @@ public sealed class KeyRepository
         };
         change.Db.Keys.Add(row);
         change.Audit("key.create", $"key/{row.Id}", null, $"of {tenant}: {wanted.Scopes}", tenant);
-        return new NewKey(text, View(row));
+        return new NewKey(text, ToView(row));
     }
 }
 

@@ -29,7 +29,7 @@ internal static class DescriptionRoutes
     public static void Map(RouteTable routes)
     {
         MapDocument(routes, DocumentPath);
-        routes.MapForeign(AccessPolicy.Everybody, host => host.MapScalarApiReference(PagePath, Configure));
+        routes.MapExternal(AccessPolicy.Everybody, host => host.MapScalarApiReference(PagePath, Configure));
     }
 
     /// <summary>Maps only the OpenAPI document.</summary>
@@ -41,7 +41,7 @@ internal static class DescriptionRoutes
     {
         var endpoints = context.RequestServices.GetRequiredService<EndpointDataSource>().Endpoints;
         context.Response.ContentType = "application/json";
-        var text = OpenApiText.Of(endpoints.OfType<RouteEndpoint>(), context.Request.PathBase);
+        var text = ManagementOpenApiBuilder.Build(endpoints.OfType<RouteEndpoint>(), context.Request.PathBase);
         return context.Response.WriteAsync(text.ToJsonString(), context.RequestAborted);
     }
 

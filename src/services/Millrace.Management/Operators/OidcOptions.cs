@@ -52,7 +52,7 @@ public sealed record OidcOptions
 internal sealed partial class OidcOptionsValidator : IValidateOptions<OidcOptions>;
 
 /// <summary>Validates the issuer URL and the audience at startup.</summary>
-internal sealed class OidcPlaces : IValidateOptions<OidcOptions>
+internal sealed class OidcIssuerValidator : IValidateOptions<OidcOptions>
 {
     public ValidateOptionsResult Validate(string? name, OidcOptions options)
     {

@@ -20,7 +20,7 @@ public sealed class OperatorTokens
     public const int TokensMax = 1_000;
 
     private const string Prefix = "mo_";
-    private const string Machine = "millrace";
+    private const string SystemActor = "millrace";
     private const int RandomBytes = 32;
 
     private readonly ChangeLog _changes;
@@ -32,12 +32,12 @@ public sealed class OperatorTokens
     /// <summary>Creates the initial owner token if no operator token exists.</summary>
     /// <returns>The new token, or null if tokens already exist.</returns>
     /// <exception cref="ManagementStoreException">The database operation failed.</exception>
-    public async Task<string?> MakeFirstAsync(CancellationToken cancellationToken)
+    public async Task<string?> CreateBootstrapTokenAsync(CancellationToken cancellationToken)
     {
         var outcome = await _changes.RunAsync<string>(
-            Machine,
+            SystemActor,
             async change => await change.Db.OperatorTokens.AnyAsync(change.CancellationToken)
-                ? Refusal.Conflict("Operator tokens already exist.")
+                ? ManagementError.Conflict("Operator tokens already exist.")
                 : Add(change, Bootstrap, OperatorRole.Owner),
             cancellationToken);
         return outcome.Value;
@@ -48,7 +48,7 @@ public sealed class OperatorTokens
     public async Task<string> ResetAsync(CancellationToken cancellationToken)
     {
         var outcome = await _changes.RunAsync<string>(
-            Machine,
+            SystemActor,
             async change =>
             {
                 await RemoveAsync(change, Bootstrap);
@@ -88,7 +88,7 @@ public sealed class OperatorTokens
     /// <summary>Returns the operator that owns a token, or null if the token is unknown.</summary>
     internal async ValueTask<Operator?> FindAsync(string token, CancellationToken cancellationToken)
     {
-        var hash = HashOf(token);
+        var hash = ComputeHash(token);
         await using var db = _database.Open();
         var row = await db.OperatorTokens.AsNoTracking()
             .SingleOrDefaultAsync(each => each.Hash == hash, cancellationToken);
@@ -97,12 +97,12 @@ public sealed class OperatorTokens
 
     private static async Task<Outcome<string>> CreateAsync(Change change, string name, OperatorRole role)
     {
-        if (!IdentityNames.IsName(name))
-            return Refusal.Invalid("name must be 1 to 64 characters from a-z, 0-9 and '-'.");
+        if (!IdentityNames.IsValid(name))
+            return ManagementError.Invalid("name must be 1 to 64 characters from a-z, 0-9 and '-'.");
         if (await change.Db.OperatorTokens.AnyAsync(row => row.Name == name, change.CancellationToken))
-            return Refusal.Conflict($"An operator named '{name}' already exists.");
+            return ManagementError.Conflict($"An operator named '{name}' already exists.");
         return await change.Db.OperatorTokens.CountAsync(change.CancellationToken) >= TokensMax
-            ? Refusal.Limit($"At most {TokensMax} operator tokens are allowed.")
+            ? ManagementError.Limit($"At most {TokensMax} operator tokens are allowed.")
             : Add(change, name, role);
     }
 
@@ -111,7 +111,7 @@ public sealed class OperatorTokens
         var token = Prefix + Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(RandomBytes));
         change.Db.OperatorTokens.Add(new OperatorTokenRow
         {
-            Hash = HashOf(token),
+            Hash = ComputeHash(token),
             Name = name,
             Role = (int)role,
             CreatedAt = change.Now,
@@ -129,7 +129,7 @@ public sealed class OperatorTokens
         return rows.Count > 0;
     }
 
-    private static byte[] HashOf(string token) => SHA256.HashData(Encoding.UTF8.GetBytes(token));
+    private static byte[] ComputeHash(string token) => SHA256.HashData(Encoding.UTF8.GetBytes(token));
 }
 
 /// <summary>The stored metadata of an operator token.</summary>

@@ -32,7 +32,7 @@ internal sealed record LimitsForm
     [Description("Retention period for the source images and results of durable jobs, in seconds. Minimum: 1.")]
     public required long RetentionSeconds { get; init; }
 
-    public static LimitsForm Of(TenantLimits limits) => new()
+    public static LimitsForm From(TenantLimits limits) => new()
     {
         RequestsPerSecond = limits.RequestsPerSecond,
         Burst = limits.Burst,
@@ -48,9 +48,9 @@ internal sealed record LimitsForm
     /// Converts the limits. Returns an error for an invalid lane or retention period. <see cref="PlanRules"/> validates
     /// the other values.
     /// </summary>
-    public Problem? Read(out TenantLimits limits)
+    public Problem? Parse(out TenantLimits limits)
     {
-        var problem = LaneNames.Read("limits.lanes", Lanes, out var lanes);
+        var problem = LaneNames.Parse("limits.lanes", Lanes, out var lanes);
         limits = new TenantLimits
         {
             RequestsPerSecond = RequestsPerSecond,
@@ -60,7 +60,7 @@ internal sealed record LimitsForm
             BytesMax = BytesMax,
             PixelsMax = PixelsMax,
             Lanes = lanes,
-            Retention = Seconds.ToTime(RetentionSeconds),
+            Retention = Seconds.ToTimeSpan(RetentionSeconds),
         };
         return problem ?? Seconds.Check("limits.retentionSeconds", RetentionSeconds);
     }
@@ -93,7 +93,7 @@ internal sealed record OverridesForm
     [Description("Overrides the plan's retention period in seconds. Null uses the plan's value.")]
     public long? RetentionSeconds { get; init; }
 
-    public static OverridesForm? Of(LimitOverrides? overrides) => overrides is null ? null : new()
+    public static OverridesForm? From(LimitOverrides? overrides) => overrides is null ? null : new()
     {
         RequestsPerSecond = overrides.RequestsPerSecond,
         Burst = overrides.Burst,
@@ -109,9 +109,9 @@ internal sealed record OverridesForm
     /// Converts the overrides. Returns an error for an invalid lane or retention period. <see cref="PlanRules"/>
     /// validates the other values.
     /// </summary>
-    public Problem? Read(out LimitOverrides overrides)
+    public Problem? Parse(out LimitOverrides overrides)
     {
-        var problem = LaneNames.Read("overrides.lanes", Lanes ?? [], out var lanes);
+        var problem = LaneNames.Parse("overrides.lanes", Lanes ?? [], out var lanes);
         overrides = new LimitOverrides
         {
             RequestsPerSecond = RequestsPerSecond,
@@ -121,7 +121,7 @@ internal sealed record OverridesForm
             BytesMax = BytesMax,
             PixelsMax = PixelsMax,
             Lanes = Lanes is null ? null : lanes,
-            Retention = RetentionSeconds is { } seconds ? Seconds.ToTime(seconds) : null,
+            Retention = RetentionSeconds is { } seconds ? Seconds.ToTimeSpan(seconds) : null,
         };
         return problem
             ?? (RetentionSeconds is { } kept ? Seconds.Check("overrides.retentionSeconds", kept) : null);
@@ -131,13 +131,14 @@ internal sealed record OverridesForm
 /// <summary>Parses lane names.</summary>
 internal static class LaneNames
 {
-    public static Problem? Read(string field, IReadOnlyList<string> names, out IReadOnlyList<Lane> lanes)
+    public static Problem? Parse(string field, IReadOnlyList<string> names, out IReadOnlyList<Lane> lanes)
     {
         var found = names.Select(name => Core.Tickets.Lanes.Images.Where(lane => lane.Name() == name)).ToList();
         lanes = [.. found.SelectMany(lane => lane)];
         return lanes.Count == names.Count
             ? null
-            : FieldProblem.Of(field, "the list contains an unknown lane", "one or more of interactive, heavy and bulk");
+            : FieldProblem.Invalid(
+                field, "the list contains an unknown lane", "one or more of interactive, heavy and bulk");
     }
 }
 
@@ -148,7 +149,7 @@ internal static class Seconds
 
     public static Problem? Check(string field, long seconds) => seconds is >= 1 and <= Max
         ? null
-        : FieldProblem.Of(field, "the value is out of range", $"1 to {Max}");
+        : FieldProblem.Invalid(field, "the value is out of range", $"1 to {Max}");
 
-    public static TimeSpan ToTime(long seconds) => TimeSpan.FromSeconds(Math.Clamp(seconds, 0, Max));
+    public static TimeSpan ToTimeSpan(long seconds) => TimeSpan.FromSeconds(Math.Clamp(seconds, 0, Max));
 }

@@ -16,68 +16,71 @@ internal sealed class PlanEndpoints(PlanRepository plans)
         var map = new OperationMap(routes, "/admin/v1/plans", PlanJson.Default);
         map.Get("", Viewer, new("listPlans", "List plans")
         {
-            Answer = PlanJson.Default.PagePlanForm,
+            ResponseType = PlanJson.Default.PagePlanForm,
             IsList = true,
         }, ListAsync);
         map.Get("/{plan}", Viewer, new("getPlan", "Get a plan")
         {
-            Answer = PlanJson.Default.PlanForm,
-            Problems = [ProblemKinds.ThingNotFound],
+            ResponseType = PlanJson.Default.PlanForm,
+            Problems = [ProblemKinds.ResourceNotFound],
         }, GetAsync);
         map.Put<TermsForm>("/{plan}", Owner, new("putPlan", "Create or update a plan")
         {
             Description = "An update creates a new version that takes effect immediately. Earlier versions are "
                 + "retained for billing. The If-Match header is required if the plan already exists.",
-            Answer = PlanJson.Default.PlanForm,
-            Problems = [ProblemKinds.Changed, ProblemKinds.MatchRequired, ProblemKinds.TooMany],
+            ResponseType = PlanJson.Default.PlanForm,
+            Problems = [ProblemKinds.PreconditionFailed, ProblemKinds.MatchRequired, ProblemKinds.LimitReached],
         }, PutAsync);
         map.Get("/{plan}/versions", Viewer, new("listPlanVersions", "List the versions of a plan")
         {
-            Answer = PlanJson.Default.PagePlanForm,
+            ResponseType = PlanJson.Default.PagePlanForm,
             IsList = true,
-        }, HistoryAsync);
+        }, ListVersionsAsync);
     }
 
-    private async Task<Answer> ListAsync(Call call)
+    private async Task<ApiResponse> ListAsync(ApiRequest call)
     {
         if (call.ReadPage(out var page) is { } problem) return problem;
-        var all = await plans.ListAsync(call.Gone);
-        return List(page, all.Select(PlanForm.Of), plan => plan.Plan);
+        var all = await plans.ListAsync(call.RequestAborted);
+        return ToPageResponse(page, all.Select(PlanForm.Create), plan => plan.Plan);
     }
 
-    private async Task<Answer> GetAsync(Call call) => Tell(await plans.FindAsync(call.Part("plan"), call.Gone));
+    private async Task<ApiResponse> GetAsync(ApiRequest call) =>
+        ToResponse(await plans.FindAsync(call.GetRouteValue("plan"), call.RequestAborted));
 
-    private async Task<Answer> PutAsync(Call call, TermsForm body)
+    private async Task<ApiResponse> PutAsync(ApiRequest call, TermsForm body)
     {
-        if (body.Read(out var terms) is { } bad) return bad;
-        var plan = call.Part("plan");
-        var isThere = (await plans.FindAsync(plan, call.Gone)).Refusal is null;
+        if (body.Parse(out var terms) is { } bad) return bad;
+        var plan = call.GetRouteValue("plan");
+        var isThere = (await plans.FindAsync(plan, call.RequestAborted)).Error is null;
         var version = 0L;
-        if (isThere && call.ReadMatch(out version) is { } problem) return problem;
-        return Tell(await plans.PutAsync(
-            call.Caller.Actor, plan, terms, isThere ? version : null, call.Gone));
+        if (isThere && call.ReadIfMatch(out version) is { } problem) return problem;
+        return ToResponse(await plans.PutAsync(
+            call.Caller.Actor, plan, terms, isThere ? version : null, call.RequestAborted));
     }
 
-    private async Task<Answer> HistoryAsync(Call call)
+    private async Task<ApiResponse> ListVersionsAsync(ApiRequest call)
     {
         if (call.ReadPage(out var page) is { } problem) return problem;
-        var plan = call.Part("plan");
-        var all = await plans.HistoryAsync(plan, call.Gone);
-        return List(page, all.Select(version => PlanForm.Of(plan, version)), form => $"{form.Version:d9}");
+        var plan = call.GetRouteValue("plan");
+        var all = await plans.ListVersionsAsync(plan, call.RequestAborted);
+        return ToPageResponse(
+            page, all.Select(version => PlanForm.Create(plan, version)), form => $"{form.Version:d9}");
     }
 
     // Paginates in memory, because there are at most 1,000 plans and each has few versions.
-    private static Answer List(PageRequest request, IEnumerable<PlanForm> all, Func<PlanForm, string> name)
+    private static ApiResponse ToPageResponse(
+        PageRequest request, IEnumerable<PlanForm> all, Func<PlanForm, string> name)
     {
         var rest = all.Where(
             form => request.After is null || string.CompareOrdinal(name(form), request.After) > 0).ToList();
         var items = rest.Take(request.Limit).ToList();
         var next = rest.Count > items.Count ? name(items[^1]) : null;
-        return Answer.Of(new Page<PlanForm>(items, next), PlanJson.Default.PagePlanForm);
+        return ApiResponse.Json(new Page<PlanForm>(items, next), PlanJson.Default.PagePlanForm);
     }
 
-    private static Answer Tell(Outcome<PlanView> outcome) => outcome.Refusal is { } refusal
-        ? Refusals.Tell(refusal)
-        : Answer.Of(
-            PlanForm.Of(outcome.Value!), PlanJson.Default.PlanForm, VersionTag.Of(outcome.Value!.Revision));
+    private static ApiResponse ToResponse(Outcome<PlanView> outcome) => outcome.Error is { } refusal
+        ? ManagementErrors.ToProblem(refusal)
+        : ApiResponse.Json(
+            PlanForm.Create(outcome.Value!), PlanJson.Default.PlanForm, VersionTag.Format(outcome.Value!.Revision));
 }

@@ -30,7 +30,7 @@ public sealed class PlanRepository
     {
         var rows = await _database.ReadAsync(
             db => db.Plans.AsNoTracking().OrderBy(row => row.Id).ToListAsync(cancellationToken));
-        return [.. rows.Select(View)];
+        return [.. rows.Select(ToView)];
     }
 
     /// <summary>Returns the current version of a plan.</summary>
@@ -38,20 +38,21 @@ public sealed class PlanRepository
     {
         var found = await _database.ReadAsync(
             db => db.Plans.AsNoTracking().SingleOrDefaultAsync(row => row.Id == plan, cancellationToken));
-        return found is null ? Refusal.NotFound("plan") : View(found);
+        return found is null ? ManagementError.NotFound("plan") : ToView(found);
     }
 
     /// <summary>Lists all versions of a plan, oldest first.</summary>
-    public async Task<IReadOnlyList<PlanVersion>> HistoryAsync(string plan, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<PlanVersion>> ListVersionsAsync(string plan, CancellationToken cancellationToken)
     {
         var rows = await _database.ReadAsync(db => db.PlanVersions.AsNoTracking()
             .Where(row => row.Plan == plan).OrderBy(row => row.Version).ToListAsync(cancellationToken));
-        return [.. rows.Select(row => new PlanVersion(row.Version, row.From, Read(row.Terms)))];
+        return [.. rows.Select(row => new PlanVersion(row.Version, row.From, ParseTerms(row.Terms)))];
     }
 
-    internal static PlanTerms Read(string terms) => JsonSerializer.Deserialize(terms, StoreJson.Default.PlanTerms)!;
+    internal static PlanTerms ParseTerms(string terms) =>
+        JsonSerializer.Deserialize(terms, StoreJson.Default.PlanTerms)!;
 
-    private static PlanView View(PlanRow row) => new(row.Id, row.Version, Read(row.Terms), row.Revision);
+    private static PlanView ToView(PlanRow row) => new(row.Id, row.Version, ParseTerms(row.Terms), row.Revision);
 
     private static async Task<Outcome<PlanView>> PutAsync(Change change, string plan, PlanTerms terms, long? expected)
     {
@@ -60,9 +61,9 @@ public sealed class PlanRepository
         var row = await change.Db.Plans.SingleOrDefaultAsync(each => each.Id == plan, token);
         if (expected is { } seen && row?.Revision != seen) return Outdated;
         if (row is null && await change.Db.Plans.CountAsync(token) >= PlansMax)
-            return Refusal.Limit($"At most {PlansMax} plans are allowed.");
+            return ManagementError.Limit($"At most {PlansMax} plans are allowed.");
         var text = JsonSerializer.Serialize(terms, StoreJson.Default.PlanTerms);
-        return row?.Terms == text ? View(row) : await WriteAsync(change, plan, row, text);
+        return row?.Terms == text ? ToView(row) : await WriteAsync(change, plan, row, text);
     }
 
     private static async Task<PlanView> WriteAsync(Change change, string plan, PlanRow? row, string text)
@@ -72,13 +73,13 @@ public sealed class PlanRepository
         (row.Version, row.Terms) = (row.Version + 1, text);
         change.Db.PlanVersions.Add(
             new PlanVersionRow { Plan = plan, Version = row.Version, From = change.Now, Terms = text });
-        await TouchExceptionsAsync(change, plan);
-        change.Seal();
-        return View(row);
+        await TouchTenantsWithOverridesAsync(change, plan);
+        change.AssignRevisions();
+        return ToView(row);
     }
 
     // The feed sends overrides already merged with the plan's limits, so these tenants need a new revision too.
-    private static async Task TouchExceptionsAsync(Change change, string plan)
+    private static async Task TouchTenantsWithOverridesAsync(Change change, string plan)
     {
         var rows = await change.Db.Tenants
             .Where(row => row.Plan == plan && row.Overrides != null && !row.IsRemoved)
@@ -86,15 +87,15 @@ public sealed class PlanRepository
         foreach (var row in rows) change.Db.Entry(row).Property(each => each.Plan).IsModified = true;
     }
 
-    internal static Refusal Outdated { get; } =
-        new(RefusalCode.Outdated, "The resource was modified by another request. Fetch it again and retry.");
+    internal static ManagementError Outdated { get; } =
+        new(ManagementErrorCode.Outdated, "The resource was modified by another request. Fetch it again and retry.");
 
-    private static Refusal? Check(string plan, PlanTerms terms)
+    private static ManagementError? Check(string plan, PlanTerms terms)
     {
-        if (!IdentityNames.IsName(plan))
-            return Refusal.Invalid("The plan name must be 1 to 64 characters from a-z, 0-9 and '-'.");
-        var failures = PlanRules.Failures(terms);
-        return failures.Count > 0 ? Refusal.Invalid(string.Join(' ', failures)) : null;
+        if (!IdentityNames.IsValid(plan))
+            return ManagementError.Invalid("The plan name must be 1 to 64 characters from a-z, 0-9 and '-'.");
+        var failures = PlanRules.Validate(terms);
+        return failures.Count > 0 ? ManagementError.Invalid(string.Join(' ', failures)) : null;
     }
 }
 

@@ -22,9 +22,9 @@ internal record TermsForm
     [Description("Usage-based charges, at most one per unit. Units that are not listed are free.")]
     public IReadOnlyList<ChargeForm> Charges { get; set; } = [];
 
-    public Problem? Read(out PlanTerms terms)
+    public Problem? Parse(out PlanTerms terms)
     {
-        var problem = Limits.Read(out var limits);
+        var problem = Limits.Parse(out var limits);
         var charges = Charges.Select(charge => charge.ToCharge()).ToList();
         terms = new PlanTerms
         {
@@ -34,7 +34,7 @@ internal record TermsForm
             Charges = [.. charges.OfType<PlanCharge>()],
         };
         return problem ?? (charges.Contains(null)
-            ? FieldProblem.Of("charges", "a charge has an unknown unit", ChargeForm.UnitsAllowed)
+            ? FieldProblem.Invalid("charges", "a charge has an unknown unit", ChargeForm.UnitsAllowed)
             : null);
     }
 }
@@ -66,7 +66,7 @@ internal sealed record ChargeForm
         + "The last tier must omit upToUnits.")]
     public required IReadOnlyList<TierForm> Tiers { get; init; }
 
-    public static ChargeForm Of(PlanCharge charge) => new()
+    public static ChargeForm Create(PlanCharge charge) => new()
     {
         Unit = Array.Find(Units, each => each.Unit == charge.Unit).Name,
         IncludedUnits = charge.IncludedUnits,
@@ -108,20 +108,20 @@ internal sealed record PlanForm : TermsForm
     [Description("Time at which this version took effect. Included only when listing versions.")]
     public DateTimeOffset? From { get; init; }
 
-    public static PlanForm Of(PlanView view) => Of(view.Plan, view.Version, null, view.Terms);
+    public static PlanForm Create(PlanView view) => Create(view.Plan, view.Version, null, view.Terms);
 
-    public static PlanForm Of(string plan, PlanVersion version) =>
-        Of(plan, version.Version, version.From, version.Terms);
+    public static PlanForm Create(string plan, PlanVersion version) =>
+        Create(plan, version.Version, version.From, version.Terms);
 
-    private static PlanForm Of(string plan, int version, DateTimeOffset? from, PlanTerms terms) => new()
+    private static PlanForm Create(string plan, int version, DateTimeOffset? from, PlanTerms terms) => new()
     {
         Plan = plan,
         Version = version,
         From = from,
-        Limits = LimitsForm.Of(terms.Limits),
+        Limits = LimitsForm.From(terms.Limits),
         Currency = terms.Currency,
         MonthlyMicros = terms.MonthlyMicros,
-        Charges = [.. terms.Charges.Select(ChargeForm.Of)],
+        Charges = [.. terms.Charges.Select(ChargeForm.Create)],
     };
 }
 

@@ -8,7 +8,7 @@ internal static class FieldProblem
     private const int NameLengthMax = 100;
 
     /// <summary>Creates an error for an invalid value.</summary>
-    public static Problem Of(string name, string found, string allowed) =>
+    public static Problem Invalid(string name, string found, string allowed) =>
         new(ProblemKinds.BadField, $"Invalid '{name}': {found}. {ProblemKinds.BadField.Advice}")
         {
             Parameter = name,

@@ -21,7 +21,7 @@ internal static class JsonBody
     {
         var coding = context.Request.Headers.ContentEncoding;
         if (!context.Request.HasJsonContentType() || !StringValues.IsNullOrEmpty(coding))
-            return (default, Problem.Of(ProblemKinds.UnsupportedMediaType) with { Closes = true });
+            return (default, Problem.Create(ProblemKinds.UnsupportedMediaType) with { ClosesConnection = true });
         var (text, problem) = await ReadTextAsync(context);
         return problem is null ? Parse(text.Span, type) : (default, problem);
     }
@@ -32,7 +32,7 @@ internal static class JsonBody
     /// <param name="query">The operation's query parameters, which the error suggests as an alternative.</param>
     /// <returns>An error, or null if the body is empty.</returns>
     /// <exception cref="OperationCanceledException">The client disconnected.</exception>
-    public static async ValueTask<Problem?> RefuseAsync(HttpContext context, IReadOnlyList<string> query)
+    public static async ValueTask<Problem?> RequireEmptyAsync(HttpContext context, IReadOnlyList<string> query)
     {
         if (context.Features.Get<IHttpRequestBodyDetectionFeature>() is { CanHaveBody: false }) return null;
         var (text, problem) = await ReadTextAsync(context);
@@ -57,25 +57,26 @@ internal static class JsonBody
         {
             // A body that is not valid JSON is also rejected below.
         }
-        return FieldProblem.Of("body", "this operation does not accept a request body", "an empty body");
+        return FieldProblem.Invalid("body", "this operation does not accept a request body", "an empty body");
     }
 
     private static async ValueTask<(ReadOnlyMemory<byte> Text, Problem? Problem)> ReadTextAsync(HttpContext context)
     {
-        if (context.Request.ContentLength > BytesMax) return (default, TooLong());
+        if (context.Request.ContentLength > BytesMax) return (default, CreateTooLargeProblem());
         using var text = new MemoryStream();
         var block = new byte[8 * 1024];
         try
         {
             while (await context.Request.Body.ReadAsync(block, context.RequestAborted) is > 0 and var read)
             {
-                if (text.Length + read > BytesMax) return (default, TooLong());
+                if (text.Length + read > BytesMax) return (default, CreateTooLargeProblem());
                 text.Write(block, 0, read);
             }
         }
         catch (BadHttpRequestException exception)
         {
-            return (default, Problem.Of(ProblemKinds.OfStatus(exception.StatusCode)) with { Closes = true });
+            return (default,
+                Problem.Create(ProblemKinds.FromStatus(exception.StatusCode)) with { ClosesConnection = true });
         }
         return (text.ToArray(), null);
     }
@@ -85,9 +86,9 @@ internal static class JsonBody
         try
         {
             if (JsonSerializer.Deserialize(text, type) is not { } thing)
-                return (default, FieldProblem.Of("body", "the value must not be null", "a JSON object"));
-            return ListHoldsNull(text)
-                ? (default, FieldProblem.Of("body", "an array contains null", "arrays without null elements"))
+                return (default, FieldProblem.Invalid("body", "the value must not be null", "a JSON object"));
+            return HasNullArrayElement(text)
+                ? (default, FieldProblem.Invalid("body", "an array contains null", "arrays without null elements"))
                 : (thing, null);
         }
         catch (JsonException exception)
@@ -95,13 +96,13 @@ internal static class JsonBody
             // Report only the JSON path, because the content may include secrets.
             var field = exception.Path?.TrimStart('$', '.') is { Length: > 0 and < 100 } path ? path : "body";
             return (default, exception.Message.Contains("could not be mapped", StringComparison.Ordinal)
-                ? FieldProblem.Unknown("field", field, FieldsBeside(field, type))
-                : FieldProblem.Of(field, ReasonOf(exception), "see the schema in /openapi/v1.json"));
+                ? FieldProblem.Unknown("field", field, GetSiblingFields(field, type))
+                : FieldProblem.Invalid(field, DescribeError(exception), "see the schema in /openapi/v1.json"));
         }
     }
 
     // The serializer's nullability check does not cover array elements.
-    private static bool ListHoldsNull(ReadOnlySpan<byte> text)
+    private static bool HasNullArrayElement(ReadOnlySpan<byte> text)
     {
         var reader = new Utf8JsonReader(text);
         var lists = new Stack<bool>();
@@ -116,7 +117,7 @@ internal static class JsonBody
     }
 
     // Returns the full paths of the valid sibling fields, for example limits.burst for the unknown field limits.brust.
-    private static IReadOnlyList<string> FieldsBeside(string field, JsonTypeInfo type)
+    private static IReadOnlyList<string> GetSiblingFields(string field, JsonTypeInfo type)
     {
         var above = field.LastIndexOf('.') + 1;
         foreach (var part in field[..above].Split('.', StringSplitOptions.RemoveEmptyEntries))
@@ -128,20 +129,21 @@ internal static class JsonBody
         return [.. type.Properties.Select(each => field[..above] + each.Name)];
     }
 
-    private static string ReasonOf(JsonException exception) =>
-        exception.Message.Contains("required properties", StringComparison.Ordinal) ? Missing(exception.Message)
+    private static string DescribeError(JsonException exception) =>
+        exception.Message.Contains("required properties", StringComparison.Ordinal)
+            ? DescribeMissingFields(exception.Message)
         : "the JSON is malformed or a value has the wrong type";
 
     // The serializer's message quotes the type name and then each missing property. These names contain no user input.
-    private static string Missing(string message)
+    private static string DescribeMissingFields(string message)
     {
         var names = message.Split('\'').Where((_, index) => index % 2 == 1).Skip(1);
         return $"required fields are missing ({string.Join(", ", names).TrimEnd('.')})";
     }
 
-    private static Problem TooLong() => Problem.Of(
+    private static Problem CreateTooLargeProblem() => Problem.Create(
         ProblemKinds.TooManyBytes, FormattableString.Invariant($"The request body exceeds {BytesMax} bytes.")) with
     {
-        Closes = true,
+        ClosesConnection = true,
     };
 }

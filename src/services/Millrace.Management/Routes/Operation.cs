@@ -13,7 +13,7 @@ internal sealed record Operation(string Name, string Summary)
     public string Description { get; init; } = "";
 
     /// <summary>The type of the response body, or null if there is no body.</summary>
-    public JsonTypeInfo? Answer { get; init; }
+    public JsonTypeInfo? ResponseType { get; init; }
 
     /// <summary>The status code on success.</summary>
     public int Status { get; init; } = 200;
@@ -22,10 +22,10 @@ internal sealed record Operation(string Name, string Summary)
     public bool IsList { get; init; }
 
     /// <summary>The default page size.</summary>
-    public int LimitDefault { get; init; } = Call.LimitDefault;
+    public int LimitDefault { get; init; } = ApiRequest.LimitDefault;
 
     /// <summary>Whether the operation requires an If-Match header.</summary>
-    public bool NeedsMatch { get; init; }
+    public bool RequiresIfMatch { get; init; }
 
     /// <summary>Additional query parameters and their descriptions.</summary>
     public IReadOnlyDictionary<string, string> Query { get; init; } = new Dictionary<string, string>();

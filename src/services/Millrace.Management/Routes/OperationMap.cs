@@ -13,43 +13,48 @@ namespace Millrace.Management.Routes;
 internal sealed class OperationMap(RouteTable routes, string prefix, JsonSerializerContext json)
 {
     /// <summary>Maps a GET operation.</summary>
-    public void Get(string path, AccessPolicy access, Operation operation, Func<Call, Task<Answer>> handle) =>
-        Map(HttpMethods.Get, path, access, operation, null, context => handle(new Call(context)));
+    public void Get(
+        string path, AccessPolicy access, Operation operation, Func<ApiRequest, Task<ApiResponse>> handle) =>
+        Map(HttpMethods.Get, path, access, operation, null, context => handle(new ApiRequest(context)));
 
     /// <summary>Maps a DELETE operation.</summary>
-    public void Delete(string path, AccessPolicy access, Operation operation, Func<Call, Task<Answer>> handle) =>
+    public void Delete(
+        string path, AccessPolicy access, Operation operation, Func<ApiRequest, Task<ApiResponse>> handle) =>
         MapBodiless(HttpMethods.Delete, path, access, operation, handle);
 
     /// <summary>Maps a POST operation without a request body.</summary>
-    public void Post(string path, AccessPolicy access, Operation operation, Func<Call, Task<Answer>> handle) =>
+    public void Post(
+        string path, AccessPolicy access, Operation operation, Func<ApiRequest, Task<ApiResponse>> handle) =>
         MapBodiless(HttpMethods.Post, path, access, operation, handle);
 
     /// <summary>Maps a POST operation with a JSON request body.</summary>
     public void Post<TBody>(
-        string path, AccessPolicy access, Operation operation, Func<Call, TBody, Task<Answer>> handle) =>
+        string path, AccessPolicy access, Operation operation, Func<ApiRequest, TBody, Task<ApiResponse>> handle) =>
         Map(HttpMethods.Post, path, access, operation, handle);
 
     /// <summary>Maps a PUT operation with a JSON request body.</summary>
     public void Put<TBody>(
-        string path, AccessPolicy access, Operation operation, Func<Call, TBody, Task<Answer>> handle) =>
+        string path, AccessPolicy access, Operation operation, Func<ApiRequest, TBody, Task<ApiResponse>> handle) =>
         Map(HttpMethods.Put, path, access, operation, handle);
 
     private void MapBodiless(
-        string verb, string path, AccessPolicy access, Operation operation, Func<Call, Task<Answer>> handle) =>
+        string verb, string path, AccessPolicy access, Operation operation,
+        Func<ApiRequest, Task<ApiResponse>> handle) =>
         Map(verb, path, access, operation, null, async context =>
-            await JsonBody.RefuseAsync(context, operation.QueryNames) is { } problem
+            await JsonBody.RequireEmptyAsync(context, operation.QueryNames) is { } problem
                 ? problem
-                : await handle(new Call(context)));
+                : await handle(new ApiRequest(context)));
 
     private void Map<TBody>(
-        string verb, string path, AccessPolicy access, Operation operation, Func<Call, TBody, Task<Answer>> handle)
+        string verb, string path, AccessPolicy access, Operation operation,
+        Func<ApiRequest, TBody, Task<ApiResponse>> handle)
     {
         var type = (JsonTypeInfo<TBody>)json.GetTypeInfo(typeof(TBody))!;
         if (type.Options.UnmappedMemberHandling != JsonUnmappedMemberHandling.Disallow)
             throw new InvalidOperationException($"{json.GetType().Name} must be configured to reject unknown fields.");
         Map(verb, path, access, operation, type, async context =>
         {
-            var call = new Call(context);
+            var call = new ApiRequest(context);
             var (body, problem) = await JsonBody.ReadAsync(context, type);
             return problem is not null ? problem : await handle(call, body!);
         });
@@ -57,12 +62,12 @@ internal sealed class OperationMap(RouteTable routes, string prefix, JsonSeriali
 
     private void Map(
         string verb, string path, AccessPolicy access, Operation operation, JsonTypeInfo? body,
-        Func<HttpContext, Task<Answer>> handle)
+        Func<HttpContext, Task<ApiResponse>> handle)
     {
         RequestDelegate serve = async context => await (await handle(context)).WriteAsync(context);
         // HTTP requires HEAD support wherever GET is supported.
         string[] verbs = verb == HttpMethods.Get ? [verb, HttpMethods.Head] : [verb];
-        routes.Map(verbs, prefix + path, access, QueryNames.Of(operation.QueryNames), serve)
+        routes.Map(verbs, prefix + path, access, QueryNames.Create(operation.QueryNames), serve)
             .WithMetadata(new MappedOperation(verb, operation, body))
             .WithDisplayName($"{verb} {prefix}{path}");
     }

@@ -26,7 +26,7 @@ internal sealed class QueryNames
     public bool IsStrict => _names is not null;
 
     /// <summary>Accepts the given parameter names, ignoring case.</summary>
-    public static QueryNames Of(params IReadOnlyList<string> names) => new(names);
+    public static QueryNames Create(params IReadOnlyList<string> names) => new(names);
 
     /// <summary>Validates a query. Returns an error, or null if the query is valid.</summary>
     public Problem? Check(IQueryCollection query)
@@ -36,7 +36,7 @@ internal sealed class QueryNames
         {
             if (!_names.Contains(name, StringComparer.OrdinalIgnoreCase))
                 return FieldProblem.Unknown("query parameter", name, _names);
-            if (values.Count > 1) return FieldProblem.Of(name, "the parameter is repeated", "a single value");
+            if (values.Count > 1) return FieldProblem.Invalid(name, "the parameter is repeated", "a single value");
         }
         return null;
     }

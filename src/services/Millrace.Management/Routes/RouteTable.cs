@@ -22,6 +22,6 @@ internal sealed class RouteTable(IEndpointRouteBuilder routes)
             : serve(context))).WithMetadata(access, query);
 
     /// <summary>Maps endpoints from a third-party library, without validating their query parameters.</summary>
-    public void MapForeign(AccessPolicy access, Func<IEndpointRouteBuilder, IEndpointConventionBuilder> map) =>
+    public void MapExternal(AccessPolicy access, Func<IEndpointRouteBuilder, IEndpointConventionBuilder> map) =>
         map(routes).WithMetadata(access, QueryNames.Any);
 }

@@ -11,7 +11,7 @@ namespace Millrace.Management.Serving;
 
 /// <summary>The liveness, readiness and service information endpoints.</summary>
 internal sealed class HealthEndpoints(
-    DatabaseConnector database, LiveAnswers answers, Draining draining, TimeProvider time)
+    DatabaseConnector database, ResponseCounters answers, Draining draining, TimeProvider time)
 {
     private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(2);
 
@@ -21,22 +21,24 @@ internal sealed class HealthEndpoints(
         routes.Map(
             methods, "/health/live", AccessPolicy.Everybody, QueryNames.Any, context => WriteAsync(context, "ok"))
             .DisableHttpMetrics();
-        routes.Map(methods, "/health/ready", AccessPolicy.Everybody, QueryNames.Any, ReadyAsync).DisableHttpMetrics();
-        routes.Map([HttpMethods.Get], ServiceDefinition.Path, AccessPolicy.Everybody, QueryNames.None, TellAsync);
+        routes.Map(
+            methods, "/health/ready", AccessPolicy.Everybody, QueryNames.Any, WriteReadinessAsync).DisableHttpMetrics();
+        routes.Map(
+            [HttpMethods.Get], ServiceDefinition.Path, AccessPolicy.Everybody, QueryNames.None, WriteServiceInfoAsync);
     }
 
-    private async Task TellAsync(HttpContext context)
+    private async Task WriteServiceInfoAsync(HttpContext context)
     {
-        context.Response.ContentType = ServiceText.MediaType;
+        context.Response.ContentType = ServiceInfoSerializer.MediaType;
         context.Response.Headers.CacheControl = "no-store";
         await context.Response.Body.WriteAsync(
-            ServiceText.Of(ServiceDefinition.Management, answers), context.RequestAborted);
+            ServiceInfoSerializer.Serialize(ServiceDefinition.Management, answers), context.RequestAborted);
     }
 
-    private async Task ReadyAsync(HttpContext context)
+    private async Task WriteReadinessAsync(HttpContext context)
     {
-        var isLeaving = draining.IsLeaving;
-        if (!isLeaving && await AnswersAsync(context.RequestAborted))
+        var isLeaving = draining.IsDraining;
+        if (!isLeaving && await IsDatabaseReachableAsync(context.RequestAborted))
         {
             await WriteAsync(context, "ok");
             return;
@@ -45,7 +47,7 @@ internal sealed class HealthEndpoints(
         await WriteAsync(context, isLeaving ? "The server is shutting down." : "The database is not responding.");
     }
 
-    private async Task<bool> AnswersAsync(CancellationToken cancellationToken)
+    private async Task<bool> IsDatabaseReachableAsync(CancellationToken cancellationToken)
     {
         using var timeLimit = new CancellationTokenSource(TimeLimit, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeLimit.Token, cancellationToken);

@@ -9,7 +9,7 @@ namespace Millrace.Management.Store;
 /// </summary>
 internal sealed class ChangeLog(DatabaseConnector database, ChangeSignal signal, TimeProvider time)
 {
-    private const int TriesMax = 3;
+    private const int AttemptsMax = 3;
 
     /// <summary>Runs a change atomically.</summary>
     /// <param name="actor">The caller's name for the audit log.</param>
@@ -23,25 +23,25 @@ internal sealed class ChangeLog(DatabaseConnector database, ChangeSignal signal,
     {
         for (var number = 1; ; number++)
         {
-            var commit = new CommitMark();
+            var commit = new CommitState();
             try
             {
-                return await TryAsync(actor, change, commit, cancellationToken);
+                return await RunAttemptAsync(actor, change, commit, cancellationToken);
             }
-            catch (Exception exception) when (number < TriesMax && DatabaseConnector.MayPass(exception))
+            catch (Exception exception) when (number < AttemptsMax && DatabaseConnector.IsRetryable(exception))
             {
                 // The transaction was rolled back after a lock conflict. Retry without delay, because the database has
                 // already waited.
             }
-            catch (Exception exception) when (DatabaseConnector.IsTrouble(exception))
+            catch (Exception exception) when (DatabaseConnector.IsDatabaseError(exception))
             {
-                throw ManagementStoreException.Of(exception, commit.IsSent);
+                throw ManagementStoreException.From(exception, commit.IsSent);
             }
         }
     }
 
-    private async Task<Outcome<T>> TryAsync<T>(
-        string actor, Func<Change, Task<Outcome<T>>> change, CommitMark commit, CancellationToken cancellationToken)
+    private async Task<Outcome<T>> RunAttemptAsync<T>(
+        string actor, Func<Change, Task<Outcome<T>>> change, CommitState commit, CancellationToken cancellationToken)
     {
         await using var db = database.Open();
         await using var transaction = await db.Database.BeginTransactionAsync(cancellationToken);
@@ -50,7 +50,7 @@ internal sealed class ChangeLog(DatabaseConnector database, ChangeSignal signal,
         var counter = await db.Counter.SingleAsync(cancellationToken);
         var step = new Change(db, counter, actor, time.GetUtcNow(), cancellationToken);
         var outcome = await change(step);
-        if (outcome.Refusal is not null) return outcome;
+        if (outcome.Error is not null) return outcome;
         if (!step.IsAudited)
         {
             // Changes without an audit entry are not saved, so fail instead of reporting success.
@@ -58,7 +58,7 @@ internal sealed class ChangeLog(DatabaseConnector database, ChangeSignal signal,
                 throw new InvalidOperationException($"Rows were modified without a call to {nameof(Change.Audit)}.");
             return outcome;
         }
-        step.Seal();
+        step.AssignRevisions();
         await db.SaveChangesAsync(cancellationToken);
         commit.IsSent = true;
         // Do not cancel the commit, or the caller would not know whether the change was applied.
@@ -67,7 +67,7 @@ internal sealed class ChangeLog(DatabaseConnector database, ChangeSignal signal,
         return outcome;
     }
 
-    private sealed class CommitMark
+    private sealed class CommitState
     {
         public bool IsSent { get; set; }
     }
@@ -81,7 +81,7 @@ internal sealed class Change(
 {
     private const string TenantSubject = "tenant/";
 
-    private readonly HashSet<IRevised> _sealed = new(ReferenceEqualityComparer.Instance);
+    private readonly HashSet<IRevised> _revised = new(ReferenceEqualityComparer.Instance);
     private int _parts;
 
     /// <summary>The database context. <see cref="ChangeLog"/> saves the context, so the change must not.</summary>
@@ -128,26 +128,28 @@ internal sealed class Change(
     /// Assigns a unique revision to each modified entity and updates the digest. Unique revisions allow a feed page to
     /// end after any entry. Call this before returning entities to the caller. Idempotent.
     /// </summary>
-    public void Seal()
+    public void AssignRevisions()
     {
         db.ChangeTracker.DetectChanges();
         foreach (var entry in db.ChangeTracker.Entries<IRevised>())
         {
-            if (entry.State is EntityState.Added or EntityState.Modified && _sealed.Add(entry.Entity)) Seal(entry);
+            if (entry.State is EntityState.Added or EntityState.Modified && _revised.Add(entry.Entity))
+                AssignRevisions(entry);
         }
     }
 
-    private void Seal(EntityEntry<IRevised> entry)
+    private void AssignRevisions(EntityEntry<IRevised> entry)
     {
-        if (_sealed.Count > 1) counter.Revision++;
+        if (_revised.Count > 1) counter.Revision++;
         var wasTold = entry.State == EntityState.Modified && !(bool)entry.OriginalValues[nameof(IRevised.IsRemoved)]!;
-        if (wasTold) Count(entry.Entity.Digest((long)entry.OriginalValues[nameof(IRevised.Revision)]!), -1);
+        if (wasTold)
+            UpdateDigest(entry.Entity.ComputeDigest((long)entry.OriginalValues[nameof(IRevised.Revision)]!), -1);
         entry.Entity.Revision = counter.Revision;
-        if (!entry.Entity.IsRemoved) Count(entry.Entity.Digest(counter.Revision), 1);
+        if (!entry.Entity.IsRemoved) UpdateDigest(entry.Entity.ComputeDigest(counter.Revision), 1);
     }
 
     // The digest sum wraps modulo 2^64.
-    private void Count(ulong part, int sign)
+    private void UpdateDigest(ulong part, int sign)
     {
         counter.DigestEntries += sign;
         var sum = (ulong)counter.DigestSum;

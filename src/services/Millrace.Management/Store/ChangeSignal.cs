@@ -3,7 +3,7 @@ namespace Millrace.Management.Store;
 /// <summary>Notifies waiters when this process commits a change.</summary>
 internal sealed class ChangeSignal
 {
-    private TaskCompletionSource _next = New();
+    private TaskCompletionSource _next = CreateSource();
 
     /// <summary>
     /// A task that completes on the next change. Read this property before checking for changes, to avoid missing one.
@@ -11,7 +11,7 @@ internal sealed class ChangeSignal
     public Task Next => Volatile.Read(ref _next).Task;
 
     /// <summary>Signals that a change was committed.</summary>
-    public void Raise() => Interlocked.Exchange(ref _next, New()).SetResult();
+    public void Raise() => Interlocked.Exchange(ref _next, CreateSource()).SetResult();
 
-    private static TaskCompletionSource New() => new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private static TaskCompletionSource CreateSource() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 }

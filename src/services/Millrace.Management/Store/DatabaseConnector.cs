@@ -19,7 +19,7 @@ internal sealed class DatabaseConnector
     {
         Options = options.Value;
         IInterceptor[] all = [.. watchers];
-        _open = IsShared ? Postgres(Options, all) : Sqlite(Options, all);
+        _open = IsShared ? CreatePostgresFactory(Options, all) : CreateSqliteFactory(Options, all);
     }
 
     public StoreOptions Options { get; }
@@ -39,64 +39,64 @@ internal sealed class DatabaseConnector
             await using var db = _open();
             return await read(db);
         }
-        catch (Exception exception) when (IsTrouble(exception))
+        catch (Exception exception) when (IsDatabaseError(exception))
         {
-            throw ManagementStoreException.Of(exception);
+            throw ManagementStoreException.From(exception);
         }
     }
 
     /// <summary>Checks whether an exception indicates a database failure rather than a bug.</summary>
-    public static bool IsTrouble(Exception exception) => exception switch
+    public static bool IsDatabaseError(Exception exception) => exception switch
     {
         DbException or DbUpdateException or IOException or TimeoutException => true,
         // EF Core wraps failures that it considers transient in an InvalidOperationException.
-        InvalidOperationException { InnerException: { } inner } => IsTrouble(inner),
+        InvalidOperationException { InnerException: { } inner } => IsDatabaseError(inner),
         _ => false,
     };
 
     /// <summary>Checks whether an exception indicates that the server is down or still starting.</summary>
-    public static bool IsAway(Exception exception) => exception switch
+    public static bool IsUnavailable(Exception exception) => exception switch
     {
         PostgresException postgres => postgres.SqlState is PostgresErrorCodes.CannotConnectNow
             or PostgresErrorCodes.AdminShutdown or PostgresErrorCodes.CrashShutdown,
         NpgsqlException npgsql => npgsql.IsTransient,
-        InvalidOperationException { InnerException: { } inner } => IsAway(inner),
+        InvalidOperationException { InnerException: { } inner } => IsUnavailable(inner),
         _ => false,
     };
 
     /// <summary>Checks whether the transaction was rolled back by a conflict and can safely be retried.</summary>
-    public static bool MayPass(Exception exception) => exception switch
+    public static bool IsRetryable(Exception exception) => exception switch
     {
         PostgresException postgres => postgres.SqlState is PostgresErrorCodes.SerializationFailure
             or PostgresErrorCodes.DeadlockDetected,
         SqliteException sqlite => sqlite.SqliteErrorCode is 5 or 6,
-        DbUpdateException { InnerException: { } inner } => MayPass(inner),
-        InvalidOperationException { InnerException: { } inner } => MayPass(inner),
+        DbUpdateException { InnerException: { } inner } => IsRetryable(inner),
+        InvalidOperationException { InnerException: { } inner } => IsRetryable(inner),
         _ => false,
     };
 
-    private static Func<ManagementDb> Sqlite(StoreOptions store, IInterceptor[] watchers)
+    private static Func<ManagementDb> CreateSqliteFactory(StoreOptions store, IInterceptor[] watchers)
     {
         var connection = new SqliteConnectionStringBuilder
         {
             DataSource = Path.GetFullPath(store.File),
-            DefaultTimeout = Seconds(store),
+            DefaultTimeout = GetTimeoutSeconds(store),
         };
         var built = new DbContextOptionsBuilder<SqliteDb>()
-            .UseSqlite(connection.ConnectionString, sqlite => sqlite.CommandTimeout(Seconds(store)))
+            .UseSqlite(connection.ConnectionString, sqlite => sqlite.CommandTimeout(GetTimeoutSeconds(store)))
             .AddInterceptors([new SqlitePragmas(), .. watchers]).Options;
         return () => new SqliteDb(built);
     }
 
     /// <summary>Builds the PostgreSQL connection string.</summary>
     /// <exception cref="IOException">The password file cannot be read.</exception>
-    public static string ConnectionOf(StoreOptions store)
+    public static string BuildConnectionString(StoreOptions store)
     {
         var connection = new NpgsqlConnectionStringBuilder(store.Postgres)
         {
-            CommandTimeout = Seconds(store),
+            CommandTimeout = GetTimeoutSeconds(store),
             // Detects a dead connection within the statement timeout.
-            KeepAlive = Seconds(store),
+            KeepAlive = GetTimeoutSeconds(store),
             IncludeErrorDetail = false,
             // No session state needs resetting, and behind a pooler the reset could affect another client's session.
             NoResetOnClose = true,
@@ -105,14 +105,14 @@ internal sealed class DatabaseConnector
         return connection.ConnectionString;
     }
 
-    private static Func<ManagementDb> Postgres(StoreOptions store, IInterceptor[] watchers)
+    private static Func<ManagementDb> CreatePostgresFactory(StoreOptions store, IInterceptor[] watchers)
     {
-        var built = new DbContextOptionsBuilder<PostgresDb>().UseNpgsql(ConnectionOf(store))
+        var built = new DbContextOptionsBuilder<PostgresDb>().UseNpgsql(BuildConnectionString(store))
             .AddInterceptors([new IdleTransactionTimeout(store.StatementTimeout), .. watchers]).Options;
         return () => new PostgresDb(built);
     }
 
-    private static int Seconds(StoreOptions store) => (int)Math.Ceiling(store.StatementTimeout.TotalSeconds);
+    private static int GetTimeoutSeconds(StoreOptions store) => (int)Math.Ceiling(store.StatementTimeout.TotalSeconds);
 }
 
 /// <summary>Sets <c>synchronous = FULL</c> on every SQLite connection, so that commits are durable.</summary>
@@ -149,7 +149,7 @@ internal sealed class IdleTransactionTimeout(TimeSpan limit) : DbTransactionInte
     public override DbTransaction TransactionStarted(
         DbConnection connection, TransactionEndEventData eventData, DbTransaction result)
     {
-        using var command = Command(connection, result);
+        using var command = CreateCommand(connection, result);
         command.ExecuteNonQuery();
         return result;
     }
@@ -158,12 +158,12 @@ internal sealed class IdleTransactionTimeout(TimeSpan limit) : DbTransactionInte
         DbConnection connection, TransactionEndEventData eventData, DbTransaction result,
         CancellationToken cancellationToken = default)
     {
-        await using var command = Command(connection, result);
+        await using var command = CreateCommand(connection, result);
         await command.ExecuteNonQueryAsync(cancellationToken);
         return result;
     }
 
-    private DbCommand Command(DbConnection connection, DbTransaction transaction)
+    private DbCommand CreateCommand(DbConnection connection, DbTransaction transaction)
     {
         var command = connection.CreateCommand();
         command.Transaction = transaction;

@@ -12,7 +12,7 @@ internal interface IRevised
     bool IsRemoved { get; }
 
     /// <summary>Computes the entity's contribution to the digest at the given revision.</summary>
-    ulong Digest(long revision);
+    ulong ComputeDigest(long revision);
 }
 
 /// <summary>The single row that every change locks first, which serializes changes in revision order.</summary>
@@ -68,7 +68,7 @@ internal sealed class TenantRow : IRevised
 
     public long Revision { get; set; }
 
-    public ulong Digest(long revision) => IdentityDigest.Of("tenant", Id, revision);
+    public ulong ComputeDigest(long revision) => IdentityDigest.ComputeHash("tenant", Id, revision);
 }
 
 /// <summary>The assignment of a host name to a tenant.</summary>
@@ -114,7 +114,8 @@ internal sealed class KeyRow : IRevised
 
     public long Revision { get; set; }
 
-    public ulong Digest(long revision) => IdentityDigest.Of("key", new KeyHash(Hash).ToString(), revision);
+    public ulong ComputeDigest(long revision) =>
+        IdentityDigest.ComputeHash("key", new KeyHash(Hash).ToString(), revision);
 }
 
 /// <summary>The current version of a plan.</summary>
@@ -132,7 +133,7 @@ internal sealed class PlanRow : IRevised
 
     public long Revision { get; set; }
 
-    public ulong Digest(long revision) => IdentityDigest.Of("plan", Id, revision);
+    public ulong ComputeDigest(long revision) => IdentityDigest.ComputeHash("plan", Id, revision);
 }
 
 /// <summary>An immutable version in a plan's history.</summary>

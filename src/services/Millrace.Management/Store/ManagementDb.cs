@@ -42,7 +42,7 @@ internal abstract class ManagementDb(DbContextOptions options) : DbContext(optio
         });
         MapTenants(modelBuilder);
         MapKeysAndPlans(modelBuilder);
-        MapTheRest(modelBuilder);
+        MapAuditReadersAndTokens(modelBuilder);
     }
 
     private static void MapTenants(ModelBuilder model)
@@ -89,7 +89,7 @@ internal abstract class ManagementDb(DbContextOptions options) : DbContext(optio
             row.ToTable("plan_versions").HasKey(each => new { each.Plan, each.Version }));
     }
 
-    private static void MapTheRest(ModelBuilder model)
+    private static void MapAuditReadersAndTokens(ModelBuilder model)
     {
         model.Entity<AuditRow>(row =>
         {

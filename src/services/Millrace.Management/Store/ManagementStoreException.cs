@@ -27,21 +27,21 @@ public sealed class ManagementStoreException : Exception
     /// </summary>
     public bool MayHaveHappened { get; private init; }
 
-    internal static ManagementStoreException Of(Exception exception, bool mayHaveHappened = false)
+    internal static ManagementStoreException From(Exception exception, bool mayHaveHappened = false)
     {
         var cause = exception.GetBaseException();
-        return new($"The management database operation failed ({Told(cause)}). {Advice(cause)}.", exception)
+        return new($"The management database operation failed ({DescribeCause(cause)}). {GetAdvice(cause)}.", exception)
         {
             MayHaveHappened = mayHaveHappened,
         };
     }
 
     // Omits the PostgreSQL error detail, because it can contain column values.
-    private static string Told(Exception cause) => cause is PostgresException postgres
+    private static string DescribeCause(Exception cause) => cause is PostgresException postgres
         ? $"{postgres.SqlState}: {postgres.MessageText}"
         : cause.Message.TrimEnd('.');
 
-    private static string Advice(Exception cause) => cause switch
+    private static string GetAdvice(Exception cause) => cause switch
     {
         SqliteException { SqliteErrorCode: SqliteFull } => "Free up space on the disk used by Management:Store:File",
         SqliteException { SqliteErrorCode: SqliteCannotOpen or SqliteReadOnly } =>

@@ -10,14 +10,14 @@ internal sealed class SqliteDb(DbContextOptions<SqliteDb> options) : ManagementD
 internal sealed class PostgresDb(DbContextOptions<PostgresDb> options) : ManagementDb(options);
 
 /// <summary>The design-time factory for generating SQLite migrations. Never connects.</summary>
-internal sealed class SqliteDesign : IDesignTimeDbContextFactory<SqliteDb>
+internal sealed class SqliteDesignTimeFactory : IDesignTimeDbContextFactory<SqliteDb>
 {
     public SqliteDb CreateDbContext(string[] args) =>
         new(new DbContextOptionsBuilder<SqliteDb>().UseSqlite("Data Source=design.db").Options);
 }
 
 /// <summary>The design-time factory for generating PostgreSQL migrations. Never connects.</summary>
-internal sealed class PostgresDesign : IDesignTimeDbContextFactory<PostgresDb>
+internal sealed class PostgresDesignTimeFactory : IDesignTimeDbContextFactory<PostgresDb>
 {
     public PostgresDb CreateDbContext(string[] args) =>
         new(new DbContextOptionsBuilder<PostgresDb>().UseNpgsql("Host=design").Options);

@@ -23,15 +23,15 @@ internal sealed class OperatorEndpoints(OperatorTokens tokens)
         var map = new OperationMap(routes, Prefix, TeamJson.Default);
         map.Get("", Viewer, new("listOperators", "List operator tokens")
         {
-            Answer = TeamJson.Default.PageOperatorForm,
+            ResponseType = TeamJson.Default.PageOperatorForm,
             IsList = true,
-            LimitDefault = Call.LimitMax,
+            LimitDefault = ApiRequest.LimitMax,
         }, ListAsync);
         map.Post<OperatorBody>("", Owner, new("createOperator", "Create an operator token")
         {
-            Answer = TeamJson.Default.NewOperatorForm,
+            ResponseType = TeamJson.Default.NewOperatorForm,
             Status = StatusCodes.Status201Created,
-            Problems = [ProblemKinds.NotNow, ProblemKinds.TooMany],
+            Problems = [ProblemKinds.InvalidState, ProblemKinds.LimitReached],
         }, CreateAsync);
         map.Delete("/{name}", Owner, new("deleteOperator", "Delete an operator token")
         {
@@ -41,29 +41,30 @@ internal sealed class OperatorEndpoints(OperatorTokens tokens)
         }, DeleteAsync);
     }
 
-    private async Task<Answer> ListAsync(Call call)
+    private async Task<ApiResponse> ListAsync(ApiRequest call)
     {
-        if (call.ReadPage(out var page, Call.LimitMax) is { } problem) return problem;
-        var all = await tokens.ListAsync(call.Gone);
-        return Answer.Of(
-            Pages.Of(page, [.. all.Select(OperatorForm.Of)], form => form.Name), TeamJson.Default.PageOperatorForm);
+        if (call.ReadPage(out var page, ApiRequest.LimitMax) is { } problem) return problem;
+        var all = await tokens.ListAsync(call.RequestAborted);
+        return ApiResponse.Json(
+            Pages.Create(page, [.. all.Select(OperatorForm.From)], form => form.Name),
+            TeamJson.Default.PageOperatorForm);
     }
 
-    private async Task<Answer> CreateAsync(Call call, OperatorBody body)
+    private async Task<ApiResponse> CreateAsync(ApiRequest call, OperatorBody body)
     {
         if (OperatorRoles.Parse(body.Role) is not { } role)
-            return FieldProblem.Of("role", "the role is unknown", OperatorRoles.Allowed);
-        var outcome = await tokens.CreateAsync(call.Caller.Actor, body.Name, role, call.Gone);
-        return outcome.Refusal is { } refusal ? Refusals.Tell(refusal) : Answer.Of(
+            return FieldProblem.Invalid("role", "the role is unknown", OperatorRoles.Allowed);
+        var outcome = await tokens.CreateAsync(call.Caller.Actor, body.Name, role, call.RequestAborted);
+        return outcome.Error is { } refusal ? ManagementErrors.ToProblem(refusal) : ApiResponse.Json(
             new NewOperatorForm { Name = body.Name, Role = body.Role, Token = outcome.Value! },
             TeamJson.Default.NewOperatorForm, status: StatusCodes.Status201Created,
             location: $"{Prefix}/{body.Name}");
     }
 
-    private async Task<Answer> DeleteAsync(Call call)
+    private async Task<ApiResponse> DeleteAsync(ApiRequest call)
     {
-        await tokens.DeleteAsync(call.Caller.Actor, call.Part("name"), call.Gone);
-        return Answer.Nothing;
+        await tokens.DeleteAsync(call.Caller.Actor, call.GetRouteValue("name"), call.RequestAborted);
+        return ApiResponse.NoContent;
     }
 }
 
@@ -89,7 +90,7 @@ internal sealed record OperatorForm
     [Description("Creation time.")]
     public required DateTimeOffset CreatedAt { get; init; }
 
-    public static OperatorForm Of(OperatorView view) =>
+    public static OperatorForm From(OperatorView view) =>
         new() { Name = view.Name, Role = view.Role.Name(), CreatedAt = view.CreatedAt };
 }
 

@@ -28,7 +28,7 @@ public sealed class ExtrasRepository
     private const int BytesMax = 64 << 10;
 
     // Validates only the URL syntax. The process that connects decides whether HTTP and private networks are allowed.
-    private static readonly OutboundRules Readable = new()
+    private static readonly OutboundRules SyntaxOnlyRules = new()
     {
         AllowsHttp = true,
         Networks = [IPNetwork.Parse("0.0.0.0/0"), IPNetwork.Parse("::/0")],
@@ -36,9 +36,9 @@ public sealed class ExtrasRepository
 
     private readonly TenantRepository _tenants;
     private readonly DatabaseConnector _database;
-    private readonly Sealing _sealing;
+    private readonly SecretEncryptor _sealing;
 
-    internal ExtrasRepository(TenantRepository tenants, DatabaseConnector database, Sealing sealing) =>
+    internal ExtrasRepository(TenantRepository tenants, DatabaseConnector database, SecretEncryptor sealing) =>
         (_tenants, _database, _sealing) = (tenants, database, sealing);
 
     /// <summary>
@@ -48,7 +48,7 @@ public sealed class ExtrasRepository
     {
         var found = await _database.ReadAsync(db => db.Tenants.AsNoTracking()
             .SingleOrDefaultAsync(row => row.Id == tenant && !row.IsRemoved, cancellationToken));
-        return found is null ? Refusal.NotFound("tenant") : Open(found);
+        return found is null ? ManagementError.NotFound("tenant") : Decrypt(found);
     }
 
     /// <summary>Updates a tenant's settings.</summary>
@@ -56,49 +56,50 @@ public sealed class ExtrasRepository
     /// <param name="edit">Computes the new settings from the current ones. May be called more than once.</param>
     /// <param name="expected">The tenant's expected current revision, or null to skip the concurrency check.</param>
     /// <exception cref="ManagementStoreException">The database operation failed.</exception>
-    public Task<Outcome<TenantView>> ChangeAsync(
+    public Task<Outcome<TenantView>> UpdateAsync(
         string actor, string tenant, Func<TenantExtras, Outcome<TenantExtras>> edit, long? expected,
         CancellationToken cancellationToken) =>
         _tenants.EditAsync(
             actor, tenant, expected, (change, row) => ApplyAsync(change, row, edit), cancellationToken);
 
-    internal TenantExtras Open(TenantRow row) => row.Extras is null
+    internal TenantExtras Decrypt(TenantRow row) => row.Extras is null
         ? new TenantExtras()
-        : JsonSerializer.Deserialize(_sealing.Open(row.Extras, row.Id), StoreJson.Default.TenantExtras)!;
+        : JsonSerializer.Deserialize(_sealing.Decrypt(row.Extras, row.Id), StoreJson.Default.TenantExtras)!;
 
-    private async Task<Refusal?> ApplyAsync(
+    private async Task<ManagementError?> ApplyAsync(
         Change change, TenantRow row, Func<TenantExtras, Outcome<TenantExtras>> edit)
     {
         if (row.State == TenantState.Deleted)
-            return Refusal.Conflict("The tenant is pending deletion and must be resumed first.");
-        var before = Open(row);
+            return ManagementError.Conflict("The tenant is pending deletion and must be resumed first.");
+        var before = Decrypt(row);
         var outcome = edit(before);
-        if (outcome.Refusal is { } refused) return refused;
-        if (Check(outcome.Value!) is { } sentence) return Refusal.Invalid(sentence);
-        var after = Canonical(outcome.Value!);
-        if (await MoveHostsAsync(change, row.Id, after.Hosts) is { } taken) return taken;
+        if (outcome.Error is { } refused) return refused;
+        if (Check(outcome.Value!) is { } sentence) return ManagementError.Invalid(sentence);
+        var after = Canonicalize(outcome.Value!);
+        if (await UpdateHostsAsync(change, row.Id, after.Hosts) is { } taken) return taken;
         var text = JsonSerializer.SerializeToUtf8Bytes(after, StoreJson.Default.TenantExtras);
         if (text.AsSpan().SequenceEqual(JsonSerializer.SerializeToUtf8Bytes(before, StoreJson.Default.TenantExtras)))
             return null;
         if (text.Length > BytesMax)
-            return Refusal.Limit($"The total size of a tenant's settings must not exceed {BytesMax} bytes.");
-        row.Extras = _sealing.Seal(text, row.Id);
-        change.Audit("tenant.extras", $"tenant/{row.Id}", Told(before), Told(after));
+            return ManagementError.Limit($"The total size of a tenant's settings must not exceed {BytesMax} bytes.");
+        row.Extras = _sealing.Encrypt(text, row.Id);
+        change.Audit("tenant.extras", $"tenant/{row.Id}", FormatForAudit(before), FormatForAudit(after));
         return null;
     }
 
-    private static TenantExtras Canonical(TenantExtras extras) => extras with
+    private static TenantExtras Canonicalize(TenantExtras extras) => extras with
     {
         Presets = extras.Presets.ToDictionary(
-            preset => preset.Key, preset => TransformText.Write(TransformParser.Parse(preset.Value).Transform!)),
+            preset => preset.Key, preset => TransformSerializer.Write(TransformParser.Parse(preset.Value).Transform!)),
     };
 
-    private static async Task<Refusal?> MoveHostsAsync(Change change, string tenant, IReadOnlyList<string> hosts)
+    private static async Task<ManagementError?> UpdateHostsAsync(
+        Change change, string tenant, IReadOnlyList<string> hosts)
     {
         var held = await change.Db.Hosts
             .Where(row => row.Tenant == tenant || hosts.Contains(row.Host)).ToListAsync(change.CancellationToken);
         if (held.Find(row => row.Tenant != tenant) is { } foreign)
-            return Refusal.Conflict($"The host name '{foreign.Host}' is already assigned to another tenant.");
+            return ManagementError.Conflict($"The host name '{foreign.Host}' is already assigned to another tenant.");
         change.Db.Hosts.RemoveRange(held.Where(row => !hosts.Contains(row.Host)));
         foreach (var host in hosts.Where(host => held.TrueForAll(row => row.Host != host)))
             change.Db.Hosts.Add(new HostRow { Host = host, Tenant = tenant });
@@ -106,7 +107,7 @@ public sealed class ExtrasRepository
     }
 
     // The audit text includes names and URLs but no secrets.
-    private static string Told(TenantExtras extras) => string.Join("; ",
+    private static string FormatForAudit(TenantExtras extras) => string.Join("; ",
         $"signing pairs {string.Join(' ', extras.SigningPairs)}",
         $"sources {string.Join(' ', extras.Sources.Select(source => $"{source.Scheme}://{source.HostSuffix}"))}",
         $"originals {string.Join(' ', extras.Originals ?? [])}",
@@ -118,14 +119,14 @@ public sealed class ExtrasRepository
     private static string? Check(TenantExtras extras) =>
         CheckPairs(extras.SigningPairs) ?? CheckSources(extras.Sources) ?? CheckOriginals(extras.Originals ?? [])
         ?? CheckPresets(extras.Presets)
-        ?? CheckHosts(extras.Hosts) ?? CheckPictures(extras) ?? CheckEndpoints(extras.Endpoints);
+        ?? CheckHosts(extras.Hosts) ?? CheckFallbackImage(extras) ?? CheckEndpoints(extras.Endpoints);
 
     private static string? CheckPairs(IReadOnlyList<UrlSigningPair> pairs)
     {
         if (pairs.Count > PairsMax) return $"At most {PairsMax} signing pairs are allowed.";
         if (pairs.DistinctBy(pair => pair.Id).Count() < pairs.Count) return "Signing pair IDs must be unique.";
         return pairs.Any(
-            pair => !IdentityNames.IsName(pair.Id) || !IsHexadecimal(pair.Key) || !IsHexadecimal(pair.Salt))
+            pair => !IdentityNames.IsValid(pair.Id) || !IsHexadecimal(pair.Key) || !IsHexadecimal(pair.Salt))
             ? "A signing pair ID must be 1 to 64 characters from a-z, 0-9 and '-'. The key and the salt must each be "
                 + "16 to 64 bytes in hexadecimal (32 to 128 digits)."
             : null;
@@ -149,7 +150,7 @@ public sealed class ExtrasRepository
         if (presets.Count > PresetsMax) return $"At most {PresetsMax} presets are allowed.";
         foreach (var (name, transform) in presets)
         {
-            if (!IdentityNames.IsName(name)) return "A preset name must be 1 to 64 characters from a-z, 0-9 and '-'.";
+            if (!IdentityNames.IsValid(name)) return "A preset name must be 1 to 64 characters from a-z, 0-9 and '-'.";
             var parsing = TransformParser.Parse(transform);
             if (parsing.Transform is null) return $"The preset '{name}' is invalid: {parsing.Refusal}";
         }
@@ -163,13 +164,13 @@ public sealed class ExtrasRepository
         return hosts.All(IsHost) ? null : "Each host must be a lowercase ASCII domain name.";
     }
 
-    private static string? CheckPictures(TenantExtras extras)
+    private static string? CheckFallbackImage(TenantExtras extras)
     {
         if (extras.Pictures?.Fallback is not { } fallback) return null;
-        if (OriginalFolders.Find(extras.Originals, fallback) is not null) return null;
-        var verdict = OutboundUrl.Check(fallback, Readable);
-        if (verdict.Refusal is { } refusal) return $"The fallback image URL is invalid. {refusal.Told()}";
-        return extras.Sources.Any(source => source.Covers(verdict.Url!))
+        if (OriginalDirectories.Find(extras.Originals, fallback) is not null) return null;
+        var verdict = OutboundUrl.Check(fallback, SyntaxOnlyRules);
+        if (verdict.Refusal is { } refusal) return $"The fallback image URL is invalid. {refusal.GetMessage()}";
+        return extras.Sources.Any(source => source.Matches(verdict.Url!))
             ? null
             : "The fallback image URL must match one of the tenant's allowed sources.";
     }
@@ -177,9 +178,9 @@ public sealed class ExtrasRepository
     private static string? CheckOriginals(IReadOnlyList<string> originals)
     {
         if (originals.Count > OriginalsMax) return $"At most {OriginalsMax} source image directories are allowed.";
-        return originals.All(OriginalFolders.IsOne)
+        return originals.All(OriginalDirectories.IsValid)
             ? null
-            : $"Each source image directory must have the form {OriginalFolders.Allowed}.";
+            : $"Each source image directory must have the form {OriginalDirectories.FormatDescription}.";
     }
 
     private static bool IsHost(string host) =>
@@ -196,16 +197,16 @@ public sealed class ExtrasRepository
 
     private static string? Check(TenantEndpoint endpoint)
     {
-        if (!IdentityNames.IsName(endpoint.Name))
+        if (!IdentityNames.IsValid(endpoint.Name))
             return "A webhook endpoint name must be 1 to 64 characters from a-z, 0-9 and '-'.";
         var name = $"The webhook endpoint '{endpoint.Name}'";
-        var verdict = OutboundUrl.Check(endpoint.Url, Readable);
-        if (verdict.Refusal is { } refusal) return $"{name} has an invalid URL. {refusal.Told()}";
+        var verdict = OutboundUrl.Check(endpoint.Url, SyntaxOnlyRules);
+        if (verdict.Refusal is { } refusal) return $"{name} has an invalid URL. {refusal.GetMessage()}";
         if (verdict.Url!.Fragment.Length > 0) return $"{name} must have a URL without a fragment.";
-        var known = string.Join(", ", WebhookEvents.All.Select(each => each.Type()));
-        if (endpoint.Types.Any(type => WebhookEvents.OfType(type) is null))
+        var known = string.Join(", ", WebhookEvents.All.Select(each => each.ToTypeName()));
+        if (endpoint.Types.Any(type => WebhookEvents.FromTypeName(type) is null))
             return $"{name} has an unknown event type. Valid types: {known}.";
-        return endpoint.Secrets.Count is 0 or > 2 || endpoint.Secrets.Any(secret => WebhookSecret.Read(secret) is null)
+        return endpoint.Secrets.Count is 0 or > 2 || endpoint.Secrets.Any(secret => WebhookSecret.Parse(secret) is null)
             ? $"{name} requires one or two secrets in this format: {WebhookSecret.Allowed}."
             : null;
     }

@@ -58,9 +58,9 @@ internal sealed record EndpointForm
     [Description("The new signing secret. Returned only when the endpoint is created or its secret is rotated.")]
     public string? Secret { get; init; }
 
-    public static EndpointForm Of(TenantEndpoint endpoint) => Of(endpoint, null);
+    public static EndpointForm From(TenantEndpoint endpoint) => From(endpoint, null);
 
-    public static EndpointForm Of(TenantEndpoint endpoint, string? secret) => new()
+    public static EndpointForm From(TenantEndpoint endpoint, string? secret) => new()
     {
         Name = endpoint.Name,
         Url = endpoint.Url,
@@ -108,7 +108,7 @@ internal sealed record HostsForm
 /// <summary>The directories in the operator's storage from which a tenant may load source images.</summary>
 internal sealed record OriginalsForm
 {
-    [Description("At most 20 directories, each in the form " + OriginalFolders.Allowed + ".")]
+    [Description("At most 20 directories, each in the form " + OriginalDirectories.FormatDescription + ".")]
     public required IReadOnlyList<string> Originals { get; init; }
 }
 

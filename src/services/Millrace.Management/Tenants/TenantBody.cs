@@ -57,23 +57,23 @@ internal sealed record TenantForm
     [Description("Deletion time. Omitted if the tenant is not deleted.")]
     public DateTimeOffset? DeletedAt { get; init; }
 
-    public static TenantForm Of(TenantView tenant) => Of(tenant, null);
+    public static TenantForm From(TenantView tenant) => From(tenant, null);
 
-    public static TenantForm Of(TenantView tenant, PlanTerms? terms) => new()
+    public static TenantForm From(TenantView tenant, PlanTerms? terms) => new()
     {
         Id = tenant.Id,
         Name = tenant.Name,
-        State = NameOf(tenant.State),
+        State = FormatState(tenant.State),
         Plan = tenant.Plan,
-        Overrides = OverridesForm.Of(tenant.Overrides),
+        Overrides = OverridesForm.From(tenant.Overrides),
         Limits = terms is null
             ? null
-            : LimitsForm.Of(tenant.Overrides?.Over(terms.Limits) ?? terms.Limits),
+            : LimitsForm.From(tenant.Overrides?.ApplyTo(terms.Limits) ?? terms.Limits),
         CreatedAt = tenant.CreatedAt,
         DeletedAt = tenant.DeletedAt,
     };
 
-    public static string NameOf(TenantState state) => state switch
+    public static string FormatState(TenantState state) => state switch
     {
         TenantState.Active => "active",
         TenantState.Suspended => "suspended",

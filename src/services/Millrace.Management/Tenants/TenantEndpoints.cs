@@ -24,131 +24,135 @@ internal sealed class TenantEndpoints(TenantRepository tenants, PlanRepository p
         var map = new OperationMap(routes, Prefix, TenantJson.Default);
         map.Get("", Viewer, new("listTenants", "List tenants")
         {
-            Answer = TenantJson.Default.PageTenantForm,
+            ResponseType = TenantJson.Default.PageTenantForm,
             IsList = true,
             Query = new Dictionary<string, string> { ["state"] = "Filters by state: active, suspended or deleted." },
         }, ListAsync);
         map.Post<TenantBody>("", Operator, new("createTenant", "Create a tenant")
         {
-            Answer = TenantJson.Default.TenantForm,
+            ResponseType = TenantJson.Default.TenantForm,
             Status = StatusCodes.Status201Created,
         }, CreateAsync);
         map.Get("/{tenant}", Viewer, new("getTenant", "Get a tenant")
         {
-            Answer = TenantJson.Default.TenantForm,
-            Problems = [ProblemKinds.ThingNotFound],
+            ResponseType = TenantJson.Default.TenantForm,
+            Problems = [ProblemKinds.ResourceNotFound],
         }, GetAsync);
         map.Put<TenantPut>("/{tenant}", Operator, new("putTenant", "Update a tenant's name, plan and limit overrides")
         {
-            Answer = TenantJson.Default.TenantForm,
-            NeedsMatch = true,
-            Problems = [ProblemKinds.ThingNotFound, ProblemKinds.NotNow],
+            ResponseType = TenantJson.Default.TenantForm,
+            RequiresIfMatch = true,
+            Problems = [ProblemKinds.ResourceNotFound, ProblemKinds.InvalidState],
         }, PutAsync);
         map.Get("/{tenant}/plans", Viewer, new("listTenantPlans", "List a tenant's plan history")
         {
-            Answer = TenantJson.Default.PageTenantPlanForm,
+            ResponseType = TenantJson.Default.PageTenantPlanForm,
             IsList = true,
-            LimitDefault = Call.LimitMax,
-        }, PlansAsync);
-        MapStates(map);
+            LimitDefault = ApiRequest.LimitMax,
+        }, ListPlanHistoryAsync);
+        MapStateChanges(map);
     }
 
     /// <summary>Maps the endpoint that returns the caller's own tenant.</summary>
-    public void MapOwn(RouteTable routes) =>
-        new OperationMap(routes, TenantAddress.Own.Prefix, TenantJson.Default).Get(
+    public void MapAccountEndpoint(RouteTable routes) =>
+        new OperationMap(routes, TenantRoute.Account.Prefix, TenantJson.Default).Get(
             "", AccessPolicy.Tenant, new("getOwnTenant", "Get the tenant that owns the API key")
             {
-                Answer = TenantJson.Default.TenantForm,
+                ResponseType = TenantJson.Default.TenantForm,
             }, GetAsync);
 
-    private void MapStates(OperationMap map)
+    private void MapStateChanges(OperationMap map)
     {
-        map.Post("/{tenant}:suspend", Operator, StateOf(
+        map.Post("/{tenant}:suspend", Operator, DefineStateChange(
             "suspendTenant", "Suspend a tenant, rejecting its requests until it is resumed"),
-            call => SetAsync(call, tenants.SuspendAsync));
-        map.Post("/{tenant}:resume", Operator, StateOf(
+            call => SetStateAsync(call, tenants.SuspendAsync));
+        map.Post("/{tenant}:resume", Operator, DefineStateChange(
             "resumeTenant", "Resume a suspended tenant, or restore a deleted tenant during the grace period"),
-            call => SetAsync(call, tenants.ResumeAsync));
+            call => SetStateAsync(call, tenants.ResumeAsync));
         map.Delete("/{tenant}", Owner, new("deleteTenant", "Delete a tenant")
         {
             Description = "The tenant's API keys stop working. When the grace period ends, its name, keys and "
                 + "settings are permanently removed. This operation is idempotent.",
             Status = StatusCodes.Status204NoContent,
-            Problems = [ProblemKinds.ThingNotFound],
+            Problems = [ProblemKinds.ResourceNotFound],
         }, DeleteAsync);
     }
 
-    private static Operation StateOf(string name, string summary) => new(name, summary)
+    private static Operation DefineStateChange(string name, string summary) => new(name, summary)
     {
         Description = "Takes effect on all edges within seconds. This operation is idempotent.",
-        Answer = TenantJson.Default.TenantForm,
-        Problems = [ProblemKinds.ThingNotFound, ProblemKinds.NotNow],
+        ResponseType = TenantJson.Default.TenantForm,
+        Problems = [ProblemKinds.ResourceNotFound, ProblemKinds.InvalidState],
     };
 
-    private async Task<Answer> ListAsync(Call call)
+    private async Task<ApiResponse> ListAsync(ApiRequest call)
     {
         if (call.ReadPage(out var page) is { } problem) return problem;
         TenantState? state = null;
-        if (call.Query("state") is { } name)
+        if (call.GetQueryValue("state") is { } name)
         {
             state = Enum.GetValues<TenantState>().Cast<TenantState?>()
-                .FirstOrDefault(each => TenantForm.NameOf(each!.Value) == name);
-            if (state is null) return FieldProblem.Of("state", "the state is unknown", "active, suspended or deleted");
+                .FirstOrDefault(each => TenantForm.FormatState(each!.Value) == name);
+            if (state is null)
+                return FieldProblem.Invalid("state", "the state is unknown", "active, suspended or deleted");
         }
-        var items = await tenants.ListAsync(page.After, page.Limit, state, call.Gone);
+        var items = await tenants.ListAsync(page.After, page.Limit, state, call.RequestAborted);
         // If a full page is the last one, the next page is empty.
         var next = items.Count == page.Limit ? items[^1].Id : null;
-        return Answer.Of(
-            new Page<TenantForm>([.. items.Select(TenantForm.Of)], next), TenantJson.Default.PageTenantForm);
+        return ApiResponse.Json(
+            new Page<TenantForm>([.. items.Select(TenantForm.From)], next), TenantJson.Default.PageTenantForm);
     }
 
-    private async Task<Answer> CreateAsync(Call call, TenantBody body)
+    private async Task<ApiResponse> CreateAsync(ApiRequest call, TenantBody body)
     {
-        var outcome = await tenants.CreateAsync(call.Caller.Actor, new NewTenant(body.Name, body.Plan), call.Gone);
-        return outcome.Refusal is { } refusal ? Refusals.Tell(refusal) : Answer.Of(
-            TenantForm.Of(outcome.Value!), TenantJson.Default.TenantForm, VersionTag.Of(outcome.Value!.Revision),
+        var outcome = await tenants.CreateAsync(
+            call.Caller.Actor, new NewTenant(body.Name, body.Plan), call.RequestAborted);
+        return outcome.Error is { } refusal ? ManagementErrors.ToProblem(refusal) : ApiResponse.Json(
+            TenantForm.From(outcome.Value!), TenantJson.Default.TenantForm, VersionTag.Format(outcome.Value!.Revision),
             StatusCodes.Status201Created, $"{Prefix}/{outcome.Value.Id}");
     }
 
-    private async Task<Answer> GetAsync(Call call)
+    private async Task<ApiResponse> GetAsync(ApiRequest call)
     {
-        var outcome = await tenants.FindAsync(call.Tenant, call.Gone);
-        if (outcome.Refusal is { } refusal) return Refusals.Tell(refusal);
-        return Tell(outcome.Value!, (await plans.FindAsync(outcome.Value!.Plan, call.Gone)).Value?.Terms);
+        var outcome = await tenants.FindAsync(call.Tenant, call.RequestAborted);
+        if (outcome.Error is { } refusal) return ManagementErrors.ToProblem(refusal);
+        return ToResponse(
+            outcome.Value!, (await plans.FindAsync(outcome.Value!.Plan, call.RequestAborted)).Value?.Terms);
     }
 
-    private async Task<Answer> PutAsync(Call call, TenantPut body)
+    private async Task<ApiResponse> PutAsync(ApiRequest call, TenantPut body)
     {
-        if (call.ReadMatch(out var version) is { } unmatched) return unmatched;
+        if (call.ReadIfMatch(out var version) is { } unmatched) return unmatched;
         var overrides = new LimitOverrides();
-        if (body.Overrides?.Read(out overrides) is { } bad) return bad;
+        if (body.Overrides?.Parse(out overrides) is { } bad) return bad;
         var change = new TenantChange { Name = body.Name, Plan = body.Plan, Overrides = overrides };
-        return Tell(await tenants.ChangeAsync(call.Caller.Actor, call.Tenant, change, version, call.Gone));
+        return ToResponse(
+            await tenants.UpdateAsync(call.Caller.Actor, call.Tenant, change, version, call.RequestAborted));
     }
 
-    private async Task<Answer> PlansAsync(Call call)
+    private async Task<ApiResponse> ListPlanHistoryAsync(ApiRequest call)
     {
-        if (call.ReadPage(out var page, Call.LimitMax) is { } problem) return problem;
-        var all = await tenants.PlansAsync(call.Tenant, call.Gone);
+        if (call.ReadPage(out var page, ApiRequest.LimitMax) is { } problem) return problem;
+        var all = await tenants.ListPlanHistoryAsync(call.Tenant, call.RequestAborted);
         TenantPlanForm[] forms = [.. all.Select(each => new TenantPlanForm { From = each.From, Plan = each.Plan })];
-        return Answer.Of(
-            Pages.Of(page, forms, form => $"{form.From.ToUnixTimeMilliseconds()}"),
+        return ApiResponse.Json(
+            Pages.Create(page, forms, form => $"{form.From.ToUnixTimeMilliseconds()}"),
             TenantJson.Default.PageTenantPlanForm);
     }
 
-    private async Task<Answer> DeleteAsync(Call call)
+    private async Task<ApiResponse> DeleteAsync(ApiRequest call)
     {
-        var outcome = await tenants.DeleteAsync(call.Caller.Actor, call.Tenant, null, call.Gone);
-        return outcome.Refusal is { } refusal ? Refusals.Tell(refusal) : Answer.Nothing;
+        var outcome = await tenants.DeleteAsync(call.Caller.Actor, call.Tenant, null, call.RequestAborted);
+        return outcome.Error is { } refusal ? ManagementErrors.ToProblem(refusal) : ApiResponse.NoContent;
     }
 
-    private static async Task<Answer> SetAsync(
-        Call call, Func<string, string, long?, CancellationToken, Task<Outcome<TenantView>>> set) =>
-        Tell(await set(call.Caller.Actor, call.Tenant, null, call.Gone));
+    private static async Task<ApiResponse> SetStateAsync(
+        ApiRequest call, Func<string, string, long?, CancellationToken, Task<Outcome<TenantView>>> set) =>
+        ToResponse(await set(call.Caller.Actor, call.Tenant, null, call.RequestAborted));
 
-    private static Answer Tell(Outcome<TenantView> outcome) =>
-        outcome.Refusal is { } refusal ? Refusals.Tell(refusal) : Tell(outcome.Value!, null);
+    private static ApiResponse ToResponse(Outcome<TenantView> outcome) =>
+        outcome.Error is { } refusal ? ManagementErrors.ToProblem(refusal) : ToResponse(outcome.Value!, null);
 
-    private static Answer Tell(TenantView tenant, PlanTerms? terms) => Answer.Of(
-        TenantForm.Of(tenant, terms), TenantJson.Default.TenantForm, VersionTag.Of(tenant.Revision));
+    private static ApiResponse ToResponse(TenantView tenant, PlanTerms? terms) => ApiResponse.Json(
+        TenantForm.From(tenant, terms), TenantJson.Default.TenantForm, VersionTag.Format(tenant.Revision));
 }

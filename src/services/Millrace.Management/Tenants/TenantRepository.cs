@@ -19,9 +19,9 @@ public sealed class TenantRepository
     public const int PageMax = 1_000;
 
     private const int NameMax = 200;
-    private const int IdLetters = 22;
+    private const int IdLength = 22;
     private const int PurgeMax = 100;
-    private const string Letters = "abcdefghijklmnopqrstuvwxyz0123456789";
+    private const string IdAlphabet = "abcdefghijklmnopqrstuvwxyz0123456789";
 
     private readonly ChangeLog _changes;
     private readonly DatabaseConnector _database;
@@ -45,7 +45,7 @@ public sealed class TenantRepository
         string actor, NewTenant tenant, CancellationToken cancellationToken)
     {
         var outcome = await CreateAsync(actor, [tenant], cancellationToken);
-        return outcome.Refusal is { } refusal ? refusal : outcome.Value![0];
+        return outcome.Error is { } refusal ? refusal : outcome.Value![0];
     }
 
     /// <summary>Updates a tenant's name, plan or limit overrides.</summary>
@@ -53,7 +53,7 @@ public sealed class TenantRepository
     /// <param name="wanted">The new values. Null properties are left unchanged.</param>
     /// <param name="expected">The expected current revision, or null to skip the concurrency check.</param>
     /// <exception cref="ManagementStoreException">The database operation failed.</exception>
-    public Task<Outcome<TenantView>> ChangeAsync(
+    public Task<Outcome<TenantView>> UpdateAsync(
         string actor, string tenant, TenantChange wanted, long? expected, CancellationToken cancellationToken) =>
         EditAsync(actor, tenant, expected, (change, row) => ApplyAsync(change, row, wanted), cancellationToken);
 
@@ -85,7 +85,7 @@ public sealed class TenantRepository
     {
         var found = await _database.ReadAsync(db => db.Tenants.AsNoTracking()
             .SingleOrDefaultAsync(row => row.Id == tenant && !row.IsRemoved, cancellationToken));
-        return found is null ? Refusal.NotFound("tenant") : View(found);
+        return found is null ? ManagementError.NotFound("tenant") : ToView(found);
     }
 
     /// <summary>Lists tenants, ordered by ID.</summary>
@@ -102,11 +102,12 @@ public sealed class TenantRepository
             if (state is { } wanted) rows = rows.Where(row => row.State == wanted);
             return rows.OrderBy(row => row.Id).Take(Math.Clamp(limit, 1, PageMax)).ToListAsync(cancellationToken);
         });
-        return [.. page.Select(View)];
+        return [.. page.Select(ToView)];
     }
 
     /// <summary>Lists a tenant's plan assignments, oldest first. Billing is based on this history.</summary>
-    public async Task<IReadOnlyList<TenantPlan>> PlansAsync(string tenant, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<TenantPlan>> ListPlanHistoryAsync(
+        string tenant, CancellationToken cancellationToken)
     {
         var rows = await _database.ReadAsync(db => db.TenantPlans.AsNoTracking()
             .Where(row => row.Tenant == tenant).OrderBy(row => row.Revision).ToListAsync(cancellationToken));
@@ -125,13 +126,13 @@ public sealed class TenantRepository
         return outcome.Value;
     }
 
-    internal static TenantView View(TenantRow row) => new(
+    internal static TenantView ToView(TenantRow row) => new(
         row.Id, row.Name, row.State, row.Plan,
         row.Overrides is null ? null : JsonSerializer.Deserialize(row.Overrides, StoreJson.Default.LimitOverrides),
         row.CreatedAt, row.DeletedAt, row.Revision);
 
     internal Task<Outcome<TenantView>> EditAsync(
-        string actor, string tenant, long? expected, Func<Change, TenantRow, Task<Refusal?>> edit,
+        string actor, string tenant, long? expected, Func<Change, TenantRow, Task<ManagementError?>> edit,
         CancellationToken cancellationToken) =>
         _changes.RunAsync<TenantView>(
             actor,
@@ -139,27 +140,28 @@ public sealed class TenantRepository
             {
                 var row = await change.Db.Tenants.SingleOrDefaultAsync(
                     each => each.Id == tenant && !each.IsRemoved, change.CancellationToken);
-                if (row is null) return Refusal.NotFound("tenant");
+                if (row is null) return ManagementError.NotFound("tenant");
                 if (expected is { } seen && row.Revision != seen) return PlanRepository.Outdated;
                 if (await edit(change, row) is { } refusal) return refusal;
-                if (change.IsAudited) change.Seal();
-                return View(row);
+                if (change.IsAudited) change.AssignRevisions();
+                return ToView(row);
             },
             cancellationToken);
 
-    private static string NewId() => "t-" + RandomNumberGenerator.GetString(Letters, IdLetters);
+    private static string NewId() => "t-" + RandomNumberGenerator.GetString(IdAlphabet, IdLength);
 
     private static async Task<Outcome<IReadOnlyList<TenantView>>> CreateAsync(
         Change change, IReadOnlyList<NewTenant> tenants)
     {
         if (tenants.Count is < 1 or > ImportMax)
-            return Refusal.Invalid($"Between 1 and {ImportMax} tenants can be created at a time.");
+            return ManagementError.Invalid($"Between 1 and {ImportMax} tenants can be created at a time.");
         var plans = await change.Db.Plans.Select(row => row.Id).ToListAsync(change.CancellationToken);
         var rows = new List<TenantRow>();
         foreach (var tenant in tenants)
         {
             if (CheckName(tenant.Name) is { } wrong) return wrong;
-            if (!plans.Contains(tenant.Plan)) return Refusal.Invalid($"The plan '{tenant.Plan}' does not exist.");
+            if (!plans.Contains(tenant.Plan))
+                return ManagementError.Invalid($"The plan '{tenant.Plan}' does not exist.");
             rows.Add(new TenantRow
             {
                 Id = NewId(),
@@ -170,19 +172,20 @@ public sealed class TenantRepository
             });
         }
         foreach (var row in rows) Add(change, row);
-        change.Seal();
-        IReadOnlyList<TenantView> made = rows.ConvertAll(View);
+        change.AssignRevisions();
+        IReadOnlyList<TenantView> made = rows.ConvertAll(ToView);
         return new Outcome<IReadOnlyList<TenantView>>(made, null);
     }
 
     private static void Add(Change change, TenantRow row)
     {
         change.Db.Tenants.Add(row);
-        Remember(change, row);
+        RecordPlanAssignment(change, row);
         change.Audit("tenant.create", $"tenant/{row.Id}", null, $"{row.Name}, plan {row.Plan}");
     }
 
-    private static void Remember(Change change, TenantRow row) => change.Db.TenantPlans.Add(new TenantPlanRow
+    private static void RecordPlanAssignment(Change change, TenantRow row) =>
+        change.Db.TenantPlans.Add(new TenantPlanRow
     {
         Tenant = row.Id,
         Revision = change.Revision,
@@ -190,17 +193,18 @@ public sealed class TenantRepository
         Plan = row.Plan,
     });
 
-    private static async Task<Refusal?> ApplyAsync(Change change, TenantRow row, TenantChange wanted)
+    private static async Task<ManagementError?> ApplyAsync(Change change, TenantRow row, TenantChange wanted)
     {
         if (row.State == TenantState.Deleted)
-            return Refusal.Conflict("The tenant is pending deletion and must be resumed first.");
+            return ManagementError.Conflict("The tenant is pending deletion and must be resumed first.");
         if (wanted.Name is { } name && CheckName(name) is { } wrong) return wrong;
         var plan = wanted.Plan ?? row.Plan;
         var planRow = await change.Db.Plans.AsNoTracking().SingleOrDefaultAsync(
             each => each.Id == plan, change.CancellationToken);
-        if (planRow is null) return Refusal.Invalid($"The plan '{plan}' does not exist.");
-        var limits = (wanted.Overrides ?? LimitOverrides.None).Over(PlanRepository.Read(planRow.Terms).Limits);
-        if (PlanRules.Failures(limits) is { Count: > 0 } failures) return Refusal.Invalid(string.Join(' ', failures));
+        if (planRow is null) return ManagementError.Invalid($"The plan '{plan}' does not exist.");
+        var limits = (wanted.Overrides ?? LimitOverrides.None).ApplyTo(PlanRepository.ParseTerms(planRow.Terms).Limits);
+        if (PlanRules.Validate(limits) is { Count: > 0 } failures)
+            return ManagementError.Invalid(string.Join(' ', failures));
         Set(change, row, wanted, plan);
         return null;
     }
@@ -218,7 +222,7 @@ public sealed class TenantRepository
         }
         var after = $"{row.Name}, plan {row.Plan}, {row.Overrides ?? "no exceptions"}";
         if (before == after) return;
-        if (hasMoved) Remember(change, row);
+        if (hasMoved) RecordPlanAssignment(change, row);
         change.Audit("tenant.change", $"tenant/{row.Id}", before, after);
     }
 
@@ -229,21 +233,21 @@ public sealed class TenantRepository
             actor, tenant, expected,
             (change, row) =>
             {
-                if (row.State == state) return Task.FromResult<Refusal?>(null);
+                if (row.State == state) return Task.FromResult<ManagementError?>(null);
                 if (row.State == TenantState.Deleted && state == TenantState.Suspended)
                 {
-                    return Task.FromResult<Refusal?>(
-                        Refusal.Conflict("The tenant is pending deletion and must be resumed first."));
+                    return Task.FromResult<ManagementError?>(
+                        ManagementError.Conflict("The tenant is pending deletion and must be resumed first."));
                 }
                 var before = row.State;
-                Move(row, state, change.Now);
+                ApplyState(row, state, change.Now);
                 change.Audit(action, $"tenant/{row.Id}", before.ToString(), row.State.ToString());
-                return Task.FromResult<Refusal?>(null);
+                return Task.FromResult<ManagementError?>(null);
             },
             cancellationToken);
 
     // A restored tenant returns to its previous state, so deleting and restoring a tenant does not lift a suspension.
-    private static void Move(TenantRow row, TenantState state, DateTimeOffset now)
+    private static void ApplyState(TenantRow row, TenantState state, DateTimeOffset now)
     {
         var wasDeleted = row.State == TenantState.Deleted;
         if (state == TenantState.Deleted) (row.WasSuspended, row.DeletedAt) = (row.State == TenantState.Suspended, now);
@@ -251,9 +255,9 @@ public sealed class TenantRepository
         row.State = wasDeleted && row.WasSuspended ? TenantState.Suspended : state;
     }
 
-    private static Refusal? CheckName(string name) => PlainText.Is(name, NameMax) && name.Trim().Length > 0
+    private static ManagementError? CheckName(string name) => PlainText.IsValid(name, NameMax) && name.Trim().Length > 0
         ? null
-        : Refusal.Invalid($"The tenant name must have 1 to {NameMax} characters and no control characters.");
+        : ManagementError.Invalid($"The tenant name must have 1 to {NameMax} characters and no control characters.");
 
     private async Task<Outcome<int>> PurgeAsync(Change change)
     {

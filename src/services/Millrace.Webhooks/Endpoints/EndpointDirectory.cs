@@ -33,29 +33,29 @@ public sealed class EndpointDirectory
         foreach (var each in settings.Value.Endpoints)
         {
             _secrets[(each.Tenant, each.Name)] =
-                [.. each.Secrets.Select(text => WebhookSecret.Read(text)!), .. each.SecretFiles.Select(ReadFile)];
+                [.. each.Secrets.Select(text => WebhookSecret.Parse(text)!), .. each.SecretFiles.Select(ReadFile)];
         }
     }
 
     /// <summary>Resolves a job's webhook to an endpoint and its signing secrets.</summary>
     /// <param name="webhook">The endpoint name or URL given in the job.</param>
     /// <param name="acceptedAt">The time at which an edge accepted the job. The endpoint existed at that time.</param>
-    internal EndpointChoice Find(string tenant, string webhook, DateTimeOffset acceptedAt)
+    internal EndpointResolution Find(string tenant, string webhook, DateTimeOffset acceptedAt)
     {
         // Check freshness before the lookup, so that an update arriving in between cannot make a stale result final.
-        var isSettled = _tenants is null || _time.GetUtcNow() - _tenants.WholeAge > acceptedAt + ClockMargin;
+        var isSettled = _tenants is null || _time.GetUtcNow() - _tenants.TimeSinceSync > acceptedAt + ClockMargin;
         var choice = _destinations.Find(tenant, webhook);
-        var secrets = choice.Endpoint is { } endpoint ? SecretsOf(endpoint) : [];
+        var secrets = choice.Endpoint is { } endpoint ? GetSecrets(endpoint) : [];
         return choice.Endpoint is null || secrets.Count > 0
             ? new(choice, secrets, isSettled)
             : new(new(null, null, "The webhook endpoint has no signing secret."), [], isSettled);
     }
 
-    private IReadOnlyList<WebhookSecret> SecretsOf(WebhookEndpoint endpoint)
+    private IReadOnlyList<WebhookSecret> GetSecrets(WebhookEndpoint endpoint)
     {
         if (_tenants is null) return _secrets[(endpoint.Tenant, endpoint.Name)];
-        var told = _tenants.ExtrasOf(endpoint.Tenant)?.Endpoints.FirstOrDefault(each => each.Name == endpoint.Name);
-        return told is null ? [] : [.. told.Secrets.Select(WebhookSecret.Read).OfType<WebhookSecret>()];
+        var told = _tenants.GetExtras(endpoint.Tenant)?.Endpoints.FirstOrDefault(each => each.Name == endpoint.Name);
+        return told is null ? [] : [.. told.Secrets.Select(WebhookSecret.Parse).OfType<WebhookSecret>()];
     }
 
     private static WebhookSecret ReadFile(string path)
@@ -64,7 +64,7 @@ public sealed class EndpointDirectory
         {
             var file = new FileInfo(path);
             var text = file.Length <= SecretFileBytesMax ? File.ReadAllText(path).Trim() : "";
-            return WebhookSecret.Read(text) ?? throw new InvalidDataException(
+            return WebhookSecret.Parse(text) ?? throw new InvalidDataException(
                 $"Webhooks:Endpoints: The file '{path}' must contain {WebhookSecret.Allowed}.");
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException
@@ -83,4 +83,5 @@ public sealed class EndpointDirectory
 /// Whether a rejection is final. False while the edge might know an endpoint that this process has not yet received
 /// from management.
 /// </param>
-internal sealed record EndpointChoice(WebhookChoice Webhook, IReadOnlyList<WebhookSecret> Secrets, bool IsSettled);
+internal sealed record EndpointResolution(
+    WebhookResolution Webhook, IReadOnlyList<WebhookSecret> Secrets, bool IsSettled);

@@ -7,7 +7,7 @@ namespace Millrace.Webhooks.Retries;
 
 /// <summary>A background service that enqueues due retries and periodically cleans up the delivery log.</summary>
 internal sealed partial class RetryScheduler(
-    DueScan due, LogSweep sweep, Jitter jitter, IOptions<SenderOptions> options, TimeProvider time,
+    DueAttemptScanner due, DeliveryLogSweeper sweep, Jitter jitter, IOptions<SenderOptions> options, TimeProvider time,
     ILogger<RetryScheduler> logger) : BackgroundService
 {
     // Minimum polling interval while the object store or the queue is unavailable.
@@ -15,7 +15,7 @@ internal sealed partial class RetryScheduler(
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => Task.WhenAll(
         RepeatAsync(
-            async token => await due.LookAsync(token) >= options.Value.LookMax, options.Value.LookInterval,
+            async token => await due.ScanAsync(token) >= options.Value.LookMax, options.Value.LookInterval,
             stoppingToken),
         RepeatAsync(sweep.SweepAsync, options.Value.SweepInterval, stoppingToken));
 
@@ -24,7 +24,7 @@ internal sealed partial class RetryScheduler(
         Func<CancellationToken, Task<bool>> hasMore, TimeSpan interval, CancellationToken stopping)
     {
         var wait = interval;
-        while (await WaitsAsync(jitter.Around(wait), stopping))
+        while (await TryDelayAsync(jitter.Around(wait), stopping))
         {
             try
             {
@@ -42,7 +42,7 @@ internal sealed partial class RetryScheduler(
         }
     }
 
-    private async Task<bool> WaitsAsync(TimeSpan wait, CancellationToken stopping)
+    private async Task<bool> TryDelayAsync(TimeSpan wait, CancellationToken stopping)
     {
         try
         {

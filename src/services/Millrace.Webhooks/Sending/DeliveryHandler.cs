@@ -14,7 +14,8 @@ namespace Millrace.Webhooks.Sending;
 /// stored, so a crash at any step causes the message to be sent again with the same ID. Thread-safe.
 /// </summary>
 internal sealed partial class DeliveryHandler(
-    JobObjects jobs, WebhookObjects objects, EndpointDirectory book, Circuits circuits, TenantPlaces places, Post post,
+    JobRepository jobs, WebhookObjects objects, EndpointDirectory book, CircuitBreakers circuits,
+    TenantSendSlots places, WebhookPoster post,
     SenderMetrics metrics, Jitter jitter, IOptions<SenderOptions> options, TimeProvider time,
     ILogger<DeliveryHandler> logger)
 {
@@ -22,7 +23,7 @@ internal sealed partial class DeliveryHandler(
     private static readonly TimeSpan EarlyMax = TimeSpan.FromSeconds(2);
 
     private readonly SenderOptions _options = options.Value;
-    private readonly ConcurrentDictionary<(string, Guid), bool> _underWay = new();
+    private readonly ConcurrentDictionary<(string, Guid), bool> _inFlight = new();
 
     /// <summary>Processes a ticket from the webhook lane.</summary>
     /// <param name="cancellationToken">
@@ -36,40 +37,41 @@ internal sealed partial class DeliveryHandler(
     {
         var key = (ticket.Tenant, ticket.Id);
         // A message can have two tickets, one of which may be a replay. Process them one at a time.
-        if (!_underWay.TryAdd(key, true)) return false;
+        if (!_inFlight.TryAdd(key, true)) return false;
         try
         {
-            if (await ReadAsync(ticket, cancellationToken) is { } pending) await DoAsync(pending, cancellationToken);
+            if (await ReadAsync(ticket, cancellationToken) is { } pending)
+                await ProcessAsync(pending, cancellationToken);
             return true;
         }
         finally
         {
-            _underWay.TryRemove(key, out _);
+            _inFlight.TryRemove(key, out _);
         }
     }
 
     private async Task<PendingDelivery?> ReadAsync(Ticket ticket, CancellationToken cancellationToken)
     {
         var (tenant, id) = (ticket.Tenant, ticket.Id);
-        var record = await jobs.RecordAsync(tenant, id, cancellationToken);
-        var outcome = record is null ? null : await jobs.OutcomeAsync(tenant, id, cancellationToken);
+        var record = await jobs.GetRecordAsync(tenant, id, cancellationToken);
+        var outcome = record is null ? null : await jobs.GetOutcomeAsync(tenant, id, cancellationToken);
         if (record?.Webhook is not { } webhook || outcome is null)
         {
             // The job was not stored before its ticket, or has been deleted. The message can never be built.
             LogNothingToTell(id, record is null ? "record" : outcome is null ? "outcome" : "webhook");
-            metrics.Ended("nothing");
+            metrics.RecordOutcome("nothing");
             return null;
         }
         var choice = book.Find(tenant, webhook, record.AcceptedAt);
-        var known = await objects.DeliveryAsync(tenant, id, cancellationToken);
+        var known = await objects.GetDeliveryAsync(tenant, id, cancellationToken);
         var isReplay = WebhookTickets.IsReplay(ticket);
-        var delivery = known is null ? PendingDelivery.New(record, outcome, choice.Webhook)
-            : isReplay && known.State != DeliveryState.Pending ? Anew(known)
+        var delivery = known is null ? PendingDelivery.CreateDelivery(record, outcome, choice.Webhook)
+            : isReplay && known.State != DeliveryState.Pending ? Restart(known)
             : known;
         return new PendingDelivery(record, outcome, choice, delivery, isReplay);
     }
 
-    private WebhookDelivery Anew(WebhookDelivery known) => known with
+    private WebhookDelivery Restart(WebhookDelivery known) => known with
     {
         State = DeliveryState.Pending,
         Reason = "",
@@ -78,32 +80,32 @@ internal sealed partial class DeliveryHandler(
         NextAt = null,
     };
 
-    private async Task DoAsync(PendingDelivery pending, CancellationToken cancellationToken)
+    private async Task ProcessAsync(PendingDelivery pending, CancellationToken cancellationToken)
     {
         // Ignore a duplicate ticket for a delivery that has already finished.
         if (pending.Delivery.State != DeliveryState.Pending) return;
         if (pending.Choice.Webhook.Endpoint is not { } endpoint)
         {
-            await RefuseAsync(pending, cancellationToken);
+            await FailOrDeferAsync(pending, cancellationToken);
             return;
         }
         if (!endpoint.Events.Contains(pending.Event))
         {
-            metrics.Ended("unwanted");
+            metrics.RecordOutcome("unwanted");
             return;
         }
-        if (!pending.IsReplay && await WaitsAsync(pending, endpoint, cancellationToken)) return;
+        if (!pending.IsReplay && await TrySkipAsync(pending, endpoint, cancellationToken)) return;
         await SendAsync(pending, endpoint, cancellationToken);
     }
 
     // The edge might know an endpoint that this process has not received yet, so defer unless the rejection is final.
-    private Task RefuseAsync(PendingDelivery pending, CancellationToken cancellationToken) =>
+    private Task FailOrDeferAsync(PendingDelivery pending, CancellationToken cancellationToken) =>
         pending.Choice.IsSettled || time.GetUtcNow() - pending.Delivery.BegunAt > _options.MessageAgeMax
-            ? EndAsync(pending.Delivery, pending.Choice.Webhook.Refusal, cancellationToken)
-            : PutOffAsync(pending, "endpoint", jitter.Around(_options.PutOff), cancellationToken);
+            ? FinishAsync(pending.Delivery, pending.Choice.Webhook.Refusal, cancellationToken)
+            : DeferAsync(pending, "endpoint", jitter.Around(_options.PutOff), cancellationToken);
 
     /// <returns>True if the message must not be sent now. It has then been rescheduled or marked as failed.</returns>
-    private async Task<bool> WaitsAsync(
+    private async Task<bool> TrySkipAsync(
         PendingDelivery pending, WebhookEndpoint endpoint, CancellationToken cancellationToken)
     {
         var delivery = pending.Delivery;
@@ -112,17 +114,17 @@ internal sealed partial class DeliveryHandler(
         {
             // The ticket is early because it is a duplicate or the clocks differ. Storing the scheduled attempt again
             // is idempotent and ensures that the attempt is not lost.
-            await objects.PutAsync(Due(pending, next, isReplay: false), cancellationToken);
+            await objects.PutAsync(CreateDue(pending, next, isReplay: false), cancellationToken);
             return true;
         }
         if (now - delivery.BegunAt > _options.MessageAgeMax)
         {
-            await EndAsync(delivery, "The message exceeded the maximum age for delivery.", cancellationToken);
+            await FinishAsync(delivery, "The message exceeded the maximum age for delivery.", cancellationToken);
             return true;
         }
-        var state = await objects.EndpointAsync(endpoint, cancellationToken);
+        var state = await objects.GetEndpointStateAsync(endpoint, cancellationToken);
         if (state.IsOn) return false;
-        await EndAsync(delivery, "The endpoint is disabled. " + state.OffReason, cancellationToken);
+        await FinishAsync(delivery, "The endpoint is disabled. " + state.OffReason, cancellationToken);
         return true;
     }
 
@@ -131,69 +133,69 @@ internal sealed partial class DeliveryHandler(
         using var place = await places.EnterAsync(endpoint.Tenant, cancellationToken);
         if (place is null)
         {
-            await PutOffAsync(pending, "tenant", jitter.Around(_options.PutOff), cancellationToken);
+            await DeferAsync(pending, "tenant", jitter.Around(_options.PutOff), cancellationToken);
             return;
         }
-        if (!circuits.MayEnter(endpoint, out var wait))
+        if (!circuits.TryEnter(endpoint, out var wait))
         {
             // Jitter spreads out the deferred messages. The first one to return serves as the circuit's probe.
             var spread = wait + jitter.Around(_options.PutOff);
-            await PutOffAsync(pending, "circuit", spread, cancellationToken);
+            await DeferAsync(pending, "circuit", spread, cancellationToken);
             return;
         }
         var hasEnded = false;
         try
         {
-            var (verdict, one) = await TryAsync(pending, cancellationToken);
-            circuits.After(endpoint, verdict.Result == WebhookResult.Delivered);
+            var (verdict, one) = await AttemptDeliveryAsync(pending, cancellationToken);
+            circuits.RecordResult(endpoint, verdict.Result == WebhookResult.Delivered);
             hasEnded = true;
-            var tried = pending with { Delivery = pending.Delivery.With(one) };
-            await StoreAsync(tried, endpoint, verdict, cancellationToken);
+            var tried = pending with { Delivery = pending.Delivery.WithAttempt(one) };
+            await StoreResultAsync(tried, endpoint, verdict, cancellationToken);
         }
         finally
         {
-            if (!hasEnded) circuits.Abandoned(endpoint);
+            if (!hasEnded) circuits.RecordAborted(endpoint);
         }
     }
 
-    private async Task<(WebhookVerdict Verdict, WebhookTry Try)> TryAsync(
+    private async Task<(WebhookVerdict Verdict, WebhookAttempt Try)> AttemptDeliveryAsync(
         PendingDelivery pending, CancellationToken cancellationToken)
     {
-        using var span = SenderActivities.Deliver(pending.Record);
+        using var span = SenderActivities.StartDelivery(pending.Record);
         var made = await post.SendAsync(pending.ToMessage(), cancellationToken);
-        SenderActivities.End(span, made.Verdict.Result, made.Try.Status);
+        SenderActivities.SetResult(span, made.Verdict.Result, made.Try.Status);
         return made;
     }
 
-    private async Task StoreAsync(
+    private async Task StoreResultAsync(
         PendingDelivery pending, WebhookEndpoint endpoint, WebhookVerdict verdict, CancellationToken cancellationToken)
     {
         var wait = verdict.Result == WebhookResult.Failed
-            ? WebhookRetries.After(pending.Delivery.Tries, verdict, jitter.Next())
+            ? WebhookRetries.GetDelay(pending.Delivery.Tries, verdict, jitter.Next())
             : null;
-        if (wait is { } later) await RetryAsync(pending, later, cancellationToken);
-        else await EndAsync(pending.Delivery, Told(verdict), cancellationToken);
-        await RememberAsync(endpoint, verdict, cancellationToken);
+        if (wait is { } later) await ScheduleRetryAsync(pending, later, cancellationToken);
+        else await FinishAsync(pending.Delivery, GetFailureReason(verdict), cancellationToken);
+        await UpdateEndpointStateAsync(endpoint, verdict, cancellationToken);
     }
 
     // Store the scheduled attempt before updating the log. In the reverse order, a crash in between could lose the
     // retry.
-    private async Task RetryAsync(PendingDelivery pending, TimeSpan wait, CancellationToken cancellationToken)
+    private async Task ScheduleRetryAsync(PendingDelivery pending, TimeSpan wait, CancellationToken cancellationToken)
     {
-        var due = Due(pending, time.GetUtcNow() + wait, isReplay: false);
+        var due = CreateDue(pending, time.GetUtcNow() + wait, isReplay: false);
         await objects.PutAsync(due, cancellationToken);
         await objects.PutAsync(pending.Delivery with { NextAt = due.At }, cancellationToken);
-        metrics.Ended("later");
+        metrics.RecordOutcome("later");
     }
 
-    private async Task PutOffAsync(
+    private async Task DeferAsync(
         PendingDelivery pending, string reason, TimeSpan wait, CancellationToken cancellationToken)
     {
-        await objects.PutAsync(Due(pending, time.GetUtcNow() + wait, pending.IsReplay), cancellationToken);
-        metrics.PutOff(reason);
+        await objects.PutAsync(CreateDue(pending, time.GetUtcNow() + wait, pending.IsReplay), cancellationToken);
+        metrics.RecordDeferred(reason);
     }
 
-    private async Task EndAsync(WebhookDelivery delivery, string reason, CancellationToken cancellationToken)
+    private async Task FinishAsync(WebhookDelivery delivery, string reason, CancellationToken cancellationToken)
     {
         var isDelivered = reason.Length == 0;
         await objects.PutAsync(
@@ -204,28 +206,28 @@ internal sealed partial class DeliveryHandler(
                 NextAt = null,
             },
             cancellationToken);
-        metrics.Ended(isDelivered ? "delivered" : "failed");
+        metrics.RecordOutcome(isDelivered ? "delivered" : "failed");
         if (!isDelivered) LogGivenUp(delivery.Id, delivery.Endpoint, reason);
     }
 
-    private async Task RememberAsync(
+    private async Task UpdateEndpointStateAsync(
         WebhookEndpoint endpoint, WebhookVerdict verdict, CancellationToken cancellationToken)
     {
-        var state = await objects.EndpointAsync(endpoint, cancellationToken);
-        var next = state.After(verdict.Result, time.GetUtcNow(), _options.EndpointOffAfter);
+        var state = await objects.GetEndpointStateAsync(endpoint, cancellationToken);
+        var next = state.WithResult(verdict.Result, time.GetUtcNow(), _options.EndpointOffAfter);
         if (next == state) return;
         await objects.PutAsync(endpoint, next, cancellationToken);
         if (!state.IsOn || next.IsOn) return;
-        metrics.TurnedOff();
+        metrics.RecordEndpointDisabled();
         LogTurnedOff(endpoint.Tenant, endpoint.Name, next.OffReason);
     }
 
     // Truncate to milliseconds to match the precision of the object key.
-    private static WebhookDue Due(PendingDelivery pending, DateTimeOffset at, bool isReplay) => new(
+    private static WebhookDue CreateDue(PendingDelivery pending, DateTimeOffset at, bool isReplay) => new(
         pending.Record.Tenant, pending.Record.Id,
         DateTimeOffset.FromUnixTimeMilliseconds(at.ToUnixTimeMilliseconds()), isReplay);
 
-    private static string Told(WebhookVerdict verdict) => verdict.Result switch
+    private static string GetFailureReason(WebhookVerdict verdict) => verdict.Result switch
     {
         WebhookResult.Delivered => "",
         WebhookResult.Gone => "The endpoint returned 410 Gone.",

@@ -24,12 +24,12 @@ internal sealed partial class LeaseManager(
     /// <summary>Processes a lease from the webhook lane. Never throws.</summary>
     /// <param name="stopping">Cancels processing and releases the ticket.</param>
     [SuppressMessage("Design", "CA1031", Justification = "A failure on one ticket must not stop the other tickets.")]
-    public async Task KeepAsync(ILease lease, CancellationToken stopping)
+    public async Task ProcessAsync(ILease lease, CancellationToken stopping)
     {
         try
         {
-            if (await IsDoneAsync(lease, stopping)) await lease.CompleteAsync();
-            else await GiveBackAsync(lease, stopping);
+            if (await TryHandleAsync(lease, stopping)) await lease.CompleteAsync();
+            else await RequeueAsync(lease, stopping);
         }
         catch (Exception exception)
         {
@@ -39,12 +39,12 @@ internal sealed partial class LeaseManager(
     }
 
     [SuppressMessage("Design", "CA1031", Justification = "A failure on one ticket must not stop the other tickets.")]
-    private async Task<bool> IsDoneAsync(ILease lease, CancellationToken stopping)
+    private async Task<bool> TryHandleAsync(ILease lease, CancellationToken stopping)
     {
         try
         {
             var isDone = await handler.HandleAsync(lease.Ticket, stopping);
-            if (isDone) metrics.Done();
+            if (isDone) metrics.RecordProcessed();
             return isDone;
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
@@ -53,20 +53,20 @@ internal sealed partial class LeaseManager(
         }
         catch (Exception exception)
         {
-            metrics.Fault();
+            metrics.RecordFault();
             LogFault(lease.Ticket.Id, lease.Deliveries, exception);
             return false;
         }
     }
 
-    private async Task GiveBackAsync(ILease lease, CancellationToken stopping)
+    private async Task RequeueAsync(ILease lease, CancellationToken stopping)
     {
         if (stopping.IsCancellationRequested)
         {
             await lease.ReleaseAsync(TimeSpan.Zero);
             return;
         }
-        if (lease.Deliveries >= RenewAfter && await IsRenewedAsync(lease.Ticket, stopping))
+        if (lease.Deliveries >= RenewAfter && await TryRenewAsync(lease.Ticket, stopping))
         {
             await lease.CompleteAsync();
             return;
@@ -75,7 +75,7 @@ internal sealed partial class LeaseManager(
         await lease.ReleaseAsync(jitter.Around(delay < DelayMax / 2 ? delay : DelayMax / 2));
     }
 
-    private async Task<bool> IsRenewedAsync(Ticket ticket, CancellationToken stopping)
+    private async Task<bool> TryRenewAsync(Ticket ticket, CancellationToken stopping)
     {
         try
         {

@@ -11,24 +11,24 @@ namespace Millrace.Webhooks.Sending;
 /// <param name="Delivery">The stored delivery, or a new one if there were no earlier attempts.</param>
 /// <param name="IsReplay">Whether the tenant requested a replay.</param>
 internal sealed record PendingDelivery(
-    JobRecord Record, JobOutcome Outcome, EndpointChoice Choice, WebhookDelivery Delivery, bool IsReplay)
+    JobRecord Record, JobOutcome Outcome, EndpointResolution Choice, WebhookDelivery Delivery, bool IsReplay)
 {
     /// <summary>The event to report.</summary>
-    public WebhookEvent Event { get; } = WebhookEvents.Of(Outcome);
+    public WebhookEvent Event { get; } = WebhookEvents.From(Outcome);
 
     public Message ToMessage() => new(
         Delivery.MessageId, WebhookBody.Write(Record, Outcome), Choice.Webhook.Url!, Choice.Secrets);
 
     /// <summary>Creates a pending delivery with no attempts.</summary>
-    public static WebhookDelivery New(JobRecord record, JobOutcome outcome, WebhookChoice choice)
+    public static WebhookDelivery CreateDelivery(JobRecord record, JobOutcome outcome, WebhookResolution choice)
     {
-        var told = WebhookEvents.Of(outcome);
+        var told = WebhookEvents.From(outcome);
         return new WebhookDelivery
         {
             Id = record.Id,
             Tenant = record.Tenant,
-            MessageId = WebhookEvents.MessageId(record.Id, told),
-            Type = told.Type(),
+            MessageId = WebhookEvents.GetMessageId(record.Id, told),
+            Type = told.ToTypeName(),
             Endpoint = choice.Endpoint?.Name ?? "",
             State = DeliveryState.Pending,
             BegunAt = outcome.FinishedAt,

@@ -20,15 +20,15 @@ internal sealed partial class SendLoop : IHostedService, IDisposable
     private static readonly TimeSpan LastBackoff = TimeSpan.FromSeconds(5);
 
     private readonly IJobQueue _queue;
-    private readonly LeaseManager _keeper;
+    private readonly LeaseManager _leaseManager;
     private readonly SenderHealth _health;
     private readonly Jitter _jitter;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly LeaseCredit _credit;
     private readonly CancellationTokenSource _stop = new();
-    private readonly CancellationTokenSource _breakOff = new();
-    private readonly ConcurrentDictionary<Held, bool> _held = new();
+    private readonly CancellationTokenSource _abort = new();
+    private readonly ConcurrentDictionary<ActiveLease, bool> _held = new();
     private Task _running = Task.CompletedTask;
 
     public SendLoop(
@@ -36,7 +36,7 @@ internal sealed partial class SendLoop : IHostedService, IDisposable
         IOptions<SenderOptions> options, TimeProvider time, ILogger<SendLoop> logger)
     {
         _queue = queue;
-        _keeper = keeper;
+        _leaseManager = keeper;
         _health = health;
         _jitter = jitter;
         _time = time;
@@ -58,13 +58,13 @@ internal sealed partial class SendLoop : IHostedService, IDisposable
     /// <summary>Stops leasing tickets and waits for the messages in flight.</summary>
     public async Task StopAsync(CancellationToken cancellationToken)
     {
-        _health.Broken("The webhook sender is shutting down.");
+        _health.MarkUnready("The webhook sender is shutting down.");
         await _stop.CancelAsync();
         await _running;
         var rest = Task.WhenAll(_held.Keys.Select(held => held.Task));
-        await EndsAsync(rest, Drain, cancellationToken);
-        await _breakOff.CancelAsync();
-        await EndsAsync(rest, CleanupTimeout, CancellationToken.None);
+        await WaitQuietlyAsync(rest, Drain, cancellationToken);
+        await _abort.CancelAsync();
+        await WaitQuietlyAsync(rest, CleanupTimeout, CancellationToken.None);
     }
 
     /// <summary>
@@ -74,9 +74,9 @@ internal sealed partial class SendLoop : IHostedService, IDisposable
     public void Dispose()
     {
         if (!_stop.IsCancellationRequested) _stop.Cancel();
-        if (!_breakOff.IsCancellationRequested) _breakOff.Cancel();
+        if (!_abort.IsCancellationRequested) _abort.Cancel();
         _stop.Dispose();
-        _breakOff.Dispose();
+        _abort.Dispose();
     }
 
     private async Task RunAsync(CancellationToken stopping)
@@ -86,7 +86,7 @@ internal sealed partial class SendLoop : IHostedService, IDisposable
             var leased = await StreamAsync(stopping);
             if (stopping.IsCancellationRequested) return;
             if (leased) backoff.Reset();
-            await EndsAsync(
+            await WaitQuietlyAsync(
                 Task.Delay(_jitter.Around(backoff.Next()), _time, stopping), Timeout.InfiniteTimeSpan, stopping);
         }
     }
@@ -98,41 +98,41 @@ internal sealed partial class SendLoop : IHostedService, IDisposable
         var leased = false;
         try
         {
-            _health.Streams();
+            _health.MarkReady();
             await foreach (var lease in _queue.LeaseAsync([Lane.Webhook], _credit, stopping))
             {
                 leased = true;
-                Begin(lease);
+                StartProcessing(lease);
             }
-            if (!stopping.IsCancellationRequested) Break("The webhook lease stream ended unexpectedly.", null);
+            if (!stopping.IsCancellationRequested) ReportFailure("The webhook lease stream ended unexpectedly.", null);
         }
         catch (Exception exception)
         {
-            if (!stopping.IsCancellationRequested) Break("The webhook lease stream failed.", exception);
+            if (!stopping.IsCancellationRequested) ReportFailure("The webhook lease stream failed.", exception);
         }
         return leased;
     }
 
-    private void Begin(ILease lease)
+    private void StartProcessing(ILease lease)
     {
-        var held = new Held();
+        var held = new ActiveLease();
         _held[held] = true;
-        held.Task = KeepAsync(held, lease);
+        held.Task = ProcessAsync(held, lease);
     }
 
-    private async Task KeepAsync(Held held, ILease lease)
+    private async Task ProcessAsync(ActiveLease held, ILease lease)
     {
-        await _keeper.KeepAsync(lease, _breakOff.Token);
+        await _leaseManager.ProcessAsync(lease, _abort.Token);
         _held.TryRemove(held, out _);
     }
 
-    private void Break(string reason, Exception? exception)
+    private void ReportFailure(string reason, Exception? exception)
     {
-        _health.Broken(reason);
+        _health.MarkUnready(reason);
         LogBroken(reason, exception);
     }
 
-    private async Task EndsAsync(Task task, TimeSpan timeout, CancellationToken cancellationToken)
+    private async Task WaitQuietlyAsync(Task task, TimeSpan timeout, CancellationToken cancellationToken)
     {
         try
         {
@@ -145,7 +145,7 @@ internal sealed partial class SendLoop : IHostedService, IDisposable
     }
 
     /// <summary>Holds the task that processes a lease, so that shutdown can await it.</summary>
-    private sealed class Held
+    private sealed class ActiveLease
     {
         public Task Task { get; set; } = Task.CompletedTask;
     }

@@ -26,37 +26,39 @@ internal sealed class EdgeConnection(string source, Uri address, Func<EdgeConnec
     {
         get
         {
-            lock (_lock) return _session is { IsCompletedSuccessfully: true } ? Opened(_session) : null;
+            lock (_lock) return _session is { IsCompletedSuccessfully: true } ? GetCompletedSession(_session) : null;
         }
     }
 
     /// <summary>Returns the open session, opening one if necessary. Concurrent callers share one attempt.</summary>
     /// <exception cref="IOException">The session cannot be opened.</exception>
-    public async Task<EdgeSession> SessionAsync(CancellationToken cancellationToken)
+    public async Task<EdgeSession> GetSessionAsync(CancellationToken cancellationToken)
     {
         Task<EdgeSession> session;
         lock (_lock)
         {
-            if (IsSpent(_session)) _session = open(this);
+            if (NeedsNewSession(_session)) _session = open(this);
             session = _session!;
         }
         var opened = await session.WaitAsync(cancellationToken);
-        opened.Keep();
+        opened.ResetIdleTimeout();
         return opened;
     }
 
     /// <summary>Discards a session that the edge no longer recognizes, so that the next call opens a new one.</summary>
-    public async Task LoseAsync(EdgeSession session)
+    public async Task DiscardSessionAsync(EdgeSession session)
     {
         lock (_lock)
         {
-            if (_session is { IsCompletedSuccessfully: true } && Opened(_session) == session) _session = null;
+            if (_session is { IsCompletedSuccessfully: true } && GetCompletedSession(_session) == session)
+                _session = null;
         }
         await session.DisposeAsync();
     }
 
-    private static bool IsSpent(Task<EdgeSession>? session) =>
-        session is null || (session.IsCompleted && (!session.IsCompletedSuccessfully || !Opened(session).IsOpen));
+    private static bool NeedsNewSession(Task<EdgeSession>? session) =>
+        session is null
+            || (session.IsCompleted && (!session.IsCompletedSuccessfully || !GetCompletedSession(session).IsOpen));
 
-    private static EdgeSession Opened(Task<EdgeSession> completed) => completed.GetAwaiter().GetResult();
+    private static EdgeSession GetCompletedSession(Task<EdgeSession> completed) => completed.GetAwaiter().GetResult();
 }

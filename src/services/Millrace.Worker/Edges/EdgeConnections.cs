@@ -4,20 +4,20 @@ namespace Millrace.Worker.Edges;
 internal sealed class EdgeConnections(int edgesMax, Func<EdgeConnection, Task<EdgeSession>> open) : IAsyncDisposable
 {
     private readonly Lock _lock = new();
-    private readonly Dictionary<string, EdgeConnection> _lines = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, EdgeConnection> _connections = new(StringComparer.Ordinal);
 
     /// <summary>
     /// Acquires the connection to an edge. The connection is not evicted until the result is disposed.
     /// </summary>
     /// <exception cref="IOException">The maximum number of edge sessions has been reached.</exception>
-    public EdgeCall Use(string source, Uri address)
+    public EdgeCall Acquire(string source, Uri address)
     {
         lock (_lock)
         {
-            if (!_lines.TryGetValue(source, out var line))
+            if (!_connections.TryGetValue(source, out var line))
             {
-                MakeRoom();
-                line = _lines[source] = new EdgeConnection(source, address, open);
+                EnsureCapacity();
+                line = _connections[source] = new EdgeConnection(source, address, open);
             }
             line.Calls++;
             return new EdgeCall(this, line);
@@ -25,29 +25,29 @@ internal sealed class EdgeConnections(int edgesMax, Func<EdgeConnection, Task<Ed
     }
 
     /// <summary>Returns the current session with an edge, or null if there is none.</summary>
-    public EdgeSession? Session(string source)
+    public EdgeSession? FindSession(string source)
     {
-        lock (_lock) return _lines.TryGetValue(source, out var line) ? line.Current : null;
+        lock (_lock) return _connections.TryGetValue(source, out var line) ? line.Current : null;
     }
 
     /// <summary>Closes all sessions.</summary>
     public async ValueTask DisposeAsync()
     {
         List<EdgeSession> open;
-        lock (_lock) open = [.. _lines.Values.Select(line => line.Current).OfType<EdgeSession>()];
+        lock (_lock) open = [.. _connections.Values.Select(line => line.Current).OfType<EdgeSession>()];
         await Task.WhenAll(open.Select(session => session.DisposeAsync().AsTask()));
     }
 
-    internal void Leave(EdgeConnection line)
+    internal void Release(EdgeConnection line)
     {
         lock (_lock) line.Calls--;
     }
 
-    private void MakeRoom()
+    private void EnsureCapacity()
     {
-        if (_lines.Count < edgesMax) return;
-        foreach (var idle in _lines.Values.Where(line => line.IsIdle).ToList()) _lines.Remove(idle.Source);
-        if (_lines.Count >= edgesMax)
+        if (_connections.Count < edgesMax) return;
+        foreach (var idle in _connections.Values.Where(line => line.IsIdle).ToList()) _connections.Remove(idle.Source);
+        if (_connections.Count >= edgesMax)
             throw new IOException($"This worker has reached its limit of {edgesMax} sessions (Worker:Edges:EdgesMax).");
     }
 }
@@ -55,7 +55,7 @@ internal sealed class EdgeConnections(int edgesMax, Func<EdgeConnection, Task<Ed
 /// <summary>Marks an edge connection as in use until this value is disposed.</summary>
 internal readonly struct EdgeCall(EdgeConnections lines, EdgeConnection line) : IDisposable
 {
-    public EdgeConnection Line => line;
+    public EdgeConnection Connection => line;
 
-    public void Dispose() => lines.Leave(line);
+    public void Dispose() => lines.Release(line);
 }

@@ -29,8 +29,8 @@ internal sealed class EdgeConnector : IDisposable
         _options = options.Value;
         _worker = worker;
         Secret = ClusterSecret.Read(_options.SecretPath);
-        Sessions = new HttpMessageInvoker(Handler(_options.EdgesMax));
-        _calls = new HttpMessageInvoker(Handler(_options.ConnectionsMax));
+        Sessions = new HttpMessageInvoker(CreateHandler(_options.EdgesMax));
+        _calls = new HttpMessageInvoker(CreateHandler(_options.ConnectionsMax));
     }
 
     /// <summary>
@@ -46,9 +46,9 @@ internal sealed class EdgeConnector : IDisposable
     /// Parses an edge address. Returns null if it is not an HTTP or HTTPS URL, or if TLS is required and the URL uses
     /// HTTP.
     /// </summary>
-    public Uri? Address(string source) =>
+    public Uri? ParseAddress(string source) =>
         Uri.TryCreate(source, UriKind.Absolute, out var address)
-        && (address.Scheme == Uri.UriSchemeHttps || (address.Scheme == Uri.UriSchemeHttp && !DemandsTls))
+        && (address.Scheme == Uri.UriSchemeHttps || (address.Scheme == Uri.UriSchemeHttp && !RequiresTls))
             ? address
             : null;
 
@@ -64,7 +64,7 @@ internal sealed class EdgeConnector : IDisposable
             VersionPolicy = HttpVersionPolicy.RequestVersionExact,
         };
         request.Headers.TryAddWithoutValidation("Authorization", Secret.Authorization);
-        request.Headers.TryAddWithoutValidation(HandoverWire.Worker, _worker.Identity.Instance.ToString("N"));
+        request.Headers.TryAddWithoutValidation(WorkerProtocolHttp.Worker, _worker.Identity.Instance.ToString("N"));
         prepare?.Invoke(request);
         return await _calls.SendAsync(request, cancellationToken);
     }
@@ -75,9 +75,9 @@ internal sealed class EdgeConnector : IDisposable
         _calls.Dispose();
     }
 
-    private bool DemandsTls => (_options.CertificatePath ?? _options.AuthorityPath) is not null;
+    private bool RequiresTls => (_options.CertificatePath ?? _options.AuthorityPath) is not null;
 
-    private SocketsHttpHandler Handler(int connectionsMax) => new()
+    private SocketsHttpHandler CreateHandler(int connectionsMax) => new()
     {
         AllowAutoRedirect = false,
         AutomaticDecompression = DecompressionMethods.None,
@@ -89,10 +89,10 @@ internal sealed class EdgeConnector : IDisposable
         UseCookies = false,
         UseProxy = false,
         ActivityHeadersPropagator = null,
-        SslOptions = Tls(),
+        SslOptions = CreateTlsOptions(),
     };
 
-    private SslClientAuthenticationOptions Tls()
+    private SslClientAuthenticationOptions CreateTlsOptions()
     {
         var tls = new SslClientAuthenticationOptions();
         if (_options.CertificatePath is { } certificate)

@@ -8,17 +8,17 @@ namespace Millrace.Worker.Edges;
 /// </summary>
 public sealed class EdgePaces
 {
-    private readonly ConcurrentDictionary<string, double> _told = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, double> _reported = new(StringComparer.Ordinal);
 
     /// <summary>The highest value reported by a connected edge, or 1 if there are no reports.</summary>
-    public double Slowest => _told.Values.DefaultIfEmpty(1).Max();
+    public double Slowest => _reported.Values.DefaultIfEmpty(1).Max();
 
     /// <summary>Records the value reported by an edge.</summary>
-    public void Tell(string edge, double ofMedian)
+    public void Update(string edge, double ofMedian)
     {
-        if (double.IsFinite(ofMedian) && ofMedian > 0) _told[edge] = ofMedian;
+        if (double.IsFinite(ofMedian) && ofMedian > 0) _reported[edge] = ofMedian;
     }
 
     /// <summary>Removes an edge's value when the session with that edge ends.</summary>
-    public void Forget(string edge) => _told.TryRemove(edge, out _);
+    public void Remove(string edge) => _reported.TryRemove(edge, out _);
 }

@@ -12,7 +12,7 @@ namespace Millrace.Worker.Edges;
 /// </summary>
 internal sealed class EdgeSession : IAsyncDisposable
 {
-    private const int MessageBytesMax = 4 * SessionText.LengthMax;
+    private const int MessageBytesMax = 4 * SessionMessages.LengthMax;
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(1);
 
     private readonly ClientWebSocket _socket = new();
@@ -35,7 +35,7 @@ internal sealed class EdgeSession : IAsyncDisposable
     public bool IsOpen => !_ended;
 
     /// <summary>The edge's current time as reported in its welcome message.</summary>
-    public DateTimeOffset Welcomed { get; private set; }
+    public DateTimeOffset EdgeTimeAtWelcome { get; private set; }
 
     /// <summary>Opens a session by connecting, sending the hello message and waiting for the welcome message.</summary>
     /// <param name="self">The worker identity sent in the hello message.</param>
@@ -53,13 +53,13 @@ internal sealed class EdgeSession : IAsyncDisposable
         try
         {
             await session.ConnectAsync(edge, connector, self.Store, cancellationToken);
-            await session.GreetAsync(self, cancellationToken);
+            await session.HandshakeAsync(self, cancellationToken);
         }
         catch (Exception exception)
         {
             session._ended = true;
             session._socket.Dispose();
-            if (exception is WebSocketException or HttpRequestException) throw session.Unopened(exception);
+            if (exception is WebSocketException or HttpRequestException) throw session.CreateOpenException(exception);
             throw;
         }
         session._listening = session.ListenAsync(told);
@@ -67,7 +67,7 @@ internal sealed class EdgeSession : IAsyncDisposable
     }
 
     /// <summary>Restarts the idle timeout because a ticket from this edge is in progress.</summary>
-    public void Keep()
+    public void ResetIdleTimeout()
     {
         if (!_ended) _end.CancelAfter(_options.IdleTimeout);
     }
@@ -83,7 +83,7 @@ internal sealed class EdgeSession : IAsyncDisposable
         {
             await SendAsync(message, timeout.Token);
         }
-        catch (Exception exception) when (IsEnd(exception))
+        catch (Exception exception) when (IsConnectionFailure(exception))
         {
             // The edge will detect the closed session and treat this worker as lost.
             _ended = true;
@@ -97,7 +97,7 @@ internal sealed class EdgeSession : IAsyncDisposable
         {
             if (!_ended) await _socket.CloseOutputAsync(WebSocketCloseStatus.NormalClosure, null, timeout.Token);
         }
-        catch (Exception exception) when (IsEnd(exception))
+        catch (Exception exception) when (IsConnectionFailure(exception))
         {
             // The graceful close failed, so the socket is aborted below.
         }
@@ -113,16 +113,17 @@ internal sealed class EdgeSession : IAsyncDisposable
         _socket.Options.KeepAliveInterval = _options.PingInterval;
         _socket.Options.KeepAliveTimeout = _options.PingTimeout;
         _socket.Options.SetRequestHeader("Authorization", connector.Secret.Authorization);
-        if (store is not null) _socket.Options.SetRequestHeader(HandoverWire.Store, store);
+        if (store is not null) _socket.Options.SetRequestHeader(WorkerProtocolHttp.Store, store);
         var scheme = edge.Scheme == Uri.UriSchemeHttps ? Uri.UriSchemeWss : Uri.UriSchemeWs;
-        var address = new UriBuilder(new Uri(edge, HandoverWire.SessionPath)) { Scheme = scheme }.Uri;
+        var address = new UriBuilder(new Uri(edge, WorkerProtocolHttp.SessionPath)) { Scheme = scheme }.Uri;
         await _socket.ConnectAsync(address, connector.Sessions, cancellationToken);
     }
 
-    private async Task GreetAsync(WorkerIdentity self, CancellationToken cancellationToken)
+    private async Task HandshakeAsync(WorkerIdentity self, CancellationToken cancellationToken)
     {
-        await SendAsync(SessionText.Hello(self), cancellationToken);
-        Welcomed = await ReceiveAsync(cancellationToken) is { } text && SessionText.ReadWelcome(text) is { } now
+        await SendAsync(SessionMessages.FormatHello(self), cancellationToken);
+        EdgeTimeAtWelcome = await ReceiveAsync(cancellationToken) is { } text
+            && SessionMessages.ParseWelcome(text) is { } now
             ? now
             : throw new IOException("The edge did not send a valid welcome message.");
     }
@@ -148,10 +149,10 @@ internal sealed class EdgeSession : IAsyncDisposable
             // Unknown messages from a newer edge are ignored.
             while (await ReceiveAsync(_end.Token) is { } text)
             {
-                if (SessionText.ReadPace(text) is { } pace) told(pace);
+                if (SessionMessages.ParsePace(text) is { } pace) told(pace);
             }
         }
-        catch (Exception exception) when (IsEnd(exception))
+        catch (Exception exception) when (IsConnectionFailure(exception))
         {
             // The connection was lost or the idle timeout elapsed.
         }
@@ -176,14 +177,15 @@ internal sealed class EdgeSession : IAsyncDisposable
     }
 
     [SuppressMessage("Performance", "CA1822", Justification = "The method reads the socket's HTTP status code.")]
-    private IOException Unopened(Exception exception) => _socket.HttpStatusCode == HttpStatusCode.Unauthorized
-        ? new EdgeRefusedSecretException()
+    private IOException CreateOpenException(Exception exception) =>
+        _socket.HttpStatusCode == HttpStatusCode.Unauthorized
+        ? new ClusterSecretRejectedException()
         : new IOException($"A session with the edge could not be opened: {exception.Message}", exception);
 
-    private static bool IsEnd(Exception exception) =>
+    private static bool IsConnectionFailure(Exception exception) =>
         exception is WebSocketException or IOException or OperationCanceledException or ObjectDisposedException
             or InvalidOperationException;
 }
 
 /// <summary>Thrown when an edge rejects this worker's cluster secret.</summary>
-internal sealed class EdgeRefusedSecretException() : IOException("The edge rejected this worker's cluster secret.");
+internal sealed class ClusterSecretRejectedException() : IOException("The edge rejected this worker's cluster secret.");

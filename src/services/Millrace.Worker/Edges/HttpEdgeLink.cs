@@ -10,14 +10,14 @@ using Millrace.Imaging.Formats;
 namespace Millrace.Worker.Edges;
 
 /// <summary>
-/// Communicates with remote edges using the protocol described in <see cref="HandoverWire"/>. It maintains one session
-/// per edge from which tickets arrive, and a connection pool for image transfers. Thread-safe.
+/// Communicates with remote edges using the protocol described in <see cref="WorkerProtocolHttp"/>. It maintains one
+/// session per edge from which tickets arrive, and a connection pool for image transfers. Thread-safe.
 /// </summary>
 internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
 {
-    private const int SessionTriesMax = 2;
-    private static readonly TimeSpan GiveUpTimeout = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan SecretTold = TimeSpan.FromMinutes(1);
+    private const int SessionAttemptsMax = 2;
+    private static readonly TimeSpan ReleaseClaimTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan SecretErrorLogInterval = TimeSpan.FromMinutes(1);
 
     private readonly EdgeConnector _connector;
     private readonly LocalWorker _self;
@@ -27,9 +27,9 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
     private readonly EdgeLinkOptions _options;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
-    private readonly EdgeConnections _lines;
+    private readonly EdgeConnections _connections;
     private readonly Lock _lock = new();
-    private long? _secretToldAt;
+    private long? _secretErrorLoggedAt;
 
     /// <summary>Creates the link. A session is opened when the first ticket from an edge arrives.</summary>
     public HttpEdgeLink(
@@ -38,15 +38,15 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
     {
         (_connector, _self, _clocks, _paces, _limits) = (connector, self, clocks, paces, limits);
         (_options, _time, _logger) = (options.Value, time, logger);
-        _lines = new EdgeConnections(_options.EdgesMax, OpenAsync);
+        _connections = new EdgeConnections(_options.EdgesMax, OpenAsync);
     }
 
-    public async Task<Fetched> FetchAsync(Ticket ticket, CancellationToken cancellationToken)
+    public async Task<ClaimResult> FetchAsync(Ticket ticket, CancellationToken cancellationToken)
     {
-        if (_connector.Address(ticket.Source) is not { } address)
+        if (_connector.ParseAddress(ticket.Source) is not { } address)
         {
             LogNoAddress(ticket.Id, ticket.Source);
-            return new Fetched(FetchAnswer.Gone);
+            return new ClaimResult(ClaimStatus.Gone);
         }
         var asked = false;
         try
@@ -56,37 +56,39 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
         catch (Exception exception) when (asked && exception is IOException or OperationCanceledException)
         {
             // The edge may have granted the claim even though the fetch failed.
-            await GiveUpAsync(ticket);
+            await ReleaseClaimAsync(ticket);
             throw;
         }
 
-        async Task<Fetched?> AskAsync(Uri edge, CancellationToken token)
+        async Task<ClaimResult?> AskAsync(Uri edge, CancellationToken token)
         {
             asked = true;
             return await FetchOnceAsync(edge, ticket, token);
         }
     }
 
-    public ValueTask StartedAsync(Ticket ticket) =>
-        _lines.Session(ticket.Source)?.SendAsync(SessionText.Started(ticket.Id)) ?? ValueTask.CompletedTask;
+    public ValueTask NotifyStartedAsync(Ticket ticket) =>
+        _connections.FindSession(ticket.Source)?.SendAsync(SessionMessages.FormatStarted(ticket.Id))
+            ?? ValueTask.CompletedTask;
 
     public async Task<bool> DeliverAsync(
         Ticket ticket, ConversionOutcome outcome, CancellationToken cancellationToken)
     {
-        if (_connector.Address(ticket.Source) is not { } address) return false;
+        if (_connector.ParseAddress(ticket.Source) is not { } address) return false;
         var taken = await CallAsync(
             ticket, address, (edge, token) => DeliverOnceAsync(edge, ticket, outcome, token), cancellationToken);
         return taken.IsTaken;
     }
 
-    public async ValueTask GiveUpAsync(Ticket ticket)
+    public async ValueTask ReleaseClaimAsync(Ticket ticket)
     {
-        if (_connector.Address(ticket.Source) is not { } address) return;
-        using var timeout = new CancellationTokenSource(GiveUpTimeout, _time);
+        if (_connector.ParseAddress(ticket.Source) is not { } address) return;
+        using var timeout = new CancellationTokenSource(ReleaseClaimTimeout, _time);
         try
         {
             using var response = await _connector.SendAsync(
-                address, HttpMethod.Delete, HandoverWire.SourcePath + ticket.Id.ToString("N"), null, timeout.Token);
+                address, HttpMethod.Delete, WorkerProtocolHttp.SourcePath + ticket.Id.ToString("N"), null,
+                timeout.Token);
             if (response.IsSuccessStatusCode) return;
         }
         catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException)
@@ -96,11 +98,12 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
         LogNotGivenUp(ticket.Id, ticket.Source);
 
         // If the session is still open, the edge would otherwise consider the ticket claimed until its deadline.
-        if (_lines.Session(ticket.Source) is { } session) await session.SendAsync(SessionText.Left(ticket.Id));
+        if (_connections.FindSession(ticket.Source) is { } session)
+            await session.SendAsync(SessionMessages.FormatLeft(ticket.Id));
     }
 
     /// <summary>Closes all sessions.</summary>
-    public ValueTask DisposeAsync() => _lines.DisposeAsync();
+    public ValueTask DisposeAsync() => _connections.DisposeAsync();
 
     /// <summary>
     /// Calls an edge within a session. If the edge does not recognize the session, the call is retried once with a new
@@ -111,16 +114,16 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
         Ticket ticket, Uri address, Func<Uri, CancellationToken, Task<T?>> call, CancellationToken cancellationToken)
         where T : class
     {
-        using var use = _lines.Use(ticket.Source, address);
+        using var use = _connections.Acquire(ticket.Source, address);
         using var timeout = new CancellationTokenSource(_options.RequestTimeout, _time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            for (var tries = 0; tries < SessionTriesMax; tries++)
+            for (var tries = 0; tries < SessionAttemptsMax; tries++)
             {
-                var session = await use.Line.SessionAsync(linked.Token);
+                var session = await use.Connection.GetSessionAsync(linked.Token);
                 if (await call(address, linked.Token) is { } answer) return answer;
-                await use.Line.LoseAsync(session);
+                await use.Connection.DiscardSessionAsync(session);
             }
         }
         catch (HttpRequestException exception)
@@ -134,20 +137,20 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
         throw new IOException("The edge did not recognize this worker's session, even after reconnecting.");
     }
 
-    private async Task<Fetched?> FetchOnceAsync(Uri edge, Ticket ticket, CancellationToken cancellationToken)
+    private async Task<ClaimResult?> FetchOnceAsync(Uri edge, Ticket ticket, CancellationToken cancellationToken)
     {
         var attempt = ticket.Attempt.ToString(CultureInfo.InvariantCulture) + (ticket.Hedge ? "h" : "");
         using var response = await _connector.SendAsync(
-            edge, HttpMethod.Get, HandoverWire.SourcePath + ticket.Id.ToString("N"),
-            request => request.Headers.TryAddWithoutValidation(HandoverWire.Attempt, attempt), cancellationToken);
+            edge, HttpMethod.Get, WorkerProtocolHttp.SourcePath + ticket.Id.ToString("N"),
+            request => request.Headers.TryAddWithoutValidation(WorkerProtocolHttp.Attempt, attempt), cancellationToken);
         return response.StatusCode switch
         {
-            HttpStatusCode.OK => await SourceReading.ReadAsync(response, _limits, cancellationToken),
-            HttpStatusCode.Gone => new Fetched(FetchAnswer.Gone),
-            HttpStatusCode.Conflict => new Fetched(FetchAnswer.Taken),
-            HttpStatusCode.TooManyRequests => new Fetched(FetchAnswer.Later),
+            HttpStatusCode.OK => await SourceResponseReader.ReadAsync(response, _limits, cancellationToken),
+            HttpStatusCode.Gone => new ClaimResult(ClaimStatus.Gone),
+            HttpStatusCode.Conflict => new ClaimResult(ClaimStatus.Taken),
+            HttpStatusCode.TooManyRequests => new ClaimResult(ClaimStatus.Later),
             HttpStatusCode.PreconditionFailed => null,
-            var status => throw Unexpected(ticket.Source, status),
+            var status => throw CreateStatusException(ticket.Source, status),
         };
     }
 
@@ -158,11 +161,11 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
             CultureInfo.InvariantCulture,
             $"{(long)outcome.Timing.Converted.TotalMicroseconds},{outcome.Timing.Attempts}");
         using var response = await _connector.SendAsync(
-            edge, HttpMethod.Post, HandoverWire.ResultPath + ticket.Id.ToString("N"),
+            edge, HttpMethod.Post, WorkerProtocolHttp.ResultPath + ticket.Id.ToString("N"),
             request =>
             {
                 request.Content = new ResultContent(outcome);
-                request.Headers.TryAddWithoutValidation(HandoverWire.Converted, timing);
+                request.Headers.TryAddWithoutValidation(WorkerProtocolHttp.Converted, timing);
             },
             cancellationToken);
         return response.StatusCode switch
@@ -170,7 +173,7 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
             HttpStatusCode.NoContent => new Delivery(true),
             HttpStatusCode.Gone => new Delivery(false),
             HttpStatusCode.PreconditionFailed => null,
-            var status => throw Unexpected(ticket.Source, status),
+            var status => throw CreateStatusException(ticket.Source, status),
         };
     }
 
@@ -180,14 +183,14 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
         try
         {
             var session = await EdgeSession.OpenAsync(
-                line.Address, _self.Identity, _connector, _options, pace => Heard(line.Source, pace), _time,
+                line.Address, _self.Identity, _connector, _options, pace => OnPaceReported(line.Source, pace), _time,
                 timeout.Token);
-            _clocks.Heard(line.Source, session.Welcomed);
+            _clocks.Update(line.Source, session.EdgeTimeAtWelcome);
             return session;
         }
-        catch (EdgeRefusedSecretException)
+        catch (ClusterSecretRejectedException)
         {
-            TellOfSecret(line.Source);
+            ReportRejectedSecret(line.Source);
             throw;
         }
         catch (OperationCanceledException)
@@ -196,30 +199,30 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
         }
     }
 
-    private void Heard(string edge, double? pace)
+    private void OnPaceReported(string edge, double? pace)
     {
         if (pace is { } told)
         {
-            _paces.Tell(edge, told);
+            _paces.Update(edge, told);
             return;
         }
         // The next session at this address may be with a restarted edge that has a different clock.
-        _clocks.Forget(edge);
-        _paces.Forget(edge);
+        _clocks.Remove(edge);
+        _paces.Remove(edge);
     }
 
-    private IOException Unexpected(string edge, HttpStatusCode status)
+    private IOException CreateStatusException(string edge, HttpStatusCode status)
     {
-        if (status == HttpStatusCode.Unauthorized) TellOfSecret(edge);
+        if (status == HttpStatusCode.Unauthorized) ReportRejectedSecret(edge);
         return new IOException($"The edge returned the unexpected HTTP status {(int)status}.");
     }
 
-    private void TellOfSecret(string edge)
+    private void ReportRejectedSecret(string edge)
     {
         lock (_lock)
         {
-            if (_secretToldAt is { } told && _time.GetElapsedTime(told) < SecretTold) return;
-            _secretToldAt = _time.GetTimestamp();
+            if (_secretErrorLoggedAt is { } told && _time.GetElapsedTime(told) < SecretErrorLogInterval) return;
+            _secretErrorLoggedAt = _time.GetTimestamp();
         }
         LogSecretRefused(edge);
     }

@@ -19,10 +19,10 @@ internal sealed class ResultContent : HttpContent
     /// </summary>
     public ResultContent(ConversionOutcome outcome)
     {
-        var text = outcome.Image is null ? Text(outcome.Reason) : [];
+        var text = outcome.Image is null ? EncodeReason(outcome.Reason) : [];
         _image = outcome.Image?.Bytes ?? default;
         _head = new byte[KernelFrames.ReplyHeaderBytes + text.Length];
-        Header(outcome, text.Length).Write(_head);
+        CreateHeader(outcome, text.Length).Write(_head);
         text.CopyTo(_head, KernelFrames.ReplyHeaderBytes);
     }
 
@@ -43,14 +43,15 @@ internal sealed class ResultContent : HttpContent
     }
 
     // The sequence number is 1 because 0 denotes a hello frame.
-    private static KernelReplyHeader Header(ConversionOutcome outcome, int textBytes) => outcome.Image is { } image
+    private static KernelReplyHeader CreateHeader(ConversionOutcome outcome, int textBytes) =>
+        outcome.Image is { } image
         ? new(1, 0, 0, image.Bytes.Length, image.Format, image.Width, image.Height, image.Frames, image.Source)
         {
             IsDamaged = image.IsDamaged,
         }
         : new(1, (int)outcome.Failure!.Value, textBytes, 0, default, 0, 0, 0, null);
 
-    private static byte[] Text(string reason)
+    private static byte[] EncodeReason(string reason)
     {
         var text = Encoding.UTF8.GetBytes(reason);
         return text.Length <= KernelFrames.TextBytesMax ? text : text[..KernelFrames.TextBytesMax];

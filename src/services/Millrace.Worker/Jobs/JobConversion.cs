@@ -15,7 +15,7 @@ namespace Millrace.Worker.Jobs;
 /// <see cref="SharedDecode.ResultsMax"/> results are in memory.
 /// </summary>
 internal sealed class JobConversion(
-    KernelScheduler scheduler, PoisonDetector detector, KernelPlaces places, LocalWorker worker, JobBytes bytes,
+    KernelScheduler scheduler, PoisonDetector detector, KernelSlots places, LocalWorker worker, JobImageStore bytes,
     LeaseHealth health)
 {
     /// <summary>Runs all transforms of a job.</summary>
@@ -25,18 +25,18 @@ internal sealed class JobConversion(
     /// <param name="wait">Cancels waits. A conversion that is already running in a kernel is finished.</param>
     /// <exception cref="IOException">The object store cannot be read or written.</exception>
     /// <exception cref="OperationCanceledException">A wait was cancelled.</exception>
-    public async Task<Made> ConvertAsync(JobAttempt job, LanePermit place, CancellationToken wait)
+    public async Task<JobAttemptResult> ConvertAsync(JobAttempt job, LanePermit place, CancellationToken wait)
     {
-        using var first = ImageOf(job, job.Record.Transforms[0], place, wait);
-        if (detector.Judge(first.Case) == PoisonVerdict.Suspect && !await first.Place.QuarantineAsync())
-            return Made.Fault(ConversionFailure.QueueFull);
+        using var first = CreateLeasedImage(job, job.Record.Transforms[0], place, wait);
+        if (detector.GetVerdict(first.Suspect) == PoisonVerdict.Suspect && !await first.Slot.TryEnterQuarantineAsync())
+            return JobAttemptResult.FromFailure(ConversionFailure.QueueFull);
         using var source = await bytes.ReadAsync(job.Record.Source, wait);
         using var watermark = job.Record.Watermark is { } mark ? await bytes.ReadAsync(mark, wait) : null;
-        if (source is null || watermark is null != job.Record.Watermark is null) return Gone(job);
+        if (source is null || watermark is null != job.Record.Watermark is null) return CreateSourceGoneResult(job);
         return await ConvertAsync(job, new Sources(source, job.Record.Source.Header, watermark), first, place, wait);
     }
 
-    private async Task<Made> ConvertAsync(
+    private async Task<JobAttemptResult> ConvertAsync(
         JobAttempt job, Sources sources, LeasedImage first, LanePermit place, CancellationToken wait)
     {
         var transforms = job.Record.Transforms;
@@ -47,15 +47,16 @@ internal sealed class JobConversion(
             if (made[number] is not null) continue;
 
             // Dispose each image before the next one starts, because there may be only one quarantine slot.
-            using var image = number == 0 ? first : ImageOf(job, transforms[number], place, wait);
-            var with = Together(job, sources.Header, left, number);
-            image.FurtherCases = [.. with.Select(other => CaseOf(job, transforms[other]))];
+            using var image = number == 0 ? first : CreateLeasedImage(job, transforms[number], place, wait);
+            var with = FindSharedTransforms(job, sources.Header, left, number);
+            image.AdditionalSuspects = [.. with.Select(other => CreateSuspect(job, transforms[other]))];
             var further = with.Select(other => left[other]!).ToList();
             var outcome = await ConvertAsync(job, image, sources, left[number], further, wait);
-            if (outcome is null) return Made.Fault(ConversionFailure.Stopping);
+            if (outcome is null) return JobAttemptResult.FromFailure(ConversionFailure.Stopping);
             using var result = outcome.Image;
-            job.Touched |= outcome.Timing.Attempts > 0;
-            if (IsOurs(outcome.Failure)) return Made.Fault(outcome.Failure!.Value, outcome.Reason);
+            job.ReachedKernel |= outcome.Timing.Attempts > 0;
+            if (IsServiceFailure(outcome.Failure))
+                return JobAttemptResult.FromFailure(outcome.Failure!.Value, outcome.Reason);
             made[number] = await StoreAsync(job, transforms[number], number, outcome);
             foreach (var (other, next) in with.Zip(image.Further))
             {
@@ -64,21 +65,23 @@ internal sealed class JobConversion(
                 left[other] = null;
             }
         }
-        return new Made(made!, null, "");
+        return new JobAttemptResult(made!, null, "");
     }
 
     /// <summary>
     /// Returns the indexes of the other transforms that can share this transform's decode and are not suspect.
     /// </summary>
-    private int[] Together(JobAttempt job, ImageHeader source, Transform?[] left, int number) => left[number] is null
+    private int[] FindSharedTransforms(JobAttempt job, ImageHeader source, Transform?[] left, int number) =>
+        left[number] is null
         ? []
-        : [.. SharedDecode.With(source, left, number)
-            .Where(other => detector.Judge(CaseOf(job, job.Record.Transforms[other])) == PoisonVerdict.Clear)];
+        : [.. SharedDecode.FindCompatible(source, left, number)
+            .Where(
+                other => detector.GetVerdict(CreateSuspect(job, job.Record.Transforms[other])) == PoisonVerdict.Clear)];
 
     /// <summary>
     /// Returns whether a failure was caused by the service rather than the image, so that a retry may succeed.
     /// </summary>
-    private static bool IsOurs(ConversionFailure? failure) => failure?.Kind() == FailureKind.Service;
+    private static bool IsServiceFailure(ConversionFailure? failure) => failure?.Kind() == FailureKind.Service;
 
     private async Task<ConversionOutcome?> ConvertAsync(
         JobAttempt job, LeasedImage image, Sources sources, Transform? transform, IReadOnlyList<Transform> further,
@@ -86,20 +89,20 @@ internal sealed class JobConversion(
     {
         if (transform is not { Format: not OutputFormat.Auto })
         {
-            return ConversionOutcome.Of(
+            return ConversionOutcome.From(
                 ConversionFailure.TransformImpossible, "The job's transform could not be parsed.");
         }
         var mark = transform.Watermark is { IsText: false } ? sources.Watermark?.Bytes ?? default : default;
         image.Request = new ConversionRequest(sources.Source.Bytes, transform, mark) { Further = further };
-        image.IsBrief = further.Prepend(transform).All(each => LaneChoice.IsBrief(sources.Header, each));
-        image.IsBegun = job.Touched;
+        image.IsBrief = further.Prepend(transform).All(each => LaneSelector.IsBrief(sources.Header, each));
+        image.IsJobStarted = job.ReachedKernel;
         try
         {
             return await scheduler.ConvertAsync(image, wait);
         }
         finally
         {
-            job.Processor += image.Processor;
+            job.CpuTime += image.CpuTime;
         }
     }
 
@@ -110,22 +113,23 @@ internal sealed class JobConversion(
             return new(transform.Name, null, new JobFailure(outcome.Failure!.Value, outcome.Reason));
         var key = JobKeys.Result(job.Record.Tenant, job.Record.Id, job.Attempt, number);
         var result = await bytes.WriteAsync(key, image, job.Hold);
-        health.Moved();
+        health.RecordProgress();
         return new(transform.Name, result, null);
     }
 
-    private LeasedImage ImageOf(JobAttempt job, JobTransform transform, LanePermit place, CancellationToken wait) =>
-        new(job.Ticket with { Transform = transform.Transform }, CaseOf(job, transform),
-            new KernelPlace(places, job.Ticket.Lane, wait, lent: place))
+    private LeasedImage CreateLeasedImage(
+        JobAttempt job, JobTransform transform, LanePermit place, CancellationToken wait) =>
+        new(job.Ticket with { Transform = transform.Transform }, CreateSuspect(job, transform),
+            new KernelSlot(places, job.Ticket.Lane, wait, lent: place))
         {
             Starting = job.StartAsync,
         };
 
-    private PoisonSuspect CaseOf(JobAttempt job, JobTransform transform) => PoisonSuspect.Of(
+    private PoisonSuspect CreateSuspect(JobAttempt job, JobTransform transform) => PoisonSuspect.Create(
         job.Ticket with { Transform = transform.Transform }, job.Claim.Starts, worker.Build,
         job.Record.Source.Header.Format);
 
-    private static Made Gone(JobAttempt job)
+    private static JobAttemptResult CreateSourceGoneResult(JobAttempt job)
     {
         var failure = new JobFailure(
             ConversionFailure.SourceGone, "The stored source image is missing or has been modified.");
@@ -147,16 +151,16 @@ internal sealed record JobAttempt(
     JobRecord Record, Ticket Ticket, Guid Attempt, JobClaim Claim, CancellationToken Hold)
 {
     /// <summary>Stores the claim with its updated start count.</summary>
-    public required Func<JobClaim, Task> Count { get; init; }
+    public required Func<JobClaim, Task> SaveClaim { get; init; }
 
     /// <summary>Whether the stored claim's start count includes this attempt.</summary>
     public bool IsCounted { get; set; }
 
     /// <summary>Whether a kernel has received the job's image during this attempt.</summary>
-    public bool Touched { get; set; }
+    public bool ReachedKernel { get; set; }
 
     /// <summary>The CPU time that kernels have spent on this attempt.</summary>
-    public TimeSpan Processor { get; set; }
+    public TimeSpan CpuTime { get; set; }
 
     /// <summary>
     /// Counts the attempt just before a kernel receives the image. Only from this point on can the image be the cause
@@ -166,7 +170,7 @@ internal sealed record JobAttempt(
     public async Task StartAsync()
     {
         if (IsCounted) return;
-        await Count(Claim);
+        await SaveClaim(Claim);
         IsCounted = true;
     }
 }
@@ -175,7 +179,9 @@ internal sealed record JobAttempt(
 /// <param name="Transforms">The outcome of each transform. Empty after a service failure.</param>
 /// <param name="Failure">The service failure, or null if there was none.</param>
 /// <param name="Reason">An error message for the client.</param>
-internal sealed record Made(IReadOnlyList<TransformOutcome> Transforms, ConversionFailure? Failure, string Reason)
+internal sealed record JobAttemptResult(
+    IReadOnlyList<TransformOutcome> Transforms, ConversionFailure? Failure, string Reason)
 {
-    public static Made Fault(ConversionFailure failure, string reason = "") => new([], failure, reason);
+    public static JobAttemptResult FromFailure(ConversionFailure failure, string reason = "") =>
+        new([], failure, reason);
 }

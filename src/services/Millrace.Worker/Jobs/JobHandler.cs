@@ -15,17 +15,17 @@ namespace Millrace.Worker.Jobs;
 /// stored. Thread-safe.
 /// </summary>
 internal sealed partial class JobHandler(
-    JobObjects objects, JobBytes bytes, JobConversion conversion, KernelPlaces places,
-    FollowUps followUps, LocalWorker self, IUsageRecorder usage, IOptions<JobOptions> options, TimeProvider time,
-    Func<Guid> newId, ILogger<JobHandler> logger) : IDurableWork
+    JobRepository objects, JobImageStore bytes, JobConversion conversion, KernelSlots places,
+    JobFollowUps followUps, LocalWorker self, IUsageRecorder usage, IOptions<JobOptions> options, TimeProvider time,
+    Func<Guid> newId, ILogger<JobHandler> logger) : IDurableJobHandler
 {
     private static readonly JobFailure Expired = new(
         ConversionFailure.NotWorkedOn, "The job expired before a worker could finish it.");
 
-    private static readonly TimeSpan ExcuseTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan RevertAttemptTimeout = TimeSpan.FromSeconds(5);
 
     // A timed-out job that used the CPU for less than this fraction of HoldTimeout was delayed by other work.
-    private const double OwnShareMin = 0.75;
+    private const double CpuFractionMin = 0.75;
 
     private readonly JobOptions _options = options.Value;
 
@@ -35,85 +35,86 @@ internal sealed partial class JobHandler(
     /// <summary>Processes a lease and returns how it should end.</summary>
     /// <param name="lease">A lease from the bulk lane.</param>
     /// <param name="stopping">Requeues the job, unless a kernel is already converting its image.</param>
-    public async Task<LeaseEnd> EndAsync(ILease lease, CancellationToken stopping)
+    public async Task<LeaseResult> ProcessAsync(ILease lease, CancellationToken stopping)
     {
         using var timeout = new CancellationTokenSource(_options.HoldTimeout, time);
         using var wait = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stopping);
         try
         {
-            if (usage.Refusing is not null) return followUps.Later(lease.Deliveries);
+            if (usage.RejectionReason is not null) return followUps.ReleaseWithBackoff(lease.Deliveries);
             using var place = await _held.EnterAsync(Lane.Bulk, wait.Token);
-            return await CountedAsync(lease, place, timeout.Token, wait.Token);
+            return await ProcessWithoutKernelSlotAsync(lease, place, timeout.Token, wait.Token);
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
         {
-            return LeaseEnd.Release(LeaseOutcome.Released, TimeSpan.Zero);
+            return LeaseResult.Release(LeaseOutcome.Released, TimeSpan.Zero);
         }
         catch (Exception exception) when (IsExpected(exception))
         {
             LogAgain(lease.Ticket.Id, lease.Deliveries, exception);
             // A corrupted job keeps its ticket instead of getting a new one, so that it is eventually dead-lettered.
             var again = exception is ObjectStoreException { Fault: ObjectStoreFault.Broken }
-                ? followUps.Later(lease.Deliveries)
-                : await followUps.AgainAsync(lease, lease.Deliveries, stopping);
+                ? followUps.ReleaseWithBackoff(lease.Deliveries)
+                : await followUps.ScheduleRetryAsync(lease, lease.Deliveries, stopping);
             return again with { Outcome = LeaseOutcome.Faulted };
         }
     }
 
     // A job that is waiting for the object store does not need a kernel, so another ticket can be leased meanwhile.
-    private async Task<LeaseEnd> CountedAsync(
+    private async Task<LeaseResult> ProcessWithoutKernelSlotAsync(
         ILease lease, LanePermit place, CancellationToken hold, CancellationToken wait)
     {
-        places.Leave();
+        places.ExcludeLease();
         try
         {
-            return await WorkAsync(lease, place, hold, wait);
+            return await ProcessJobAsync(lease, place, hold, wait);
         }
         finally
         {
-            places.Return();
+            places.EndExclusion();
         }
     }
 
-    private async Task<LeaseEnd> WorkAsync(
+    private async Task<LeaseResult> ProcessJobAsync(
         ILease lease, LanePermit place, CancellationToken hold, CancellationToken wait)
     {
         var (tenant, id) = (lease.Ticket.Tenant, lease.Ticket.Id);
-        if (await objects.RecordAsync(tenant, id, wait) is not { } record) return Unaccepted(id);
+        if (await objects.GetRecordAsync(tenant, id, wait) is not { } record) return DropOrphanedTicket(id);
         var (claim, isFirst) = await ClaimAsync(record, wait);
 
         // On the first claim, only a cleanup sweep can have stored an outcome. That case is detected when this attempt
         // stores its own outcome.
-        if (!isFirst && await objects.OutcomeAsync(tenant, id, wait) is { } known)
-            return await CloseAsync(record, known, LeaseOutcome.Taken, hold);
+        if (!isFirst && await objects.GetOutcomeAsync(tenant, id, wait) is { } known)
+            return await FinalizeJobAsync(record, known, LeaseOutcome.Taken, hold);
         if (claim.By == JobClaimant.Caller) return await CancelAsync(record, hold);
 
         // The job has expired, so the client could no longer download its results.
-        if (record.IsOver(time.GetUtcNow()))
-            return await GiveUpAsync(record, claim with { Starts = claim.Starts - 1 }, Expired, hold);
-        if (claim.Starts > _options.StartsMax) return await GiveUpAsync(record, claim, NeverEnded(claim), hold);
+        if (record.HasExpired(time.GetUtcNow()))
+            return await FailJobAsync(record, claim with { Starts = claim.Starts - 1 }, Expired, hold);
+        if (claim.Starts > _options.StartsMax)
+            return await FailJobAsync(record, claim, CreateAttemptsExhaustedFailure(claim), hold);
         var job = new JobAttempt(record, lease.Ticket, newId(), claim, hold)
         {
-            Count = counted => objects.ReplaceAsync(tenant, counted, hold),
+            SaveClaim = counted => objects.ReplaceAsync(tenant, counted, hold),
             IsCounted = isFirst,
         };
         try
         {
             var made = await conversion.ConvertAsync(job, place, wait);
             return made.Failure is { } failure
-                ? await FaultAsync(lease, job, failure, wait)
+                ? await HandleServiceFailureAsync(lease, job, failure, wait)
                 : await FinishAsync(job, made.Transforms);
         }
-        catch (Exception exception) when (IsExpected(exception) && !IsTooLong(job))
+        catch (Exception exception) when (IsExpected(exception) && !HasExhaustedTimeLimit(job))
         {
-            await ExcuseAsync(job);
+            await RevertAttemptAsync(job);
             throw;
         }
     }
 
     // A job that uses up its time limit by itself consumes an attempt, just like a job that crashes its worker.
-    private bool IsTooLong(JobAttempt job) =>
-        job.Hold.IsCancellationRequested && job.Processor >= OwnShareMin * _options.HoldTimeout;
+    private bool HasExhaustedTimeLimit(JobAttempt job) =>
+        job.Hold.IsCancellationRequested && job.CpuTime >= CpuFractionMin * _options.HoldTimeout;
 
     /// <summary>
     /// Claims a job. If the job was claimed before, the incremented start count is stored only when a kernel receives
@@ -135,10 +136,10 @@ internal sealed partial class JobHandler(
     /// Reverts the start count after a failure that the job did not cause. An overloaded machine, an unavailable store
     /// or a worker shutdown therefore does not consume an attempt. If the worker crashes, the attempt remains counted.
     /// </summary>
-    private async Task ExcuseAsync(JobAttempt job)
+    private async Task RevertAttemptAsync(JobAttempt job)
     {
         if (!job.IsCounted) return;
-        using var timeout = new CancellationTokenSource(ExcuseTimeout, time);
+        using var timeout = new CancellationTokenSource(RevertAttemptTimeout, time);
         try
         {
             var claim = job.Claim with { Starts = job.Claim.Starts - 1 };
@@ -151,13 +152,13 @@ internal sealed partial class JobHandler(
         }
     }
 
-    private async Task<LeaseEnd> FinishAsync(JobAttempt job, IReadOnlyList<TransformOutcome> transforms)
+    private async Task<LeaseResult> FinishAsync(JobAttempt job, IReadOnlyList<TransformOutcome> transforms)
     {
         var now = time.GetUtcNow();
-        if (job.Record.IsOver(now))
+        if (job.Record.HasExpired(now))
         {
             await bytes.DeleteAsync(transforms, job.Hold);
-            return await GiveUpAsync(job.Record, job.Claim, Expired, job.Hold);
+            return await FailJobAsync(job.Record, job.Claim, Expired, job.Hold);
         }
         var outcome = new JobOutcome
         {
@@ -169,25 +170,26 @@ internal sealed partial class JobHandler(
             Transforms = transforms,
         };
         var held = await objects.FinishAsync(outcome, job.Hold);
-        if (held.Attempt == job.Attempt) return await CloseAsync(job.Record, held, EndOf(transforms), job.Hold);
+        if (held.Attempt == job.Attempt)
+            return await FinalizeJobAsync(job.Record, held, GetLeaseOutcome(transforms), job.Hold);
         LogSecond(job.Record.Id);
         await bytes.DeleteAsync(transforms, job.Hold);
-        return await CloseAsync(job.Record, held, LeaseOutcome.Taken, job.Hold);
+        return await FinalizeJobAsync(job.Record, held, LeaseOutcome.Taken, job.Hold);
     }
 
     // A service failure only delays the job. If the failures persist, the cleanup sweep ends the job after
     // Edge:Jobs:OrphanAge.
-    private async Task<LeaseEnd> FaultAsync(
+    private async Task<LeaseResult> HandleServiceFailureAsync(
         ILease lease, JobAttempt job, ConversionFailure failure, CancellationToken wait)
     {
         LogFault(job.Record.Id, failure, lease.Deliveries);
-        await ExcuseAsync(job);
+        await RevertAttemptAsync(job);
         wait.ThrowIfCancellationRequested();
-        var again = await followUps.AgainAsync(lease, lease.Deliveries, wait);
+        var again = await followUps.ScheduleRetryAsync(lease, lease.Deliveries, wait);
         return failure == ConversionFailure.NoKernel ? again with { Outcome = LeaseOutcome.Faulted } : again;
     }
 
-    private async Task<LeaseEnd> GiveUpAsync(
+    private async Task<LeaseResult> FailJobAsync(
         JobRecord record, JobClaim claim, JobFailure failure, CancellationToken hold)
     {
         var starts = Math.Min(claim.Starts, _options.StartsMax);
@@ -197,13 +199,14 @@ internal sealed partial class JobHandler(
         var held = await objects.FinishAsync(outcome, hold);
         if (held.Attempt == outcome.Attempt && !outcome.IsExpired)
             await objects.PutAsync(new(record.Id, record.Tenant, failure.Reason, starts, outcome.FinishedAt), hold);
-        return await CloseAsync(record, held, outcome.IsExpired ? LeaseOutcome.Expired : LeaseOutcome.Faulted, hold);
+        return await FinalizeJobAsync(
+            record, held, outcome.IsExpired ? LeaseOutcome.Expired : LeaseOutcome.Faulted, hold);
     }
 
-    private async Task<LeaseEnd> CancelAsync(JobRecord record, CancellationToken hold)
+    private async Task<LeaseResult> CancelAsync(JobRecord record, CancellationToken hold)
     {
         var cancelled = JobOutcome.Cancelled(record.Tenant, record.Id, newId(), time.GetUtcNow());
-        return await CloseAsync(record, await objects.FinishAsync(cancelled, hold), LeaseOutcome.Gone, hold);
+        return await FinalizeJobAsync(record, await objects.FinishAsync(cancelled, hold), LeaseOutcome.Gone, hold);
     }
 
     /// <summary>
@@ -211,29 +214,29 @@ internal sealed partial class JobHandler(
     /// does this, because the worker that stored it may have crashed. Duplicate usage records and webhook tickets are
     /// recognized by their IDs.
     /// </summary>
-    private async Task<LeaseEnd> CloseAsync(
+    private async Task<LeaseResult> FinalizeJobAsync(
         JobRecord record, JobOutcome held, LeaseOutcome outcome, CancellationToken hold)
     {
-        if (!usage.Record(UsageOfJob.Of(record, held)))
+        if (!usage.Record(JobUsage.CreateRecord(record, held)))
             throw new IOException("The job's usage could not be recorded.");
-        if (record.Webhook is not null) await followUps.TellAsync(record, hold);
-        return LeaseEnd.Complete(outcome);
+        if (record.Webhook is not null) await followUps.EnqueueWebhookAsync(record, hold);
+        return LeaseResult.Complete(outcome);
     }
 
-    private LeaseEnd Unaccepted(Guid id)
+    private LeaseResult DropOrphanedTicket(Guid id)
     {
         LogUnaccepted(id);
-        return LeaseEnd.Complete(LeaseOutcome.Gone);
+        return LeaseResult.Complete(LeaseOutcome.Gone);
     }
 
     private static bool IsExpected(Exception exception) =>
         exception is IOException or TimeoutException or OperationCanceledException;
 
-    private static JobFailure NeverEnded(JobClaim claim) => new(
+    private static JobFailure CreateAttemptsExhaustedFailure(JobClaim claim) => new(
         ConversionFailure.NotWorkedOn,
         FormattableString.Invariant($"The job was started {claim.Starts - 1} times but never finished."));
 
-    private static LeaseOutcome EndOf(IReadOnlyList<TransformOutcome> transforms)
+    private static LeaseOutcome GetLeaseOutcome(IReadOnlyList<TransformOutcome> transforms)
     {
         if (transforms.Any(transform => transform.Result is not null)) return LeaseOutcome.Converted;
         return transforms.All(transform => transform.Failure?.Failure == ConversionFailure.Quarantined)

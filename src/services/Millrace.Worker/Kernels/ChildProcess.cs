@@ -55,15 +55,16 @@ internal sealed class ChildProcess
     /// <exception cref="Win32Exception">The program cannot be started. No descriptors are left open.</exception>
     public static ChildProcess Start(string path, IReadOnlyList<string> arguments, IReadOnlyList<string> environment)
     {
-        var frames = Pair();
+        var frames = CreateSocketPair();
         try
         {
-            var errors = Pair();
+            var errors = CreateSocketPair();
             try
             {
-                var failure = Spawn(path, arguments, environment, frames.Theirs, errors.Theirs, out var processId);
+                var failure = Spawn(
+                    path, arguments, environment, frames.ChildDescriptor, errors.ChildDescriptor, out var processId);
                 return failure == 0
-                    ? new ChildProcess(processId, frames.TakeOurs(), errors.TakeOurs())
+                    ? new ChildProcess(processId, frames.TakeParentHandle(), errors.TakeParentHandle())
                     : throw new Win32Exception(failure, $"'{path}' cannot be started (errno {failure}).");
             }
             finally
@@ -108,8 +109,8 @@ internal sealed class ChildProcess
         var signals = stackalloc byte[Posix.OpaqueBytes];
         _ = Posix.posix_spawn_file_actions_init(actions);
         _ = Posix.posix_spawnattr_init(attributes);
-        var argumentBlock = Block([path, .. arguments]);
-        var environmentBlock = Block(environment);
+        var argumentBlock = AllocateStringArray([path, .. arguments]);
+        var environmentBlock = AllocateStringArray(environment);
         try
         {
             // Reset signal dispositions and the signal mask, which a child would inherit (.NET ignores SIGPIPE). Use a
@@ -127,14 +128,14 @@ internal sealed class ChildProcess
         }
         finally
         {
-            Free(argumentBlock);
-            Free(environmentBlock);
+            FreeStringArray(argumentBlock);
+            FreeStringArray(environmentBlock);
             _ = Posix.posix_spawn_file_actions_destroy(actions);
             _ = Posix.posix_spawnattr_destroy(attributes);
         }
     }
 
-    private static unsafe byte** Block(IReadOnlyList<string> texts)
+    private static unsafe byte** AllocateStringArray(IReadOnlyList<string> texts)
     {
         var block = (byte**)NativeMemory.AllocZeroed((nuint)texts.Count + 1, (nuint)sizeof(byte*));
         for (var i = 0; i < texts.Count; i++)
@@ -146,7 +147,7 @@ internal sealed class ChildProcess
         return block;
     }
 
-    private static unsafe void Free(byte** block)
+    private static unsafe void FreeStringArray(byte** block)
     {
         for (var i = 0; block[i] != null; i++)
         {
@@ -155,7 +156,7 @@ internal sealed class ChildProcess
         NativeMemory.Free(block);
     }
 
-    private static unsafe SocketPair Pair()
+    private static unsafe SocketPair CreateSocketPair()
     {
         var descriptors = stackalloc int[2];
         return Posix.socketpair(Posix.FamilyUnix, Posix.SocketStream | Posix.CloseOnExec, 0, descriptors) == 0
@@ -165,20 +166,20 @@ internal sealed class ChildProcess
 
     private sealed class SocketPair(int ours, int theirs) : IDisposable
     {
-        private SafeSocketHandle? _ours = new(ours, ownsHandle: true);
+        private SafeSocketHandle? _parentHandle = new(ours, ownsHandle: true);
 
-        public int Theirs => theirs;
+        public int ChildDescriptor => theirs;
 
-        public SafeSocketHandle TakeOurs()
+        public SafeSocketHandle TakeParentHandle()
         {
-            var taken = _ours!;
-            _ours = null;
+            var taken = _parentHandle!;
+            _parentHandle = null;
             return taken;
         }
 
         public void Dispose()
         {
-            _ours?.Dispose();
+            _parentHandle?.Dispose();
             _ = Posix.close(theirs);
         }
     }

@@ -14,13 +14,13 @@ internal static class KernelEnvironment
     /// Prevents libvips from using temporary files for random access to images over 100 MB, because the sandbox does
     /// not allow opening files.
     /// </summary>
-    private const string NoFiles = "VIPS_DISC_THRESHOLD=1024g";
+    private const string DisableTempFiles = "VIPS_DISC_THRESHOLD=1024g";
 
     /// <summary>
     /// glibc malloc tuning that reduces page faults: use transparent huge pages where available, and retain up to 64
     /// MiB of freed memory for the next image. Other C libraries and older glibc versions ignore these variables.
     /// </summary>
-    private static readonly string[] Heap =
+    private static readonly string[] MallocTuning =
     [
         "GLIBC_TUNABLES=glibc.malloc.hugetlb=1", "MALLOC_ARENA_MAX=1", "MALLOC_MMAP_THRESHOLD_=33554432",
         "MALLOC_TRIM_THRESHOLD_=67108864",
@@ -28,11 +28,12 @@ internal static class KernelEnvironment
 
     /// <summary>Returns the variables in the form <c>NAME=value</c>.</summary>
     /// <param name="faults">The fault injection setting for test builds of the kernel, or null to omit it.</param>
-    public static IReadOnlyList<string> Variables(string? faults)
+    public static IReadOnlyList<string> GetVariables(string? faults)
     {
         string[] always =
         [
-            "DOTNET_EnableDiagnostics=0", "DOTNET_TieredPGO=0", .. Heap, "LC_ALL=C", "VIPS_WARNING=0", NoFiles,
+            "DOTNET_EnableDiagnostics=0", "DOTNET_TieredPGO=0", .. MallocTuning, "LC_ALL=C", "VIPS_WARNING=0",
+            DisableTempFiles,
         ];
         return faults is null ? always : [.. always, $"{FaultSwitch}={faults}"];
     }

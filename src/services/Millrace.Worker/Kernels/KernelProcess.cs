@@ -23,31 +23,31 @@ internal sealed class KernelProcess : IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly StderrTail _stderr = new();
     private readonly ResidentMemory _memory;
-    private readonly LiveFile _status;
-    private readonly MemoryGroup _group;
+    private readonly ProcFile _status;
+    private readonly MemoryCgroup _group;
     private readonly ProcessorTime _processor;
     private readonly byte[] _sent = new byte[KernelFrames.RequestHeaderBytes + KernelFrames.TextBytesMax];
     private readonly byte[] _received = new byte[KernelFrames.ReplyHeaderBytes];
     private readonly Task _drained;
     private readonly long _imageBytesMax;
     private Task<bool> _nextHeader;
-    private readonly Lazy<Task<KernelDeath>> _death;
+    private readonly Lazy<Task<KernelTermination>> _death;
     private volatile bool _closed;
     private int _killedFor = NotKilled;
     private ulong _sequence;
-    private Work? _work;
+    private ActiveConversion? _work;
     private long _killsBefore;
 
-    private KernelProcess(ChildProcess child, long imageBytesMax, MemoryGroup group, TimeProvider time)
+    private KernelProcess(ChildProcess child, long imageBytesMax, MemoryCgroup group, TimeProvider time)
     {
         _child = child;
         _time = time;
         _imageBytesMax = imageBytesMax;
         _memory = new ResidentMemory(child.ProcessId);
-        _status = new LiveFile(string.Create(CultureInfo.InvariantCulture, $"/proc/{child.ProcessId}/status"));
+        _status = new ProcFile(string.Create(CultureInfo.InvariantCulture, $"/proc/{child.ProcessId}/status"));
         (_group, _killsBefore) = (group, group.Kills);
         _processor = new ProcessorTime(child.ProcessId);
-        _death = new Lazy<Task<KernelDeath>>(TerminateAsync);
+        _death = new Lazy<Task<KernelTermination>>(TerminateAsync);
         _drained = _stderr.DrainAsync(child.Errors);
         _nextHeader = FillAsync(_received);
     }
@@ -58,7 +58,8 @@ internal sealed class KernelProcess : IAsyncDisposable
     public KernelHello Hello { get; private set; } = new("unknown", []);
 
     /// <summary>The sandbox features that are missing, according to the kernel and the operating system.</summary>
-    public IReadOnlyList<string> Missing => [.. Hello.Missing.Union(SandboxProof.Missing(ProcessId, _status))];
+    public IReadOnlyList<string> MissingSandboxFeatures =>
+        [.. Hello.Missing.Union(SandboxVerifier.GetMissingFeatures(ProcessId, _status))];
 
     /// <summary>The number of images sent to this kernel.</summary>
     public long Conversions => (long)_sequence;
@@ -78,10 +79,10 @@ internal sealed class KernelProcess : IAsyncDisposable
     /// </summary>
     /// <param name="usual">The limits for normal images.</param>
     /// <param name="large">The limits for images for which <see cref="RequestSize.IsLarge"/> is true.</param>
-    public void Watch(KernelLimits usual, KernelLimits large)
+    public void EnforceLimits(KernelLimits usual, KernelLimits large)
     {
         if (Volatile.Read(ref _work) is not { } work) return;
-        work.Time.Look(_time.GetElapsedTime(work.Since), _processor.Read());
+        work.Time.Sample(_time.GetElapsedTime(work.Since), _processor.Read());
         var bytes = ResidentBytes;
         if (Exceeded(usual) is null) return;
         if (Exceeded(work.IsLarge.Value ? large : usual) is not { } cause) return;
@@ -89,8 +90,8 @@ internal sealed class KernelProcess : IAsyncDisposable
         // The sampled conversion may have finished in the meantime, and the kernel may be working on the next image.
         if (Volatile.Read(ref _work) == work) Kill(cause);
 
-        KernelDeathCause? Exceeded(KernelLimits allowed) =>
-            work.Time.Exceeds(allowed) ?? (bytes > allowed.MemoryBytes ? KernelDeathCause.Memory : null);
+        KernelTerminationCause? Exceeded(KernelLimits allowed) =>
+            work.Time.CheckLimits(allowed) ?? (bytes > allowed.MemoryBytes ? KernelTerminationCause.Memory : null);
     }
 
     /// <summary>Starts a kernel and waits until it is warmed up and sandboxed.</summary>
@@ -99,7 +100,7 @@ internal sealed class KernelProcess : IAsyncDisposable
     /// </exception>
     public static async Task<KernelProcess> StartAsync(
         KernelProgram program, KernelSettings settings, IReadOnlyList<string> environment, long imageBytesMax,
-        TimeSpan timeout, MemoryGroup group, TimeProvider time, CancellationToken cancellationToken)
+        TimeSpan timeout, MemoryCgroup group, TimeProvider time, CancellationToken cancellationToken)
     {
         ChildProcess child;
         try
@@ -127,12 +128,12 @@ internal sealed class KernelProcess : IAsyncDisposable
     /// Sends an image to the kernel and waits for the outcome or for the kernel to terminate. The only way to cancel
     /// the conversion is to kill the kernel.
     /// </summary>
-    public async Task<KernelAnswer> ConvertAsync(ConversionRequest request)
+    public async Task<KernelCallResult> ConvertAsync(ConversionRequest request)
     {
         _sequence++;
         _killsBefore = _group.Kills;
         var isLarge = new Lazy<bool>(() => RequestSize.IsLarge(request));
-        var work = Begin(isLarge);
+        var work = BeginConversion(isLarge);
         var held = false;
         var processor = TimeSpan.Zero;
         var made = new List<ConversionOutcome>();
@@ -146,8 +147,8 @@ internal sealed class KernelProcess : IAsyncDisposable
                 if (made.Count > request.Further.Count) return Answer(null);
 
                 // Each transform gets the full time limit.
-                processor += work.Time.Processor;
-                work = Begin(isLarge);
+                processor += work.Time.CpuTime;
+                work = BeginConversion(isLarge);
             }
         }
         catch (SocketException)
@@ -165,15 +166,15 @@ internal sealed class KernelProcess : IAsyncDisposable
         }
         return Answer(await EndAsync());
 
-        KernelAnswer Answer(KernelDeath? death) => new(made.FirstOrDefault(), death, held)
+        KernelCallResult Answer(KernelTermination? death) => new(made.FirstOrDefault(), death, held)
         {
             Further = [.. made.Skip(1)],
-            Processor = processor + work.Time.Processor,
+            CpuTime = processor + work.Time.CpuTime,
         };
     }
 
     /// <summary>Kills the kernel. If this method is called more than once, the first cause is reported.</summary>
-    public void Kill(KernelDeathCause cause)
+    public void Kill(KernelTerminationCause cause)
     {
         Interlocked.CompareExchange(ref _killedFor, (int)cause, NotKilled);
         _child.Kill();
@@ -182,7 +183,7 @@ internal sealed class KernelProcess : IAsyncDisposable
     /// <summary>
     /// Kills the kernel if it is still running, reaps it, and returns how it ended. Safe to call more than once.
     /// </summary>
-    public Task<KernelDeath> EndAsync() => _death.Value;
+    public Task<KernelTermination> EndAsync() => _death.Value;
 
     public async ValueTask DisposeAsync() => await EndAsync();
 
@@ -212,7 +213,7 @@ internal sealed class KernelProcess : IAsyncDisposable
 
     private async Task SendAsync(ConversionRequest request)
     {
-        var transforms = string.Join(KernelFrames.TransformsEnd, request.Further.Prepend(request.Transform));
+        var transforms = string.Join(KernelFrames.TransformSeparator, request.Further.Prepend(request.Transform));
         var text = Encoding.UTF8.GetBytes(transforms, _sent.AsSpan(KernelFrames.RequestHeaderBytes));
         new KernelRequestHeader(_sequence, text, request.Source.Length, request.Watermark.Length).Write(_sent);
         await SendAllAsync(_sent.AsMemory(0, KernelFrames.RequestHeaderBytes + text));
@@ -236,7 +237,7 @@ internal sealed class KernelProcess : IAsyncDisposable
         if (!await _nextHeader) return null;
         if (KernelReplyHeader.Read(_received, _imageBytesMax) is not { } header || header.Sequence != _sequence)
         {
-            Kill(KernelDeathCause.Protocol);
+            Kill(KernelTerminationCause.Protocol);
             return null;
         }
         var outcome = header.Failure == 0 ? await ReceiveImageAsync(header) : await ReceiveFailureAsync(header);
@@ -250,7 +251,7 @@ internal sealed class KernelProcess : IAsyncDisposable
         var buffer = ArrayPool<byte>.Shared.Rent(header.ImageBytes);
         if (await FillAsync(buffer.AsMemory(0, header.ImageBytes)))
         {
-            return ConversionOutcome.Of(
+            return ConversionOutcome.From(
                 new ConvertedImage(
                     buffer.AsMemory(0, header.ImageBytes), header.Format, header.Width, header.Height, header.Frames,
                     header.Source!, () => ArrayPool<byte>.Shared.Return(buffer))
@@ -266,8 +267,8 @@ internal sealed class KernelProcess : IAsyncDisposable
         var text = new byte[header.TextBytes];
         if (!await FillAsync(text)) return null;
         if (Enum.IsDefined((ConversionFailure)header.Failure))
-            return ConversionOutcome.Of((ConversionFailure)header.Failure, Encoding.UTF8.GetString(text));
-        Kill(KernelDeathCause.Protocol);
+            return ConversionOutcome.From((ConversionFailure)header.Failure, Encoding.UTF8.GetString(text));
+        Kill(KernelTerminationCause.Protocol);
         return null;
     }
 
@@ -291,14 +292,14 @@ internal sealed class KernelProcess : IAsyncDisposable
         return target.Length == 0;
     }
 
-    private Work Begin(Lazy<bool> isLarge)
+    private ActiveConversion BeginConversion(Lazy<bool> isLarge)
     {
-        var work = new Work(_time.GetTimestamp(), new ImageTime(_processor.Read()), isLarge);
+        var work = new ActiveConversion(_time.GetTimestamp(), new ConversionTimeTracker(_processor.Read()), isLarge);
         Volatile.Write(ref _work, work);
         return work;
     }
 
-    private async Task<KernelDeath> TerminateAsync()
+    private async Task<KernelTermination> TerminateAsync()
     {
         // A kernel that has closed its socket may still be exiting because of a signal. Wait briefly, so that the exit
         // status shows that signal instead of the worker's SIGKILL.
@@ -307,7 +308,7 @@ internal sealed class KernelProcess : IAsyncDisposable
         {
             // A kernel that closed its socket without exiting has malfunctioned, so it is not reported as retired.
             if (_closed) _child.Kill();
-            else Kill(KernelDeathCause.Retired);
+            else Kill(KernelTerminationCause.Retired);
             exit = await ReapAsync(ReapTimeout);
         }
         _child.Frames.Dispose();
@@ -317,8 +318,10 @@ internal sealed class KernelProcess : IAsyncDisposable
         _child.Errors.Dispose();
         var stderr = _stderr.ToString();
         var wasShort = _group.Kills > _killsBefore;
-        return new KernelDeath(
-            _killedFor == NotKilled ? KernelDeath.Judge(exit, stderr, wasShort) : (KernelDeathCause)_killedFor, exit,
+        return new KernelTermination(
+            _killedFor == NotKilled
+                ? KernelTermination.DetermineCause(exit, stderr, wasShort)
+                : (KernelTerminationCause)_killedFor, exit,
             stderr);
     }
 
@@ -338,5 +341,5 @@ internal sealed class KernelProcess : IAsyncDisposable
     }
 
     /// <summary>The conversion in progress.</summary>
-    private sealed record Work(long Since, ImageTime Time, Lazy<bool> IsLarge);
+    private sealed record ActiveConversion(long Since, ConversionTimeTracker Time, Lazy<bool> IsLarge);
 }

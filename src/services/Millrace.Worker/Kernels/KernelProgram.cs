@@ -19,7 +19,8 @@ internal sealed record KernelProgram(string Path, IReadOnlyList<string> Argument
     public static KernelProgram Find(string? configuredPath)
     {
         var path = configuredPath ?? System.IO.Path.Combine(AppContext.BaseDirectory, "kernel", FileName + ".dll");
-        if (configuredPath is null && !File.Exists(path)) path = Fastest(System.IO.Path.ChangeExtension(path, null));
+        if (configuredPath is null && !File.Exists(path))
+            path = SelectBuildForCpu(System.IO.Path.ChangeExtension(path, null));
         if (!File.Exists(path))
         {
             throw new FileNotFoundException(
@@ -27,18 +28,18 @@ internal sealed record KernelProgram(string Path, IReadOnlyList<string> Argument
                 path);
         }
         return path.EndsWith(".dll", StringComparison.Ordinal)
-            ? new KernelProgram(Muxer(), [path])
+            ? new KernelProgram(FindDotnetHost(), [path])
             : new KernelProgram(path, []);
     }
 
     /// <summary>
     /// Returns the path of the AVX2 build if it exists and the CPU supports it. Otherwise returns the given path.
     /// </summary>
-    public static string Fastest(string path) =>
+    public static string SelectBuildForCpu(string path) =>
         Avx2.IsSupported && Bmi2.IsSupported && Fma.IsSupported && File.Exists(path + ".avx2") ? path + ".avx2" : path;
 
     // Use the installation that runs this process. Its runtime is in <root>/shared/Microsoft.NETCore.App/<version>/.
-    private static string Muxer()
+    private static string FindDotnetHost()
     {
         var runtime = System.IO.Path.TrimEndingDirectorySeparator(RuntimeEnvironment.GetRuntimeDirectory());
         var root = System.IO.Path.GetFullPath(System.IO.Path.Combine(runtime, "..", "..", ".."));

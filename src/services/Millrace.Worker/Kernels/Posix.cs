@@ -33,11 +33,11 @@ internal static partial class Posix
     public static partial int kill(int process, int signal);
 
     /// <summary>Returns whether this process has permission to send signals to another process.</summary>
-    public static bool MayEnd(int process) => kill(process, 0) == 0;
+    public static bool CanSignal(int process) => kill(process, 0) == 0;
 
     /// <summary>The <c>timespec</c> structure on 64-bit systems.</summary>
     [StructLayout(LayoutKind.Sequential)]
-    public struct Time
+    public struct Timespec
     {
         public long Seconds;
         public long Nanoseconds;
@@ -47,7 +47,7 @@ internal static partial class Posix
     public static partial int clock_getcpuclockid(int process, out int clock);
 
     [LibraryImport("libc")]
-    public static partial int clock_gettime(int clock, out Time time);
+    public static partial int clock_gettime(int clock, out Timespec time);
 
     [LibraryImport("libc", SetLastError = true)]
     public static partial int waitpid(int process, out int status, int options);

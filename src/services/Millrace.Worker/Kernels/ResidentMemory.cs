@@ -6,7 +6,7 @@ namespace Millrace.Worker.Kernels;
 /// <summary>Reads a process's resident memory from /proc.</summary>
 internal sealed class ResidentMemory(int processId) : IDisposable
 {
-    private readonly LiveFile _statm = new(string.Create(CultureInfo.InvariantCulture, $"/proc/{processId}/statm"));
+    private readonly ProcFile _statm = new(string.Create(CultureInfo.InvariantCulture, $"/proc/{processId}/statm"));
 
     /// <summary>Returns the resident memory in bytes, or 0 if the process no longer exists.</summary>
     public long Read()

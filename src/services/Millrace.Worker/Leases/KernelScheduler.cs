@@ -12,7 +12,7 @@ namespace Millrace.Worker.Leases;
 /// or a response is sent.
 /// </summary>
 internal sealed class KernelScheduler(
-    KernelPool pool, IKernels kernels, PoisonDetector detector, IEdgeLink link, WorkerMetrics metrics,
+    KernelPool pool, IKernelProvider kernels, PoisonDetector detector, IEdgeLink link, WorkerMetrics metrics,
     TimeProvider time)
 {
     private const int AttemptsMax = 2;
@@ -20,7 +20,7 @@ internal sealed class KernelScheduler(
     /// <summary>
     /// Maximum number of scheduling rounds, counting both attempts and verdict changes during a wait.
     /// </summary>
-    private const int TurnsMax = 8;
+    private const int RoundsMax = 8;
 
     /// <summary>Maximum time that the next image in the quarantine queue waits for an acquittal to be stored.</summary>
     private static readonly TimeSpan AcquittalWait = TimeSpan.FromSeconds(1);
@@ -34,15 +34,15 @@ internal sealed class KernelScheduler(
     /// <exception cref="OperationCanceledException">The wait was cancelled or timed out.</exception>
     public async Task<bool> EnterAsync(LeasedImage image)
     {
-        if (detector.Judge(image.Case) == PoisonVerdict.Suspect)
+        if (detector.GetVerdict(image.Suspect) == PoisonVerdict.Suspect)
         {
-            image.Place.Pause();
-            if (!await image.Place.QuarantineAsync()) return false;
-            if (detector.Judge(image.Case) != PoisonVerdict.Clear) return true;
-            image.Place.LeaveQuarantine();
-            image.Place.Resume();
+            image.Slot.Pause();
+            if (!await image.Slot.TryEnterQuarantineAsync()) return false;
+            if (detector.GetVerdict(image.Suspect) != PoisonVerdict.Clear) return true;
+            image.Slot.LeaveQuarantine();
+            image.Slot.Resume();
         }
-        await image.Place.HoldBytesAsync();
+        await image.Slot.AcquireMemorySlotAsync();
         return true;
     }
 
@@ -53,32 +53,34 @@ internal sealed class KernelScheduler(
     /// <exception cref="OperationCanceledException">The wait was cancelled or timed out.</exception>
     public async Task<ConversionOutcome?> ConvertAsync(LeasedImage image, CancellationToken wait)
     {
-        if (await TurnAsync(image, wait) is not { } outcome) return null;
+        if (await ConvertWithRetriesAsync(image, wait) is not { } outcome) return null;
         var timed = outcome with { Timing = image.Timing };
-        if (image.Attempts > 0) metrics.Converted(timed);
-        foreach (var further in image.Further.OfType<ConversionOutcome>()) metrics.Converted(further);
+        if (image.Attempts > 0) metrics.RecordConversion(timed);
+        foreach (var further in image.Further.OfType<ConversionOutcome>()) metrics.RecordConversion(further);
         return timed;
     }
 
-    private async Task<ConversionOutcome?> TurnAsync(LeasedImage image, CancellationToken wait)
+    private async Task<ConversionOutcome?> ConvertWithRetriesAsync(LeasedImage image, CancellationToken wait)
     {
-        if (pool.BytesRefusal(image.Request!) is { } refused) return refused;
-        for (var turn = 0; turn < TurnsMax; turn++)
+        if (pool.CheckSizeLimit(image.Request!) is { } refused) return refused;
+        for (var turn = 0; turn < RoundsMax; turn++)
         {
-            var verdict = detector.Judge(image.Case);
-            if (verdict == PoisonVerdict.Quarantined) return Quarantined(image);
-            var isClear = verdict == PoisonVerdict.Clear && !image.Place.IsQuarantined;
-            var answer = isClear ? await OrdinaryAsync(image) : await AloneAsync(image, wait);
+            var verdict = detector.GetVerdict(image.Suspect);
+            if (verdict == PoisonVerdict.Quarantined) return CreateQuarantinedOutcome(image);
+            var isClear = verdict == PoisonVerdict.Clear && !image.Slot.IsQuarantined;
+            var answer = isClear
+                ? await ConvertInRegularKernelAsync(image)
+                : await ConvertInQuarantineAsync(image, wait);
             if (answer is not { } taken) continue;
             if (taken.Answer.Outcome is { } outcome)
             {
-                await EndFurtherAsync(image, taken);
+                await HandleAdditionalTransformCrashAsync(image, taken);
                 return outcome;
             }
-            if (taken.Strike is null) return Crowded(taken.Answer.Death);
-            if (!await MayGoAgainAsync(image, taken.Strike)) return Died(image);
+            if (taken.Strike is null) return GetMemoryPressureOutcome(taken.Answer.Death);
+            if (!await StoreStrikeAndCheckRetryAsync(image, taken.Strike)) return CreateCrashOutcome(image);
         }
-        return Died(image);
+        return CreateCrashOutcome(image);
     }
 
     /// <summary>
@@ -86,111 +88,113 @@ internal sealed class KernelScheduler(
     /// rules, and also after an out-of-memory failure, which the other transforms may have caused. Otherwise the crash
     /// becomes the transform's outcome.
     /// </summary>
-    private async Task EndFurtherAsync(LeasedImage image, Turn turn)
+    private async Task HandleAdditionalTransformCrashAsync(LeasedImage image, KernelAttempt turn)
     {
         if (turn is not { Strike: { } strike, Answer.Death: { } death }) return;
-        var verdict = await detector.StoreAsync(strike, image.FurtherCases[image.Further.Count]);
-        var mayGoAgain = death.MayRetry || death.Cause == KernelDeathCause.Memory;
+        var verdict = await detector.StoreAsync(strike, image.AdditionalSuspects[image.Further.Count]);
+        var mayGoAgain = death.MayRetry || death.Cause == KernelTerminationCause.Memory;
         if (mayGoAgain && verdict == PoisonVerdict.Suspect) return;
-        image.Further = [.. image.Further, ConversionOutcome.Of(death.Failure, death.Reason)];
+        image.Further = [.. image.Further, ConversionOutcome.From(death.Failure, death.Reason)];
     }
 
     // Stores the strike before any retry or response. An image that has been quarantined in the meantime is not
     // retried.
-    private async Task<bool> MayGoAgainAsync(LeasedImage image, Strike strike)
+    private async Task<bool> StoreStrikeAndCheckRetryAsync(LeasedImage image, Strike strike)
     {
-        var verdict = await detector.StoreAsync(strike, image.Case);
-        return image.Death!.MayRetry && image.Attempts < AttemptsMax && verdict == PoisonVerdict.Suspect;
+        var verdict = await detector.StoreAsync(strike, image.Suspect);
+        return image.Crash!.MayRetry && image.Attempts < AttemptsMax && verdict == PoisonVerdict.Suspect;
     }
 
     /// <summary>Converts the image in a regular kernel. Returns null if the verdict changed during the wait.</summary>
-    private async Task<Turn?> OrdinaryAsync(LeasedImage image)
+    private async Task<KernelAttempt?> ConvertInRegularKernelAsync(LeasedImage image)
     {
         var start = time.GetTimestamp();
-        using var kernel = await image.Place.HoldKernelAsync(image.IsBrief, image.IsBegun);
-        if (detector.Judge(image.Case) != PoisonVerdict.Clear) return null;
-        return await HandAsync(image, kernels.ConvertOnceAsync, start);
+        using var kernel = await image.Slot.AcquireKernelSlotAsync(image.IsBrief, image.IsJobStarted);
+        if (detector.GetVerdict(image.Suspect) != PoisonVerdict.Clear) return null;
+        return await RunConversionAsync(image, kernels.ConvertOnceAsync, start);
     }
 
-    private async Task<Turn?> AloneAsync(LeasedImage image, CancellationToken wait)
+    private async Task<KernelAttempt?> ConvertInQuarantineAsync(LeasedImage image, CancellationToken wait)
     {
         var start = time.GetTimestamp();
-        if (!await image.Place.QuarantineAsync())
-            return new Turn(Without(image, ConversionFailure.QueueFull), null);
-        var verdict = detector.Judge(image.Case);
+        if (!await image.Slot.TryEnterQuarantineAsync())
+            return new KernelAttempt(CreateUnavailableResult(image, ConversionFailure.QueueFull), null);
+        var verdict = detector.GetVerdict(image.Suspect);
         if (verdict == PoisonVerdict.Quarantined) return null;
-        if (verdict == PoisonVerdict.Clear && image.Death is null)
+        if (verdict == PoisonVerdict.Clear && image.Crash is null)
         {
             // The image was acquitted during the wait. Leave quarantine, or all requests for a popular image would run
             // sequentially.
-            image.Place.LeaveQuarantine();
+            image.Slot.LeaveQuarantine();
             return null;
         }
-        await using var kernel = await kernels.TakeAloneAsync(wait);
-        if (kernel is null) return new Turn(Without(image, ConversionFailure.NoKernel), null);
+        await using var kernel = await kernels.TakeQuarantineKernelAsync(wait);
+        if (kernel is null) return new KernelAttempt(CreateUnavailableResult(image, ConversionFailure.NoKernel), null);
 
         // While the kernel was starting, the same image may have crashed a kernel on another worker.
-        if (detector.Judge(image.Case) == PoisonVerdict.Quarantined) return null;
+        if (detector.GetVerdict(image.Suspect) == PoisonVerdict.Quarantined) return null;
 
         // Run only one transform, so that a crash can be attributed to it.
         image.Request = image.Request! with { Further = [] };
 
         // A success can lift only the strikes that were known before the conversion started.
-        var losses = detector.Losses(image.Case);
-        var turn = await HandAsync(image, kernel.ConvertAsync, start);
-        if (turn.Answer.Outcome?.Image is not null && image.Death is null or { IsByOthers: true })
+        var losses = detector.GetLiftableStrikes(image.Suspect);
+        var turn = await RunConversionAsync(image, kernel.ConvertAsync, start);
+        if (turn.Answer.Outcome?.Image is not null && image.Crash is null or { IsExternalKill: true })
         {
-            image.Place.KeepQuarantineUntil(Task.WhenAny(
+            image.Slot.KeepQuarantineUntil(Task.WhenAny(
                 detector.AcquitAsync(losses), Task.Delay(AcquittalWait, time, CancellationToken.None)));
         }
         return turn;
     }
 
-    private async Task<Turn> HandAsync(
-        LeasedImage image, Func<ConversionRequest, Task<KernelAnswer>> convert, long waitedFrom)
+    private async Task<KernelAttempt> RunConversionAsync(
+        LeasedImage image, Func<ConversionRequest, Task<KernelCallResult>> convert, long waitedFrom)
     {
         var queued = time.GetElapsedTime(waitedFrom);
         image.Queued += queued;
-        metrics.Waited(queued);
+        metrics.RecordQueueWait(queued);
 
         if (image.Starting is { } starting) await starting();
-        else await link.StartedAsync(image.Ticket);
-        using var span = WorkerActivities.Kernel();
+        else await link.NotifyStartedAsync(image.Ticket);
+        using var span = WorkerActivities.StartKernelActivity();
         var start = time.GetTimestamp();
         var answer = await convert(image.Request!);
-        image.Note(answer, time.GetElapsedTime(start));
-        if (answer.Death is not { } death || !answer.Held || death.IsOurs)
-            return new Turn(answer, null);
+        image.RecordResult(answer, time.GetElapsedTime(start));
+        if (answer.Death is not { } death || !answer.Held || death.IsCausedByService)
+            return new KernelAttempt(answer, null);
         if (answer.Outcome is not null)
         {
-            var culprit = image.FurtherCases[image.Further.Count];
-            return new Turn(answer, detector.Note(culprit, death, image.Request!));
+            var culprit = image.AdditionalSuspects[image.Further.Count];
+            return new KernelAttempt(answer, detector.RecordStrike(culprit, death, image.Request!));
         }
 
         // Record the crash before the slot is released, so that the verdict for the next image includes it.
-        image.Death = death;
-        return new Turn(answer, detector.Note(image.Case, death, image.Request!));
+        image.Crash = death;
+        return new KernelAttempt(answer, detector.RecordStrike(image.Suspect, death, image.Request!));
     }
 
     // Memory pressure is reported as a full queue, so the ticket is requeued a limited number of times for a worker
     // that may have more free memory.
-    private static ConversionOutcome? Crowded(KernelDeath? death) => death is { Cause: KernelDeathCause.MemoryPressure }
-        ? ConversionOutcome.Of(death.Failure, death.Reason)
+    private static ConversionOutcome? GetMemoryPressureOutcome(KernelTermination? death) =>
+        death is { Cause: KernelTerminationCause.MemoryPressure }
+        ? ConversionOutcome.From(death.Failure, death.Reason)
         : null;
 
     // If no kernel is available for the retry after a crash, the original crash is reported.
-    private static KernelAnswer Without(LeasedImage image, ConversionFailure refusal) => new(
-        image.Death is null ? KernelPool.Refused(refusal, image.Queued) : Died(image), null, Held: false);
+    private static KernelCallResult CreateUnavailableResult(LeasedImage image, ConversionFailure refusal) => new(
+        image.Crash is null ? KernelPool.CreateRejection(refusal, image.Queued) : CreateCrashOutcome(image), null,
+        Held: false);
 
-    private static ConversionOutcome Quarantined(LeasedImage image) => image.Death is null
-        ? ConversionOutcome.Of(
+    private static ConversionOutcome CreateQuarantinedOutcome(LeasedImage image) => image.Crash is null
+        ? ConversionOutcome.From(
             ConversionFailure.Quarantined, "The image is quarantined because it previously crashed the decoder.")
-        : Died(image);
+        : CreateCrashOutcome(image);
 
-    private static ConversionOutcome Died(LeasedImage image) => image.Death is { } death
-        ? ConversionOutcome.Of(death.Failure, death.Reason)
-        : KernelPool.Refused(ConversionFailure.NoKernel, image.Queued);
+    private static ConversionOutcome CreateCrashOutcome(LeasedImage image) => image.Crash is { } death
+        ? ConversionOutcome.From(death.Failure, death.Reason)
+        : KernelPool.CreateRejection(ConversionFailure.NoKernel, image.Queued);
 
     /// <summary>The result of one kernel call, and the strike if the image crashed the kernel.</summary>
-    private readonly record struct Turn(KernelAnswer Answer, Strike? Strike);
+    private readonly record struct KernelAttempt(KernelCallResult Answer, Strike? Strike);
 }

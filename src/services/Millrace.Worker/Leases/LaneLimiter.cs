@@ -11,7 +11,7 @@ internal sealed class LaneLimiter(int places)
 {
     private readonly Lock _lock = new();
     private readonly LinkedList<Waiter>[] _waiting = [new(), new(), new()];
-    private LaneScheduler _turns;
+    private LaneScheduler _scheduler;
     private int _held;
     private int _slowHeld;
 
@@ -45,11 +45,11 @@ internal sealed class LaneLimiter(int places)
         return new LanePermit(this, waiter.IsSlow);
     }
 
-    internal void Leave(bool wasSlow)
+    internal void Release(bool wasSlow)
     {
         lock (_lock)
         {
-            Count(wasSlow, -1);
+            AdjustCounts(wasSlow, -1);
             Dispatch();
         }
     }
@@ -71,20 +71,20 @@ internal sealed class LaneLimiter(int places)
         while (_held < places)
         {
             for (var lane = 0; lane < waits.Length; lane++) waits[lane] = MayEnter(_waiting[lane].First?.Value);
-            var (chosen, next) = _turns.Choose(waits, slowHeld: 0, places);
+            var (chosen, next) = _scheduler.Choose(waits, slowHeld: 0, places);
             if (chosen is not { } taken) return;
-            _turns = next;
+            _scheduler = next;
             var first = _waiting[(int)taken].First!;
             _waiting[(int)taken].Remove(first);
-            Count(first.Value.IsSlow, 1);
+            AdjustCounts(first.Value.IsSlow, 1);
             first.Value.Granted.TrySetResult();
         }
     }
 
     private bool MayEnter(Waiter? first) =>
-        first is not null && (!first.IsSlow || _slowHeld < LaneScheduler.SlowMax(places));
+        first is not null && (!first.IsSlow || _slowHeld < LaneScheduler.GetSlowSlotLimit(places));
 
-    private void Count(bool isSlow, int change)
+    private void AdjustCounts(bool isSlow, int change)
     {
         _held += change;
         if (isSlow) _slowHeld += change;
@@ -99,10 +99,10 @@ internal sealed class LaneLimiter(int places)
 /// <summary>A slot acquired from a <see cref="LaneLimiter"/>. Disposing the permit releases the slot.</summary>
 internal sealed class LanePermit(LaneLimiter gate, bool isSlow) : IDisposable
 {
-    private int _left;
+    private int _isReleased;
 
     public void Dispose()
     {
-        if (Interlocked.Exchange(ref _left, 1) == 0) gate.Leave(isSlow);
+        if (Interlocked.Exchange(ref _isReleased, 1) == 0) gate.Release(isSlow);
     }
 }

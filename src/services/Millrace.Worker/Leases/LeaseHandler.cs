@@ -15,137 +15,138 @@ namespace Millrace.Worker.Leases;
 /// the source image, converts it and delivers the outcome to the edge. Thread-safe.
 /// </summary>
 internal sealed partial class LeaseHandler(
-    KernelScheduler scheduler, KernelPlaces places, LocalWorker worker, EdgeClocks clocks, EdgeRequests edge,
+    KernelScheduler scheduler, KernelSlots places, LocalWorker worker, EdgeClocks clocks, RetryingEdgeClient edge,
     LeaseMetrics metrics, Jitter jitter, IOptions<LeaseOptions> options, TimeProvider time,
-    ILogger<LeaseHandler> logger, IDurableWork? durable = null)
+    ILogger<LeaseHandler> logger, IDurableJobHandler? durable = null)
 {
     private static readonly TimeSpan LongestWait = TimeSpan.FromHours(1);
 
     // Even a ticket that appears to have expired gets this much time to reach its edge, because the clocks may differ.
     private static readonly TimeSpan ShortestWait = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan ForeignTold = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan UnsupportedLaneLogInterval = TimeSpan.FromMinutes(1);
 
     private readonly LeaseOptions _options = options.Value;
     private readonly Lock _lock = new();
-    private long? _foreignToldAt;
+    private long? _unsupportedLaneLoggedAt;
 
     /// <summary>Processes a lease, and completes or releases it exactly once.</summary>
     /// <param name="stopping">Requeues the ticket, unless a kernel is already converting its image.</param>
     public async Task HandleAsync(ILease lease, CancellationToken stopping)
     {
-        using var span = WorkerActivities.Work(lease.Ticket);
+        using var span = WorkerActivities.StartLeaseActivity(lease.Ticket);
         places.Refresh();
-        var end = await EndAsync(lease, stopping);
+        var end = await ProcessAsync(lease, stopping);
         if (end.Delay is { } delay) await lease.ReleaseAsync(delay);
         else if (!await lease.CompleteAsync()) LogLeaseLost(lease.Ticket.Id);
-        metrics.Ended(lease.Ticket.Lane, end.Outcome);
+        metrics.RecordLeaseOutcome(lease.Ticket.Lane, end.Outcome);
     }
 
     /// <summary>
     /// Ends a lease after an unexpected exception. Redeliveries are limited, so that a bug cannot cause an endless
     /// loop.
     /// </summary>
-    public async Task GiveBackAsync(ILease lease)
+    public async Task AbandonAsync(ILease lease)
     {
         var isDurable = lease.Ticket.Lane.IsDurable();
-        if (!isDurable) await edge.GiveUpAsync(lease.Ticket);
+        if (!isDurable) await edge.ReleaseClaimAsync(lease.Ticket);
 
         // Durable tickets are never dropped here. The queue dead-letters them when they reach the delivery limit.
         var end = isDurable
-            ? LeaseEnd.Release(LeaseOutcome.Faulted, jitter.Around(_options.ForeignDelay))
+            ? LeaseResult.Release(LeaseOutcome.Faulted, jitter.Around(_options.ForeignDelay))
             : ReleaseOrDrop(lease, _options.UnreachableDelay) with { Outcome = LeaseOutcome.Faulted };
         if (end.Delay is { } delay) await lease.ReleaseAsync(delay);
         else await lease.CompleteAsync();
-        metrics.Ended(lease.Ticket.Lane, end.Outcome);
+        metrics.RecordLeaseOutcome(lease.Ticket.Lane, end.Outcome);
     }
 
-    private async Task<LeaseEnd> EndAsync(ILease lease, CancellationToken stopping)
+    private async Task<LeaseResult> ProcessAsync(ILease lease, CancellationToken stopping)
     {
         var ticket = lease.Ticket;
-        if (ticket.Lane == Lane.Bulk && durable is not null) return await durable.EndAsync(lease, stopping);
-        if (ticket.Lane.IsDurable()) return Foreign(ticket.Lane);
-        var left = clocks.Left(ticket);
-        if (left <= TimeSpan.Zero) return LeaseEnd.Complete(LeaseOutcome.Expired);
-        using var deadline = new CancellationTokenSource(Bounded(left ?? ticket.Remaining), time);
+        if (ticket.Lane == Lane.Bulk && durable is not null) return await durable.ProcessAsync(lease, stopping);
+        if (ticket.Lane.IsDurable()) return HandleUnsupportedLane(ticket.Lane);
+        var left = clocks.GetRemainingTime(ticket);
+        if (left <= TimeSpan.Zero) return LeaseResult.Complete(LeaseOutcome.Expired);
+        using var deadline = new CancellationTokenSource(ClampTimeout(left ?? ticket.Remaining), time);
         using var wait = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, stopping);
         var mayGoBack = lease.Deliveries < _options.DeliveriesMax;
         var waitLimit = new KernelWaitLimit(mayGoBack ? _options.TurnPatience : null, time, wait.Token);
         using var image = new LeasedImage(
-            ticket, PoisonSuspect.Of(lease, worker.Build), new KernelPlace(places, ticket.Lane, wait.Token, waitLimit));
+            ticket, PoisonSuspect.Create(lease, worker.Build),
+            new KernelSlot(places, ticket.Lane, wait.Token, waitLimit));
         try
         {
-            return await WorkAsync(lease, image, deadline, wait.Token);
+            return await FetchAndConvertAsync(lease, image, deadline, wait.Token);
         }
         catch (OperationCanceledException) when (!deadline.IsCancellationRequested)
         {
-            if (image.IsClaimed) await edge.GiveUpAsync(ticket);
-            return LeaseEnd.Release(LeaseOutcome.Released, TimeSpan.Zero);
+            if (image.IsClaimed) await edge.ReleaseClaimAsync(ticket);
+            return LeaseResult.Release(LeaseOutcome.Released, TimeSpan.Zero);
         }
         catch (OperationCanceledException)
         {
             // Otherwise the edge would keep waiting for this ticket and hold requests for the same image at the
             // first-sight gate.
-            if (image.IsClaimed) await edge.GiveUpAsync(ticket);
-            return LeaseEnd.Complete(LeaseOutcome.Expired);
+            if (image.IsClaimed) await edge.ReleaseClaimAsync(ticket);
+            return LeaseResult.Complete(LeaseOutcome.Expired);
         }
     }
 
-    private async Task<LeaseEnd> WorkAsync(
+    private async Task<LeaseResult> FetchAndConvertAsync(
         ILease lease, LeasedImage image, CancellationTokenSource deadline, CancellationToken wait)
     {
         // If the quarantine queue is full and the ticket cannot be requeued again, continue with the fetch, because the
         // worker must claim the ticket to report the error to the edge.
         if (!await scheduler.EnterAsync(image) && lease.Deliveries < _options.DeliveriesMax)
-            return LeaseEnd.Release(LeaseOutcome.Released, jitter.Around(_options.UnreachableDelay));
-        image.Place.Pause();
+            return LeaseResult.Release(LeaseOutcome.Released, jitter.Around(_options.UnreachableDelay));
+        image.Slot.Pause();
         var fetch = await edge.FetchAsync(lease.Ticket, wait);
-        image.Place.Resume();
-        if (fetch.Fetched is not { } fetched) return Unfetched(lease, fetch.IsHopeless);
+        image.Slot.Resume();
+        if (fetch.Fetched is not { } fetched) return HandleFetchFailure(lease, fetch.IsHopeless);
         ConversionOutcome? outcome;
         using (fetched)
         {
-            if (fetched.Answer != FetchAnswer.Granted) return Refused(fetched.Answer);
+            if (fetched.Status != ClaimStatus.Granted) return HandleFetchRejection(fetched.Status);
             image.IsClaimed = true;
-            clocks.Heard(lease.Ticket.Source, lease.Ticket.Deadline - fetched.Remaining);
-            deadline.CancelAfter(Bounded(fetched.Remaining));
+            clocks.Update(lease.Ticket.Source, lease.Ticket.Deadline - fetched.Remaining);
+            deadline.CancelAfter(ClampTimeout(fetched.Remaining));
             outcome = await ConvertAsync(image, fetched, wait);
         }
         if (outcome is null)
         {
-            await edge.GiveUpAsync(lease.Ticket);
-            return LeaseEnd.Release(LeaseOutcome.Released, TimeSpan.Zero);
+            await edge.ReleaseClaimAsync(lease.Ticket);
+            return LeaseResult.Release(LeaseOutcome.Released, TimeSpan.Zero);
         }
         if (outcome.Failure == ConversionFailure.QueueFull && lease.Deliveries < _options.DeliveriesMax)
         {
             // This worker has no capacity for the image, but another worker may have.
-            await edge.GiveUpAsync(lease.Ticket);
-            return LeaseEnd.Release(LeaseOutcome.Released, jitter.Around(_options.UnreachableDelay));
+            await edge.ReleaseClaimAsync(lease.Ticket);
+            return LeaseResult.Release(LeaseOutcome.Released, jitter.Around(_options.UnreachableDelay));
         }
-        image.Place.LeaveKernels();
+        image.Slot.ReleaseSlots();
         using (outcome.Image) return await DeliverAsync(lease.Ticket, outcome, deadline.Token);
     }
 
-    private async Task<ConversionOutcome?> ConvertAsync(LeasedImage image, Fetched fetched, CancellationToken wait)
+    private async Task<ConversionOutcome?> ConvertAsync(LeasedImage image, ClaimResult fetched, CancellationToken wait)
     {
-        var parsing = TransformText.Read(image.Ticket.Transform);
+        var parsing = TransformSerializer.Read(image.Ticket.Transform);
         if (parsing.Transform is not { Format: not OutputFormat.Auto } transform)
         {
             LogNoTransform(image.Ticket.Id);
-            return ConversionOutcome.Of(
+            return ConversionOutcome.From(
                 ConversionFailure.TransformImpossible, "The transform could not be parsed.");
         }
         image.Request = new ConversionRequest(fetched.Source, transform, fetched.Watermark);
-        if (HeaderProbe.Recognise(fetched.Source.Span) is { } format)
-            image.Case = image.Case.Knowing(format, transform);
+        if (HeaderProbe.DetectFormat(fetched.Source.Span) is { } format)
+            image.Suspect = image.Suspect.WithWorkKind(format, transform);
         return await scheduler.ConvertAsync(image, wait);
     }
 
-    private async Task<LeaseEnd> DeliverAsync(
+    private async Task<LeaseResult> DeliverAsync(
         Ticket ticket, ConversionOutcome outcome, CancellationToken deadline)
     {
         var taken = await edge.DeliverAsync(ticket, outcome, deadline);
-        if (!taken) return LeaseEnd.Complete(LeaseOutcome.Gone);
-        return LeaseEnd.Complete(outcome.Failure?.Kind() switch
+        if (!taken) return LeaseResult.Complete(LeaseOutcome.Gone);
+        return LeaseResult.Complete(outcome.Failure?.Kind() switch
         {
             null => LeaseOutcome.Converted,
             FailureKind.Quarantine => LeaseOutcome.Quarantined,
@@ -154,39 +155,39 @@ internal sealed partial class LeaseHandler(
         });
     }
 
-    private LeaseEnd Refused(FetchAnswer answer) => answer switch
+    private LeaseResult HandleFetchRejection(ClaimStatus answer) => answer switch
     {
-        FetchAnswer.Taken => LeaseEnd.Complete(LeaseOutcome.Taken),
-        FetchAnswer.Later => LeaseEnd.Release(LeaseOutcome.Later, jitter.Around(_options.LaterDelay)),
-        _ => LeaseEnd.Complete(LeaseOutcome.Gone),
+        ClaimStatus.Taken => LeaseResult.Complete(LeaseOutcome.Taken),
+        ClaimStatus.Later => LeaseResult.Release(LeaseOutcome.Later, jitter.Around(_options.LaterDelay)),
+        _ => LeaseResult.Complete(LeaseOutcome.Gone),
     };
 
     // An edge that refuses connections is down and has lost its clients. An unresponsive edge may recover.
-    private LeaseEnd Unfetched(ILease lease, bool isHopeless) => isHopeless
-        ? LeaseEnd.Complete(LeaseOutcome.Gone)
+    private LeaseResult HandleFetchFailure(ILease lease, bool isHopeless) => isHopeless
+        ? LeaseResult.Complete(LeaseOutcome.Gone)
         : ReleaseOrDrop(lease, _options.UnreachableDelay);
 
-    private LeaseEnd ReleaseOrDrop(ILease lease, TimeSpan delay)
+    private LeaseResult ReleaseOrDrop(ILease lease, TimeSpan delay)
     {
         if (lease.Deliveries < _options.DeliveriesMax)
-            return LeaseEnd.Release(LeaseOutcome.Released, jitter.Around(delay));
+            return LeaseResult.Release(LeaseOutcome.Released, jitter.Around(delay));
         LogDropped(lease.Ticket.Id, lease.Deliveries);
-        return LeaseEnd.Complete(LeaseOutcome.Gone);
+        return LeaseResult.Complete(LeaseOutcome.Gone);
     }
 
-    private LeaseEnd Foreign(Lane lane)
+    private LeaseResult HandleUnsupportedLane(Lane lane)
     {
         bool tell;
         lock (_lock)
         {
-            tell = _foreignToldAt is not { } told || time.GetElapsedTime(told) >= ForeignTold;
-            if (tell) _foreignToldAt = time.GetTimestamp();
+            tell = _unsupportedLaneLoggedAt is not { } told || time.GetElapsedTime(told) >= UnsupportedLaneLogInterval;
+            if (tell) _unsupportedLaneLoggedAt = time.GetTimestamp();
         }
         if (tell) LogForeign(lane.Name(), _options.ForeignDelay);
-        return LeaseEnd.Release(LeaseOutcome.Released, jitter.Around(_options.ForeignDelay));
+        return LeaseResult.Release(LeaseOutcome.Released, jitter.Around(_options.ForeignDelay));
     }
 
-    private static TimeSpan Bounded(TimeSpan wait) =>
+    private static TimeSpan ClampTimeout(TimeSpan wait) =>
         wait < ShortestWait ? ShortestWait : wait > LongestWait ? LongestWait : wait;
 
     [LoggerMessage(2010, LogLevel.Warning,

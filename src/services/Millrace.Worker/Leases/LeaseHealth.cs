@@ -9,12 +9,12 @@ public sealed class LeaseHealth(KernelPool pool, IJobQueue queue, IOptions<Lease
 {
     private readonly Lock _lock = new();
     private int _inFlight;
-    private long _movedAt = time.GetTimestamp();
+    private long _lastProgressAt = time.GetTimestamp();
     private string? _broken = "The worker has not started leasing tickets yet.";
     private bool _stopping;
 
     /// <summary>The reason why the worker is not ready, or null if it is ready.</summary>
-    public string? Unready
+    public string? NotReadyReason
     {
         get
         {
@@ -22,7 +22,7 @@ public sealed class LeaseHealth(KernelPool pool, IJobQueue queue, IOptions<Lease
             {
                 if (_stopping) return "The worker is shutting down.";
                 if (_broken is not null) return _broken;
-                var stalled = _inFlight == 0 ? TimeSpan.Zero : time.GetElapsedTime(_movedAt);
+                var stalled = _inFlight == 0 ? TimeSpan.Zero : time.GetElapsedTime(_lastProgressAt);
                 if (stalled > options.Value.StallTimeout)
                     return $"The worker holds tickets but has made no progress for {stalled.TotalSeconds:0} s.";
             }
@@ -43,41 +43,41 @@ public sealed class LeaseHealth(KernelPool pool, IJobQueue queue, IOptions<Lease
         }
     }
 
-    internal void Streams()
+    internal void MarkStreamHealthy()
     {
         lock (_lock) _broken = null;
     }
 
-    internal void Broken(string reason)
+    internal void MarkStreamFailed(string reason)
     {
         lock (_lock) _broken = reason;
     }
 
-    internal void Stopping()
+    internal void MarkStopping()
     {
         lock (_lock) _stopping = true;
     }
 
-    internal void Begin()
+    internal void OnLeaseStarted()
     {
         lock (_lock)
         {
-            if (_inFlight++ == 0) _movedAt = time.GetTimestamp();
+            if (_inFlight++ == 0) _lastProgressAt = time.GetTimestamp();
         }
     }
 
     /// <summary>Records progress within a lease, such as a finished transform of a job.</summary>
-    internal void Moved()
+    internal void RecordProgress()
     {
-        lock (_lock) _movedAt = time.GetTimestamp();
+        lock (_lock) _lastProgressAt = time.GetTimestamp();
     }
 
-    internal void End()
+    internal void OnLeaseEnded()
     {
         lock (_lock)
         {
             _inFlight--;
-            _movedAt = time.GetTimestamp();
+            _lastProgressAt = time.GetTimestamp();
         }
     }
 }

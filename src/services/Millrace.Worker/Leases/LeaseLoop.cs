@@ -14,7 +14,7 @@ namespace Millrace.Worker.Leases;
 /// the rest.
 /// </summary>
 internal sealed partial class LeaseLoop(
-    IJobQueue queue, LeaseHandler handler, KernelPlaces places, LeaseHealth health, KernelPool pool, Jitter jitter,
+    IJobQueue queue, LeaseHandler handler, KernelSlots places, LeaseHealth health, KernelPool pool, Jitter jitter,
     TimeProvider time, ILogger<LeaseLoop> logger) : IHostedService, IDisposable
 {
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(100);
@@ -24,12 +24,12 @@ internal sealed partial class LeaseLoop(
     private static readonly TimeSpan CleanupTimeout = TimeSpan.FromSeconds(5);
 
     private readonly CancellationTokenSource _stop = new();
-    private readonly ConcurrentDictionary<Held, bool> _held = new();
+    private readonly ConcurrentDictionary<ActiveLease, bool> _held = new();
     private Task _running = Task.CompletedTask;
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
-        pool.PrepareAlone();
+        pool.PrestartQuarantineKernel();
         _running = RunAsync(_stop.Token);
         return Task.CompletedTask;
     }
@@ -37,14 +37,14 @@ internal sealed partial class LeaseLoop(
     /// <summary>Stops leasing and waits up to the pool's drain timeout for running conversions.</summary>
     public async Task StopAsync(CancellationToken cancellationToken)
     {
-        health.Stopping();
+        health.MarkStopping();
         await _stop.CancelAsync();
         await _running;
         var rest = Task.WhenAll(_held.Keys.Select(held => held.Task));
-        if (await EndsAsync(rest, pool.DrainTimeout, cancellationToken)) return;
+        if (await TryWaitAsync(rest, pool.DrainTimeout, cancellationToken)) return;
         LogDrainedLate(health.InFlight);
         await pool.StopAsync(CancellationToken.None);
-        await EndsAsync(rest, CleanupTimeout, CancellationToken.None);
+        await TryWaitAsync(rest, CleanupTimeout, CancellationToken.None);
     }
 
     /// <summary>
@@ -61,53 +61,53 @@ internal sealed partial class LeaseLoop(
     {
         for (var backoff = new Backoff(FirstBackoff, LastBackoff); !stopping.IsCancellationRequested;)
         {
-            var leased = await StreamAsync(stopping);
+            var leased = await ConsumeLeasesAsync(stopping);
             if (stopping.IsCancellationRequested) return;
             if (leased) backoff.Reset();
-            await EndsAsync(
+            await TryWaitAsync(
                 Task.Delay(jitter.Around(backoff.Next()), time, stopping), Timeout.InfiniteTimeSpan, stopping);
         }
     }
 
     /// <summary>Consumes the lease stream until it ends. Returns whether any ticket was leased.</summary>
     [SuppressMessage("Design", "CA1031", Justification = "The outermost loop must restart after any exception.")]
-    private async Task<bool> StreamAsync(CancellationToken stopping)
+    private async Task<bool> ConsumeLeasesAsync(CancellationToken stopping)
     {
         var leased = false;
         try
         {
-            health.Streams();
+            health.MarkStreamHealthy();
             await foreach (var lease in queue.LeaseAsync(Lanes.Images, places.Credit, stopping))
             {
                 leased = true;
-                health.Streams();
-                Begin(lease, stopping);
+                health.MarkStreamHealthy();
+                StartLease(lease, stopping);
             }
-            if (!stopping.IsCancellationRequested) Break("The lease stream ended unexpectedly.", null);
+            if (!stopping.IsCancellationRequested) ReportStreamFailure("The lease stream ended unexpectedly.", null);
         }
         catch (Exception exception)
         {
-            if (!stopping.IsCancellationRequested) Break("The lease stream failed.", exception);
+            if (!stopping.IsCancellationRequested) ReportStreamFailure("The lease stream failed.", exception);
         }
         return leased;
     }
 
-    private void Break(string reason, Exception? exception)
+    private void ReportStreamFailure(string reason, Exception? exception)
     {
-        health.Broken(reason);
+        health.MarkStreamFailed(reason);
         LogBroken(reason, exception);
     }
 
-    private void Begin(ILease lease, CancellationToken stopping)
+    private void StartLease(ILease lease, CancellationToken stopping)
     {
-        var held = new Held();
+        var held = new ActiveLease();
         _held[held] = true;
-        health.Begin();
+        health.OnLeaseStarted();
         held.Task = HandleAsync(held, lease, stopping);
     }
 
     [SuppressMessage("Design", "CA1031", Justification = "A bug triggered by one ticket must not affect the others.")]
-    private async Task HandleAsync(Held held, ILease lease, CancellationToken stopping)
+    private async Task HandleAsync(ActiveLease held, ILease lease, CancellationToken stopping)
     {
         try
         {
@@ -116,21 +116,21 @@ internal sealed partial class LeaseLoop(
         catch (Exception exception)
         {
             LogFailed(lease.Ticket.Id, exception);
-            await GiveBackAsync(lease);
+            await AbandonAsync(lease);
         }
         finally
         {
-            health.End();
+            health.OnLeaseEnded();
             _held.TryRemove(held, out _);
         }
     }
 
     [SuppressMessage("Design", "CA1031", Justification = "If this fails, the queue redelivers the lost lease.")]
-    private async Task GiveBackAsync(ILease lease)
+    private async Task AbandonAsync(ILease lease)
     {
         try
         {
-            await handler.GiveBackAsync(lease);
+            await handler.AbandonAsync(lease);
         }
         catch (Exception exception)
         {
@@ -138,7 +138,7 @@ internal sealed partial class LeaseLoop(
         }
     }
 
-    private async Task<bool> EndsAsync(Task task, TimeSpan timeout, CancellationToken cancellationToken)
+    private async Task<bool> TryWaitAsync(Task task, TimeSpan timeout, CancellationToken cancellationToken)
     {
         try
         {
@@ -152,7 +152,7 @@ internal sealed partial class LeaseLoop(
     }
 
     /// <summary>The task that processes one lease. It is awaited during shutdown.</summary>
-    private sealed class Held
+    private sealed class ActiveLease
     {
         public Task Task { get; set; } = Task.CompletedTask;
     }

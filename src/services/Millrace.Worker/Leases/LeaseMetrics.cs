@@ -18,22 +18,22 @@ public sealed class LeaseMetrics
     private readonly Counter<long> _acquittals;
     private readonly Histogram<double> _fetch;
     private readonly Histogram<double> _deliver;
-    private readonly AnswerTally _answers;
+    private readonly ResponseCounter _answers;
 
-    public LeaseMetrics(IMeterFactory factory, LiveAnswers answers)
+    public LeaseMetrics(IMeterFactory factory, ResponseCounters answers)
     {
-        _answers = answers.Of(ServiceDefinition.Worker);
+        _answers = answers.GetCounter(ServiceDefinition.Worker);
         _meter = factory.Create("Millrace.Worker");
         _leases = _meter.CreateCounter<long>(
             "millrace.worker.leases", "{lease}", "Number of finished leases, by lane and outcome.")
-            .FromZero(("lane", "outcome"), Ends());
+            .InitializeToZero(("lane", "outcome"), GetOutcomeTagValues());
         _strikes = _meter.CreateCounter<long>(
             "millrace.worker.strikes", "{strike}", "Number of strikes recorded against images, by cause.")
-            .FromZero("cause", Enum.GetValues<DeathCause>().Select(Name));
+            .InitializeToZero("cause", Enum.GetValues<CrashCause>().Select(ToTagValue));
         _acquittals = _meter.CreateCounter<long>(
             "millrace.worker.acquittals", "{acquittal}",
             "Number of worker-loss strikes lifted after a successful conversion in a quarantine kernel.")
-            .FromZero();
+            .InitializeToZero();
         _fetch = _meter.CreateHistogram<double>("millrace.worker.fetch.duration", "s", "Time to fetch a source image.");
         _deliver = _meter.CreateHistogram<double>("millrace.worker.deliver.duration", "s", "Time to deliver a result.");
     }
@@ -49,40 +49,40 @@ public sealed class LeaseMetrics
             "millrace.worker.quarantine.kernels", quarantined, "{kernel}", "Number of quarantine kernels in use.");
     }
 
-    internal void Ended(Lane lane, LeaseOutcome outcome)
+    internal void RecordLeaseOutcome(Lane lane, LeaseOutcome outcome)
     {
         _leases.Add(
             1,
             new KeyValuePair<string, object?>("lane", lane.Name()),
-            new KeyValuePair<string, object?>("outcome", Name(outcome)));
-        if (KindOf(outcome) is { } kind) _answers.Count(kind);
+            new KeyValuePair<string, object?>("outcome", ToTagValue(outcome)));
+        if (ClassifyOutcome(outcome) is { } kind) _answers.Count(kind);
     }
 
-    internal void Struck(DeathCause cause) =>
-        _strikes.Add(1, new KeyValuePair<string, object?>("cause", Name(cause)));
+    internal void RecordStrike(CrashCause cause) =>
+        _strikes.Add(1, new KeyValuePair<string, object?>("cause", ToTagValue(cause)));
 
-    internal void Acquitted() => _acquittals.Add(1);
+    internal void RecordAcquittal() => _acquittals.Add(1);
 
-    internal void Fetched(TimeSpan time) => _fetch.Record(time.TotalSeconds);
+    internal void RecordFetch(TimeSpan time) => _fetch.Record(time.TotalSeconds);
 
-    internal void Delivered(TimeSpan time) => _deliver.Record(time.TotalSeconds);
+    internal void RecordDelivery(TimeSpan time) => _deliver.Record(time.TotalSeconds);
 
-    private static IEnumerable<(string Lane, string Outcome)> Ends() =>
+    private static IEnumerable<(string Lane, string Outcome)> GetOutcomeTagValues() =>
         from lane in Lanes.All
         from outcome in Enum.GetValues<LeaseOutcome>()
-        select (lane.Name(), Name(outcome));
+        select (lane.Name(), ToTagValue(outcome));
 
     // Tickets that are requeued or claimed by another worker are counted by the worker that finishes them.
-    private static AnswerKind? KindOf(LeaseOutcome outcome) => outcome switch
+    private static ResponseKind? ClassifyOutcome(LeaseOutcome outcome) => outcome switch
     {
-        LeaseOutcome.Converted or LeaseOutcome.Failed or LeaseOutcome.Quarantined => AnswerKind.Good,
-        LeaseOutcome.Faulted => AnswerKind.Bad,
-        LeaseOutcome.Expired => AnswerKind.Shed,
-        LeaseOutcome.Gone => AnswerKind.Unheard,
+        LeaseOutcome.Converted or LeaseOutcome.Failed or LeaseOutcome.Quarantined => ResponseKind.Good,
+        LeaseOutcome.Faulted => ResponseKind.Bad,
+        LeaseOutcome.Expired => ResponseKind.Shed,
+        LeaseOutcome.Gone => ResponseKind.Unheard,
         _ => null,
     };
 
-    private static string Name(LeaseOutcome outcome) => outcome switch
+    private static string ToTagValue(LeaseOutcome outcome) => outcome switch
     {
         LeaseOutcome.Converted => "converted",
         LeaseOutcome.Failed => "failed",
@@ -95,12 +95,12 @@ public sealed class LeaseMetrics
         _ => "released",
     };
 
-    private static string Name(DeathCause cause) => cause switch
+    private static string ToTagValue(CrashCause cause) => cause switch
     {
-        DeathCause.Signal => "signal",
-        DeathCause.Deadline => "deadline",
-        DeathCause.Memory => "memory",
-        DeathCause.Protocol => "protocol",
+        CrashCause.Signal => "signal",
+        CrashCause.Deadline => "deadline",
+        CrashCause.Memory => "memory",
+        CrashCause.Protocol => "protocol",
         _ => "worker",
     };
 }

@@ -7,17 +7,17 @@ namespace Millrace.Worker.Leases;
 /// <summary>The processing state of one leased image. Not thread-safe.</summary>
 /// <param name="judged">The data used to look up the image's poison verdict.</param>
 /// <param name="place">The image's slots, which are disposed with this object.</param>
-internal sealed class LeasedImage(Ticket ticket, PoisonSuspect judged, KernelPlace place) : IDisposable
+internal sealed class LeasedImage(Ticket ticket, PoisonSuspect judged, KernelSlot place) : IDisposable
 {
     public Ticket Ticket { get; } = ticket;
 
     /// <summary>The slots that the image holds on this worker.</summary>
-    public KernelPlace Place { get; } = place;
+    public KernelSlot Slot { get; } = place;
 
     /// <summary>
     /// The data used to look up the poison verdict. The kind of work is added after the image is fetched.
     /// </summary>
-    public PoisonSuspect Case { get; set; } = judged;
+    public PoisonSuspect Suspect { get; set; } = judged;
 
     /// <summary>The source image and transform, or null until the image is fetched.</summary>
     public ConversionRequest? Request { get; set; }
@@ -34,7 +34,7 @@ internal sealed class LeasedImage(Ticket ticket, PoisonSuspect judged, KernelPla
     /// <summary>
     /// Whether a kernel has already worked on this image's job. Such images go first, so that started jobs finish.
     /// </summary>
-    public bool IsBegun { get; set; }
+    public bool IsJobStarted { get; set; }
 
     /// <summary>Whether the edge has granted this worker the claim on the ticket.</summary>
     public bool IsClaimed { get; set; }
@@ -46,16 +46,16 @@ internal sealed class LeasedImage(Ticket ticket, PoisonSuspect judged, KernelPla
     public TimeSpan Converted { get; private set; }
 
     /// <summary>The CPU time that kernels have spent on the image.</summary>
-    public TimeSpan Processor { get; private set; }
+    public TimeSpan CpuTime { get; private set; }
 
     /// <summary>The number of kernels that have received the image.</summary>
     public int Attempts { get; private set; }
 
     /// <summary>The latest kernel crash caused by the image, or null if there was none.</summary>
-    public KernelDeath? Death { get; set; }
+    public KernelTermination? Crash { get; set; }
 
     /// <summary>The poison lookup data for each additional transform of the request.</summary>
-    public IReadOnlyList<PoisonSuspect> FurtherCases { get; set; } = [];
+    public IReadOnlyList<PoisonSuspect> AdditionalSuspects { get; set; } = [];
 
     /// <summary>
     /// The outcomes of the additional transforms that the kernel reached, in order. A null entry means that the
@@ -67,10 +67,10 @@ internal sealed class LeasedImage(Ticket ticket, PoisonSuspect judged, KernelPla
 
     /// <summary>Records the result of a kernel call.</summary>
     /// <param name="took">The duration of the call.</param>
-    public void Note(KernelAnswer answer, TimeSpan took)
+    public void RecordResult(KernelCallResult answer, TimeSpan took)
     {
         if (answer.Held) Attempts++;
-        Processor += answer.Processor;
+        CpuTime += answer.CpuTime;
         Converted += Request!.Further.Count > 0 ? answer.Outcome?.Timing.Converted ?? took : took;
 
         // A transform that failed in a group is retried separately, because the other transforms may have used up its
@@ -81,6 +81,6 @@ internal sealed class LeasedImage(Ticket ticket, PoisonSuspect judged, KernelPla
     public void Dispose()
     {
         foreach (var outcome in Further) outcome?.Image?.Dispose();
-        Place.Dispose();
+        Slot.Dispose();
     }
 }

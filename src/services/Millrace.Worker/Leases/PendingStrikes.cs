@@ -18,15 +18,15 @@ internal sealed partial class PendingStrikes(
     ILogger<PendingStrikes> logger) : BackgroundService
 {
     /// <summary>The number of pending strikes at which an image is treated as quarantined.</summary>
-    public const int Quarantine = 2;
+    public const int QuarantineThreshold = 2;
 
-    private const int TriesMax = 200;
+    private const int AttemptsMax = 200;
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan LastBackoff = TimeSpan.FromSeconds(15);
 
     private readonly Lock _lock = new();
     private readonly Dictionary<Guid, Strike> _strikes = [];
-    private readonly Channel<(PoisonEvent Happened, TaskCompletionSource? Stored)> _again =
+    private readonly Channel<(PoisonEvent Happened, TaskCompletionSource? Stored)> _backlog =
         Channel.CreateUnbounded<(PoisonEvent Happened, TaskCompletionSource? Stored)>();
 
     /// <summary>Starts counting a strike locally. Has no effect if the buffer is full.</summary>
@@ -57,7 +57,7 @@ internal sealed partial class PendingStrikes(
     {
         bool kept;
         lock (_lock) kept = _strikes.ContainsKey(strike.Id);
-        if (kept) _again.Writer.TryWrite((new PoisonEvent.Struck(strike), null));
+        if (kept) _backlog.Writer.TryWrite((new PoisonEvent.Struck(strike), null));
         else LogLost(strike.Fingerprint);
     }
 
@@ -68,14 +68,14 @@ internal sealed partial class PendingStrikes(
     /// <returns>A task that completes when the acquittal is stored or dropped.</returns>
     public Task StoreLaterAsync(PoisonEvent.Acquitted acquitted)
     {
-        if (_again.Reader.Count >= options.Value.PendingStrikesMax)
+        if (_backlog.Reader.Count >= options.Value.PendingStrikesMax)
         {
             LogLost(acquitted.Fingerprint);
             return Task.CompletedTask;
         }
         // Synchronous continuations are safe here, because the only continuation releases a slot.
         var stored = new TaskCompletionSource();
-        _again.Writer.TryWrite((acquitted, stored));
+        _backlog.Writer.TryWrite((acquitted, stored));
         return stored.Task;
     }
 
@@ -84,12 +84,12 @@ internal sealed partial class PendingStrikes(
     /// </summary>
     /// <returns>The new verdict for the event's fingerprint.</returns>
     /// <exception cref="OperationCanceledException">The wait was cancelled. The event may still be stored.</exception>
-    public async Task<PoisonVerdict> TellAsync(PoisonEvent happened, CancellationToken cancellationToken)
+    public async Task<PoisonVerdict> AddToLedgerAsync(PoisonEvent happened, CancellationToken cancellationToken)
     {
         var strike = (happened as PoisonEvent.Struck)?.Strike;
-        var wasPast = IsPastBudget(strike);
+        var wasPast = IsOverBudget(strike);
         var verdict = await ledger.AddAsync(happened, cancellationToken).WaitAsync(cancellationToken);
-        if (!wasPast && IsPastBudget(strike)) LogBudgetSpent(strike!.Tenant, strike.Work!.Value);
+        if (!wasPast && IsOverBudget(strike)) LogBudgetSpent(strike!.Tenant, strike.Work!.Value);
         return verdict;
     }
 
@@ -100,11 +100,11 @@ internal sealed partial class PendingStrikes(
     {
         try
         {
-            while (await _again.Reader.WaitToReadAsync(stoppingToken))
+            while (await _backlog.Reader.WaitToReadAsync(stoppingToken))
             {
                 // Awaiting the channel directly, one item at a time, keeps the loop in the caller's synchronization
                 // context.
-                if (!_again.Reader.TryRead(out var next)) continue;
+                if (!_backlog.Reader.TryRead(out var next)) continue;
                 if (!await StoreAsync(next.Happened, stoppingToken)) LogLost(next.Happened.Subject);
                 if (next.Happened is PoisonEvent.Struck struck) Remove(struck.Strike);
                 next.Stored?.TrySetResult();
@@ -119,7 +119,7 @@ internal sealed partial class PendingStrikes(
     private async Task<bool> StoreAsync(PoisonEvent happened, CancellationToken cancellationToken)
     {
         var backoff = new Backoff(FirstBackoff, LastBackoff);
-        for (var tries = 0; tries < TriesMax; tries++)
+        for (var tries = 0; tries < AttemptsMax; tries++)
         {
             if (await TryStoreAsync(happened, cancellationToken)) return true;
             await Task.Delay(jitter.Around(backoff.Next()), time, cancellationToken);
@@ -134,7 +134,7 @@ internal sealed partial class PendingStrikes(
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            await TellAsync(happened, linked.Token);
+            await AddToLedgerAsync(happened, linked.Token);
             return true;
         }
         catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
@@ -145,8 +145,8 @@ internal sealed partial class PendingStrikes(
     }
 
     // An empty fingerprint has no strikes, so its verdict reflects only the tenant's crash budget.
-    private bool IsPastBudget(Strike? strike) => strike?.Work is { Text.Length: > 0 } work
-        && ledger.Judge(default, default, strike.Tenant, work) != PoisonVerdict.Clear;
+    private bool IsOverBudget(Strike? strike) => strike?.Work is { Text.Length: > 0 } work
+        && ledger.GetVerdict(default, default, strike.Tenant, work) != PoisonVerdict.Clear;
 
     [LoggerMessage(2026, LogLevel.Warning,
         "Tenant {Tenant} has caused too many kernel crashes with {Work} conversions (source/output format). These "

@@ -17,11 +17,11 @@ internal sealed partial class PoisonDetector(
     TimeProvider time, Func<Guid> newId, ILogger<PoisonDetector> logger)
 {
     /// <summary>Returns the verdict for an image from the in-memory state, including pending strikes.</summary>
-    public PoisonVerdict Judge(PoisonSuspect judged)
+    public PoisonVerdict GetVerdict(PoisonSuspect judged)
     {
-        var known = ledger.Judge(judged.Image, judged.Request, judged.Tenant, judged.Work);
+        var known = ledger.GetVerdict(judged.Image, judged.Request, judged.Tenant, judged.Work);
         var unstored = Math.Max(pending.Count(judged.Image), pending.Count(judged.Request));
-        if (known == PoisonVerdict.Quarantined || unstored >= PendingStrikes.Quarantine)
+        if (known == PoisonVerdict.Quarantined || unstored >= PendingStrikes.QuarantineThreshold)
             return PoisonVerdict.Quarantined;
         return unstored > 0 || judged.IsTold ? PoisonVerdict.Suspect : known;
     }
@@ -31,16 +31,17 @@ internal sealed partial class PoisonDetector(
     /// </summary>
     /// <param name="judged">The image and transform that caused the crash.</param>
     /// <param name="request">The request that the kernel was processing.</param>
-    public Strike Note(PoisonSuspect judged, KernelDeath death, ConversionRequest request)
+    public Strike RecordStrike(PoisonSuspect judged, KernelTermination death, ConversionRequest request)
     {
         var hasWatermark = !request.Watermark.IsEmpty;
-        var cause = CauseOf(death);
-        Fingerprint? disproved = death.IsByOthers && !hasWatermark ? judged.Request : null;
+        var cause = ToCrashCause(death);
+        Fingerprint? disproved = death.IsExternalKill && !hasWatermark ? judged.Request : null;
         var strike = new Strike(
-            newId(), judged.Against(death.Cause, hasWatermark), judged.Tenant, cause, self.Name, time.GetUtcNow(),
-            disproved, judged.Blames(death, request));
+            newId(), judged.GetStrikeFingerprint(death.Cause, hasWatermark), judged.Tenant, cause, self.Name,
+            time.GetUtcNow(),
+            disproved, judged.GetChargedWorkKind(death, request));
         pending.Add(strike);
-        metrics.Struck(cause);
+        metrics.RecordStrike(cause);
         return strike;
     }
 
@@ -54,9 +55,9 @@ internal sealed partial class PoisonDetector(
         using var timeout = new CancellationTokenSource(options.Value.StrikeTimeout, time);
         try
         {
-            var verdict = await pending.TellAsync(new PoisonEvent.Struck(strike), timeout.Token);
+            var verdict = await pending.AddToLedgerAsync(new PoisonEvent.Struck(strike), timeout.Token);
             pending.Remove(strike);
-            var judgement = Judge(judged);
+            var judgement = GetVerdict(judged);
             return judgement > verdict ? judgement : verdict;
         }
         catch (Exception exception)
@@ -71,29 +72,30 @@ internal sealed partial class PoisonDetector(
     /// Returns the strikes that would be lifted if this request succeeded in a quarantine kernel. Call this method
     /// before the conversion starts.
     /// </summary>
-    public IReadOnlyList<Strike> Losses(PoisonSuspect judged) => ledger.Losses(judged.Image, judged.Request);
+    public IReadOnlyList<Strike> GetLiftableStrikes(PoisonSuspect judged) =>
+        ledger.GetLiftableStrikes(judged.Image, judged.Request);
 
     /// <summary>Lifts strikes in the background after a request has succeeded in a quarantine kernel.</summary>
-    /// <param name="losses">The strikes returned by <see cref="Losses"/> before the conversion.</param>
+    /// <param name="losses">The strikes returned by <see cref="GetLiftableStrikes"/> before the conversion.</param>
     /// <returns>
     /// A task that completes when the acquittals are stored or dropped. The response must not wait for this task.
     /// </returns>
     public Task AcquitAsync(IReadOnlyList<Strike> losses) => Task.WhenAll(losses.Select(loss =>
     {
         LogAcquitted(loss.Fingerprint, loss.At, loss.Witness);
-        metrics.Acquitted();
-        return pending.StoreLaterAsync(PoisonEvent.Acquitted.Of(loss, self.Name, time.GetUtcNow()));
+        metrics.RecordAcquittal();
+        return pending.StoreLaterAsync(PoisonEvent.Acquitted.Create(loss, self.Name, time.GetUtcNow()));
     }));
 
     // Like a lost worker, an external kill is weak evidence against the image, so its strike can be lifted in the same
     // way.
-    private static DeathCause CauseOf(KernelDeath death) => death.Cause switch
+    private static CrashCause ToCrashCause(KernelTermination death) => death.Cause switch
     {
-        _ when death.IsByOthers => DeathCause.Worker,
-        KernelDeathCause.Deadline => DeathCause.Deadline,
-        KernelDeathCause.Memory => DeathCause.Memory,
-        KernelDeathCause.Signal => DeathCause.Signal,
-        _ => DeathCause.Protocol,
+        _ when death.IsExternalKill => CrashCause.Worker,
+        KernelTerminationCause.Deadline => CrashCause.Deadline,
+        KernelTerminationCause.Memory => CrashCause.Memory,
+        KernelTerminationCause.Signal => CrashCause.Signal,
+        _ => CrashCause.Protocol,
     };
 
     [LoggerMessage(2020, LogLevel.Error,

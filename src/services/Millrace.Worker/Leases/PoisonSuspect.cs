@@ -26,7 +26,7 @@ internal sealed record PoisonSuspect(
     /// </summary>
     private const int SuspectDeliveries = 3;
 
-    public static PoisonSuspect Of(ILease lease, string build) => Of(lease.Ticket, lease.Deliveries, build);
+    public static PoisonSuspect Create(ILease lease, string build) => Create(lease.Ticket, lease.Deliveries, build);
 
     /// <summary>Creates the lookup data for a ticket, or for one transform of a durable job.</summary>
     /// <param name="starts">
@@ -35,37 +35,39 @@ internal sealed record PoisonSuspect(
     /// </param>
     /// <param name="build">The build identifier of the kernels.</param>
     /// <param name="source">The source format, or null if it is not known yet.</param>
-    public static PoisonSuspect Of(Ticket ticket, int starts, string build, ImageFormat? source = null)
+    public static PoisonSuspect Create(Ticket ticket, int starts, string build, ImageFormat? source = null)
     {
         var judged = new PoisonSuspect(
-            Fingerprint.OfImage(ticket.ContentHash, build),
-            Fingerprint.OfRequest(ticket.ContentHash, build, ticket.Transform),
+            Fingerprint.ForImage(ticket.ContentHash, build),
+            Fingerprint.ForRequest(ticket.ContentHash, build, ticket.Transform),
             ticket.Tenant,
             IsTold: ticket.Strikes > 0 || starts >= SuspectDeliveries);
-        return source is { } format && TransformText.Read(ticket.Transform).Transform is { } transform
-            ? judged.Knowing(format, transform)
+        return source is { } format && TransformSerializer.Read(ticket.Transform).Transform is { } transform
+            ? judged.WithWorkKind(format, transform)
             : judged;
     }
 
     /// <summary>Returns a copy that includes the kind of work, once the source format is known.</summary>
-    public PoisonSuspect Knowing(ImageFormat source, Transform transform) =>
-        transform.Format == OutputFormat.Auto ? this : this with { Work = WorkKind.Of(source, transform) };
+    public PoisonSuspect WithWorkKind(ImageFormat source, Transform transform) =>
+        transform.Format == OutputFormat.Auto ? this : this with { Work = WorkKind.From(source, transform) };
 
     /// <summary>
     /// Returns the fingerprint that a crash counts against. If a watermark was involved or a time or memory limit was
     /// exceeded, the strike counts only against the request, so that an attacker cannot get another user's image
     /// quarantined.
     /// </summary>
-    public Fingerprint Against(KernelDeathCause cause, bool hasWatermark) =>
-        hasWatermark || cause is KernelDeathCause.Deadline or KernelDeathCause.Memory ? Request : Image;
+    public Fingerprint GetStrikeFingerprint(KernelTerminationCause cause, bool hasWatermark) =>
+        hasWatermark || cause is KernelTerminationCause.Deadline or KernelTerminationCause.Memory ? Request : Image;
 
     /// <summary>
     /// Returns the kind of work whose crash budget is charged. No budget is charged for an external kill, or when an
     /// expensive request exceeded a time or memory limit, because legitimate images can do that too.
     /// </summary>
-    public WorkKind Blames(KernelDeath death, ConversionRequest request)
+    public WorkKind GetChargedWorkKind(KernelTermination death, ConversionRequest request)
     {
-        var isCostly = death.Cause is KernelDeathCause.Deadline or KernelDeathCause.Memory;
-        return death.IsByOthers || (isCostly && !RequestSize.IsBrief(request)) ? WorkKind.None : Work ?? WorkKind.None;
+        var isCostly = death.Cause is KernelTerminationCause.Deadline or KernelTerminationCause.Memory;
+        return death.IsExternalKill || (isCostly && !RequestSize.IsBrief(request))
+            ? WorkKind.None
+            : Work ?? WorkKind.None;
     }
 }

@@ -11,7 +11,7 @@ namespace Millrace.Worker.Pool;
 /// Converts images in a pool of kernels, in FIFO order and with limits on queue length and wait time. A warm spare
 /// takes over while a crashed kernel is replaced. An image is retried once if the crash may have had an external cause.
 /// </summary>
-public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKernels
+public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKernelProvider
 {
     private const int AttemptsMax = 2;
 
@@ -22,7 +22,7 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
     private readonly ILogger _logger;
     private readonly KernelSupervisor _supervisor;
     private readonly SemaphoreSlim _largeResults;
-    private readonly QueueLimiter _places;
+    private readonly QueueLimiter _slots;
     private volatile bool _stopping;
 
     /// <summary>Creates an empty pool. <see cref="StartAsync"/> starts the kernels.</summary>
@@ -37,8 +37,8 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
         _limits = limits;
         _supervisor = new KernelSupervisor(_options, limits, metrics, time, logger);
         _largeResults = new SemaphoreSlim(_options.LargeResultsMax);
-        _places = new QueueLimiter(_options.Kernels, _options.QueueMax);
-        metrics.Observe(() => _places.Waiting, _supervisor.Observe);
+        _slots = new QueueLimiter(_options.Kernels, _options.QueueMax);
+        metrics.Observe(() => _slots.Waiting, _supervisor.GetUsage);
     }
 
     /// <summary>The process IDs of the busy and idle kernels.</summary>
@@ -60,7 +60,7 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
         await _supervisor.StartAsync(cancellationToken);
         LogStarted(_options.Kernels, _options.Spares, _supervisor.Build);
         var (needed, allowed) =
-            (KernelPoolOptions.MemoryBytesOfLargest(_limits), _options.Allowance(isLarge: true).MemoryBytes);
+            (KernelPoolOptions.GetMemoryForLargestImage(_limits), _options.GetKernelLimits(isLarge: true).MemoryBytes);
         if (needed > allowed) LogMemoryShort(needed, allowed);
     }
 
@@ -71,7 +71,7 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
     {
         _stopping = true;
         var start = _time.GetTimestamp();
-        while (_places.InUse + _places.Waiting > 0
+        while (_slots.InUse + _slots.Waiting > 0
             && _time.GetElapsedTime(start) < _options.DrainTimeout
             && !cancellationToken.IsCancellationRequested)
         {
@@ -100,21 +100,22 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
     /// </exception>
     public async Task<ConversionOutcome> ConvertAsync(ConversionRequest request, CancellationToken cancellationToken)
     {
-        if (BytesRefusal(request) is { } tooMany) return tooMany;
+        if (CheckSizeLimit(request) is { } tooMany) return tooMany;
         var arrived = _time.GetTimestamp();
         var (place, refusal) = await EnterAsync(cancellationToken);
         var queued = _time.GetElapsedTime(arrived);
-        _metrics.Waited(queued);
-        if (place is null) return Refused(refusal, queued);
+        _metrics.RecordQueueWait(queued);
+        if (place is null) return CreateRejection(refusal, queued);
         using (place)
         {
-            var outcome = await AttemptAsync(request, queued);
-            _metrics.Converted(outcome);
+            var outcome = await ConvertWithRetryAsync(request, queued);
+            _metrics.RecordConversion(outcome);
             return outcome;
         }
     }
 
-    Task<KernelAnswer> IKernels.ConvertOnceAsync(ConversionRequest request) => WithRoomAsync(request, HandAsync);
+    Task<KernelCallResult> IKernelProvider.ConvertOnceAsync(ConversionRequest request) =>
+        RunWithMemoryLimitAsync(request, SendToKernelAsync);
 
     /// <summary>
     /// Runs a conversion, first waiting for a memory slot if the result is large. On a small machine, a few concurrent
@@ -123,8 +124,8 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
     /// <returns>
     /// The kernel's result, or a rejection if no slot became free within the wall-clock limit for one image.
     /// </returns>
-    private async Task<KernelAnswer> WithRoomAsync(
-        ConversionRequest request, Func<ConversionRequest, Task<KernelAnswer>> convert)
+    private async Task<KernelCallResult> RunWithMemoryLimitAsync(
+        ConversionRequest request, Func<ConversionRequest, Task<KernelCallResult>> convert)
     {
         if (_options.LargeResultsMax == _options.Kernels || !RequestSize.HasLargeResult(request))
             return await convert(request);
@@ -135,8 +136,8 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
         }
         catch (OperationCanceledException)
         {
-            var refusal = Refused(ConversionFailure.QueueDeadline, _options.ConversionElapsedMax);
-            return new KernelAnswer(refusal, null, Held: false);
+            var refusal = CreateRejection(ConversionFailure.QueueDeadline, _options.ConversionElapsedMax);
+            return new KernelCallResult(refusal, null, Held: false);
         }
         try
         {
@@ -148,7 +149,7 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
         }
     }
 
-    private async Task<KernelAnswer> HandAsync(ConversionRequest request)
+    private async Task<KernelCallResult> SendToKernelAsync(ConversionRequest request)
     {
         // A kernel that exited before it received the image does not count as an attempt. The loop is bounded by the
         // pool size.
@@ -162,22 +163,22 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
                 _supervisor.Return(kernel);
                 return answer;
             }
-            _supervisor.Leave(kernel);
+            _supervisor.Replace(kernel);
             if (answer.Held || !answer.Death.MayRetry) return answer;
         }
-        return new KernelAnswer(Refused(ConversionFailure.NoKernel, TimeSpan.Zero), null, Held: false);
+        return new KernelCallResult(CreateRejection(ConversionFailure.NoKernel, TimeSpan.Zero), null, Held: false);
     }
 
     /// <summary>
     /// Prestarts the next quarantine kernel. Only callers that handle crashes themselves need quarantine kernels.
     /// </summary>
-    internal void PrepareAlone() => _supervisor.PrepareAlone();
+    internal void PrestartQuarantineKernel() => _supervisor.PrestartQuarantineKernel();
 
-    async Task<IQuarantineKernel?> IKernels.TakeAloneAsync(CancellationToken cancellationToken)
+    async Task<IQuarantineKernel?> IKernelProvider.TakeQuarantineKernelAsync(CancellationToken cancellationToken)
     {
         try
         {
-            return new QuarantineKernel(this, await _supervisor.TakeAloneAsync(cancellationToken));
+            return new QuarantineKernel(this, await _supervisor.TakeQuarantineKernelAsync(cancellationToken));
         }
         catch (KernelStartException exception)
         {
@@ -187,11 +188,11 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
     }
 
     // Oversized input is rejected here, because a kernel would treat it as a protocol violation and exit.
-    internal ConversionOutcome? BytesRefusal(ConversionRequest request)
+    internal ConversionOutcome? CheckSizeLimit(ConversionRequest request)
     {
         if (Math.Max(request.Source.Length, request.Watermark.Length) <= _limits.BytesMax) return null;
         var what = request.Source.Length > _limits.BytesMax ? "image" : "watermark";
-        return ConversionOutcome.Of(
+        return ConversionOutcome.From(
             ConversionFailure.TooManyBytes,
             FormattableString.Invariant($"The {what} exceeds the size limit of {_limits.BytesMax:N0} bytes."));
     }
@@ -203,7 +204,7 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            return (await _places.EnterAsync(linked.Token), ConversionFailure.QueueFull);
+            return (await _slots.EnterAsync(linked.Token), ConversionFailure.QueueFull);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -211,24 +212,25 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
         }
     }
 
-    private async Task<ConversionOutcome> AttemptAsync(ConversionRequest request, TimeSpan queued)
+    private async Task<ConversionOutcome> ConvertWithRetryAsync(ConversionRequest request, TimeSpan queued)
     {
         var start = _time.GetTimestamp();
         var attempts = 0;
         while (true)
         {
-            var answer = await WithRoomAsync(request, HandAsync);
+            var answer = await RunWithMemoryLimitAsync(request, SendToKernelAsync);
             if (answer.Held) attempts++;
             if (answer.Outcome is { } outcome) return outcome with { Timing = Timing(attempts) };
             var death = answer.Death!;
             if (attempts >= AttemptsMax || !death.MayRetry)
-                return ConversionOutcome.Of(death.Failure, death.Reason, Timing(attempts));
+                return ConversionOutcome.From(death.Failure, death.Reason, Timing(attempts));
         }
 
         ConversionTiming Timing(int attempts) => new(queued, _time.GetElapsedTime(start), attempts);
     }
 
-    internal static ConversionOutcome Refused(ConversionFailure failure, TimeSpan queued) => ConversionOutcome.Of(
+    internal static ConversionOutcome CreateRejection(ConversionFailure failure, TimeSpan queued) =>
+        ConversionOutcome.From(
         failure,
         failure switch
         {
@@ -242,15 +244,15 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
     /// <summary>A kernel process dedicated to one suspect image.</summary>
     private sealed class QuarantineKernel(KernelPool pool, KernelProcess kernel) : IQuarantineKernel
     {
-        public Task<KernelAnswer> ConvertAsync(ConversionRequest request) =>
-            pool.WithRoomAsync(request, kernel.ConvertAsync);
+        public Task<KernelCallResult> ConvertAsync(ConversionRequest request) =>
+            pool.RunWithMemoryLimitAsync(request, kernel.ConvertAsync);
 
         public async ValueTask DisposeAsync()
         {
             await pool._supervisor.TerminateAsync(kernel);
             // The next kernel is started only now, so that its startup does not compete with the conversion for CPU
             // time.
-            pool._supervisor.PrepareAlone();
+            pool._supervisor.PrestartQuarantineKernel();
         }
     }
 

@@ -6,7 +6,7 @@ using Millrace.Worker.Kernels;
 namespace Millrace.Worker.Pool;
 
 /// <summary>Specifies what happens when a kernel sandbox feature is unavailable on this machine.</summary>
-public enum SandboxDemand
+public enum SandboxRequirement
 {
     /// <summary>The service fails to start.</summary>
     Required,
@@ -22,7 +22,7 @@ public sealed record KernelPoolOptions
 {
     private const long MemoryBytesDefault = 1L << 30;
     private const long LargeMemoryBytesDefault = 3L << 30;
-    private const int LargeTimes = 4;
+    private const int LargeTimeoutFactor = 4;
 
     // An image's estimated memory may be up to five sixths of the kernel's limit. The rest covers the runtime and
     // estimation errors.
@@ -137,7 +137,7 @@ public sealed record KernelPoolOptions
     /// Behavior when the kernel sandbox is incomplete. With <c>Required</c>, the service fails to start. With
     /// <c>BestEffort</c>, it starts and logs a warning. Default: <c>Required</c>.
     /// </summary>
-    public SandboxDemand Sandbox { get; init; }
+    public SandboxRequirement Sandbox { get; init; }
 
     /// <summary>
     /// Path of the kernel executable or assembly. If not set, the kernel shipped with the service is used.
@@ -154,28 +154,28 @@ public sealed record KernelPoolOptions
     /// most <see cref="Kernels"/>.
     /// </summary>
     internal int LargeResultsMax =>
-        (int)Math.Clamp(TotalMemoryBytesMax / Allowance(isLarge: true).MemoryBytes, 1, Kernels);
+        (int)Math.Clamp(TotalMemoryBytesMax / GetKernelLimits(isLarge: true).MemoryBytes, 1, Kernels);
 
     /// <summary>The memory cgroup that the kernels share with this process.</summary>
-    internal MemoryGroup Group { get; init; } = MemoryGroup.Own;
+    internal MemoryCgroup Group { get; init; } = MemoryCgroup.Current;
 
     /// <summary>Returns the resource limits for one image.</summary>
     /// <param name="isLarge">Whether the source image or the result exceeds 12.5 megapixels.</param>
-    internal KernelLimits Allowance(bool isLarge) => new(
-        isLarge ? LargeTimes * ConversionTimeout : ConversionTimeout,
+    internal KernelLimits GetKernelLimits(bool isLarge) => new(
+        isLarge ? LargeTimeoutFactor * ConversionTimeout : ConversionTimeout,
         ConversionTimeout,
         ConversionElapsedMax,
         isLarge ? LargeMemoryBytes : UsualMemoryBytes);
 
     /// <summary>Returns the memory that a kernel needs for the largest allowed image.</summary>
-    internal static long MemoryBytesOfLargest(ImageLimits limits) =>
+    internal static long GetMemoryForLargestImage(ImageLimits limits) =>
         limits.MemoryBytesMax / (MemoryParts - 1) * MemoryParts;
 
     /// <summary>
     /// Returns the image limits for kernels. The memory limit is lowered to what a kernel has, so that an oversized
     /// image gets a specific error instead of crashing the kernel.
     /// </summary>
-    internal ImageLimits Held(ImageLimits limits) => limits with
+    internal ImageLimits GetEffectiveImageLimits(ImageLimits limits) => limits with
     {
         MemoryBytesMax = Math.Min(limits.MemoryBytesMax, LargeMemoryBytes / MemoryParts * (MemoryParts - 1)),
     };

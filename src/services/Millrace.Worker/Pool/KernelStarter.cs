@@ -14,12 +14,12 @@ internal sealed partial class KernelStarter(
 {
     private readonly KernelSettings _settings = new()
     {
-        Limits = options.Held(limits),
-        DataBytesMax = options.Allowance(isLarge: true).MemoryBytes * 3 / 2,
-        CpuSecondsMax = (int)Math.Ceiling(options.Allowance(isLarge: true).Processor.TotalSeconds) + 10,
+        Limits = options.GetEffectiveImageLimits(limits),
+        DataBytesMax = options.GetKernelLimits(isLarge: true).MemoryBytes * 3 / 2,
+        CpuSecondsMax = (int)Math.Ceiling(options.GetKernelLimits(isLarge: true).Processor.TotalSeconds) + 10,
     };
 
-    private int _toldIncomplete;
+    private int _hasLoggedIncomplete;
 
     /// <summary>Starts a kernel and waits until it is warmed up and sandboxed.</summary>
     /// <exception cref="KernelStartException">
@@ -29,19 +29,20 @@ internal sealed partial class KernelStarter(
     {
         var start = time.GetTimestamp();
         var kernel = await KernelProcess.StartAsync(
-            program, _settings, KernelEnvironment.Variables(options.FaultSwitch), options.ResultBytesMax,
+            program, _settings, KernelEnvironment.GetVariables(options.FaultSwitch), options.ResultBytesMax,
             options.StartTimeout, options.Group, time, cancellationToken);
-        if (kernel.Missing is { Count: > 0 } missing) await AcceptAsync(kernel, missing);
-        metrics.Started(time.GetElapsedTime(start));
+        if (kernel.MissingSandboxFeatures is { Count: > 0 } missing)
+            await HandleIncompleteSandboxAsync(kernel, missing);
+        metrics.RecordKernelStart(time.GetElapsedTime(start));
         return kernel;
     }
 
-    private async Task AcceptAsync(KernelProcess kernel, IReadOnlyList<string> missing)
+    private async Task HandleIncompleteSandboxAsync(KernelProcess kernel, IReadOnlyList<string> missing)
     {
         var list = string.Join("; ", missing);
-        if (options.Sandbox == SandboxDemand.BestEffort)
+        if (options.Sandbox == SandboxRequirement.BestEffort)
         {
-            if (Interlocked.Exchange(ref _toldIncomplete, 1) == 0) LogSandboxIncomplete(list);
+            if (Interlocked.Exchange(ref _hasLoggedIncomplete, 1) == 0) LogSandboxIncomplete(list);
             return;
         }
         await kernel.EndAsync();

@@ -19,20 +19,21 @@ internal sealed partial class KernelSupervisor(
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LastBackoff = TimeSpan.FromSeconds(5);
 
-    private readonly KernelLimits _usual = options.Allowance(isLarge: false);
-    private readonly KernelLimits _large = options.Allowance(isLarge: true);
+    private readonly KernelLimits _usual = options.GetKernelLimits(isLarge: false);
+    private readonly KernelLimits _large = options.GetKernelLimits(isLarge: true);
     private readonly Channel<KernelProcess> _idle = Channel.CreateUnbounded<KernelProcess>();
 
     // Replacements are started one at a time. Crashed kernels are reaped, counted and logged immediately, without
     // waiting for earlier replacements.
-    private readonly Channel<(Task Terminated, bool IsOrdinary)> _leaving = Channel.CreateUnbounded<(Task, bool)>();
+    private readonly Channel<(Task Terminated, bool IsOrdinary)> _pendingReplacements =
+        Channel.CreateUnbounded<(Task, bool)>();
 
     // The value becomes false when the kernel is scheduled for replacement.
-    private readonly ConcurrentDictionary<KernelProcess, bool> _living = new();
+    private readonly ConcurrentDictionary<KernelProcess, bool> _kernels = new();
 
     // Quarantine kernels, each used for one image. One more is started in advance.
-    private readonly ConcurrentDictionary<KernelProcess, bool> _alone = new();
-    private readonly PrestartedKernel _ahead = new(logger);
+    private readonly ConcurrentDictionary<KernelProcess, bool> _quarantineKernels = new();
+    private readonly PrestartedKernel _prestarted = new(logger);
     private readonly CancellationTokenSource _stop = new();
     private KernelStarter? _starter;
     private Task _replacing = Task.CompletedTask;
@@ -45,13 +46,13 @@ internal sealed partial class KernelSupervisor(
     public string Build { get; private set; } = "unknown";
 
     private IEnumerable<KernelProcess> Alive =>
-        _living.Where(entry => entry.Value).Select(entry => entry.Key).Concat(_alone.Keys);
+        _kernels.Where(entry => entry.Value).Select(entry => entry.Key).Concat(_quarantineKernels.Keys);
 
     /// <summary>Returns the number of running kernels and their total resident memory.</summary>
-    public (int Count, long Bytes) Observe()
+    public (int Count, long Bytes) GetUsage()
     {
         List<KernelProcess> alive = [.. Alive];
-        if (_ahead.Waiting is { } ahead) alive.Add(ahead);
+        if (_prestarted.Waiting is { } ahead) alive.Add(ahead);
         return (alive.Count, alive.Sum(kernel => kernel.ResidentBytes));
     }
 
@@ -73,10 +74,10 @@ internal sealed partial class KernelSupervisor(
             await DisposeAsync();
             throw;
         }
-        _replacing = ReplaceAsync(_stop.Token);
+        _replacing = RunReplacementLoopAsync(_stop.Token);
         // Use a dedicated thread, because a timer would wake three threads 50 times per second.
         _watching = Task.Factory.StartNew(
-            Watch, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+            RunWatchdog, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
     /// <summary>Takes the kernel that has been idle the longest.</summary>
@@ -99,7 +100,7 @@ internal sealed partial class KernelSupervisor(
                 }
             }
             if (!kernel.IsClosed) return kernel;
-            Leave(kernel);
+            Replace(kernel);
         }
     }
 
@@ -111,26 +112,27 @@ internal sealed partial class KernelSupervisor(
         var spent = kernel.Conversions >= options.RecycleAfter || kernel.ResidentBytes > options.RecycleBytes;
 
         // Recycle only one kernel at a time, because kernels that started together reach the limit together.
-        if (spent && Volatile.Read(ref _missing) == 0) Leave(kernel);
+        if (spent && Volatile.Read(ref _missing) == 0) Replace(kernel);
         else _idle.Writer.TryWrite(kernel);
     }
 
     /// <summary>
     /// Terminates and replaces a kernel that has crashed or is due for recycling. Repeated calls have no effect.
     /// </summary>
-    public void Leave(KernelProcess kernel)
+    public void Replace(KernelProcess kernel)
     {
-        if (!_living.TryUpdate(kernel, false, true)) return;
+        if (!_kernels.TryUpdate(kernel, false, true)) return;
         Interlocked.Increment(ref _missing);
-        _leaving.Writer.TryWrite((TerminateAsync(kernel), true));
+        _pendingReplacements.Writer.TryWrite((TerminateAsync(kernel), true));
     }
 
     /// <summary>
-    /// Prestarts the next kernel for <see cref="TakeAloneAsync"/>, unless one is already available or starting.
+    /// Prestarts the next kernel for <see cref="TakeQuarantineKernelAsync"/>, unless one is already available or
+    /// starting.
     /// </summary>
-    public void PrepareAlone()
+    public void PrestartQuarantineKernel()
     {
-        if (_starter is not null) _ahead.Prepare(() => StartWithRetryAsync(_stop.Token));
+        if (_starter is not null) _prestarted.Prepare(() => StartWithRetryAsync(_stop.Token));
     }
 
     /// <summary>
@@ -140,12 +142,12 @@ internal sealed partial class KernelSupervisor(
     /// <exception cref="KernelStartException">
     /// The kernel failed to start, or the supervisor is shutting down.
     /// </exception>
-    public async Task<KernelProcess> TakeAloneAsync(CancellationToken cancellationToken)
+    public async Task<KernelProcess> TakeQuarantineKernelAsync(CancellationToken cancellationToken)
     {
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token, cancellationToken);
         linked.Token.ThrowIfCancellationRequested();
-        var kernel = _ahead.Take() ?? await _starter!.StartAsync(linked.Token);
-        _alone[kernel] = true;
+        var kernel = _prestarted.Take() ?? await _starter!.StartAsync(linked.Token);
+        _quarantineKernels[kernel] = true;
         if (!_stop.IsCancellationRequested) return kernel;
 
         // A concurrent shutdown may have missed this kernel.
@@ -157,10 +159,10 @@ internal sealed partial class KernelSupervisor(
     public async Task TerminateAsync(KernelProcess kernel)
     {
         var death = await kernel.EndAsync();
-        if (!_living.TryRemove(kernel, out _)) _alone.TryRemove(kernel, out _);
-        metrics.Died(death.Cause);
+        if (!_kernels.TryRemove(kernel, out _)) _quarantineKernels.TryRemove(kernel, out _);
+        metrics.RecordTermination(death.Cause);
         var exit = death.Exit?.ToString() ?? "not reaped";
-        if (death.Cause == KernelDeathCause.Retired) LogRetired(kernel.ProcessId, kernel.Conversions);
+        if (death.Cause == KernelTerminationCause.Retired) LogRetired(kernel.ProcessId, kernel.Conversions);
         else LogDeath(kernel.ProcessId, death.Cause, exit, kernel.Conversions, death.Stderr);
     }
 
@@ -168,23 +170,23 @@ internal sealed partial class KernelSupervisor(
     {
         await _stop.CancelAsync();
         await Task.WhenAll(_replacing, _watching);
-        var ahead = await _ahead.CloseAsync();
-        await Task.WhenAll(_living.Keys.Concat(_alone.Keys).Append(ahead).OfType<KernelProcess>()
+        var ahead = await _prestarted.CloseAsync();
+        await Task.WhenAll(_kernels.Keys.Concat(_quarantineKernels.Keys).Append(ahead).OfType<KernelProcess>()
             .Select(kernel => kernel.EndAsync()));
-        while (_leaving.Reader.TryRead(out var left)) await left.Terminated;
-        _living.Clear();
+        while (_pendingReplacements.Reader.TryRead(out var left)) await left.Terminated;
+        _kernels.Clear();
     }
 
-    private async Task ReplaceAsync(CancellationToken cancellationToken)
+    private async Task RunReplacementLoopAsync(CancellationToken cancellationToken)
     {
         try
         {
-            await foreach (var (terminated, isOrdinary) in _leaving.Reader.ReadAllAsync(cancellationToken))
+            await foreach (var (terminated, isOrdinary) in _pendingReplacements.Reader.ReadAllAsync(cancellationToken))
             {
                 await terminated;
                 if (!isOrdinary)
                 {
-                    PrepareAlone();
+                    PrestartQuarantineKernel();
                     continue;
                 }
                 Add(await StartWithRetryAsync(cancellationToken));
@@ -218,40 +220,41 @@ internal sealed partial class KernelSupervisor(
     private void Add(KernelProcess kernel)
     {
         Build = kernel.Hello.Build;
-        _living[kernel] = true;
+        _kernels[kernel] = true;
         _idle.Writer.TryWrite(kernel);
     }
 
-    private void Watch()
+    private void RunWatchdog()
     {
         while (!_stop.Token.WaitHandle.WaitOne(WatchInterval))
         {
-            foreach (var (kernel, _) in _living)
+            foreach (var (kernel, _) in _kernels)
             {
-                if (kernel.IsClosed) Leave(kernel);
-                kernel.Watch(_usual, _large);
+                if (kernel.IsClosed) Replace(kernel);
+                kernel.EnforceLimits(_usual, _large);
             }
-            foreach (var (kernel, _) in _alone) kernel.Watch(_usual, _large);
-            RelieveMemory();
-            if (_ahead.TakeDead() is not { } dead) continue;
-            _alone[dead] = true;
-            _leaving.Writer.TryWrite((TerminateAsync(dead), false));
+            foreach (var (kernel, _) in _quarantineKernels) kernel.EnforceLimits(_usual, _large);
+            RelieveMemoryPressure();
+            if (_prestarted.TakeDead() is not { } dead) continue;
+            _quarantineKernels[dead] = true;
+            _pendingReplacements.Writer.TryWrite((TerminateAsync(dead), false));
         }
     }
 
     // Kills the busy kernel that uses the most memory, before the OOM killer picks another process or kills the whole
     // container.
-    private void RelieveMemory()
+    private void RelieveMemoryPressure()
     {
         if (_relieving is { IsClosed: false } || !options.Group.IsNearlyFull) return;
-        _relieving = _living.Keys.Concat(_alone.Keys).Where(kernel => kernel.IsBusy)
+        _relieving = _kernels.Keys.Concat(_quarantineKernels.Keys).Where(kernel => kernel.IsBusy)
             .MaxBy(kernel => kernel.ResidentBytes);
-        _relieving?.Kill(KernelDeathCause.MemoryPressure);
+        _relieving?.Kill(KernelTerminationCause.MemoryPressure);
     }
 
     [LoggerMessage(2001, LogLevel.Warning,
         "Kernel {ProcessId} terminated unexpectedly ({Cause}, {Exit}) after {Conversions} images; stderr: '{Stderr}'")]
-    private partial void LogDeath(int processId, KernelDeathCause cause, string exit, long conversions, string stderr);
+    private partial void LogDeath(
+        int processId, KernelTerminationCause cause, string exit, long conversions, string stderr);
 
     [LoggerMessage(2004, LogLevel.Debug, "Kernel {ProcessId} was retired after {Conversions} images")]
     private partial void LogRetired(int processId, long conversions);

@@ -5,7 +5,7 @@ namespace Millrace.Worker.Pool;
 /// <summary>A concurrency limiter with a fixed number of slots and a bounded FIFO wait queue. Thread-safe.</summary>
 internal sealed class QueueLimiter
 {
-    private readonly Channel<int> _places = Channel.CreateUnbounded<int>();
+    private readonly Channel<int> _freeSlots = Channel.CreateUnbounded<int>();
     private readonly int _waitingMax;
     private int _waiting;
     private int _inUse;
@@ -13,10 +13,10 @@ internal sealed class QueueLimiter
     public QueueLimiter(int places, int waitingMax)
     {
         _waitingMax = waitingMax;
-        Length = places + waitingMax;
+        Capacity = places + waitingMax;
         for (var place = 0; place < places; place++)
         {
-            _places.Writer.TryWrite(place);
+            _freeSlots.Writer.TryWrite(place);
         }
     }
 
@@ -27,14 +27,14 @@ internal sealed class QueueLimiter
     public int Waiting => Volatile.Read(ref _waiting);
 
     /// <summary>The total capacity: the number of slots plus the maximum number of waiters.</summary>
-    public int Length { get; }
+    public int Capacity { get; }
 
     /// <summary>Waits for a slot.</summary>
     /// <returns>A permit that releases the slot when it is disposed, or null if the wait queue is full.</returns>
     /// <exception cref="OperationCanceledException">The wait was cancelled and no slot was acquired.</exception>
     public async ValueTask<QueuePermit?> EnterAsync(CancellationToken cancellationToken)
     {
-        if (_places.Reader.TryRead(out var free)) return Taken(free);
+        if (_freeSlots.Reader.TryRead(out var free)) return CreatePermit(free);
         if (Interlocked.Increment(ref _waiting) > _waitingMax)
         {
             Interlocked.Decrement(ref _waiting);
@@ -43,7 +43,7 @@ internal sealed class QueueLimiter
         try
         {
             // The channel serves waiting readers in FIFO order.
-            return Taken(await _places.Reader.ReadAsync(cancellationToken));
+            return CreatePermit(await _freeSlots.Reader.ReadAsync(cancellationToken));
         }
         finally
         {
@@ -51,13 +51,13 @@ internal sealed class QueueLimiter
         }
     }
 
-    internal void Leave(int place)
+    internal void Release(int place)
     {
         Interlocked.Decrement(ref _inUse);
-        _places.Writer.TryWrite(place);
+        _freeSlots.Writer.TryWrite(place);
     }
 
-    private QueuePermit Taken(int place)
+    private QueuePermit CreatePermit(int place)
     {
         Interlocked.Increment(ref _inUse);
         return new QueuePermit(this, place);
@@ -67,10 +67,10 @@ internal sealed class QueueLimiter
 /// <summary>A slot acquired from a <see cref="QueueLimiter"/>. Disposing the permit releases the slot.</summary>
 internal sealed class QueuePermit(QueueLimiter line, int place) : IDisposable
 {
-    private int _left;
+    private int _isReleased;
 
     public void Dispose()
     {
-        if (Interlocked.Exchange(ref _left, 1) == 0) line.Leave(place);
+        if (Interlocked.Exchange(ref _isReleased, 1) == 0) line.Release(place);
     }
 }

@@ -30,7 +30,7 @@ public sealed class OpenJobTableTests
                 foreach (var id in ended.Where(id => latest.All(job => job.Id != id)).ToList()) ended.Remove(id);
                 Assert.Equal(open.Count, table.Count);
                 Assert.All(Enumerable.Range(0, 4), number => Assert.Equal(
-                    open.Count(job => job.Tenant == $"t{number}"), table.CountOf($"t{number}")));
+                    open.Count(job => job.Tenant == $"t{number}"), table.GetCount($"t{number}")));
             }
         });
 
@@ -40,15 +40,15 @@ public sealed class OpenJobTableTests
         var table = new OpenJobTable();
         for (var i = 1; i <= 20; i++) table.Add("a", Id(i));
 
-        var first = table.Look("a", TimeSpan.Zero);
-        var tooSoon = table.Look("a", TimeSpan.FromMilliseconds(999));
+        var first = table.TakeJobsToCheck("a", TimeSpan.Zero);
+        var tooSoon = table.TakeJobsToCheck("a", TimeSpan.FromMilliseconds(999));
         foreach (var id in first.Take(3)) table.End(id);
-        var second = table.Look("a", TimeSpan.FromSeconds(1));
+        var second = table.TakeJobsToCheck("a", TimeSpan.FromSeconds(1));
 
         Assert.Equal(Enumerable.Range(1, 16).Select(Id), first);
         Assert.Empty(tooSoon);
         Assert.Equal([Id(17), Id(18), Id(19), Id(20), Id(4)], second.Take(5));
-        Assert.Empty(table.Look("b", TimeSpan.Zero));
+        Assert.Empty(table.TakeJobsToCheck("b", TimeSpan.Zero));
     }
 
     private static Guid Id(int number) => new(number, 0, 0, new byte[8]);

@@ -15,7 +15,7 @@ public sealed class RateBucketTests
     public void Take_InAnyHistory_LetsThroughNoMoreThanBurstAndRate() => Gen.Select(
         AnyLimits, Gen.Int[0, 5_000].Array[1, 300]).Sample((limits, gaps) =>
         {
-            var share = TenantShare.Of(limits, 1);
+            var share = TenantQuota.From(limits, 1);
             var (bucket, now, taken) = (default(RateBucket), TimeSpan.FromHours(1), new List<TimeSpan>());
             foreach (var gap in gaps)
             {
@@ -39,7 +39,7 @@ public sealed class RateBucketTests
     [Fact]
     public void Take_AfterQuiet_LetsTheWholeBurstThroughAndNoMore() => AnyLimits.Sample(limits =>
     {
-        var share = TenantShare.Of(limits, 1);
+        var share = TenantQuota.From(limits, 1);
         var bucket = default(RateBucket);
 
         for (var left = share.Burst - 1; left >= 0; left--)
@@ -58,10 +58,10 @@ public sealed class RateBucketTests
     public void Take_WhenTheShareHasShrunk_WaitsNoLongerThanAnEmptyBucketOfTheNewOne()
     {
         var bucket = default(RateBucket);
-        var large = TenantShare.Of(Limits(1, 600), 1);
+        var large = TenantQuota.From(Limits(1, 600), 1);
         for (var i = 0; i < 600; i++) bucket = bucket.Take(large, TimeSpan.Zero).Bucket;
 
-        var step = bucket.Take(TenantShare.Of(Limits(10, 5), 1), TimeSpan.Zero);
+        var step = bucket.Take(TenantQuota.From(Limits(10, 5), 1), TimeSpan.Zero);
 
         Assert.False(step.IsTaken);
         Assert.Equal(TimeSpan.FromMilliseconds(100), step.RetryAfter);
@@ -71,7 +71,7 @@ public sealed class RateBucketTests
     public void Share_OfAnyEdges_AddsUpToTheLimitsAndLeavesNobodyWithout() => Gen.Select(
         AnyLimits, Gen.Int[1, 50]).Sample((limits, edges) =>
         {
-            var share = TenantShare.Of(limits, edges);
+            var share = TenantQuota.From(limits, edges);
 
             Assert.Equal(limits.RequestsPerSecond, share.PerSecond * edges, 6);
             Assert.InRange(share.Burst * edges, limits.Burst, limits.Burst + edges - 1);
@@ -87,7 +87,7 @@ public sealed class RateBucketTests
     [InlineData(double.Epsilon, 1)]
     public void Take_OfTheMostExtremeLimits_Counts(double rate, int burst)
     {
-        var step = default(RateBucket).Take(TenantShare.Of(Limits(rate, burst), 1), TimeSpan.FromDays(1));
+        var step = default(RateBucket).Take(TenantQuota.From(Limits(rate, burst), 1), TimeSpan.FromDays(1));
 
         Assert.True(step.IsTaken);
         Assert.InRange(step.Left, 0, burst);

@@ -10,7 +10,7 @@ public sealed class TenantPlacesHistoryTests
 {
     private const int IdleMax = 3;
     private static readonly AdmissionLimits Limits = new(RequestsMax: 12, BytesMax: 2_000, Lanes: 2);
-    private static readonly TenantShare Share = new(5, 3, 8, 8);
+    private static readonly TenantQuota Share = new(5, 3, 8, 8);
     private static readonly TimeSpan Patient = TimeSpan.FromSeconds(30);
 
     private enum EventKind
@@ -51,12 +51,12 @@ public sealed class TenantPlacesHistoryTests
 
     private sealed class Model
     {
-        private readonly List<Place> _held = [];
-        private readonly HashSet<Place> _settled = [];
+        private readonly List<AdmissionSlot> _held = [];
+        private readonly HashSet<AdmissionSlot> _settled = [];
         private TimeSpan _patience = Patient;
         private double _requestsMax = Limits.RequestsMax;
 
-        public TenantPlaces Places { get; } = new(Limits, IdleMax);
+        public TenantSlots Places { get; } = new(Limits, IdleMax);
 
         public void Apply(Event e, TimeSpan now)
         {
@@ -66,7 +66,7 @@ public sealed class TenantPlacesHistoryTests
                     Arrive(e, now);
                     break;
                 case EventKind.Ask:
-                    Places.Ask(Name(e.Tenant), Share, now);
+                    Places.TakeToken(Name(e.Tenant), Share, now);
                     break;
                 case EventKind.Grow when _held.Count > 0:
                     var grown = Pick(e);
@@ -74,7 +74,7 @@ public sealed class TenantPlacesHistoryTests
                     Check(Tenant(grown), 0, e.Bytes, () => Places.Grow(grown, e.Bytes, now));
                     break;
                 case EventKind.Settle when _held.Count > 0:
-                    Assert.True(Places.Settle(Pick(e)));
+                    Assert.True(Places.Pin(Pick(e)));
                     _settled.Add(Pick(e));
                     break;
                 case EventKind.Finish when _held.Count > 0:
@@ -109,7 +109,7 @@ public sealed class TenantPlacesHistoryTests
         }
 
         // What was promised, by who had what before.
-        private PlaceStep Check(string tenant, int requests, long bytes, Func<PlaceStep> act)
+        private SlotStep Check(string tenant, int requests, long bytes, Func<SlotStep> act)
         {
             var (state, loads) = (Places.State, Loads(tenant, requests));
             _requestsMax = RequestsMax(state, _patience);
@@ -142,7 +142,7 @@ public sealed class TenantPlacesHistoryTests
         private static bool HasBytes(AdmissionState state, long bytes) => state.BytesHeld + bytes <= Limits.BytesMax;
 
         private void Lose(
-            Place shed, string tenant, bool isWithin, Dictionary<string, (int Requests, long Bytes)> loads)
+            AdmissionSlot shed, string tenant, bool isWithin, Dictionary<string, (int Requests, long Bytes)> loads)
         {
             var owner = Tenant(shed);
             Assert.True(isWithin && owner != tenant && shed.IsShed && !_settled.Contains(shed));
@@ -153,7 +153,7 @@ public sealed class TenantPlacesHistoryTests
             loads[owner] = (requests - 1, bytes - shed.Bytes);
             _held.Remove(shed);
             Assert.False(Places.Finish(shed, TimeSpan.MaxValue, TimeSpan.Zero));
-            Assert.False(Places.Settle(shed));
+            Assert.False(Places.Pin(shed));
         }
 
         private IEnumerable<string> Sheddable(Dictionary<string, (int Requests, long Bytes)> loads) => loads.Keys.Where(
@@ -186,9 +186,9 @@ public sealed class TenantPlacesHistoryTests
         private double Part(int requests, long bytes) =>
             Math.Max(requests / _requestsMax, (double)bytes / Limits.BytesMax);
 
-        private Place Pick(Event e) => _held[e.Pick % _held.Count];
+        private AdmissionSlot Pick(Event e) => _held[e.Pick % _held.Count];
 
-        private static string Tenant(Place place) => place.Load.Tenant;
+        private static string Tenant(AdmissionSlot place) => place.Load.Tenant;
     }
 
     private static TimeSpan Patience(Event e) => e.Pick % 2 == 0 ? Patient : TimeSpan.FromSeconds(e.Pick);

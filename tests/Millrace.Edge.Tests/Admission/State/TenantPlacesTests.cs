@@ -8,7 +8,7 @@ public sealed class TenantPlacesTests
     private static readonly AdmissionLimits Limits = new(RequestsMax: 8, BytesMax: 1_000, Lanes: 2);
     private static readonly TimeSpan Patient = TimeSpan.FromSeconds(30);
 
-    private readonly TenantPlaces _places = new(Limits);
+    private readonly TenantSlots _places = new(Limits);
 
     [Fact]
     public void Arrive_WhenOneTenantFillsTheEdge_TakesItsLatestPlaceForAnother()
@@ -53,7 +53,7 @@ public sealed class TenantPlacesTests
     [Fact]
     public void Arrive_WhenNothingCanBeTaken_IsRefused()
     {
-        foreach (var place in Fill("hog", 8)) Assert.True(_places.Settle(place));
+        foreach (var place in Fill("hog", 8)) Assert.True(_places.Pin(place));
 
         var step = _places.Arrive(Requested("small"), TimeSpan.Zero);
 
@@ -64,7 +64,7 @@ public sealed class TenantPlacesTests
     [Fact]
     public void Arrive_WhenTheFurthestAboveHasSettled_TakesFromTheNext()
     {
-        foreach (var place in Fill("settled", 5)) Assert.True(_places.Settle(place));
+        foreach (var place in Fill("settled", 5)) Assert.True(_places.Pin(place));
         var other = Fill("other", 3);
 
         var step = _places.Arrive(Requested("small"), TimeSpan.Zero);
@@ -104,8 +104,8 @@ public sealed class TenantPlacesTests
     public void Arrive_BesideATenantThatNeverStopsAsking_IsNeverRefused()
     {
         var random = new Random(7);
-        var held = new List<Place>();
-        Place? small = null;
+        var held = new List<AdmissionSlot>();
+        AdmissionSlot? small = null;
         for (var i = 0; i < 10_000; i++)
         {
             var now = TimeSpan.FromMilliseconds(i);
@@ -147,8 +147,8 @@ public sealed class TenantPlacesTests
         var place = _places.Arrive(Requested("a"), TimeSpan.Zero).Place!;
         _places.Arrive(Requested("a") with { Lane = Lane.Heavy }, TimeSpan.Zero);
 
-        var refused = TenantPlaces.Switch(place, Lane.Heavy, 1);
-        var taken = TenantPlaces.Switch(place, Lane.Heavy, 2);
+        var refused = TenantSlots.SwitchLane(place, Lane.Heavy, 1);
+        var taken = TenantSlots.SwitchLane(place, Lane.Heavy, 2);
 
         Assert.Equal((AdmissionVerdict.LaneFull, AdmissionVerdict.Admitted), (refused, taken));
         Assert.Equal(0, _places.InFlight("a", Lane.Interactive));
@@ -158,11 +158,11 @@ public sealed class TenantPlacesTests
     [Fact]
     public void Ask_OfManyTenants_RemembersOnlyThoseWhoseBucketIsNotFull()
     {
-        var share = new TenantShare(10, 10, 1, 1);
-        for (var i = 0; i < 1_000; i++) _places.Ask($"t{i}", share, TimeSpan.Zero);
+        var share = new TenantQuota(10, 10, 1, 1);
+        for (var i = 0; i < 1_000; i++) _places.TakeToken($"t{i}", share, TimeSpan.Zero);
         Assert.Equal(1_000, _places.Tenants);
 
-        for (var i = 0; i < 400; i++) _places.Ask("t0", share, TimeSpan.FromSeconds(1 + i));
+        for (var i = 0; i < 400; i++) _places.TakeToken("t0", share, TimeSpan.FromSeconds(1 + i));
 
         Assert.Equal(1, _places.Tenants);
     }
@@ -170,19 +170,20 @@ public sealed class TenantPlacesTests
     [Fact]
     public void Ask_BeyondTheMostThatAreRemembered_ForgetsWhoIsFullSoonest()
     {
-        var places = new TenantPlaces(Limits, idleMax: 10);
-        for (var i = 0; i < 100; i++) places.Ask($"t{i}", new TenantShare(0.001, 1, 1, 1), TimeSpan.FromSeconds(i));
+        var places = new TenantSlots(Limits, idleMax: 10);
+        for (var i = 0; i < 100; i++) places.TakeToken(
+            $"t{i}", new TenantQuota(0.001, 1, 1, 1), TimeSpan.FromSeconds(i));
 
         Assert.Equal(10, places.Tenants);
-        Assert.False(places.Ask("t99", new TenantShare(0.001, 1, 1, 1), TimeSpan.FromSeconds(100)).IsTaken);
-        Assert.True(places.Ask("t0", new TenantShare(0.001, 1, 1, 1), TimeSpan.FromSeconds(100)).IsTaken);
+        Assert.False(places.TakeToken("t99", new TenantQuota(0.001, 1, 1, 1), TimeSpan.FromSeconds(100)).IsTaken);
+        Assert.True(places.TakeToken("t0", new TenantQuota(0.001, 1, 1, 1), TimeSpan.FromSeconds(100)).IsTaken);
     }
 
-    private List<Place> Fill(string tenant, int places, long bytes = 1) =>
+    private List<AdmissionSlot> Fill(string tenant, int places, long bytes = 1) =>
         [.. Enumerable.Range(0, places).Select(_ =>
             _places.Arrive(Requested(tenant) with { Bytes = bytes }, TimeSpan.Zero).Place!)];
 
-    private static Place Take(List<Place> held, Random random)
+    private static AdmissionSlot Take(List<AdmissionSlot> held, Random random)
     {
         var place = held[random.Next(held.Count)];
         held.Remove(place);

@@ -56,7 +56,7 @@ public sealed class AcceptanceStepTests
 
     private static async Task CheckAsync(JobServer server, bool isAccepted, Ticket ticket, int step)
     {
-        var record = await server.Objects.RecordAsync(ticket.Tenant, ticket.Id, Cancel);
+        var record = await server.Objects.GetRecordAsync(ticket.Tenant, ticket.Id, Cancel);
         var claim = await server.ClaimAsync(ticket);
         var isWhole = record is not null && server.Store.Bytes(record.Source.Key) is not null;
         if (isAccepted) Assert.True(isWhole && claim.By == JobClaimant.Worker, $"Accepted and not whole, step {step}.");

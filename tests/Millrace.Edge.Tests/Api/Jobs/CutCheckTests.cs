@@ -58,7 +58,7 @@ public sealed class CutCheckTests
         Services = services => services.AddSingleton<IConverter>(new FakeConverter((_, _) =>
         {
             _asked++;
-            return Task.FromResult(ConversionOutcome.Of(failure, "The reason."));
+            return Task.FromResult(ConversionOutcome.From(failure, "The reason."));
         })),
     });
 }

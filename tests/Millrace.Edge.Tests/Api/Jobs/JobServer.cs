@@ -52,7 +52,7 @@ internal sealed class JobServer : IAsyncDisposable
 
     public MemoryQueue Queue => Parts.Queue;
 
-    public JobObjects Objects => new(Store);
+    public JobRepository Objects => new(Store);
 
     private static (string Key, string Value)[] Endpoint =>
     [
@@ -119,7 +119,7 @@ internal sealed class JobServer : IAsyncDisposable
     /// <summary>Ends a job as a worker would: a result for each transform, or a failure.</summary>
     public async Task<JobOutcome> EndAsync(Ticket ticket, Func<JobTransform, JobFailure?>? fails = null)
     {
-        var record = (await Objects.RecordAsync(ticket.Tenant, ticket.Id, Cancel))!;
+        var record = (await Objects.GetRecordAsync(ticket.Tenant, ticket.Id, Cancel))!;
         var attempt = Guid.CreateVersion7(Parts.Time.GetUtcNow());
         var outcome = JobOutcome.Failed(
             record, new JobFailure(ConversionFailure.Damaged, ""), attempt, 1, Parts.Time.GetUtcNow()) with

@@ -38,10 +38,10 @@ public sealed class JobSweepTests
 
         await SweepAfterAsync(server, TimeSpan.FromHours(24));
 
-        var outcome = (await server.Objects.OutcomeAsync("open", ticket.Id, Cancel))!;
+        var outcome = (await server.Objects.GetOutcomeAsync("open", ticket.Id, Cancel))!;
         Assert.Equal(ConversionFailure.NotWorkedOn, Assert.Single(outcome.Transforms).Failure?.Failure);
         Assert.Equal(Lane.Webhook, (await server.Queue.TakeAsync()).Lane);
-        Assert.NotNull(await server.Objects.DeadAsync(JobKeys.DeadJob(ticket.Id), Cancel));
+        Assert.NotNull(await server.Objects.GetDeadJobAsync(JobKeys.DeadJob(ticket.Id), Cancel));
     }
 
     [Fact]
@@ -52,9 +52,9 @@ public sealed class JobSweepTests
 
         await SweepAfterAsync(server, TimeSpan.FromHours(1));
 
-        Assert.True((await server.Objects.OutcomeAsync("open", ticket.Id, Cancel))!.IsExpired);
+        Assert.True((await server.Objects.GetOutcomeAsync("open", ticket.Id, Cancel))!.IsExpired);
         Assert.Equal(Lane.Webhook, (await server.Queue.TakeAsync()).Lane);
-        Assert.Null(await server.Objects.DeadAsync(JobKeys.DeadJob(ticket.Id), Cancel));
+        Assert.Null(await server.Objects.GetDeadJobAsync(JobKeys.DeadJob(ticket.Id), Cancel));
     }
 
     [Fact]
@@ -174,8 +174,9 @@ public sealed class JobSweepTests
             var now = server.Parts.Time.GetUtcNow();
             foreach (var source in server.Store.Keys.Where(key => key.EndsWith(".source", StringComparison.Ordinal)))
             {
-                var id = JobObject.Read(Core.Objects.ObjectKey.Of(source))!.Value.Id;
-                Assert.True((await server.Objects.RecordAsync("open", id, Cancel))!.ExpiresAt > now, $"hour {hours}");
+                var id = JobObject.Parse(Core.Objects.ObjectKey.Parse(source))!.Value.Id;
+                Assert.True(
+                    (await server.Objects.GetRecordAsync("open", id, Cancel))!.ExpiresAt > now, $"hour {hours}");
             }
         }
     }

@@ -20,13 +20,13 @@ public sealed class SubmitTests
             headers: ("Millrace-Tenant", "acme"));
 
         var ticket = await server.Queue.TakeAsync();
-        var record = (await server.Objects.RecordAsync("acme", ticket.Id, Cancel))!;
+        var record = (await server.Objects.GetRecordAsync("acme", ticket.Id, Cancel))!;
         Assert.Equal(HttpStatusCode.Accepted, response.StatusCode);
         Assert.Equal($"/v1/jobs/{ticket.Id}", response.Headers.Location?.ToString());
         Assert.Equal(ticket.Id.ToString(), response.Job());
         Assert.NotNull(response.Headers.RetryAfter?.Delta);
         Assert.Equal("accepted", await response.StateAsync());
-        Assert.Equal((Lane.Bulk, Ticket.Store), (ticket.Lane, ticket.Source));
+        Assert.Equal((Lane.Bulk, Ticket.ObjectStoreSource), (ticket.Lane, ticket.Source));
         Assert.Equal(new JobTransform("result", "width=20&format=webp"), Assert.Single(record.Transforms));
         Assert.Equal("https://example.org/end", record.Webhook);
         Assert.Equal(TimeSpan.FromHours(2), record.ExpiresAt - record.AcceptedAt);
@@ -138,7 +138,7 @@ public sealed class SubmitTests
             Pictures.Form(("file", Pictures.Png()), ("watermark", Pictures.Png(8, 8))));
 
         var ticket = await server.Queue.TakeAsync();
-        var record = (await server.Objects.RecordAsync("open", ticket.Id, Cancel))!;
+        var record = (await server.Objects.GetRecordAsync("open", ticket.Id, Cancel))!;
         Assert.Equal(HttpStatusCode.Accepted, response.StatusCode);
         Assert.Equal(Pictures.Png(8, 8), server.Store.Bytes(record.Watermark!.Key));
         var name = "sha256:" + record.Watermark.ContentHash;
@@ -159,7 +159,7 @@ public sealed class SubmitTests
         });
 
         var ticket = await server.Queue.TakeAsync();
-        var record = (await server.Objects.RecordAsync("open", ticket.Id, Cancel))!;
+        var record = (await server.Objects.GetRecordAsync("open", ticket.Id, Cancel))!;
         Assert.Equal(HttpStatusCode.Accepted, response.StatusCode);
         Assert.Equal(
             [new("thumb", "width=10&format=webp"), new("card", "width=20&progressive=true")], record.Transforms);
@@ -229,7 +229,7 @@ public sealed class SubmitTests
     public async Task Post_ASourceOfTheTenantsOwnFolder_IsTaken()
     {
         await using var server = await JobServer.StartAsync(null, ("Edge:Jobs:SourceBucket", "mine"));
-        server.Store.Set(Core.Objects.ObjectKey.Of("sources/open/a/b.png"), Pictures.Png());
+        server.Store.Set(Core.Objects.ObjectKey.Parse("sources/open/a/b.png"), Pictures.Png());
 
         var response = await server.SubmitJsonAsync(
             new { source = "s3://mine/sources/open/a/b.png", transform = "width=10" });
@@ -328,7 +328,7 @@ public sealed class SubmitTests
     {
         var parts = new JobServerParts();
         var hash = System.Convert.ToHexStringLower(System.Security.Cryptography.SHA256.HashData(Pictures.Png()));
-        parts.Ledger.Quarantine(Fingerprint.OfImage(hash, "kernel 1"));
+        parts.Ledger.Quarantine(Fingerprint.ForImage(hash, "kernel 1"));
         await using var server = await JobServer.StartAsync(parts);
         var fleet = (Edge.Dispatch.Fleet)server.App.Services.GetService(typeof(Edge.Dispatch.Fleet))!;
         fleet.Join(new("w", Guid.Empty, "kernel 1", 1), () => { });

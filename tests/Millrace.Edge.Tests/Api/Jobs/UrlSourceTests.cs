@@ -21,7 +21,7 @@ public sealed class UrlSourceTests
 
         Assert.Equal(HttpStatusCode.Accepted, response.StatusCode);
         var ticket = await server.Queue.TakeAsync();
-        var record = (await server.Objects.RecordAsync("open", ticket.Id, Cancel))!;
+        var record = (await server.Objects.GetRecordAsync("open", ticket.Id, Cancel))!;
         Assert.Equal(Pictures.Png(), server.Store.Bytes(record.Source.Key));
     }
 

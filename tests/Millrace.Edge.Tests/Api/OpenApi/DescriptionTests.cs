@@ -36,7 +36,7 @@ public sealed class DescriptionTests
         Assert.Equal(
             ["200", "400", "401", "403", "405", "408", "413", "414", "415", "422", "429", "431", "500", "503"],
             answers.EnumerateObject().Select(a => a.Name).Order());
-        Assert.Equal(ImageFormats.Written.Select(f => f.MediaType()),
+        Assert.Equal(ImageFormats.OutputFormats.Select(f => f.MediaType()),
             answers.GetProperty("200").GetProperty("content").EnumerateObject().Select(c => c.Name));
         Assert.Equal("#/components/schemas/Problem", problem.GetProperty("schema").GetProperty("$ref").GetString());
         Assert.True(document.GetProperty("components").GetProperty("schemas").TryGetProperty("Problem", out _));

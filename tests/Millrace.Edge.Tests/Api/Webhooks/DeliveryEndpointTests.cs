@@ -54,11 +54,11 @@ public sealed class DeliveryEndpointTests
         var objects = new WebhookObjects(server.Store);
         WebhookDue? due = null;
         await foreach (var head in server.Store.ListAsync(WebhookKeys.Due, null, TestContext.Current.CancellationToken))
-            due = await objects.DueAsync(head.Key, TestContext.Current.CancellationToken);
+            due = await objects.GetDueAsync(head.Key, TestContext.Current.CancellationToken);
         Assert.Equal(("open", delivery.Id, true), (due?.Tenant, due?.Job, due?.IsReplay));
         Assert.True(due!.At <= server.Parts.Time.GetUtcNow());
-        Assert.True(WebhookTickets.IsReplay(TicketText.Read(TicketText.Write(
-            WebhookTickets.Of(due, 0, server.Parts.Time.GetUtcNow()))).Ticket!));
+        Assert.True(WebhookTickets.IsReplay(TicketSerializer.Read(TicketSerializer.Write(
+            WebhookTickets.Create(due, 0, server.Parts.Time.GetUtcNow()))).Ticket!));
     }
 
     [Theory]
@@ -108,7 +108,7 @@ public sealed class DeliveryEndpointTests
     [Fact]
     public void FailureCodes_InMessages_AreThoseOfTheAnswers() => Assert.All(
         Enum.GetValues<ConversionFailure>(),
-        failure => Assert.Equal(ProblemKinds.Of(failure).Type, FailureCode.Type(failure)));
+        failure => Assert.Equal(ProblemKinds.FromFailure(failure).Type, FailureCode.GetTypeUri(failure)));
 
     private static async Task<WebhookDelivery> StoreAsync(JobServer server, string tenant, int minute)
     {
@@ -118,13 +118,13 @@ public sealed class DeliveryEndpointTests
         {
             Id = id,
             Tenant = tenant,
-            MessageId = WebhookEvents.MessageId(id, WebhookEvent.Failed),
+            MessageId = WebhookEvents.GetMessageId(id, WebhookEvent.Failed),
             Type = "job.failed",
             Endpoint = "here",
             State = DeliveryState.Pending,
             BegunAt = at,
         };
-        delivery = delivery.With(new WebhookTry(at, 12, 500, "It did not answer with 2xx."));
+        delivery = delivery.WithAttempt(new WebhookAttempt(at, 12, 500, "It did not answer with 2xx."));
         await new WebhookObjects(server.Store).PutAsync(delivery, TestContext.Current.CancellationToken);
         return delivery;
     }

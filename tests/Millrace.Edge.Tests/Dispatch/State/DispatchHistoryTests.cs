@@ -34,7 +34,7 @@ public sealed class DispatchHistoryTests
             if (life.State.HasEnded) return;
 
             var honest = new Guid(9, 0, 0, new byte[8]);
-            Assert.Equal(FetchAnswer.Granted, life.State.Fetch(honest, isHedge: false).Answer);
+            Assert.Equal(ClaimStatus.Granted, life.State.Fetch(honest, isHedge: false).Answer);
             Assert.True(life.State.Fetch(honest, isHedge: false).State.Delivered(honest).IsTaken);
         });
 
@@ -60,7 +60,7 @@ public sealed class DispatchHistoryTests
         public void Lose(Guid worker)
         {
             Take(State.WorkerLost(worker));
-            while (State.Striking > 0) Strike(PoisonVerdict.Suspect);
+            while (State.PendingStrikes > 0) Strike(PoisonVerdict.Suspect);
         }
 
         private static bool IsRare(Guid worker) => worker.ToByteArray()[0] == 1;
@@ -88,7 +88,7 @@ public sealed class DispatchHistoryTests
                 case 8: Hedge(); break;
                 case 9: State = State.Stored(latest); break;
                 case 10: Take(State.Unclaimed()); break;
-                case 11: Take(State.Refused(latest)); break;
+                case 11: Take(State.Rejected(latest)); break;
                 default: Take(State.DeadlinePassed()); break;
             }
         }
@@ -97,7 +97,7 @@ public sealed class DispatchHistoryTests
 
         private void Strike(PoisonVerdict verdict)
         {
-            if (State.Striking > 0) Take(State.StrikeCounted(verdict));
+            if (State.PendingStrikes > 0) Take(State.StrikeCounted(verdict));
         }
 
         private void Deliver(Guid worker)
@@ -113,8 +113,8 @@ public sealed class DispatchHistoryTests
             var before = State;
             var step = before.Fetch(worker, isHedge);
             State = step.State;
-            if (before.HasEnded) Assert.Equal(FetchAnswer.Gone, step.Answer);
-            if (step.Answer != FetchAnswer.Granted) Assert.Equal(before, State);
+            if (before.HasEnded) Assert.Equal(ClaimStatus.Gone, step.Answer);
+            if (step.Answer != ClaimStatus.Granted) Assert.Equal(before, State);
             if (State is { First: { } first, Second: { } second })
             {
                 Assert.NotEqual(first.Worker, second.Worker);
@@ -131,7 +131,7 @@ public sealed class DispatchHistoryTests
             {
                 Assert.Equal(++Tickets, copy.Attempt);
                 Assert.True(State.IsUnclaimed);
-                Assert.Equal(0, State.Striking);
+                Assert.Equal(0, State.PendingStrikes);
             }
             if (step.Enqueue is not null) Assert.False(hadEnded);
             if (step.End is not { } failure) return;

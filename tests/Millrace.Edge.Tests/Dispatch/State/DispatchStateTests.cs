@@ -21,17 +21,17 @@ public sealed class DispatchStateTests
 
     [Fact]
     public void Fetch_WhenAnotherHasIt_IsTaken() =>
-        Assert.Equal(FetchAnswer.Taken, Claimed(Ann).Fetch(Bob, isHedge: false).Answer);
+        Assert.Equal(ClaimStatus.Taken, Claimed(Ann).Fetch(Bob, isHedge: false).Answer);
 
     [Fact]
     public void Fetch_WhenTheSameAsksAgain_RenewsItsClaim()
     {
         var again = Claimed(Ann).Fetch(Ann, isHedge: false);
 
-        Assert.Equal(FetchAnswer.Granted, again.Answer);
+        Assert.Equal(ClaimStatus.Granted, again.Answer);
         Assert.Equal(2, again.Number);
-        Assert.Equal(FetchAnswer.Taken, again.State.GaveUp(Ann, number: 1).Fetch(Bob, isHedge: false).Answer);
-        Assert.Equal(FetchAnswer.Granted, again.State.GaveUp(Ann, number: 2).Fetch(Bob, isHedge: false).Answer);
+        Assert.Equal(ClaimStatus.Taken, again.State.GaveUp(Ann, number: 1).Fetch(Bob, isHedge: false).Answer);
+        Assert.Equal(ClaimStatus.Granted, again.State.GaveUp(Ann, number: 2).Fetch(Bob, isHedge: false).Answer);
     }
 
     [Fact]
@@ -40,10 +40,10 @@ public sealed class DispatchStateTests
         var hedged = Claimed(Ann).HedgeDue();
 
         Assert.Equal(new TicketCopy(1, 0, IsHedge: true), hedged.Enqueue);
-        Assert.Equal(FetchAnswer.Taken, hedged.State.Fetch(Ann, isHedge: true).Answer);
+        Assert.Equal(ClaimStatus.Taken, hedged.State.Fetch(Ann, isHedge: true).Answer);
         var second = hedged.State.Fetch(Bob, isHedge: true);
-        Assert.Equal(FetchAnswer.Granted, second.Answer);
-        Assert.Equal(FetchAnswer.Taken, second.State.Fetch(Cid, isHedge: true).Answer);
+        Assert.Equal(ClaimStatus.Granted, second.Answer);
+        Assert.Equal(ClaimStatus.Taken, second.State.Fetch(Cid, isHedge: true).Answer);
         Assert.Null(second.State.HedgeDue().Enqueue);
     }
 
@@ -54,7 +54,7 @@ public sealed class DispatchStateTests
 
         var again = second.State.GaveUp(Ann, number: null).Fetch(Bob, isHedge: true);
 
-        Assert.Equal(FetchAnswer.Granted, again.Answer);
+        Assert.Equal(ClaimStatus.Granted, again.Answer);
         Assert.Equal(second.Number + 1, again.Number);
     }
 
@@ -68,9 +68,9 @@ public sealed class DispatchStateTests
         Assert.Equal(new TicketCopy(1, 0, IsHedge: true), step.Enqueue);
         Assert.Null(step.State.Overtaken().Enqueue);
         var claimed = step.State.Fetch(Bob, isHedge: true);
-        Assert.Equal(FetchAnswer.Granted, claimed.Answer);
-        Assert.Equal(FetchAnswer.Taken, claimed.State.Fetch(Ann, isHedge: false).Answer);
-        Assert.Equal(FetchAnswer.Taken, claimed.State.Fetch(Bob, isHedge: false).Answer);
+        Assert.Equal(ClaimStatus.Granted, claimed.Answer);
+        Assert.Equal(ClaimStatus.Taken, claimed.State.Fetch(Ann, isHedge: false).Answer);
+        Assert.Equal(ClaimStatus.Taken, claimed.State.Fetch(Bob, isHedge: false).Answer);
         Assert.Null(claimed.State.HedgeDue().Enqueue);
         var first = step.State.Fetch(Ann, isHedge: false).State;
         Assert.True(first.Delivered(Ann).IsTaken);
@@ -85,7 +85,7 @@ public sealed class DispatchStateTests
         Assert.Null(unstored.Overtaken().Enqueue);
         Assert.Null(suspect.Overtaken().Enqueue);
         Assert.Null(Claimed(Ann).Overtaken().Enqueue);
-        Assert.Null(Claimed(Ann).GaveUp(Ann, number: null).HungUp().Overtaken().Enqueue);
+        Assert.Null(Claimed(Ann).GaveUp(Ann, number: null).ClientDisconnected().Overtaken().Enqueue);
     }
 
     [Fact]
@@ -99,7 +99,7 @@ public sealed class DispatchStateTests
         Assert.True(first);
         Assert.False(late);
         Assert.True(over.IsUnclaimed);
-        Assert.Equal(FetchAnswer.Gone, over.Fetch(Cid, isHedge: false).Answer);
+        Assert.Equal(ClaimStatus.Gone, over.Fetch(Cid, isHedge: false).Answer);
     }
 
     [Fact]
@@ -118,7 +118,7 @@ public sealed class DispatchStateTests
 
         Assert.True(lost.IsStrike);
         Assert.Null(lost.Enqueue);
-        Assert.Equal(FetchAnswer.Later, lost.State.Fetch(Bob, isHedge: false).Answer);
+        Assert.Equal(ClaimStatus.Later, lost.State.Fetch(Bob, isHedge: false).Answer);
         Assert.Equal(new TicketCopy(2, 1, IsHedge: false), lost.State.StrikeCounted(PoisonVerdict.Suspect).Enqueue);
         Assert.Equal(
             ConversionFailure.Quarantined, lost.State.StrikeCounted(PoisonVerdict.Quarantined).End);
@@ -133,7 +133,7 @@ public sealed class DispatchStateTests
 
         Assert.Null(lost.Enqueue);
         Assert.Null(lost.End);
-        Assert.True(lost.State.IsHedgeOf(Bob));
+        Assert.True(lost.State.HoldsHedge(Bob));
     }
 
     [Fact]
@@ -150,8 +150,8 @@ public sealed class DispatchStateTests
     {
         var copy = new TicketCopy(1, 0, IsHedge: false);
 
-        Assert.Null(Claimed(Ann).Refused(copy).End);
-        Assert.Equal(ConversionFailure.QueueFull, DispatchState.Begin(0).State.Refused(copy).End);
+        Assert.Null(Claimed(Ann).Rejected(copy).End);
+        Assert.Equal(ConversionFailure.QueueFull, DispatchState.Begin(0).State.Rejected(copy).End);
     }
 
     [Fact]

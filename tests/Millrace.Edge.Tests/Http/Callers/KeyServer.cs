@@ -29,7 +29,7 @@ internal sealed class KeyServer : IAsyncDisposable
 
     public MemoryFeed Feed { get; }
 
-    public KnownTenants Known => Server.App.Services.GetRequiredService<KnownTenants>();
+    public IdentityCache Known => Server.App.Services.GetRequiredService<IdentityCache>();
 
     /// <summary>A finished job of <see cref="Tenant"/>.</summary>
     public string Job { get; private set; } = "";
@@ -145,7 +145,7 @@ internal sealed class KeyServer : IAsyncDisposable
             State = DeliveryState.Pending,
             BegunAt = at,
         };
-        delivery = delivery.With(new WebhookTry(at, 12, 500, "It did not answer with 2xx."));
+        delivery = delivery.WithAttempt(new WebhookAttempt(at, 12, 500, "It did not answer with 2xx."));
         await new WebhookObjects(Server.Store).PutAsync(delivery, Cancel);
         return delivery.Id.ToString();
     }

@@ -35,7 +35,7 @@ public sealed class ManagedWebhookTests
 
         server.Feed.Put(Accounts.Tenant(KeyServer.Tenant) with { Extras = KeyServer.Told("there") });
         await KeyServer.UntilAsync(
-            () => server.Known.ExtrasOf(KeyServer.Tenant)?.Endpoints.Single().Name == "there", "it was told");
+            () => server.Known.GetExtras(KeyServer.Tenant)?.Endpoints.Single().Name == "there", "it was told");
         using var before = await SubmitAsync(server, KeyServer.Own, "here");
         using var after = await SubmitAsync(server, KeyServer.Own, "there");
 

@@ -8,12 +8,12 @@ namespace Millrace.Edge.Tests.Http.Health;
 /// <summary>What an edge tells at <c>/v1/service</c> of how it answered.</summary>
 public sealed class AnswerCountingTests
 {
-    public static TheoryData<ConversionFailure, AnswerKind> Failures { get; } =
+    public static TheoryData<ConversionFailure, ResponseKind> Failures { get; } =
         new(Enum.GetValues<ConversionFailure>().Select(failure => (failure, failure switch
         {
-            ConversionFailure.QueueFull => AnswerKind.Shed,
-            _ when failure.Kind() == FailureKind.Service => AnswerKind.Bad,
-            _ => AnswerKind.Good,
+            ConversionFailure.QueueFull => ResponseKind.Shed,
+            _ when failure.Kind() == FailureKind.Service => ResponseKind.Bad,
+            _ => ResponseKind.Good,
         })));
 
     [Fact]
@@ -58,13 +58,13 @@ public sealed class AnswerCountingTests
     }
 
     [Theory, MemberData(nameof(Failures))]
-    public async Task Service_AfterAFailure_CountsItByWhoseFaultItIs(ConversionFailure failure, AnswerKind kind)
+    public async Task Service_AfterAFailure_CountsItByWhoseFaultItIs(ConversionFailure failure, ResponseKind kind)
     {
         await using var server = await EdgeServer.StartAsync(Converters.Failing(failure));
 
         await server.ConvertAsync();
 
-        Assert.Equal(default(AnswerCounts).With(kind), await CountsAsync(server));
+        Assert.Equal(default(ResponseCounts).With(kind), await CountsAsync(server));
     }
 
     [Fact]
@@ -119,14 +119,14 @@ public sealed class AnswerCountingTests
 
         var described = document.GetProperty("paths").GetProperty(ServiceDefinition.Path).GetProperty("get")
             .GetProperty("responses").GetProperty("200").GetProperty("content")
-            .GetProperty(ServiceText.MediaType).GetProperty("schema").GetProperty("properties");
+            .GetProperty(ServiceInfoSerializer.MediaType).GetProperty("schema").GetProperty("properties");
         Assert.All(
             JsonDocument.Parse(answer).RootElement.EnumerateObject(),
             member => Assert.True(described.TryGetProperty(member.Name, out _), member.Name));
     }
 
     /// <summary>What is counted once there are so many: an answer is counted when its client may have it.</summary>
-    private static async Task<AnswerCounts> CountsAsync(EdgeServer server, int answers = 1)
+    private static async Task<ResponseCounts> CountsAsync(EdgeServer server, int answers = 1)
     {
         var start = TimeProvider.System.GetTimestamp();
         while (true)
@@ -143,7 +143,7 @@ public sealed class AnswerCountingTests
         }
     }
 
-    private static AnswerCounts Read(JsonElement window) => new(
+    private static ResponseCounts Read(JsonElement window) => new(
         window.GetProperty("good").GetInt64(), window.GetProperty("bad").GetInt64(),
         window.GetProperty("shed").GetInt64(), window.GetProperty("unheard").GetInt64());
 }

@@ -128,7 +128,7 @@ public sealed class HealthTests
     public async Task Ready_WhileDeathsAreUnread_Is503WithTheReason()
     {
         await using var server = await DispatchServer.StartAsync();
-        server.Ledger.Behind = "The log of deaths is not being read.";
+        server.Ledger.LagReason = "The log of deaths is not being read.";
 
         var response = await server.Client.GetAsync("/health/ready", TestContext.Current.CancellationToken);
 
@@ -156,6 +156,6 @@ public sealed class HealthTests
 
     private sealed class FakeCheck(Func<string?> reason) : IReadinessCheck
     {
-        public string? Unready => reason();
+        public string? NotReadyReason => reason();
     }
 }

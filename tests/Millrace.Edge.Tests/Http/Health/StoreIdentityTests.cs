@@ -11,7 +11,7 @@ public sealed class StoreIdentityTests
     public async Task Read_WhenItsObjectWasDeleted_GivesTheStoreTheNameThatItHad()
     {
         var store = new MemoryObjectStore();
-        var (running, started) = (StoreIdentity.OfStore(), StoreIdentity.OfStore());
+        var (running, started) = (StoreIdentity.CreateUnread(), StoreIdentity.CreateUnread());
         await running.ReadAsync(store, Id(1), Cancel);
 
         await store.DeleteAsync(StoreIdentity.Key, Cancel);
@@ -25,7 +25,7 @@ public sealed class StoreIdentityTests
     public async Task Read_WhenTheStoreGotAnotherName_KeepsTheOneThatEdgesWereTold()
     {
         var store = new MemoryObjectStore();
-        var (running, started) = (StoreIdentity.OfStore(), StoreIdentity.OfStore());
+        var (running, started) = (StoreIdentity.CreateUnread(), StoreIdentity.CreateUnread());
         await running.ReadAsync(store, Id(4), Cancel);
         var told = running.Text;
 

@@ -22,20 +22,20 @@ public sealed class WorkerStoresTests
         var stores = new WorkerStores(await MineAsync(), () => told);
 
         Assert.Equal(state, stores.State);
-        Assert.Equal(isRefused, stores.Refusal is not null);
+        Assert.Equal(isRefused, stores.MismatchError is not null);
     }
 
     [Fact]
     public void Workers_WhileTheEdgesOwnStoreIsNotRead_AreTakenForFit()
     {
-        var stores = new WorkerStores(StoreIdentity.OfStore(), () => ["4567"]);
+        var stores = new WorkerStores(StoreIdentity.CreateUnread(), () => ["4567"]);
 
-        Assert.Null(stores.Refusal);
+        Assert.Null(stores.MismatchError);
     }
 
     private static async Task<StoreIdentity> MineAsync()
     {
-        var identity = StoreIdentity.OfStore();
+        var identity = StoreIdentity.CreateUnread();
         await identity.ReadAsync(new MemoryObjectStore(), new Guid(Mine), TestContext.Current.CancellationToken);
         return identity;
     }

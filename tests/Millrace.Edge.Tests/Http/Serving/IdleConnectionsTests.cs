@@ -19,7 +19,7 @@ public sealed class IdleConnectionsTests
         var services = new ServiceCollection();
         services.Configure<KestrelServerOptions>(server => server.Limits.KeepAliveTimeout = TimeSpan.FromSeconds(130));
 
-        IdleConnections.OutliveProxies(services, settings);
+        IdleConnections.ExtendKeepAliveForProxies(services, settings);
 
         using var provider = services.BuildServiceProvider();
         var limits = provider.GetRequiredService<IOptions<KestrelServerOptions>>().Value.Limits;

@@ -14,6 +14,6 @@ public sealed class PublicMetricsTests
     {
         var hiding = new PublicMetrics(["amqp://10.0.0.1:5672", "amqp://10.0.0.2:5672", "amqp://10.0.0.3"]);
 
-        Assert.Equal(expected, hiding.Hide(page));
+        Assert.Equal(expected, hiding.Redact(page));
     }
 }

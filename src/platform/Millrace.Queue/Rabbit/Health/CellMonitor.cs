@@ -14,26 +14,27 @@ internal sealed class CellMonitor(int cell, RabbitBroker broker, RabbitQueueOpti
     private const int FailuresMax = 2;
 
     private readonly LaneMonitor[] _lanes =
-        [.. Lanes.All.Select(lane => new LaneMonitor(broker.Topology.LengthMax(lane), time))];
+        [.. Lanes.All.Select(lane => new LaneMonitor(broker.Topology.GetMaxLength(lane), time))];
 
     private volatile int _failures;
     private int _turn;
     private IChannel? _channel;
 
     /// <summary>Returns the monitor for a lane's queue. Publishers and consumers also report to this monitor.</summary>
-    public LaneMonitor Of(Lane lane) => _lanes[(int)lane];
+    public LaneMonitor GetLaneMonitor(Lane lane) => _lanes[(int)lane];
 
     /// <summary>Returns the most recently observed health of the cell.</summary>
-    public CellHealth Health()
+    public CellHealth GetHealth()
     {
-        var reason = broker.Unavailable
-            ?? (Array.Exists(_lanes, lane => lane.IsLate)
+        var reason = broker.UnavailableReason
+            ?? (Array.Exists(_lanes, lane => lane.IsConfirmOverdue)
                 ? "Publisher confirms from the cell's queues are timing out. The queues may have no leader."
                 : _failures >= FailuresMax ? "The cell's queues are not responding. They may have no leader."
                 : "");
         return new CellHealth(
             cell, reason.Length == 0, reason,
-            [.. Lanes.All.Select(lane => new LaneHealth(lane, Of(lane).Depth, Of(lane).Waited))]);
+            [.. Lanes.All.Select(
+                lane => new LaneHealth(lane, GetLaneMonitor(lane).Depth, GetLaneMonitor(lane).LastWaitTime))]);
     }
 
     /// <summary>Polls the queues until cancelled.</summary>
@@ -43,7 +44,7 @@ internal sealed class CellMonitor(int cell, RabbitBroker broker, RabbitQueueOpti
         {
             try
             {
-                await LookAsync(cancellationToken);
+                await PollAsync(cancellationToken);
                 await Task.Delay(options.HealthInterval, time, cancellationToken);
             }
             catch (OperationCanceledException)
@@ -55,20 +56,22 @@ internal sealed class CellMonitor(int cell, RabbitBroker broker, RabbitQueueOpti
 
     public ValueTask DisposeAsync() => DropChannelAsync();
 
-    private async Task LookAsync(CancellationToken cancellationToken)
+    private async Task PollAsync(CancellationToken cancellationToken)
     {
         using var limit = new CancellationTokenSource(options.CallTimeout, time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {
-            _channel ??= await (await broker.ToConsumeAsync(cell + _turn, linked.Token)).OpenChannelAsync(linked.Token);
+            _channel ??= await (await broker.GetConsumerNodeAsync(cell + _turn, linked.Token)).OpenChannelAsync(
+                linked.Token);
             foreach (var lane in Lanes.All)
-                Of(lane).Depth = await DepthAsync(_channel, broker.Topology.Name(cell, lane), linked.Token);
+                GetLaneMonitor(lane).Depth = await GetDepthAsync(
+                    _channel, broker.Topology.GetQueueName(cell, lane), linked.Token);
             _failures = 0;
         }
         catch (Exception exception) when (exception
             is RabbitMQClientException or OperationCanceledException or TimeoutException or IOException
-            or ObjectDisposedException or InvalidOperationException or QueueDiffersException)
+            or ObjectDisposedException or InvalidOperationException or QueueMismatchException)
         {
             cancellationToken.ThrowIfCancellationRequested();
             // Discard the channel, because a late reply would be mistaken for the reply to the next request.
@@ -78,7 +81,7 @@ internal sealed class CellMonitor(int cell, RabbitBroker broker, RabbitQueueOpti
         }
     }
 
-    private async Task<uint> DepthAsync(IChannel channel, string queue, CancellationToken cancellationToken)
+    private async Task<uint> GetDepthAsync(IChannel channel, string queue, CancellationToken cancellationToken)
     {
         try
         {
@@ -87,8 +90,8 @@ internal sealed class CellMonitor(int cell, RabbitBroker broker, RabbitQueueOpti
         catch (OperationInterruptedException exception) when (QueueDeclaration.IsMissing(exception))
         {
             // Edges do not publish to an unhealthy cell, so no publisher would redeclare the queue.
-            var node = await broker.ToConsumeAsync(cell + _turn, cancellationToken);
-            await broker.DeclareAgainAsync(queue, node, cancellationToken);
+            var node = await broker.GetConsumerNodeAsync(cell + _turn, cancellationToken);
+            await broker.RedeclareAsync(queue, node, cancellationToken);
             throw;
         }
     }

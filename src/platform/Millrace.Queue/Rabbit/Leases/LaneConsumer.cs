@@ -15,18 +15,18 @@ internal sealed partial class LaneConsumer(
     Func<LaneSubscription, LaneDelivery, Task> arrived, TimeProvider time, ILogger logger)
 {
     /// <summary>The interval at which the prefetch count is compared with its target.</summary>
-    public static readonly TimeSpan Look = TimeSpan.FromMilliseconds(250);
+    public static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(250);
 
     /// <summary>
     /// A node is considered stalled if it delivers nothing for this long although the consumer has prefetch capacity
     /// and every poll finds ready messages.
     /// </summary>
-    public static readonly TimeSpan DeafAfter = TimeSpan.FromSeconds(3);
+    public static readonly TimeSpan StallTimeout = TimeSpan.FromSeconds(3);
 
-    private readonly ConsumerNodes<NodeSession> _nodes = new(firstNode, time);
+    private readonly ConsumerNodeSelector<NodeSession> _nodes = new(firstNode, time);
 
     // If the queue leader hangs, basic.consume can block for longer than the election of a new leader takes.
-    private TimeSpan SubscribeLimit => options.ConfirmTimeout * 2;
+    private TimeSpan SubscribeTimeout => options.ConfirmTimeout * 2;
 
     /// <summary>Consumes until cancelled, then requeues the deliveries that were not leased.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -36,61 +36,62 @@ internal sealed partial class LaneConsumer(
             var wanted = prefetch();
             if (await TrySubscribeAsync(wanted, cancellationToken) is not { } subscription)
             {
-                _nodes.Lose();
-                await WaitAsync(Task.Delay(Look, time, cancellationToken));
+                _nodes.RecordFailure();
+                await WaitAsync(Task.Delay(CheckInterval, time, cancellationToken));
                 continue;
             }
-            await StayAsync(subscription, wanted, cancellationToken);
-            if (subscription.Lost.IsCompleted) await ForgetAsync(subscription);
+            await WaitUntilResubscribeAsync(subscription, wanted, cancellationToken);
+            if (subscription.Lost.IsCompleted) await HandleLostAsync(subscription);
             else await RetireAsync(subscription, wanted, cancellationToken.IsCancellationRequested);
         }
     }
 
-    private async Task StayAsync(LaneSubscription subscription, ushort wanted, CancellationToken cancellationToken)
+    private async Task WaitUntilResubscribeAsync(
+        LaneSubscription subscription, ushort wanted, CancellationToken cancellationToken)
     {
-        while (!subscription.Lost.IsCompleted && prefetch() == wanted && !IsSilent(subscription)
+        while (!subscription.Lost.IsCompleted && prefetch() == wanted && !IsIdleOrStalled(subscription)
             && !cancellationToken.IsCancellationRequested)
         {
-            await WaitAsync(Task.WhenAny(subscription.Lost, Task.Delay(Look, time, cancellationToken)));
+            await WaitAsync(Task.WhenAny(subscription.Lost, Task.Delay(CheckInterval, time, cancellationToken)));
         }
     }
 
-    private async Task ForgetAsync(LaneSubscription subscription)
+    private async Task HandleLostAsync(LaneSubscription subscription)
     {
-        _nodes.Lose();
+        _nodes.RecordFailure();
         LogLost(queue, await subscription.Lost);
         dispatcher.Remove(subscription);
         await open.CloseAsync(subscription);
     }
 
-    private bool IsSilent(LaneSubscription subscription) =>
-        subscription.Silence > options.SilenceMax || IsDeaf(subscription);
+    private bool IsIdleOrStalled(LaneSubscription subscription) =>
+        subscription.IdleTime > options.SilenceMax || IsStalled(subscription);
 
     // A healthy broker always delivers ready messages to a consumer that has prefetch capacity.
-    private bool IsDeaf(LaneSubscription subscription) =>
-        subscription.Silence > DeafAfter && monitor.HasTicketsFor > DeafAfter;
+    private bool IsStalled(LaneSubscription subscription) =>
+        subscription.IdleTime > StallTimeout && monitor.BacklogDuration > StallTimeout;
 
-    private void Leave(LaneSubscription subscription)
+    private void LeaveNode(LaneSubscription subscription)
     {
-        var isDeaf = IsDeaf(subscription);
-        _nodes.Leave(subscription.Node, isDeaf);
+        var isDeaf = IsStalled(subscription);
+        _nodes.RecordIdleNode(subscription.Node, isDeaf);
         if (isDeaf) LogDeaf(queue, subscription.Node.Name, monitor.Depth);
     }
 
-    private async Task<NodeSession> NodeAsync(CancellationToken cancellationToken)
+    private async Task<NodeSession> SelectNodeAsync(CancellationToken cancellationToken)
     {
         var turn = _nodes.Turn;
         for (var step = 0; step < broker.NodeCount; step++)
         {
-            var node = await broker.ToConsumeAsync(turn + step, cancellationToken);
-            if (!_nodes.IsDoubted(node)) return node;
+            var node = await broker.GetConsumerNodeAsync(turn + step, cancellationToken);
+            if (!_nodes.IsSuspect(node)) return node;
         }
-        return await broker.ToConsumeAsync(turn, cancellationToken);
+        return await broker.GetConsumerNodeAsync(turn, cancellationToken);
     }
 
-    private Task ArrivedAsync(LaneSubscription subscription, LaneDelivery delivery)
+    private Task OnDeliveryAsync(LaneSubscription subscription, LaneDelivery delivery)
     {
-        _nodes.Came(subscription.Node, delivery.Deliveries > 1);
+        _nodes.RecordDelivery(subscription.Node, delivery.Deliveries > 1);
         return arrived(subscription, delivery);
     }
 
@@ -100,13 +101,13 @@ internal sealed partial class LaneConsumer(
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {
-            var node = await NodeAsync(cancellationToken);
-            limit.CancelAfter(SubscribeLimit);
+            var node = await SelectNodeAsync(cancellationToken);
+            limit.CancelAfter(SubscribeTimeout);
             var subscription = await LaneSubscription.OpenAsync(
-                node, queue, wanted, ArrivedAsync, options, time, linked.Token);
+                node, queue, wanted, OnDeliveryAsync, options, time, linked.Token);
             return open.TryAdd(subscription) ? subscription : null;
         }
-        catch (Exception exception) when (LaneSubscription.IsLoss(exception))
+        catch (Exception exception) when (LaneSubscription.IsChannelFailure(exception))
         {
             if (!cancellationToken.IsCancellationRequested) LogFailed(queue, exception.Message);
             return null;
@@ -117,13 +118,13 @@ internal sealed partial class LaneConsumer(
     // other workers can process them sooner. They stay buffered when the prefetch count increases.
     private async Task RetireAsync(LaneSubscription subscription, ushort had, bool isOver)
     {
-        var leaves = !isOver && IsSilent(subscription);
+        var leaves = !isOver && IsIdleOrStalled(subscription);
         var givesBack = leaves || isOver || prefetch() < had;
-        if (leaves) Leave(subscription);
-        await subscription.RetireAsync();
+        if (leaves) LeaveNode(subscription);
+        await subscription.CancelConsumerAsync();
         if (givesBack)
         {
-            foreach (var unseen in dispatcher.Remove(subscription)) await unseen.GiveBackUnseenAsync();
+            foreach (var unseen in dispatcher.Remove(subscription)) await unseen.RequeueUnleasedAsync();
         }
         open.CloseWhenIdle(subscription);
     }

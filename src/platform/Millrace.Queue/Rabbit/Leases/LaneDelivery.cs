@@ -13,14 +13,14 @@ internal readonly record struct LaneDelivery(ulong Number, int Deliveries, strin
     private static readonly string[] CountHeaders = ["x-delivery-count", "x-acquired-count"];
 
     /// <summary>Creates a delivery from the arguments of the client library's delivery callback.</summary>
-    public static LaneDelivery Of(
+    public static LaneDelivery From(
         ulong number, bool isRedelivered, IReadOnlyBasicProperties properties, ReadOnlyMemory<byte> body)
     {
-        var earlier = CountHeaders.Max(name => Count(properties, name));
+        var earlier = CountHeaders.Max(name => ReadCountHeader(properties, name));
         return new(number, Math.Max(earlier, isRedelivered ? 1 : 0) + 1, properties.MessageId, body);
     }
 
-    private static int Count(IReadOnlyBasicProperties properties, string name) =>
+    private static int ReadCountHeader(IReadOnlyBasicProperties properties, string name) =>
         properties.Headers?.TryGetValue(name, out var count) == true
             ? Convert.ToInt32(count, System.Globalization.CultureInfo.InvariantCulture)
             : 0;

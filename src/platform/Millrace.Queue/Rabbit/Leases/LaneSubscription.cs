@@ -12,7 +12,7 @@ internal sealed class LaneSubscription : IAsyncDisposable
 {
     private readonly IChannel _channel;
     private readonly ushort _prefetch;
-    private readonly TimeSpan _callLimit;
+    private readonly TimeSpan _callTimeout;
     private readonly TimeProvider _time;
     private readonly TaskCompletionSource<string> _lost = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _idle = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -20,7 +20,7 @@ internal sealed class LaneSubscription : IAsyncDisposable
     private readonly TaskCompletionSource _cancelled = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile bool _isRetired;
     private string _tag = "";
-    private long _lastMove;
+    private long _lastActivity;
 
     private LaneSubscription(
         NodeSession node, IChannel channel, ushort prefetch, RabbitQueueOptions options, TimeProvider time)
@@ -28,10 +28,10 @@ internal sealed class LaneSubscription : IAsyncDisposable
         Node = node;
         _prefetch = prefetch;
         _channel = channel;
-        _callLimit = options.CallTimeout;
+        _callTimeout = options.CallTimeout;
         _time = time;
-        _lastMove = time.GetTimestamp();
-        channel.ChannelShutdownAsync += (_, shutdown) => LoseAsync(shutdown.ReplyText);
+        _lastActivity = time.GetTimestamp();
+        channel.ChannelShutdownAsync += (_, shutdown) => MarkLostAsync(shutdown.ReplyText);
     }
 
     /// <summary>Completes with the reason when the broker cancels the consumer or the channel closes.</summary>
@@ -49,7 +49,7 @@ internal sealed class LaneSubscription : IAsyncDisposable
     /// <summary>
     /// The time since the last delivery or acknowledgement. Zero while the prefetch limit is reached.
     /// </summary>
-    public TimeSpan Silence => IsFull ? TimeSpan.Zero : _time.GetElapsedTime(Volatile.Read(ref _lastMove));
+    public TimeSpan IdleTime => IsFull ? TimeSpan.Zero : _time.GetElapsedTime(Volatile.Read(ref _lastActivity));
 
     /// <summary>Opens a channel and starts consuming from a queue.</summary>
     /// <param name="prefetch">Maximum number of unacknowledged deliveries.</param>
@@ -64,7 +64,7 @@ internal sealed class LaneSubscription : IAsyncDisposable
         {
             await channel.BasicQosAsync(0, prefetch, global: false, cancellationToken);
             subscription._tag = await channel.BasicConsumeAsync(
-                queue, autoAck: false, new Receiver(channel, subscription, arrived), cancellationToken);
+                queue, autoAck: false, new DeliveryConsumer(channel, subscription, arrived), cancellationToken);
             return subscription;
         }
         catch
@@ -75,34 +75,34 @@ internal sealed class LaneSubscription : IAsyncDisposable
     }
 
     /// <summary>Acknowledges a delivery (basic.ack). Returns false if the channel was lost.</summary>
-    public ValueTask<bool> TakeOutAsync(ulong number) =>
+    public ValueTask<bool> AckAsync(ulong number) =>
         SettleAsync(stop => _channel.BasicAckAsync(number, multiple: false, stop));
 
     /// <summary>
     /// Requeues a delivery (basic.nack). Returns false if the channel was lost, in which case the broker requeues the
     /// message itself.
     /// </summary>
-    public ValueTask<bool> GiveBackAsync(ulong number) =>
+    public ValueTask<bool> RequeueAsync(ulong number) =>
         SettleAsync(stop => _channel.BasicNackAsync(number, multiple: false, requeue: true, stop));
 
     /// <summary>
     /// Cancels the consumer and waits until all received deliveries have been handled. Outstanding deliveries can still
     /// be acknowledged or requeued afterwards.
     /// </summary>
-    public async Task RetireAsync()
+    public async Task CancelConsumerAsync()
     {
         _isRetired = true;
         try
         {
-            using var limit = new CancellationTokenSource(_callLimit, _time);
+            using var limit = new CancellationTokenSource(_callTimeout, _time);
             await _channel.BasicCancelAsync(_tag, noWait: false, limit.Token);
             // BasicCancelAsync can return while deliveries are still queued for the handler. The cancel-ok callback
             // runs after those deliveries.
             await Task.WhenAny(_cancelled.Task, _lost.Task).WaitAsync(limit.Token);
         }
-        catch (Exception exception) when (IsLoss(exception))
+        catch (Exception exception) when (IsChannelFailure(exception))
         {
-            await LoseAsync(exception.Message);
+            await MarkLostAsync(exception.Message);
         }
         if (Volatile.Read(ref _unsettled) == 0) _idle.TrySetResult();
     }
@@ -115,20 +115,20 @@ internal sealed class LaneSubscription : IAsyncDisposable
     /// <summary>Closes the channel, which requeues all unacknowledged deliveries.</summary>
     public async ValueTask DisposeAsync()
     {
-        await LoseAsync("closed");
+        await MarkLostAsync("closed");
         try
         {
-            using var limit = new CancellationTokenSource(_callLimit, _time);
+            using var limit = new CancellationTokenSource(_callTimeout, _time);
             await _channel.CloseAsync(Constants.ReplySuccess, "closed", abort: true, limit.Token)
-                .WaitAsync(_callLimit, _time);
+                .WaitAsync(_callTimeout, _time);
         }
-        catch (Exception exception) when (IsLoss(exception))
+        catch (Exception exception) when (IsChannelFailure(exception))
         {
             // The broker requeues the unacknowledged deliveries when it detects the lost channel.
         }
     }
 
-    internal static bool IsLoss(Exception exception) => exception
+    internal static bool IsChannelFailure(Exception exception) => exception
         is RabbitMQClientException or OperationCanceledException or TimeoutException or IOException
         or System.Net.Sockets.SocketException or ObjectDisposedException or InvalidOperationException
         or System.Threading.Channels.ChannelClosedException;
@@ -136,32 +136,32 @@ internal sealed class LaneSubscription : IAsyncDisposable
     private async ValueTask<bool> SettleAsync(Func<CancellationToken, ValueTask> settle)
     {
         var isSettled = _channel.IsOpen && !_lost.Task.IsCompleted && await TrySettleAsync(settle);
-        Volatile.Write(ref _lastMove, _time.GetTimestamp());
+        Volatile.Write(ref _lastActivity, _time.GetTimestamp());
         if (Interlocked.Decrement(ref _unsettled) == 0 && _isRetired) _idle.TrySetResult();
         return isSettled;
     }
 
     private async ValueTask<bool> TrySettleAsync(Func<CancellationToken, ValueTask> settle)
     {
-        using var limit = new CancellationTokenSource(_callLimit, _time);
+        using var limit = new CancellationTokenSource(_callTimeout, _time);
         try
         {
             await settle(limit.Token);
             return true;
         }
-        catch (Exception exception) when (IsLoss(exception))
+        catch (Exception exception) when (IsChannelFailure(exception))
         {
             return false;
         }
     }
 
-    private Task LoseAsync(string reason)
+    private Task MarkLostAsync(string reason)
     {
         _lost.TrySetResult(reason);
         return Task.CompletedTask;
     }
 
-    private sealed class Receiver(
+    private sealed class DeliveryConsumer(
         IChannel channel, LaneSubscription subscription, Func<LaneSubscription, LaneDelivery, Task> arrived)
         : AsyncDefaultBasicConsumer(channel)
     {
@@ -170,8 +170,8 @@ internal sealed class LaneSubscription : IAsyncDisposable
             IReadOnlyBasicProperties properties, ReadOnlyMemory<byte> body, CancellationToken cancellationToken)
         {
             Interlocked.Increment(ref subscription._unsettled);
-            Volatile.Write(ref subscription._lastMove, subscription._time.GetTimestamp());
-            return arrived(subscription, LaneDelivery.Of(deliveryTag, redelivered, properties, body));
+            Volatile.Write(ref subscription._lastActivity, subscription._time.GetTimestamp());
+            return arrived(subscription, LaneDelivery.From(deliveryTag, redelivered, properties, body));
         }
 
         public override Task HandleBasicCancelOkAsync(string consumerTag, CancellationToken cancellationToken)
@@ -182,6 +182,6 @@ internal sealed class LaneSubscription : IAsyncDisposable
 
         // The broker cancels the consumer when the queue is deleted or loses its leader.
         public override Task HandleBasicCancelAsync(string consumerTag, CancellationToken cancellationToken) =>
-            subscription.LoseAsync("the broker cancelled the consumer");
+            subscription.MarkLostAsync("the broker cancelled the consumer");
     }
 }

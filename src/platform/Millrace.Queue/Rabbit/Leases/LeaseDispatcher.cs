@@ -17,22 +17,22 @@ internal sealed class LeaseDispatcher(int cells, bool keepsPlace, TimeProvider t
     private static readonly TimeSpan GraceMax = TimeSpan.FromMilliseconds(50);
 
     private readonly Lock _lock = new();
-    private readonly LinkedList<RabbitLease>[,] _waiting = Shelves(cells);
+    private readonly LinkedList<RabbitLease>[,] _waiting = CreateBuffers(cells);
     private readonly int[] _nextCell = new int[Lanes.All.Count];
     private readonly int[] _held = new int[Lanes.All.Count];
     private readonly HashSet<Task> _holding = [];
     private TaskCompletionSource _wake = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private LaneScheduler _turns;
+    private LaneScheduler _scheduler;
     private TimeSpan _grace = GraceMin;
-    private long? _lastOfFull;
-    private bool _isOnItsWay;
+    private long? _lastSettledAtLimit;
+    private bool _isDeliveryExpected;
 
     /// <summary>Adds a delivery to the buffer.</summary>
     public void Add(int cell, RabbitLease lease)
     {
         lock (_lock)
         {
-            if (lease.Ticket.Lane == Lane.Interactive) LearnGrace();
+            if (lease.Ticket.Lane == Lane.Interactive) UpdateGracePeriod();
             _waiting[(int)lease.Ticket.Lane, cell].AddLast(lease);
             Wake();
         }
@@ -45,13 +45,13 @@ internal sealed class LeaseDispatcher(int cells, bool keepsPlace, TimeProvider t
         lock (_lock)
         {
             var slow = keepsPlace ? _held[(int)Lane.Heavy] + _held[(int)Lane.Bulk] : 0;
-            if (!LaneScheduler.HasRoom(_held.Sum(), slow, places)) return null;
+            if (!LaneScheduler.HasCapacity(_held.Sum(), slow, places)) return null;
             Span<bool> waiting = stackalloc bool[Lanes.All.Count];
-            for (var lane = 0; lane < waiting.Length; lane++) waiting[lane] = CellWith(lane) >= 0;
-            if (!waiting[(int)Lane.Interactive] && Expected() > TimeSpan.Zero) return null;
-            var (chosen, next) = _turns.Choose(waiting, slow, places);
+            for (var lane = 0; lane < waiting.Length; lane++) waiting[lane] = FindNonEmptyCell(lane) >= 0;
+            if (!waiting[(int)Lane.Interactive] && GetRemainingGrace() > TimeSpan.Zero) return null;
+            var (chosen, next) = _scheduler.Choose(waiting, slow, places);
             if (chosen is not { } taken) return null;
-            _turns = next;
+            _scheduler = next;
             return Take((int)taken);
         }
     }
@@ -60,11 +60,11 @@ internal sealed class LeaseDispatcher(int cells, bool keepsPlace, TimeProvider t
     /// Returns a task that completes at the next state change. Call this method before <see cref="TryTake"/> so that no
     /// change is missed.
     /// </summary>
-    public Task WakeAsync()
+    public Task WaitForChangeAsync()
     {
         lock (_lock)
         {
-            var expected = Expected();
+            var expected = GetRemainingGrace();
             return expected > TimeSpan.Zero
                 ? Task.WhenAny(_wake.Task, Task.Delay(expected, time, CancellationToken.None))
                 : _wake.Task;
@@ -72,7 +72,7 @@ internal sealed class LeaseDispatcher(int cells, bool keepsPlace, TimeProvider t
     }
 
     /// <summary>Wakes the waiting caller so that it checks for leases again.</summary>
-    public void Stir()
+    public void NotifyChanged()
     {
         lock (_lock) Wake();
     }
@@ -81,18 +81,19 @@ internal sealed class LeaseDispatcher(int cells, bool keepsPlace, TimeProvider t
     /// <param name="wasFull">
     /// Whether the subscription was at its prefetch limit, in which case the broker may now send another delivery.
     /// </param>
-    public void Settled(Lane lane, bool wasFull)
+    public void OnLeaseSettled(Lane lane, bool wasFull)
     {
         lock (_lock)
         {
             _held[(int)lane]--;
-            if (lane == Lane.Interactive && wasFull) (_lastOfFull, _isOnItsWay) = (time.GetTimestamp(), true);
+            if (lane == Lane.Interactive && wasFull)
+                (_lastSettledAtLimit, _isDeliveryExpected) = (time.GetTimestamp(), true);
             Wake();
         }
     }
 
     /// <summary>Retains the task of a delayed release until the task completes.</summary>
-    public void Hold(Task release)
+    public void TrackDelayedRelease(Task release)
     {
         lock (_lock)
         {
@@ -119,7 +120,7 @@ internal sealed class LeaseDispatcher(int cells, bool keepsPlace, TimeProvider t
 
     private RabbitLease Take(int lane)
     {
-        var cell = CellWith(lane);
+        var cell = FindNonEmptyCell(lane);
         var shelf = _waiting[lane, cell];
         var lease = shelf.First!.Value;
         shelf.RemoveFirst();
@@ -129,21 +130,21 @@ internal sealed class LeaseDispatcher(int cells, bool keepsPlace, TimeProvider t
     }
 
     // A gap longer than the maximum grace period means that the queue was empty, so it is not a latency sample.
-    private void LearnGrace()
+    private void UpdateGracePeriod()
     {
-        if (!_isOnItsWay) return;
-        _isOnItsWay = false;
-        var way = time.GetElapsedTime(_lastOfFull!.Value);
+        if (!_isDeliveryExpected) return;
+        _isDeliveryExpected = false;
+        var way = time.GetElapsedTime(_lastSettledAtLimit!.Value);
         if (way > GraceMax) return;
         var learnt = (_grace + (way * 2)) / 2;
         _grace = learnt < GraceMin ? GraceMin : learnt < GraceMax ? learnt : GraceMax;
     }
 
     // Returns the remaining time during which an interactive ticket may still be in transit.
-    private TimeSpan Expected() =>
-        _lastOfFull is { } last ? _grace - time.GetElapsedTime(last) : TimeSpan.Zero;
+    private TimeSpan GetRemainingGrace() =>
+        _lastSettledAtLimit is { } last ? _grace - time.GetElapsedTime(last) : TimeSpan.Zero;
 
-    private int CellWith(int lane)
+    private int FindNonEmptyCell(int lane)
     {
         for (var step = 0; step < cells; step++)
         {
@@ -160,7 +161,7 @@ internal sealed class LeaseDispatcher(int cells, bool keepsPlace, TimeProvider t
         waiting.TrySetResult();
     }
 
-    private static LinkedList<RabbitLease>[,] Shelves(int cells)
+    private static LinkedList<RabbitLease>[,] CreateBuffers(int cells)
     {
         var shelves = new LinkedList<RabbitLease>[Lanes.All.Count, cells];
         for (var lane = 0; lane < Lanes.All.Count; lane++)

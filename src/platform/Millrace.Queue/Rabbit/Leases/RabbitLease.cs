@@ -8,10 +8,10 @@ internal sealed class RabbitLease(
     QueueMetrics metrics, TimeProvider time) : ILease
 {
     // The broker closes a channel if a delivery stays unacknowledged for 30 minutes (consumer_timeout).
-    private static readonly TimeSpan HoldMax = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan RequeueDelayMax = TimeSpan.FromMinutes(10);
 
     // Only the delivery tag is retained, because the client library owns the body buffer.
-    private readonly ulong _number = delivery.Number;
+    private readonly ulong _deliveryTag = delivery.Number;
     private int _isSettled;
 
     public Ticket Ticket { get; } = ticket;
@@ -22,32 +22,33 @@ internal sealed class RabbitLease(
 
     public async ValueTask<bool> CompleteAsync()
     {
-        if (!TrySettle() || !await Subscription.TakeOutAsync(_number)) return false;
-        metrics.Completed(Ticket.Lane);
+        if (!TrySettle() || !await Subscription.AckAsync(_deliveryTag)) return false;
+        metrics.RecordCompleted(Ticket.Lane);
         return true;
     }
 
     public async ValueTask ReleaseAsync(TimeSpan delay)
     {
         if (!TrySettle()) return;
-        metrics.Released(Ticket.Lane);
-        if (delay > TimeSpan.Zero) dispatcher.Hold(GiveBackAsync(delay < HoldMax ? delay : HoldMax));
-        else await Subscription.GiveBackAsync(_number);
+        metrics.RecordReleased(Ticket.Lane);
+        if (delay > TimeSpan.Zero)
+            dispatcher.TrackDelayedRelease(RequeueAfterDelayAsync(delay < RequeueDelayMax ? delay : RequeueDelayMax));
+        else await Subscription.RequeueAsync(_deliveryTag);
     }
 
     /// <summary>Requeues a prefetched delivery that was never leased to the worker.</summary>
-    internal ValueTask<bool> GiveBackUnseenAsync() => Subscription.GiveBackAsync(_number);
+    internal ValueTask<bool> RequeueUnleasedAsync() => Subscription.RequeueAsync(_deliveryTag);
 
     private bool TrySettle()
     {
         if (Interlocked.Exchange(ref _isSettled, 1) != 0) return false;
-        dispatcher.Settled(Ticket.Lane, Subscription.IsFull);
+        dispatcher.OnLeaseSettled(Ticket.Lane, Subscription.IsFull);
         return true;
     }
 
-    private async Task GiveBackAsync(TimeSpan delay)
+    private async Task RequeueAfterDelayAsync(TimeSpan delay)
     {
         await Task.WhenAny(Task.Delay(delay, time, CancellationToken.None), Subscription.Lost);
-        await Subscription.GiveBackAsync(_number);
+        await Subscription.RequeueAsync(_deliveryTag);
     }
 }

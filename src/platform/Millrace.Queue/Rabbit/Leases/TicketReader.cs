@@ -15,11 +15,11 @@ internal sealed partial class TicketReader(
     /// <summary>Returns the ticket, or null if the message was dead-lettered or requeued instead.</summary>
     public async Task<Ticket?> ReadAsync(int cell, Lane lane, LaneSubscription subscription, LaneDelivery delivery)
     {
-        var reading = TicketText.Read(delivery.Body.Span);
+        var reading = TicketSerializer.Read(delivery.Body.Span);
         var reason = reading.Reason;
         if (reading.Ticket is { } ticket)
         {
-            if (Objection(ticket, cell, lane, delivery) is { } objection)
+            if (GetRejectionReason(ticket, cell, lane, delivery) is { } objection)
             {
                 reason = objection;
             }
@@ -29,11 +29,11 @@ internal sealed partial class TicketReader(
                 return ticket;
             }
         }
-        await ParkAsync(cell, lane, reason, subscription, delivery);
+        await DeadLetterAsync(cell, lane, reason, subscription, delivery);
         return null;
     }
 
-    private string? Objection(Ticket ticket, int cell, Lane lane, LaneDelivery delivery)
+    private string? GetRejectionReason(Ticket ticket, int cell, Lane lane, LaneDelivery delivery)
     {
         if (ticket.Cell != cell || ticket.Lane != lane)
             return $"The ticket belongs to cell {ticket.Cell}, lane {ticket.Lane}, but was found in another queue.";
@@ -42,14 +42,15 @@ internal sealed partial class TicketReader(
             : null;
     }
 
-    private async Task ParkAsync(
+    private async Task DeadLetterAsync(
         int cell, Lane lane, string reason, LaneSubscription subscription, LaneDelivery delivery)
     {
-        var queue = broker.Topology.Name(cell, lane);
+        var queue = broker.Topology.GetQueueName(cell, lane);
         // The body is copied because the client library reuses the buffer after the handler returns, when a late
         // publish attempt may still need it.
-        var home = RabbitTopology.Home(cell, lane);
-        var parked = new Publication(broker.Topology.Dead, home, delivery.Id ?? queue, delivery.Body.ToArray())
+        var home = RabbitTopology.GetPreferredNode(cell, lane);
+        var parked = new Publication(
+            broker.Topology.DeadLetterQueue, home, delivery.Id ?? queue, delivery.Body.ToArray())
         {
             Reason = $"{queue}: {reason}",
         };
@@ -63,9 +64,9 @@ internal sealed partial class TicketReader(
         {
             // The message is requeued below and will be redelivered.
         }
-        if (isStored) await subscription.TakeOutAsync(delivery.Number);
-        else await subscription.GiveBackAsync(delivery.Number);
-        if (isStored) broker.Metrics.Parked();
+        if (isStored) await subscription.AckAsync(delivery.Number);
+        else await subscription.RequeueAsync(delivery.Number);
+        if (isStored) broker.Metrics.RecordDeadLetter();
         LogParked(
             queue, isStored ? "moved to the dead-letter queue" : "requeued because dead-lettering failed", reason);
     }

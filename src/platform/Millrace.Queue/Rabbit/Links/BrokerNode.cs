@@ -14,10 +14,10 @@ internal sealed partial class BrokerNode(
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(100);
 
     // Smoothing divisor of the exponential moving average, which covers roughly the last ten publisher confirms.
-    private const int PaceShare = 8;
+    private const int LatencySmoothing = 8;
 
     private readonly int _seed = random.Next();
-    private long _paceTicks;
+    private long _latencyTicks;
     private volatile NodeSession? _session;
     private volatile string _status = "no connection has been established yet";
 
@@ -25,7 +25,7 @@ internal sealed partial class BrokerNode(
     public NodeSession? Session => _session;
 
     /// <summary>The reason why the node cannot accept messages, or null if it is connected and not blocked.</summary>
-    public string? Unavailable => _session is not { } session ? $"{address.Name}: {_status}"
+    public string? UnavailableReason => _session is not { } session ? $"{address.Name}: {_status}"
         : session.IsBlocked ? $"{address.Name}: publishing is blocked by a memory or disk alarm"
         : null;
 
@@ -33,10 +33,10 @@ internal sealed partial class BrokerNode(
     /// Returns the node's average publisher confirm latency, or the age of the queue's oldest unconfirmed message if
     /// that is greater.
     /// </summary>
-    public TimeSpan Pace(string queue)
+    public TimeSpan GetConfirmLatency(string queue)
     {
-        var usual = TimeSpan.FromTicks(Interlocked.Read(ref _paceTicks));
-        var oldest = _session?.OldestAge(queue) ?? TimeSpan.Zero;
+        var usual = TimeSpan.FromTicks(Interlocked.Read(ref _latencyTicks));
+        var oldest = _session?.GetOldestUnconfirmedAge(queue) ?? TimeSpan.Zero;
         return oldest > usual ? oldest : usual;
     }
 
@@ -47,13 +47,13 @@ internal sealed partial class BrokerNode(
         var backoff = new Backoff(FirstBackoff, options.ReconnectMax);
         while (!cancellationToken.IsCancellationRequested)
         {
-            if (await ServeAsync(cancellationToken)) backoff.Reset();
+            if (await RunSessionAsync(cancellationToken)) backoff.Reset();
             await WaitAsync(jitter.Around(backoff.Next()), cancellationToken);
         }
     }
 
     // Connects and waits until the session ends. Returns whether a connection was established.
-    private async Task<bool> ServeAsync(CancellationToken cancellationToken)
+    private async Task<bool> RunSessionAsync(CancellationToken cancellationToken)
     {
         var session = await TryConnectAsync(cancellationToken);
         if (session is null) return false;
@@ -83,13 +83,13 @@ internal sealed partial class BrokerNode(
         {
             session = await OpenAsync(linked.Token);
             await prepare(session, cancellationToken);
-            metrics.Connected(address.Name, isUp: true);
+            metrics.RecordConnect(address.Name, isUp: true);
             return session;
         }
         catch (Exception exception) when (IsExpected(exception))
         {
-            metrics.Connected(address.Name, isUp: false);
-            if (!cancellationToken.IsCancellationRequested) SetStatus(NodeAddress.Describe(exception));
+            metrics.RecordConnect(address.Name, isUp: false);
+            if (!cancellationToken.IsCancellationRequested) SetStatus(NodeAddress.DescribeFailure(exception));
             if (session is not null) await session.DisposeAsync();
             return null;
         }
@@ -98,7 +98,7 @@ internal sealed partial class BrokerNode(
     // The client library may ignore cancellation, so a connection that opens after the timeout is closed here.
     private async Task<NodeSession> OpenAsync(CancellationToken cancellationToken)
     {
-        var opening = NodeSession.OpenAsync(address, options, time, changed, Confirmed, cancellationToken);
+        var opening = NodeSession.OpenAsync(address, options, time, changed, RecordConfirm, cancellationToken);
         try
         {
             return await opening.WaitAsync(cancellationToken);
@@ -135,16 +135,16 @@ internal sealed partial class BrokerNode(
         }
     }
 
-    private void Confirmed(TimeSpan age)
+    private void RecordConfirm(TimeSpan age)
     {
-        metrics.Confirmed(address.Name, age);
-        var pace = Interlocked.Read(ref _paceTicks);
-        Interlocked.Exchange(ref _paceTicks, pace + ((age.Ticks - pace) / PaceShare));
+        metrics.RecordConfirm(address.Name, age);
+        var pace = Interlocked.Read(ref _latencyTicks);
+        Interlocked.Exchange(ref _latencyTicks, pace + ((age.Ticks - pace) / LatencySmoothing));
     }
 
     /// <summary>Returns whether an exception indicates a node failure or a network failure.</summary>
     public static bool IsExpected(Exception exception) => exception
-        is RabbitMQClientException or QueueDiffersException or IOException or TimeoutException
+        is RabbitMQClientException or QueueMismatchException or IOException or TimeoutException
         or OperationCanceledException or System.Net.Sockets.SocketException or UnauthorizedAccessException
         or System.Security.Cryptography.CryptographicException or InvalidOperationException;
 

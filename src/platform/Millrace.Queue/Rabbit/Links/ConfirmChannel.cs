@@ -14,11 +14,11 @@ internal sealed class ConfirmChannel : IAsyncDisposable
 {
     private readonly IConnection _connection;
     private readonly TimeProvider _time;
-    private readonly TimeSpan _writeLimit;
+    private readonly TimeSpan _writeTimeout;
     private readonly int _inFlightMax;
     private readonly Action<TimeSpan> _confirmed;
-    private readonly Channel<PublishTry> _inbox;
-    private readonly Dictionary<ulong, PublishTry> _unconfirmed = [];
+    private readonly Channel<PublishAttempt> _inbox;
+    private readonly Dictionary<ulong, PublishAttempt> _unconfirmed = [];
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _stop = new();
     private readonly TaskCompletionSource<string> _lost = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -36,10 +36,10 @@ internal sealed class ConfirmChannel : IAsyncDisposable
     {
         _connection = connection;
         _time = time;
-        _writeLimit = options.CallTimeout;
+        _writeTimeout = options.CallTimeout;
         _inFlightMax = options.InFlightMax;
         _confirmed = confirmed;
-        _inbox = Channel.CreateBounded<PublishTry>(options.InFlightMax);
+        _inbox = Channel.CreateBounded<PublishAttempt>(options.InFlightMax);
         _writing = RunAsync();
     }
 
@@ -48,9 +48,9 @@ internal sealed class ConfirmChannel : IAsyncDisposable
 
     /// <summary>
     /// Buffers a publish attempt. Returns false if the in-flight limit is reached. If the channel is lost, the attempt
-    /// completes as <see cref="PublishEnd.Unsent"/>.
+    /// completes as <see cref="PublishOutcome.Unsent"/>.
     /// </summary>
-    public bool TryWrite(PublishTry next)
+    public bool TryWrite(PublishAttempt next)
     {
         lock (_lock)
         {
@@ -58,12 +58,12 @@ internal sealed class ConfirmChannel : IAsyncDisposable
         }
         if (_inbox.Writer.TryWrite(next)) return true;
         if (!_lost.Task.IsCompleted) return false;
-        next.Finish(PublishEnd.Unsent);
+        next.Finish(PublishOutcome.Unsent);
         return true;
     }
 
     /// <summary>Returns the age of the oldest unconfirmed message, or zero if there is none.</summary>
-    public TimeSpan OldestAge()
+    public TimeSpan GetOldestUnconfirmedAge()
     {
         lock (_lock)
         {
@@ -74,10 +74,10 @@ internal sealed class ConfirmChannel : IAsyncDisposable
         }
     }
 
-    /// <summary>Stops publishing. Unconfirmed attempts complete as <see cref="PublishEnd.Unknown"/>.</summary>
+    /// <summary>Stops publishing. Unconfirmed attempts complete as <see cref="PublishOutcome.Unknown"/>.</summary>
     public async ValueTask DisposeAsync()
     {
-        await Lose("closed");
+        await MarkLostAsync("closed");
         await _writing;
         _stop.Dispose();
     }
@@ -86,18 +86,18 @@ internal sealed class ConfirmChannel : IAsyncDisposable
     {
         try
         {
-            var channel = await OpenAsync().WaitAsync(_writeLimit, _time);
+            var channel = await OpenAsync().WaitAsync(_writeTimeout, _time);
             await foreach (var next in _inbox.Reader.ReadAllAsync(_stop.Token))
             {
-                if (next.Publication.IsOver) next.Finish(PublishEnd.Unsent);
+                if (next.Publication.IsAbandoned) next.Finish(PublishOutcome.Unsent);
                 else await WriteAsync(channel, next);
             }
         }
-        catch (Exception exception) when (IsLoss(exception))
+        catch (Exception exception) when (IsChannelFailure(exception))
         {
             // After a failed or timed-out publish, the sequence numbers may no longer match the broker's, so the
             // channel cannot be reused.
-            await Lose(exception.Message);
+            await MarkLostAsync(exception.Message);
         }
     }
 
@@ -106,53 +106,53 @@ internal sealed class ConfirmChannel : IAsyncDisposable
         var settings = new CreateChannelOptions(
             publisherConfirmationsEnabled: true, publisherConfirmationTrackingEnabled: false);
         var channel = await _connection.CreateChannelAsync(settings, _stop.Token);
-        channel.BasicAcksAsync += (_, ack) => Confirm(ack.DeliveryTag, ack.Multiple, PublishEnd.Stored);
-        channel.BasicNacksAsync += (_, nack) => Confirm(nack.DeliveryTag, nack.Multiple, PublishEnd.Refused);
-        channel.BasicReturnAsync += (_, returned) => Return(returned.BasicProperties.MessageId);
-        channel.ChannelShutdownAsync += (_, shutdown) => Lose(shutdown.ReplyText);
+        channel.BasicAcksAsync += (_, ack) => HandleConfirm(ack.DeliveryTag, ack.Multiple, PublishOutcome.Stored);
+        channel.BasicNacksAsync += (_, nack) => HandleConfirm(nack.DeliveryTag, nack.Multiple, PublishOutcome.Refused);
+        channel.BasicReturnAsync += (_, returned) => HandleReturn(returned.BasicProperties.MessageId);
+        channel.ChannelShutdownAsync += (_, shutdown) => MarkLostAsync(shutdown.ReplyText);
         return channel;
     }
 
-    private Task WriteAsync(IChannel channel, PublishTry next)
+    private Task WriteAsync(IChannel channel, PublishAttempt next)
     {
         next.WrittenAt = _time.GetTimestamp();
         lock (_lock)
         {
             _unconfirmed.Add(_next++, next);
         }
-        if (_lost.Task.IsCompleted) return Lose("");
+        if (_lost.Task.IsCompleted) return MarkLostAsync("");
         var publication = next.Publication;
         var written = channel.BasicPublishAsync(
-            "", publication.Queue, mandatory: true, publication.Properties(), publication.Body, _stop.Token);
-        return written.IsCompletedSuccessfully ? Task.CompletedTask : written.AsTask().WaitAsync(_writeLimit, _time);
+            "", publication.Queue, mandatory: true, publication.CreateProperties(), publication.Body, _stop.Token);
+        return written.IsCompletedSuccessfully ? Task.CompletedTask : written.AsTask().WaitAsync(_writeTimeout, _time);
     }
 
-    private Task Confirm(ulong number, bool multiple, PublishEnd end)
+    private Task HandleConfirm(ulong number, bool multiple, PublishOutcome end)
     {
         var now = _time.GetTimestamp();
         lock (_lock)
         {
             if (multiple)
             {
-                for (; _oldest <= number; _oldest++) Confirm(_oldest, end, now);
+                for (; _oldest <= number; _oldest++) HandleConfirm(_oldest, end, now);
             }
             else
             {
-                Confirm(number, end, now);
+                HandleConfirm(number, end, now);
             }
         }
         return Task.CompletedTask;
     }
 
-    private void Confirm(ulong number, PublishEnd end, long now)
+    private void HandleConfirm(ulong number, PublishOutcome end, long now)
     {
         if (!_unconfirmed.Remove(number, out var confirmed)) return;
         _confirmed(_time.GetElapsedTime(confirmed.WrittenAt, now));
-        confirmed.Finish(confirmed.IsReturned ? PublishEnd.Unrouted : end);
+        confirmed.Finish(confirmed.IsReturned ? PublishOutcome.Unrouted : end);
     }
 
     // basic.return arrives before the confirm and carries the message ID but not the sequence number.
-    private Task Return(string? id)
+    private Task HandleReturn(string? id)
     {
         lock (_lock)
         {
@@ -164,7 +164,7 @@ internal sealed class ConfirmChannel : IAsyncDisposable
         return Task.CompletedTask;
     }
 
-    private Task Lose(string reason)
+    private Task MarkLostAsync(string reason)
     {
         var isFirst = _lost.TrySetResult(reason);
         _inbox.Writer.TryComplete();
@@ -172,15 +172,15 @@ internal sealed class ConfirmChannel : IAsyncDisposable
         {
             foreach (var unconfirmed in _unconfirmed.Values)
             {
-                unconfirmed.Finish(PublishEnd.Unknown);
+                unconfirmed.Finish(PublishOutcome.Unknown);
             }
             _unconfirmed.Clear();
         }
-        while (_inbox.Reader.TryRead(out var unsent)) unsent.Finish(PublishEnd.Unsent);
+        while (_inbox.Reader.TryRead(out var unsent)) unsent.Finish(PublishOutcome.Unsent);
         return isFirst ? _stop.CancelAsync() : Task.CompletedTask;
     }
 
-    private static bool IsLoss(Exception exception) => exception
+    private static bool IsChannelFailure(Exception exception) => exception
         is OperationCanceledException or TimeoutException or IOException
         or System.Net.Sockets.SocketException or ChannelClosedException or ObjectDisposedException
         or InvalidOperationException or RabbitMQClientException;

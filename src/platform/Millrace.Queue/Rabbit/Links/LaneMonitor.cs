@@ -7,7 +7,7 @@ namespace Millrace.Queue.Rabbit.Links;
 /// <param name="lengthMax">The queue length limit.</param>
 internal sealed class LaneMonitor(long lengthMax, TimeProvider time)
 {
-    private static readonly TimeSpan Lately = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan RecentWindow = TimeSpan.FromSeconds(5);
 
     private long _late;
     private long _confirmed;
@@ -33,12 +33,12 @@ internal sealed class LaneMonitor(long lengthMax, TimeProvider time)
     }
 
     /// <summary>Whether the queue had ready messages within the last 5 seconds.</summary>
-    public bool HasWaited
+    public bool HasRecentBacklog
     {
         get
         {
             var waited = Interlocked.Read(ref _waited);
-            return waited != 0 && time.GetElapsedTime(waited) < Lately;
+            return waited != 0 && time.GetElapsedTime(waited) < RecentWindow;
         }
     }
 
@@ -46,19 +46,19 @@ internal sealed class LaneMonitor(long lengthMax, TimeProvider time)
     /// How long every poll has found ready messages, up to the last poll. Zero if the queue is empty or no recent poll
     /// succeeded, which happens when the queue has no leader.
     /// </summary>
-    public TimeSpan HasTicketsFor
+    public TimeSpan BacklogDuration
     {
         get
         {
             var (since, seen) = (Interlocked.Read(ref _waitsSince), Interlocked.Read(ref _seen));
-            return since != 0 && seen >= since && time.GetElapsedTime(seen) < Lately
+            return since != 0 && seen >= since && time.GetElapsedTime(seen) < RecentWindow
                 ? time.GetElapsedTime(since, seen)
                 : TimeSpan.Zero;
         }
     }
 
     /// <summary>The wait time of the most recently delivered ticket, or zero if the queue is empty.</summary>
-    public TimeSpan Waited
+    public TimeSpan LastWaitTime
     {
         get => Depth > 0 ? TimeSpan.FromTicks(Interlocked.Read(ref _waitTicks)) : TimeSpan.Zero;
         set => Interlocked.Exchange(ref _waitTicks, Math.Max(0, value.Ticks));
@@ -71,18 +71,18 @@ internal sealed class LaneMonitor(long lengthMax, TimeProvider time)
     public bool IsFull => Depth >= lengthMax - (lengthMax / 4);
 
     /// <summary>Whether a publisher confirm timed out recently and no confirm has arrived since.</summary>
-    public bool IsLate
+    public bool IsConfirmOverdue
     {
         get
         {
             var late = Interlocked.Read(ref _late);
-            return late != 0 && late > Interlocked.Read(ref _confirmed) && time.GetElapsedTime(late) < Lately;
+            return late != 0 && late > Interlocked.Read(ref _confirmed) && time.GetElapsedTime(late) < RecentWindow;
         }
     }
 
     /// <summary>Records that a publisher confirm timed out.</summary>
-    public void Late() => Interlocked.Exchange(ref _late, time.GetTimestamp());
+    public void RecordConfirmTimeout() => Interlocked.Exchange(ref _late, time.GetTimestamp());
 
     /// <summary>Records that a publisher confirm arrived.</summary>
-    public void Confirmed() => Interlocked.Exchange(ref _confirmed, time.GetTimestamp());
+    public void RecordConfirm() => Interlocked.Exchange(ref _confirmed, time.GetTimestamp());
 }

@@ -14,7 +14,7 @@ internal sealed class NodeAddress(Uri node, RabbitQueueOptions options)
     private bool IsTls => node.Scheme == "amqps";
 
     /// <summary>The node's <c>host:port</c>, used in logs, metrics and status messages.</summary>
-    public string Name { get; } = $"{node.Host}:{PortOf(node)}";
+    public string Name { get; } = $"{node.Host}:{GetPort(node)}";
 
     /// <summary>
     /// Opens a connection with automatic recovery disabled. Callers handle a lost connection by switching to another
@@ -27,8 +27,8 @@ internal sealed class NodeAddress(Uri node, RabbitQueueOptions options)
         {
             AutomaticRecoveryEnabled = false,
             TopologyRecoveryEnabled = false,
-            UserName = Secret(options.UserFile, RabbitQueueOptions.UserVariable),
-            Password = Secret(options.PasswordFile, RabbitQueueOptions.PasswordVariable),
+            UserName = ReadSecret(options.UserFile, RabbitQueueOptions.UserVariable),
+            Password = ReadSecret(options.PasswordFile, RabbitQueueOptions.PasswordVariable),
             VirtualHost = options.VirtualHost,
             RequestedHeartbeat = options.Heartbeat,
             RequestedConnectionTimeout = options.ConnectTimeout,
@@ -37,18 +37,18 @@ internal sealed class NodeAddress(Uri node, RabbitQueueOptions options)
             SocketReadTimeout = options.CallTimeout,
             SocketWriteTimeout = options.CallTimeout,
         };
-        var endpoint = new AmqpTcpEndpoint(node.Host, PortOf(node), IsTls ? Tls() : new SslOption());
+        var endpoint = new AmqpTcpEndpoint(node.Host, GetPort(node), IsTls ? CreateTlsOptions() : new SslOption());
         return factory.CreateConnectionAsync([endpoint], purpose, cancellationToken);
     }
 
-    private static int PortOf(Uri node) => node switch
+    private static int GetPort(Uri node) => node switch
     {
         { Port: > 0 } => node.Port,
         { Scheme: "amqps" } => TlsPort,
         _ => PlainPort,
     };
 
-    private static string Secret(string? file, string variable)
+    private static string ReadSecret(string? file, string variable)
     {
         if (file is not null) return File.ReadAllText(file).Trim();
         return Environment.GetEnvironmentVariable(variable)
@@ -56,18 +56,19 @@ internal sealed class NodeAddress(Uri node, RabbitQueueOptions options)
                 $"RabbitMQ credentials are missing. Configure a credentials file or set the variable {variable}.");
     }
 
-    private SslOption Tls()
+    private SslOption CreateTlsOptions()
     {
         var tls = new SslOption { Enabled = true, ServerName = options.ServerName ?? node.Host };
         if (options.ClientCertificateFile is { } certificate)
             tls.Certs = [X509Certificate2.CreateFromPemFile(certificate, options.ClientKeyFile)];
-        if (options.CaFile is { } authorities) tls.CertificateValidationCallback = Trusting(authorities);
+        if (options.CaFile is { } authorities)
+            tls.CertificateValidationCallback = CreateCertificateValidator(authorities);
         return tls;
     }
 
     // .NET has already verified the host name. Only the chain is rebuilt, against the configured certificate
     // authorities.
-    private static RemoteCertificateValidationCallback Trusting(string authorities)
+    private static RemoteCertificateValidationCallback CreateCertificateValidator(string authorities)
     {
         var trusted = new X509Certificate2Collection();
         trusted.ImportFromPemFile(authorities);
@@ -86,7 +87,7 @@ internal sealed class NodeAddress(Uri node, RabbitQueueOptions options)
     }
 
     /// <summary>Describes a connection failure for the operator. The text never contains secrets.</summary>
-    public static string Describe(Exception exception)
+    public static string DescribeFailure(Exception exception)
     {
         for (var cause = exception; cause is not null; cause = cause.InnerException)
         {
@@ -97,7 +98,7 @@ internal sealed class NodeAddress(Uri node, RabbitQueueOptions options)
             if (cause is CryptographicException) return $"a certificate file cannot be read: {cause.Message}";
             if (cause is OperationCanceledException or TimeoutException) return "the node did not respond in time";
             if (cause.InnerException is null && cause is not AggregateException) return cause.Message;
-            if (cause is AggregateException { InnerExceptions: [var first, ..] }) return Describe(first);
+            if (cause is AggregateException { InnerExceptions: [var first, ..] }) return DescribeFailure(first);
         }
         return exception.Message;
     }

@@ -5,7 +5,7 @@ namespace Millrace.Queue.Rabbit.Links;
 /// <param name="Pace">
 /// The publisher confirm latency, which is at least the age of the oldest unconfirmed message.
 /// </param>
-internal readonly record struct NodePace(bool IsUsable, TimeSpan Pace);
+internal readonly record struct NodePublishState(bool IsUsable, TimeSpan Pace);
 
 /// <summary>
 /// Selects the node for the next publish. The queue's preferred node is used unless it is unavailable or much slower
@@ -19,17 +19,17 @@ internal static class NodeSelector
     /// <summary>
     /// One in this many messages is a probe. The value is prime so that it does not align with the rotation of cells.
     /// </summary>
-    public const int StrayTurn = 17;
+    public const int ProbeInterval = 17;
 
     /// <summary>Latency differences below this value are ignored.</summary>
-    public static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(20);
+    public static readonly TimeSpan LatencyTolerance = TimeSpan.FromMilliseconds(20);
 
     private const int SlowFactor = 3;
 
     /// <summary>Returns the index of the selected node, or -1 if no node is usable.</summary>
     /// <param name="home">The non-negative index of the queue's preferred node.</param>
     /// <param name="turn">A counter that the caller increments for each publish.</param>
-    public static int Choose(ReadOnlySpan<NodePace> nodes, int home, uint turn)
+    public static int Choose(ReadOnlySpan<NodePublishState> nodes, int home, uint turn)
     {
         var best = TimeSpan.MaxValue;
         foreach (var node in nodes)
@@ -37,8 +37,8 @@ internal static class NodeSelector
             if (node.IsUsable && node.Pace < best) best = node.Pace;
         }
         if (best == TimeSpan.MaxValue) return -1;
-        var strays = turn % StrayTurn == 0;
-        var first = home + (strays ? (int)(turn / StrayTurn % (uint)nodes.Length) : 0);
+        var strays = turn % ProbeInterval == 0;
+        var first = home + (strays ? (int)(turn / ProbeInterval % (uint)nodes.Length) : 0);
         for (var step = 0; step < nodes.Length; step++)
         {
             var index = (first + step) % nodes.Length;
@@ -47,5 +47,5 @@ internal static class NodeSelector
         return -1;
     }
 
-    private static bool IsSlow(TimeSpan pace, TimeSpan best) => pace > (best * SlowFactor) + Grace;
+    private static bool IsSlow(TimeSpan pace, TimeSpan best) => pace > (best * SlowFactor) + LatencyTolerance;
 }

@@ -9,7 +9,7 @@ namespace Millrace.Queue.Rabbit.Links;
 /// </summary>
 internal sealed class NodeSession : IAsyncDisposable
 {
-    private static readonly TimeSpan CloseLimit = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(1);
 
     private readonly TimeProvider _time;
     private readonly IConnection _publishing;
@@ -32,8 +32,8 @@ internal sealed class NodeSession : IAsyncDisposable
         _publishing = publishing;
         _consuming = consuming;
         Ended = _ended.Token;
-        publishing.ConnectionShutdownAsync += (_, reason) => LoseAsync(reason.ReplyText);
-        consuming.ConnectionShutdownAsync += (_, reason) => LoseAsync(reason.ReplyText);
+        publishing.ConnectionShutdownAsync += (_, reason) => MarkLostAsync(reason.ReplyText);
+        consuming.ConnectionShutdownAsync += (_, reason) => MarkLostAsync(reason.ReplyText);
     }
 
     public NodeAddress Address { get; }
@@ -59,7 +59,7 @@ internal sealed class NodeSession : IAsyncDisposable
         {
             var consuming = await address.ConnectAsync("millrace consume", cancellationToken);
             var session = new NodeSession(address, publishing, consuming, options, time, confirmed);
-            session.Watch(changed);
+            session.SubscribeToBlockedEvents(changed);
             return session;
         }
         catch
@@ -74,17 +74,17 @@ internal sealed class NodeSession : IAsyncDisposable
         _consuming.CreateChannelAsync(cancellationToken: cancellationToken);
 
     /// <summary>Buffers a publish attempt. Returns false if the in-flight limit for its queue is reached.</summary>
-    public bool TryWrite(PublishTry next) =>
+    public bool TryWrite(PublishAttempt next) =>
         _publishers.GetOrAdd(next.Publication.Queue, _ => new Lazy<ConfirmChannel>(OpenPublisher)).Value.TryWrite(next);
 
     /// <summary>Returns the age of the oldest unconfirmed message for a queue.</summary>
-    public TimeSpan OldestAge(string queue) =>
-        _publishers.TryGetValue(queue, out var publisher) ? publisher.Value.OldestAge() : TimeSpan.Zero;
+    public TimeSpan GetOldestUnconfirmedAge(string queue) =>
+        _publishers.TryGetValue(queue, out var publisher) ? publisher.Value.GetOldestUnconfirmedAge() : TimeSpan.Zero;
 
     /// <summary>Closes both connections, which requeues all unacknowledged deliveries.</summary>
     public async ValueTask DisposeAsync()
     {
-        await LoseAsync("closed");
+        await MarkLostAsync("closed");
         await Task.WhenAll(_publishers.Values.Select(publisher => publisher.Value.DisposeAsync().AsTask()));
         await Task.WhenAll(CloseAsync(_publishing, _time), CloseAsync(_consuming, _time));
     }
@@ -92,27 +92,27 @@ internal sealed class NodeSession : IAsyncDisposable
     private ConfirmChannel OpenPublisher()
     {
         var publisher = new ConfirmChannel(_publishing, _options, _time, _confirmed);
-        _ = LoseWithAsync(publisher);
+        _ = PropagateChannelLossAsync(publisher);
         return publisher;
     }
 
     // This task is not awaited. It completes when the channel is lost and cannot fail.
-    private async Task LoseWithAsync(ConfirmChannel publisher) => await LoseAsync(await publisher.Lost);
+    private async Task PropagateChannelLossAsync(ConfirmChannel publisher) => await MarkLostAsync(await publisher.Lost);
 
-    private void Watch(Action changed)
+    private void SubscribeToBlockedEvents(Action changed)
     {
-        _publishing.ConnectionBlockedAsync += (_, _) => BlockAsync(true, changed);
-        _publishing.ConnectionUnblockedAsync += (_, _) => BlockAsync(false, changed);
+        _publishing.ConnectionBlockedAsync += (_, _) => SetBlockedAsync(true, changed);
+        _publishing.ConnectionUnblockedAsync += (_, _) => SetBlockedAsync(false, changed);
     }
 
-    private Task BlockAsync(bool isBlocked, Action changed)
+    private Task SetBlockedAsync(bool isBlocked, Action changed)
     {
         _isBlocked = isBlocked;
         changed();
         return Task.CompletedTask;
     }
 
-    private Task LoseAsync(string reason) => _lost.TrySetResult(reason) ? _ended.CancelAsync() : Task.CompletedTask;
+    private Task MarkLostAsync(string reason) => _lost.TrySetResult(reason) ? _ended.CancelAsync() : Task.CompletedTask;
 
     /// <summary>
     /// Closes a connection. The socket is closed even if the node does not respond to connection.close.
@@ -122,8 +122,8 @@ internal sealed class NodeSession : IAsyncDisposable
         try
         {
             await connection.CloseAsync(
-                    Constants.ReplySuccess, "closed", CloseLimit, abort: true, CancellationToken.None)
-                .WaitAsync(CloseLimit * 2, time);
+                    Constants.ReplySuccess, "closed", CloseTimeout, abort: true, CancellationToken.None)
+                .WaitAsync(CloseTimeout * 2, time);
         }
         catch (Exception exception) when (exception is TimeoutException or OperationCanceledException or IOException)
         {

@@ -3,7 +3,7 @@ using RabbitMQ.Client;
 namespace Millrace.Queue.Rabbit.Links;
 
 /// <summary>The outcome of one publish attempt.</summary>
-internal enum PublishEnd
+internal enum PublishOutcome
 {
     /// <summary>The broker confirmed the message, so a majority of replicas has it on disk.</summary>
     Stored,
@@ -32,14 +32,14 @@ internal enum PublishEnd
 internal sealed class Publication(string queue, int home, string id, ReadOnlyMemory<byte> body)
 {
     private volatile bool _isOver;
-    private volatile PublishTry? _stored;
-    private PublishTry? _current;
+    private volatile PublishAttempt? _stored;
+    private PublishAttempt? _current;
 
     /// <summary>The name of the target queue.</summary>
     public string Queue { get; } = queue;
 
     /// <summary>The index of the preferred node, which is the same for all messages to a queue.</summary>
-    public int Home { get; } = home;
+    public int PreferredNode { get; } = home;
 
     /// <summary>The message ID, used to match a basic.return to this message.</summary>
     public string Id { get; } = id;
@@ -49,19 +49,19 @@ internal sealed class Publication(string queue, int home, string id, ReadOnlyMem
     /// <summary>
     /// Whether the caller has stopped waiting. Attempts that have not been sent yet are then skipped.
     /// </summary>
-    public bool IsOver => _isOver;
+    public bool IsAbandoned => _isOver;
 
     /// <summary>The reason for dead-lettering the message, or null for a normal message.</summary>
     public string? Reason { get; init; }
 
     /// <summary>The number of attempts so far.</summary>
-    public int Tries { get; private set; }
+    public int AttemptCount { get; private set; }
 
     /// <summary>
     /// Creates the message properties. Each attempt needs a new instance because the client library modifies it. The
     /// header table is supplied so that the library does not create its own.
     /// </summary>
-    public BasicProperties Properties()
+    public BasicProperties CreateProperties()
     {
         var headers = new Dictionary<string, object?>();
         if (Reason is not null) headers["x-millrace-reason"] = Reason;
@@ -69,36 +69,37 @@ internal sealed class Publication(string queue, int home, string id, ReadOnlyMem
     }
 
     /// <summary>Starts a new attempt. An earlier attempt may still be confirmed.</summary>
-    public PublishTry Next()
+    public PublishAttempt BeginAttempt()
     {
-        Tries++;
-        var next = new PublishTry(this);
+        AttemptCount++;
+        var next = new PublishAttempt(this);
         Volatile.Write(ref _current, next);
-        if (_stored is not null) next.Settle(PublishEnd.Stored);
+        if (_stored is not null) next.Settle(PublishOutcome.Stored);
         return next;
     }
 
     /// <summary>Records that the caller has stopped waiting.</summary>
-    public void Over() => _isOver = true;
+    public void Abandon() => _isOver = true;
 
     // A confirm for any attempt also completes the current attempt.
-    internal void Ended(PublishTry ended, PublishEnd end)
+    internal void OnAttemptFinished(PublishAttempt ended, PublishOutcome end)
     {
-        if (end != PublishEnd.Stored) return;
+        if (end != PublishOutcome.Stored) return;
         _stored = ended;
-        if (Volatile.Read(ref _current) is { } current && current != ended) current.Settle(PublishEnd.Stored);
+        if (Volatile.Read(ref _current) is { } current && current != ended) current.Settle(PublishOutcome.Stored);
     }
 }
 
 /// <summary>One attempt to publish a message through one node.</summary>
-internal sealed class PublishTry(Publication publication)
+internal sealed class PublishAttempt(Publication publication)
 {
-    private readonly TaskCompletionSource<PublishEnd> _end = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<PublishOutcome> _end = new(
+        TaskCreationOptions.RunContinuationsAsynchronously);
 
     public Publication Publication { get; } = publication;
 
     /// <summary>Completes with the outcome of the attempt.</summary>
-    public Task<PublishEnd> End => _end.Task;
+    public Task<PublishOutcome> End => _end.Task;
 
     /// <summary>The <see cref="TimeProvider"/> timestamp at which the message was sent.</summary>
     public long WrittenAt { get; set; }
@@ -107,11 +108,11 @@ internal sealed class PublishTry(Publication publication)
     public bool IsReturned { get; set; }
 
     /// <summary>Completes the attempt. Only the first outcome is used.</summary>
-    public void Finish(PublishEnd end)
+    public void Finish(PublishOutcome end)
     {
         Settle(end);
-        Publication.Ended(this, end);
+        Publication.OnAttemptFinished(this, end);
     }
 
-    internal void Settle(PublishEnd end) => _end.TrySetResult(end);
+    internal void Settle(PublishOutcome end) => _end.TrySetResult(end);
 }

@@ -18,7 +18,7 @@ internal sealed record QueueDeclaration(string Name, IReadOnlyDictionary<string,
         && reason.ReplyText.Contains("no queue '", StringComparison.Ordinal);
 
     /// <summary>Declares the queue, which creates it or verifies that the existing queue is equivalent.</summary>
-    /// <exception cref="QueueDiffersException">
+    /// <exception cref="QueueMismatchException">
     /// The queue exists with different properties. The broker closes the channel.
     /// </exception>
     public async Task DeclareAsync(IChannel channel, CancellationToken cancellationToken)
@@ -32,13 +32,13 @@ internal sealed record QueueDeclaration(string Name, IReadOnlyDictionary<string,
         catch (OperationInterruptedException exception)
             when (exception.ShutdownReason is { ReplyCode: PreconditionFailed } reason)
         {
-            throw new QueueDiffersException(Name, reason.ReplyText);
+            throw new QueueMismatchException(Name, reason.ReplyText);
         }
     }
 }
 
 /// <summary>Thrown when a queue already exists with a different type or different arguments.</summary>
-internal sealed class QueueDiffersException(string queue, string found) : Exception(
+internal sealed class QueueMismatchException(string queue, string found) : Exception(
     $"the queue '{queue}' already exists with a different type or arguments ({found}). Use the same queue settings "
     + $"on all edges and workers, drain and delete the queue (rabbitmqctl delete_queue {queue}), or set a different "
     + "QueuePrefix or VirtualHost");

@@ -36,13 +36,13 @@ public sealed partial class RabbitBroker : IAsyncDisposable
         _topology = new RabbitTopology(_options);
         _turn = random.Next();
         _nodes = [.. _options.Nodes.Select(node => new BrokerNode(
-            new NodeAddress(node, _options), _options, metrics, time, random, DeclareAsync, Changed, logger))];
+            new NodeAddress(node, _options), _options, metrics, time, random, DeclareAsync, NotifyChanged, logger))];
     }
 
     /// <summary>A message that lists why each node is unavailable, or null if at least one node is available.</summary>
-    public string? Unavailable => _nodes.Any(node => node.Unavailable is null)
+    public string? UnavailableReason => _nodes.Any(node => node.UnavailableReason is null)
         ? null
-        : "No RabbitMQ node is available. " + string.Join("; ", _nodes.Select(node => node.Unavailable)) + ".";
+        : "No RabbitMQ node is available. " + string.Join("; ", _nodes.Select(node => node.UnavailableReason)) + ".";
 
     internal RabbitMetrics Metrics { get; }
 
@@ -82,11 +82,11 @@ public sealed partial class RabbitBroker : IAsyncDisposable
     /// <param name="not">
     /// The node used for the previous attempt. It is selected again only if there is no alternative.
     /// </param>
-    internal NodeSession? ToPublish(string queue, int home, NodeSession? not)
+    internal NodeSession? SelectPublishNode(string queue, int home, NodeSession? not)
     {
         var turn = (uint)Interlocked.Increment(ref _turn);
         var sessions = Array.ConvertAll(_nodes, node => node.Session is { IsBlocked: false } session ? session : null);
-        var paces = Array.ConvertAll(_nodes, node => node.Pace(queue));
+        var paces = Array.ConvertAll(_nodes, node => node.GetConfirmLatency(queue));
         // A node with an overdue confirm does not need to be probed, because that confirm will signal its recovery.
         return Choose(session => session != not, pace => pace < _options.ConfirmTimeout)
             ?? Choose(session => session != not, _ => true)
@@ -94,7 +94,7 @@ public sealed partial class RabbitBroker : IAsyncDisposable
 
         NodeSession? Choose(Predicate<NodeSession> mayTake, Predicate<TimeSpan> mayWait)
         {
-            Span<NodePace> states = stackalloc NodePace[_nodes.Length];
+            Span<NodePublishState> states = stackalloc NodePublishState[_nodes.Length];
             for (var i = 0; i < states.Length; i++)
                 states[i] = new(sessions[i] is { } one && mayTake(one) && mayWait(paces[i]), paces[i]);
             var chosen = NodeSelector.Choose(states, home, turn);
@@ -103,14 +103,15 @@ public sealed partial class RabbitBroker : IAsyncDisposable
     }
 
     /// <summary>Returns whether any node has no overdue confirm for the queue, so that republishing may help.</summary>
-    internal bool HasPromptNode(string queue) => Array.Exists(
-        _nodes, node => node.Session is { IsBlocked: false } && node.Pace(queue) < _options.ConfirmTimeout);
+    internal bool HasResponsiveNode(string queue) => Array.Exists(
+        _nodes,
+        node => node.Session is { IsBlocked: false } && node.GetConfirmLatency(queue) < _options.ConfirmTimeout);
 
     /// <summary>Waits for a connected node to consume from. Nodes that block publishing are eligible.</summary>
     /// <param name="turn">
     /// The non-negative index at which the search starts: the queue's preferred node, plus one for each failure.
     /// </param>
-    internal async Task<NodeSession> ToConsumeAsync(int turn, CancellationToken cancellationToken)
+    internal async Task<NodeSession> GetConsumerNodeAsync(int turn, CancellationToken cancellationToken)
     {
         while (true)
         {
@@ -138,7 +139,7 @@ public sealed partial class RabbitBroker : IAsyncDisposable
     }
 
     /// <summary>Redeclares a queue that was found to be missing.</summary>
-    internal async Task DeclareAgainAsync(string queue, NodeSession session, CancellationToken cancellationToken)
+    internal async Task RedeclareAsync(string queue, NodeSession session, CancellationToken cancellationToken)
     {
         if (_declared.TryRemove(queue, out _)) LogMissing(queue);
         await DeclareAsync(session, cancellationToken);
@@ -166,7 +167,7 @@ public sealed partial class RabbitBroker : IAsyncDisposable
         }
     }
 
-    private void Changed()
+    private void NotifyChanged()
     {
         var before = Interlocked.Exchange(
             ref _changed, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));

@@ -21,27 +21,27 @@ public sealed class RabbitMetrics
         _republished = _meter.CreateCounter<long>(
             "millrace.queue.rabbit.republished", "{ticket}",
             "Number of tickets republished because a publisher confirm timed out or was lost.")
-            .FromZero();
+            .InitializeToZero();
         _connects = _meter.CreateCounter<long>(
             "millrace.queue.rabbit.connects", "{connect}", "Number of connection attempts, by node and outcome.")
-            .FromZero(("node", "outcome"), Connects(options.Value));
+            .InitializeToZero(("node", "outcome"), GetConnectTagValues(options.Value));
         _parked = _meter.CreateCounter<long>(
             "millrace.queue.rabbit.parked", "{message}",
             "Number of invalid or repeatedly redelivered messages moved to the dead-letter queue.")
-            .FromZero();
+            .InitializeToZero();
     }
 
-    internal void Confirmed(string node, TimeSpan time) =>
+    internal void RecordConfirm(string node, TimeSpan time) =>
         _confirm.Record(time.TotalSeconds, new KeyValuePair<string, object?>("node", node));
 
-    internal void Republished() => _republished.Add(1);
+    internal void RecordRepublish() => _republished.Add(1);
 
-    internal void Connected(string node, bool isUp) => _connects.Add(
+    internal void RecordConnect(string node, bool isUp) => _connects.Add(
         1,
         new KeyValuePair<string, object?>("node", node),
         new KeyValuePair<string, object?>("outcome", isUp ? "up" : "failed"));
 
-    private static IEnumerable<(string Node, string Outcome)> Connects(RabbitQueueOptions options) =>
+    private static IEnumerable<(string Node, string Outcome)> GetConnectTagValues(RabbitQueueOptions options) =>
         options.Nodes.Select(node => new NodeAddress(node, options).Name)
             .SelectMany(node => new[] { (node, "up"), (node, "failed") });
 
@@ -49,5 +49,5 @@ public sealed class RabbitMetrics
         "millrace.queue.rabbit.poison.behind", () => isBehind() ? 1 : 0,
         description: "1 while this process is not up to date with the poison ledger stream, otherwise 0.");
 
-    internal void Parked() => _parked.Add(1);
+    internal void RecordDeadLetter() => _parked.Add(1);
 }

@@ -9,8 +9,8 @@ namespace Millrace.Queue.Rabbit.Links;
 internal sealed class RabbitPublisher(RabbitBroker broker, RabbitQueueOptions options, TimeProvider time)
 {
     // The confirm timeout doubles up to this limit, so that a long outage does not fill the queues with duplicates.
-    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan ConfirmTimeoutMax = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
     /// Publishes a message. Returns true when it is confirmed, or false if it was not stored because the queue or the
@@ -28,15 +28,15 @@ internal sealed class RabbitPublisher(RabbitBroker broker, RabbitQueueOptions op
     {
         try
         {
-            return await TryAllAsync(publication, lane, cancellationToken);
+            return await PublishWithRetriesAsync(publication, lane, cancellationToken);
         }
         finally
         {
-            publication.Over();
+            publication.Abandon();
         }
     }
 
-    private async Task<bool> TryAllAsync(
+    private async Task<bool> PublishWithRetriesAsync(
         Publication publication, LaneMonitor? lane, CancellationToken cancellationToken)
     {
         var (wait, mayBeStored) = (options.ConfirmTimeout, false);
@@ -44,54 +44,56 @@ internal sealed class RabbitPublisher(RabbitBroker broker, RabbitQueueOptions op
         while (true)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            node = broker.ToPublish(publication.Queue, publication.Home, not: node);
-            if (mayBeStored && node is not null) broker.Metrics.Republished();
-            var (end, isLate) = await TryAsync(publication, node, lane, wait, cancellationToken);
-            if (Verdict(end, mayBeStored, lane) is { } verdict) return verdict;
-            mayBeStored |= end == PublishEnd.Unknown;
-            if (isLate) wait = wait * 2 < WaitMax ? wait * 2 : WaitMax;
-            if (end == PublishEnd.Unrouted) await DeclareAsync(publication, node!, cancellationToken);
-            if (end != PublishEnd.Unknown) await broker.WaitForChangeAsync(LookAgain, cancellationToken);
+            node = broker.SelectPublishNode(publication.Queue, publication.PreferredNode, not: node);
+            if (mayBeStored && node is not null) broker.Metrics.RecordRepublish();
+            var (end, isLate) = await AttemptAsync(publication, node, lane, wait, cancellationToken);
+            if (GetFinalResult(end, mayBeStored, lane) is { } verdict) return verdict;
+            mayBeStored |= end == PublishOutcome.Unknown;
+            if (isLate) wait = wait * 2 < ConfirmTimeoutMax ? wait * 2 : ConfirmTimeoutMax;
+            if (end == PublishOutcome.Unrouted) await DeclareAsync(publication, node!, cancellationToken);
+            if (end != PublishOutcome.Unknown) await broker.WaitForChangeAsync(RetryInterval, cancellationToken);
         }
     }
 
     // A rejection guarantees that the message is not stored, so it is reported only if no earlier attempt can still
     // succeed.
-    private static bool? Verdict(PublishEnd end, bool mayBeStored, LaneMonitor? lane) => end switch
+    private static bool? GetFinalResult(PublishOutcome end, bool mayBeStored, LaneMonitor? lane) => end switch
     {
-        PublishEnd.Stored => true,
-        PublishEnd.Crowded when !mayBeStored => false,
-        PublishEnd.Refused when !mayBeStored && lane is not { IsFull: false } => false,
+        PublishOutcome.Stored => true,
+        PublishOutcome.Crowded when !mayBeStored => false,
+        PublishOutcome.Refused when !mayBeStored && lane is not { IsFull: false } => false,
         _ => null,
     };
 
-    private async Task<(PublishEnd End, bool IsLate)> TryAsync(
+    private async Task<(PublishOutcome End, bool IsLate)> AttemptAsync(
         Publication publication, NodeSession? node, LaneMonitor? lane, TimeSpan wait,
         CancellationToken cancellationToken)
     {
-        var next = publication.Next();
-        if (node is null) return (broker.IsBlocked ? PublishEnd.Crowded : Unless(next, PublishEnd.Unsent), false);
-        if (!node.TryWrite(next)) return (Unless(next, PublishEnd.Crowded), false);
+        var next = publication.BeginAttempt();
+        if (node is null) return (broker.IsBlocked
+            ? PublishOutcome.Crowded
+            : GetOutcomeUnlessStored(next, PublishOutcome.Unsent), false);
+        if (!node.TryWrite(next)) return (GetOutcomeUnlessStored(next, PublishOutcome.Crowded), false);
         try
         {
             return (await next.End.WaitAsync(wait, time, cancellationToken), false);
         }
-        catch (TimeoutException) when (!broker.HasPromptNode(publication.Queue))
+        catch (TimeoutException) when (!broker.HasResponsiveNode(publication.Queue))
         {
             // All nodes are slow, so the queue probably has no leader. Keep waiting instead of republishing, because
             // every copy would be stored once a leader is elected.
-            lane?.Late();
-            return await EndAsync(next, wait * 2, cancellationToken);
+            lane?.RecordConfirmTimeout();
+            return await WaitForConfirmAsync(next, wait * 2, cancellationToken);
         }
         catch (TimeoutException)
         {
-            lane?.Late();
-            return (PublishEnd.Unknown, true);
+            lane?.RecordConfirmTimeout();
+            return (PublishOutcome.Unknown, true);
         }
     }
 
-    private async Task<(PublishEnd End, bool IsLate)> EndAsync(
-        PublishTry written, TimeSpan wait, CancellationToken cancellationToken)
+    private async Task<(PublishOutcome End, bool IsLate)> WaitForConfirmAsync(
+        PublishAttempt written, TimeSpan wait, CancellationToken cancellationToken)
     {
         try
         {
@@ -99,22 +101,22 @@ internal sealed class RabbitPublisher(RabbitBroker broker, RabbitQueueOptions op
         }
         catch (TimeoutException)
         {
-            return (PublishEnd.Unknown, true);
+            return (PublishOutcome.Unknown, true);
         }
     }
 
     // An earlier attempt may have been confirmed in the meantime.
-    private static PublishEnd Unless(PublishTry next, PublishEnd end) =>
-        next.End.IsCompleted ? PublishEnd.Stored : end;
+    private static PublishOutcome GetOutcomeUnlessStored(PublishAttempt next, PublishOutcome end) =>
+        next.End.IsCompleted ? PublishOutcome.Stored : end;
 
     private async Task DeclareAsync(Publication publication, NodeSession node, CancellationToken cancellationToken)
     {
         try
         {
-            await broker.DeclareAgainAsync(publication.Queue, node, cancellationToken);
+            await broker.RedeclareAsync(publication.Queue, node, cancellationToken);
         }
         catch (Exception exception) when (exception
-            is RabbitMQClientException or QueueDiffersException or TimeoutException or IOException)
+            is RabbitMQClientException or QueueMismatchException or TimeoutException or IOException)
         {
             // The next attempt shows whether the queue is still missing.
         }

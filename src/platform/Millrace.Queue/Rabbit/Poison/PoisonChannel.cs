@@ -50,12 +50,13 @@ internal sealed partial class PoisonChannel(
 
     /// <summary>Publishes events and waits until they have been read back.</summary>
     public Task StoreAsync(IReadOnlyList<PendingEvent> events, CancellationToken cancellationToken) => WriteAsync(
-        [.. events.Select(one => new Entry($"{one.Event.EventId:N}", PoisonText.Write(one.Event), one.Stored.Task))],
+        [.. events.Select(
+            one => new Entry($"{one.Event.EventId:N}", PoisonEventSerializer.Write(one.Event), one.Stored.Task))],
         cancellationToken);
 
     /// <summary>Waits for a task, but fails if the channel is lost first.</summary>
     /// <exception cref="IOException">The channel or its consumer was lost.</exception>
-    public async Task WhileOpenAsync(Task awaited, CancellationToken cancellationToken)
+    public async Task WaitWhileOpenAsync(Task awaited, CancellationToken cancellationToken)
     {
         await Task.WhenAny(awaited, _lost.Task).WaitAsync(cancellationToken);
         if (_lost.Task.IsCompleted) throw new IOException(await _lost.Task);
@@ -64,7 +65,7 @@ internal sealed partial class PoisonChannel(
     private async Task WriteAsync(List<Entry> entries, CancellationToken cancellationToken)
     {
         foreach (var entry in entries) await PublishAsync(channel, entry, cancellationToken);
-        var reading = WhileOpenAsync(Task.WhenAll(entries.Select(entry => entry.ReadBack)), cancellationToken);
+        var reading = WaitWhileOpenAsync(Task.WhenAll(entries.Select(entry => entry.ReadBack)), cancellationToken);
         try
         {
             await reading.WaitAsync(ResendAfter, time, cancellationToken);
@@ -73,7 +74,7 @@ internal sealed partial class PoisonChannel(
         {
             foreach (var entry in entries.Where(entry => !entry.ReadBack.IsCompleted))
                 await ResendAsync(entry, cancellationToken);
-            await ReadBackAsync(reading, cancellationToken);
+            await WaitForReadBackAsync(reading, cancellationToken);
         }
     }
 
@@ -89,7 +90,7 @@ internal sealed partial class PoisonChannel(
     }
 
     // Reading a long stream can take any amount of time, so the timeout applies only when there is no progress.
-    private async Task ReadBackAsync(Task reading, CancellationToken cancellationToken)
+    private async Task WaitForReadBackAsync(Task reading, CancellationToken cancellationToken)
     {
         while (true)
         {
@@ -117,7 +118,7 @@ internal sealed partial class PoisonChannel(
         Interlocked.Increment(ref _entriesRead);
         if (id == _mark) _markRead.TrySetResult();
         if (id?.StartsWith(MarkPrefix, StringComparison.Ordinal) == true) return;
-        var reading = PoisonText.Read(body);
+        var reading = PoisonEventSerializer.Read(body);
         if (reading.Event is { } happened) apply(happened);
         else LogUnread(offset, reading.Reason);
     }

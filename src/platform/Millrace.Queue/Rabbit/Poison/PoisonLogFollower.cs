@@ -22,10 +22,10 @@ internal sealed partial class PoisonLogFollower(
     /// <summary>
     /// The reason why the replica may be out of date, or null if it has caught up and is still connected.
     /// </summary>
-    public string? Behind => _behind;
+    public string? LagReason => _behind;
 
     /// <summary>Completes when the stream has been read to its end for the first time.</summary>
-    public Task SettledAsync() => _settled.Task;
+    public Task WaitForInitialSyncAsync() => _settled.Task;
 
     /// <summary>Follows the stream until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -34,11 +34,11 @@ internal sealed partial class PoisonLogFollower(
         {
             try
             {
-                await FollowAsync(await broker.ToConsumeAsync(turn, cancellationToken), cancellationToken);
+                await FollowAsync(await broker.GetConsumerNodeAsync(turn, cancellationToken), cancellationToken);
             }
             catch (Exception exception) when (BrokerNode.IsExpected(exception))
             {
-                if (!cancellationToken.IsCancellationRequested) FallBehind(NodeAddress.Describe(exception));
+                if (!cancellationToken.IsCancellationRequested) RecordFailure(NodeAddress.DescribeFailure(exception));
             }
             await Task.Delay(_backoff.Next(), time, cancellationToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -52,22 +52,22 @@ internal sealed partial class PoisonLogFollower(
         try
         {
             var log = await PoisonChannel.OpenAsync(
-                connection, broker.Topology.Poison, options.CallTimeout, time, logger, ended.Token);
+                connection, broker.Topology.PoisonStream, options.CallTimeout, time, logger, ended.Token);
             await log.CatchUpAsync(replica.BeginReading(), ended.Token);
-            replica.CaughtUp();
+            replica.MarkCaughtUp();
             _behind = null;
             _settled.TrySetResult();
             _backoff.Reset();
             while (true)
             {
-                var (events, more) = replica.Pending();
+                var (events, more) = replica.GetPending();
                 await log.StoreAsync(events, ended.Token);
-                await log.WhileOpenAsync(more, ended.Token);
+                await log.WaitWhileOpenAsync(more, ended.Token);
             }
         }
         catch (OperationInterruptedException exception) when (QueueDeclaration.IsMissing(exception))
         {
-            await broker.DeclareAgainAsync(broker.Topology.Poison, node, ended.Token);
+            await broker.RedeclareAsync(broker.Topology.PoisonStream, node, ended.Token);
             throw;
         }
         finally
@@ -76,7 +76,7 @@ internal sealed partial class PoisonLogFollower(
         }
     }
 
-    private void FallBehind(string reason)
+    private void RecordFailure(string reason)
     {
         if (_behind is null or NotRead) LogBehind(reason);
         _behind = $"the poison ledger stream cannot be read: {reason}";

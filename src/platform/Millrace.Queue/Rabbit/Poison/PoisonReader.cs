@@ -4,11 +4,11 @@ using RabbitMQ.Client;
 namespace Millrace.Queue.Rabbit.Poison;
 
 /// <summary>Receives a stream entry with its offset and message ID. The body is valid only during the call.</summary>
-internal delegate void PoisonEntryRead(long offset, string? id, ReadOnlySpan<byte> body);
+internal delegate void PoisonEntryHandler(long offset, string? id, ReadOnlySpan<byte> body);
 
 /// <summary>A consumer of the poison ledger stream. Reading from a RabbitMQ stream does not remove messages.</summary>
 internal sealed class PoisonReader(
-    IChannel channel, PoisonEntryRead read, TaskCompletionSource<string> lost) : AsyncDefaultBasicConsumer(channel)
+    IChannel channel, PoisonEntryHandler read, TaskCompletionSource<string> lost) : AsyncDefaultBasicConsumer(channel)
 {
     private const string OffsetHeader = "x-stream-offset";
     private const ushort Prefetch = 256;
@@ -21,7 +21,7 @@ internal sealed class PoisonReader(
     /// <param name="read">Called for each entry, in order.</param>
     /// <param name="lost">Completed when the broker cancels the consumer.</param>
     public static async Task SubscribeAsync(
-        IChannel channel, string stream, PoisonEntryRead read, TaskCompletionSource<string> lost,
+        IChannel channel, string stream, PoisonEntryHandler read, TaskCompletionSource<string> lost,
         CancellationToken cancellationToken)
     {
         await channel.BasicQosAsync(0, Prefetch, global: false, cancellationToken);

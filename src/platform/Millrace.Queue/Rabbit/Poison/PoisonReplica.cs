@@ -33,7 +33,7 @@ internal sealed class PoisonReplica(PoisonRules rules)
     /// </exception>
     public Task<PoisonState> AddAsync(PoisonEvent happened)
     {
-        if (PoisonText.Read(PoisonText.Write(happened)) is { Event: null } unread)
+        if (PoisonEventSerializer.Read(PoisonEventSerializer.Write(happened)) is { Event: null } unread)
             throw new ArgumentException(unread.Reason, nameof(happened));
         lock (_lock)
         {
@@ -52,7 +52,7 @@ internal sealed class PoisonReplica(PoisonRules rules)
     /// <summary>
     /// Returns the pending events, oldest first, and a task that completes when another event is added.
     /// </summary>
-    public (IReadOnlyList<PendingEvent> Events, Task More) Pending()
+    public (IReadOnlyList<PendingEvent> Events, Task More) GetPending()
     {
         lock (_lock)
         {
@@ -78,7 +78,7 @@ internal sealed class PoisonReplica(PoisonRules rules)
     /// <summary>
     /// Records that the stream has been read to its end, and discards events that are no longer in the stream.
     /// </summary>
-    public void CaughtUp()
+    public void MarkCaughtUp()
     {
         lock (_lock)
         {

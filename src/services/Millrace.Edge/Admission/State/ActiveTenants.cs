@@ -10,7 +10,7 @@ namespace Millrace.Edge.Admission.State;
 /// </param>
 internal sealed class ActiveTenants(int idleMax)
 {
-    private const int ForgottenAtOnce = 4;
+    private const int EvictionsPerEvent = 4;
 
     private readonly Dictionary<string, TenantLoad> _loads = new(StringComparer.Ordinal);
 
@@ -32,31 +32,31 @@ internal sealed class ActiveTenants(int idleMax)
     /// <summary>
     /// Evicts idle tenants. Call this at the end of each event, passing the tenant that the event concerned.
     /// </summary>
-    public void Tidy(TenantLoad load, TimeSpan now)
+    public void EvictIdle(TenantLoad load, TimeSpan now)
     {
-        Watch(load, now);
-        for (var i = 0; i < ForgottenAtOnce && _idle.TryPeek(out _, out var due) && due <= now; i++) Release(now);
-        while (_idle.Count > idleMax) Release(TimeSpan.MaxValue);
+        TrackOrEvict(load, now);
+        for (var i = 0; i < EvictionsPerEvent && _idle.TryPeek(out _, out var due) && due <= now; i++) DequeueIdle(now);
+        while (_idle.Count > idleMax) DequeueIdle(TimeSpan.MaxValue);
     }
 
     // A tenant that has since acquired a slot only leaves the idle queue. It is added again when its last slot is
     // released.
-    private void Release(TimeSpan now)
+    private void DequeueIdle(TimeSpan now)
     {
         var load = _idle.Dequeue();
-        load.IsWatched = false;
-        Watch(load, now);
+        load.IsInIdleQueue = false;
+        TrackOrEvict(load, now);
     }
 
-    private void Watch(TenantLoad load, TimeSpan now)
+    private void TrackOrEvict(TenantLoad load, TimeSpan now)
     {
-        if (load.InFlight > 0 || load.IsWatched) return;
+        if (load.InFlight > 0 || load.IsInIdleQueue) return;
         if (load.Bucket.FullAt <= now)
         {
             _loads.Remove(load.Tenant);
             return;
         }
-        load.IsWatched = true;
+        load.IsInIdleQueue = true;
         _idle.Enqueue(load, load.Bucket.FullAt);
     }
 }

@@ -14,10 +14,10 @@ public readonly record struct AdmissionState
     public static readonly TimeSpan RetryAfterMax = TimeSpan.FromSeconds(30);
 
     /// <summary>The decay time constant of the completion rate. A completion of this age has a weight of 1/e.</summary>
-    private static readonly TimeSpan Memory = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan DecayTime = TimeSpan.FromSeconds(5);
 
     /// <summary>The smoothing divisor of the moving average. Each new conversion time has a weight of 1/N.</summary>
-    private const int MeanOver = 16;
+    private const int SmoothingDivisor = 16;
 
     /// <summary>The number of requests that have been admitted and have not finished.</summary>
     public int InFlight { get; private init; }
@@ -29,9 +29,10 @@ public readonly record struct AdmissionState
     public TimeSpan MeanConversion { get; private init; }
 
     /// <summary>
-    /// The number of finished requests as of <see cref="FinishedAt"/>, decayed exponentially with <see cref="Memory"/>.
+    /// The number of finished requests as of <see cref="FinishedAt"/>, decayed exponentially with
+    /// <see cref="DecayTime"/>.
     /// </summary>
-    private double FinishedLately { get; init; }
+    private double RecentCompletions { get; init; }
 
     private TimeSpan FinishedAt { get; init; }
 
@@ -45,16 +46,16 @@ public readonly record struct AdmissionState
     /// <param name="deadline">How long the client is willing to wait.</param>
     public AdmissionStep Arrive(AdmissionLimits limits, TimeSpan now, long bytes, TimeSpan deadline)
     {
-        if (InFlight >= limits.RequestsMax) return Refuse(AdmissionVerdict.RequestsFull, now);
-        if (bytes > limits.BytesMax - BytesHeld) return Refuse(AdmissionVerdict.BytesFull, now);
-        if (ExpectedWait(limits) > deadline) return Refuse(AdmissionVerdict.WaitTooLong, now);
+        if (InFlight >= limits.RequestsMax) return Reject(AdmissionVerdict.RequestsFull, now);
+        if (bytes > limits.BytesMax - BytesHeld) return Reject(AdmissionVerdict.BytesFull, now);
+        if (ExpectedWait(limits) > deadline) return Reject(AdmissionVerdict.WaitTooLong, now);
         return Admit(this with { InFlight = InFlight + 1, BytesHeld = BytesHeld + bytes });
     }
 
     /// <summary>Reserves additional bytes for an admitted request whose body is larger than its reservation.</summary>
     public AdmissionStep Grow(AdmissionLimits limits, TimeSpan now, long bytes) =>
         bytes > limits.BytesMax - BytesHeld
-            ? Refuse(AdmissionVerdict.BytesFull, now)
+            ? Reject(AdmissionVerdict.BytesFull, now)
             : Admit(this with { BytesHeld = BytesHeld + bytes });
 
     /// <summary>Records that an admitted request has ended, successfully or not.</summary>
@@ -66,8 +67,8 @@ public readonly record struct AdmissionState
     {
         InFlight = InFlight - 1,
         BytesHeld = BytesHeld - bytes,
-        MeanConversion = Learn(converted),
-        FinishedLately = Faded(now) + 1,
+        MeanConversion = ComputeMean(converted),
+        RecentCompletions = GetDecayedCompletions(now) + 1,
         FinishedAt = now,
     };
 
@@ -77,7 +78,7 @@ public readonly record struct AdmissionState
 
     /// <summary>Reverses <see cref="Leave"/> for a request that keeps its slot.</summary>
     /// <param name="bytes">The total number of bytes reserved for the request.</param>
-    public AdmissionState Return(long bytes) => this with { InFlight = InFlight + 1, BytesHeld = BytesHeld + bytes };
+    public AdmissionState Restore(long bytes) => this with { InFlight = InFlight + 1, BytesHeld = BytesHeld + bytes };
 
     /// <summary>
     /// Computes the retry delay for a rejected request: the time needed to finish the requests in flight at the recent
@@ -86,7 +87,7 @@ public readonly record struct AdmissionState
     /// </summary>
     public TimeSpan RetryAfter(TimeSpan now)
     {
-        var perSecond = Faded(now) / Memory.TotalSeconds;
+        var perSecond = GetDecayedCompletions(now) / DecayTime.TotalSeconds;
         var seconds = Math.Ceiling(InFlight / perSecond);
         return TimeSpan.FromSeconds(Math.Clamp(
             double.IsNaN(seconds) ? 0 : seconds, RetryAfterMin.TotalSeconds, RetryAfterMax.TotalSeconds));
@@ -94,13 +95,15 @@ public readonly record struct AdmissionState
 
     private static AdmissionStep Admit(AdmissionState state) => new(state, AdmissionVerdict.Admitted, TimeSpan.Zero);
 
-    private AdmissionStep Refuse(AdmissionVerdict verdict, TimeSpan now) => new(this, verdict, RetryAfter(now));
+    private AdmissionStep Reject(AdmissionVerdict verdict, TimeSpan now) => new(this, verdict, RetryAfter(now));
 
-    private TimeSpan Learn(TimeSpan converted)
+    private TimeSpan ComputeMean(TimeSpan converted)
     {
         if (converted <= TimeSpan.Zero) return MeanConversion;
-        return MeanConversion == TimeSpan.Zero ? converted : MeanConversion + ((converted - MeanConversion) / MeanOver);
+        return MeanConversion == TimeSpan.Zero
+            ? converted
+            : MeanConversion + ((converted - MeanConversion) / SmoothingDivisor);
     }
 
-    private double Faded(TimeSpan now) => FinishedLately * Math.Exp((FinishedAt - now) / Memory);
+    private double GetDecayedCompletions(TimeSpan now) => RecentCompletions * Math.Exp((FinishedAt - now) / DecayTime);
 }

@@ -10,10 +10,10 @@ namespace Millrace.Edge.Admission.State;
 public sealed class OpenJobTable(int jobsMax = 100_000)
 {
     /// <summary>The maximum number of jobs in one status check.</summary>
-    public const int LooksMax = 16;
+    public const int CheckBatchSize = 16;
 
     /// <summary>The minimum interval between two status checks of a tenant's jobs.</summary>
-    public static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
+    public static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<string, OpenJobs> _tenants = new(StringComparer.Ordinal);
     private readonly Dictionary<Guid, LinkedListNode<OpenJob>> _jobs = [];
@@ -25,7 +25,7 @@ public sealed class OpenJobTable(int jobsMax = 100_000)
     public int Count => _jobs.Count;
 
     /// <summary>Returns the number of a tenant's jobs that are not known to have finished.</summary>
-    public int CountOf(string tenant) => _tenants.GetValueOrDefault(tenant)?.Jobs.Count ?? 0;
+    public int GetCount(string tenant) => _tenants.GetValueOrDefault(tenant)?.Jobs.Count ?? 0;
 
     /// <summary>Adds an accepted job. Does nothing if the job is already tracked.</summary>
     public void Add(string tenant, Guid id)
@@ -48,15 +48,15 @@ public sealed class OpenJobTable(int jobsMax = 100_000)
 
     /// <summary>
     /// Returns the tenant's jobs whose status should be checked next, least recently checked first. Returns an empty
-    /// list if the previous check was less than <see cref="LookInterval"/> ago.
+    /// list if the previous check was less than <see cref="CheckInterval"/> ago.
     /// </summary>
     /// <param name="now">The current time, as an offset from an arbitrary origin.</param>
-    public IReadOnlyList<Guid> Look(string tenant, TimeSpan now)
+    public IReadOnlyList<Guid> TakeJobsToCheck(string tenant, TimeSpan now)
     {
-        if (!_tenants.TryGetValue(tenant, out var open) || now < open.LookAt) return [];
-        open.LookAt = now + LookInterval;
+        if (!_tenants.TryGetValue(tenant, out var open) || now < open.NextCheckAt) return [];
+        open.NextCheckAt = now + CheckInterval;
         var looked = new List<Guid>();
-        for (var i = Math.Min(LooksMax, open.Jobs.Count); i > 0; i--)
+        for (var i = Math.Min(CheckBatchSize, open.Jobs.Count); i > 0; i--)
         {
             var first = open.Jobs.First!;
             open.Jobs.RemoveFirst();
@@ -72,6 +72,6 @@ public sealed class OpenJobTable(int jobsMax = 100_000)
     {
         public LinkedList<OpenJob> Jobs { get; } = new();
 
-        public TimeSpan LookAt { get; set; } = TimeSpan.MinValue;
+        public TimeSpan NextCheckAt { get; set; } = TimeSpan.MinValue;
     }
 }

@@ -9,17 +9,17 @@ public readonly record struct RateBucket(TimeSpan FullAt)
 {
     /// <summary>Attempts to take one token for a request.</summary>
     /// <param name="share">The tenant's quota at this edge.</param>
-    public RateStep Take(TenantShare share, TimeSpan now)
+    public RateStep Take(TenantQuota share, TimeSpan now)
     {
         var debt = FullAt > now ? FullAt - now : TimeSpan.Zero;
         var after = debt + share.Interval;
         // After a rate change, the deficit can exceed the bucket's capacity. The bucket is then treated as empty.
-        if (after <= share.Fill) return Of(new RateBucket(now + after), true, after, share, TimeSpan.Zero);
+        if (after <= share.Fill) return CreateStep(new RateBucket(now + after), true, after, share, TimeSpan.Zero);
         debt = debt <= share.Fill ? debt : share.Fill;
-        return Of(new RateBucket(now + debt), false, debt, share, debt + share.Interval - share.Fill);
+        return CreateStep(new RateBucket(now + debt), false, debt, share, debt + share.Interval - share.Fill);
     }
 
-    private static RateStep Of(RateBucket bucket, bool isTaken, TimeSpan debt, TenantShare share, TimeSpan wait)
+    private static RateStep CreateStep(RateBucket bucket, bool isTaken, TimeSpan debt, TenantQuota share, TimeSpan wait)
     {
         var left = (int)Math.Min((share.Fill - debt) / share.Interval, share.Burst);
         return new(bucket, isTaken, left, (share.Interval * (left + 1)) - (share.Fill - debt), wait);

@@ -20,25 +20,25 @@ internal sealed class TenantLoad(string tenant)
     public RateBucket Bucket { get; set; }
 
     /// <summary>Whether the tenant is in the idle queue, from which it can be evicted.</summary>
-    public bool IsWatched { get; set; }
+    public bool IsInIdleQueue { get; set; }
 
     /// <summary>The tenant's most recent slot that can be shed, or null if there is none.</summary>
-    public Place? Newest { get; private set; }
+    public AdmissionSlot? Newest { get; private set; }
 
-    /// <summary>The tenant's sort key in <see cref="FairOrder"/>.</summary>
+    /// <summary>The tenant's sort key in <see cref="SheddingHeap"/>.</summary>
     public double Key { get; set; }
 
-    /// <summary>The tenant's position in <see cref="FairOrder"/>, or -1 if the tenant is not in the heap.</summary>
+    /// <summary>The tenant's position in <see cref="SheddingHeap"/>, or -1 if the tenant is not in the heap.</summary>
     public int Index { get; set; } = -1;
 
-    public int In(Lane lane) => lane switch
+    public int GetInFlight(Lane lane) => lane switch
     {
         Lane.Interactive => _interactive,
         Lane.Heavy => _heavy,
         _ => 0,
     };
 
-    public void Count(Place place, int sign)
+    public void Count(AdmissionSlot place, int sign)
     {
         InFlight += sign;
         Bytes += sign * place.Bytes;
@@ -51,14 +51,14 @@ internal sealed class TenantLoad(string tenant)
         if (lane == Lane.Heavy) _heavy += sign;
     }
 
-    public void Grow(Place place, long bytes)
+    public void Grow(AdmissionSlot place, long bytes)
     {
         place.Bytes += bytes;
         Bytes += bytes;
     }
 
     /// <summary>Adds a slot as the newest entry in the list of slots that can be shed.</summary>
-    public void Link(Place place)
+    public void Link(AdmissionSlot place)
     {
         place.Older = Newest;
         if (Newest is not null) Newest.Newer = place;
@@ -69,7 +69,7 @@ internal sealed class TenantLoad(string tenant)
     /// <summary>
     /// Removes a slot from the list of slots that can be shed. Does nothing if the slot is not in the list.
     /// </summary>
-    public void Unlink(Place place)
+    public void Unlink(AdmissionSlot place)
     {
         if (!place.IsLinked) return;
         if (place.Older is { } older) older.Newer = place.Newer;

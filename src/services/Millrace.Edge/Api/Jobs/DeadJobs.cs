@@ -4,7 +4,7 @@ using Millrace.Core.Objects;
 namespace Millrace.Edge.Api.Jobs;
 
 /// <summary>Lists abandoned jobs for operators.</summary>
-internal sealed class DeadJobs(IObjectStore store, JobObjects objects)
+internal sealed class DeadJobs(IObjectStore store, JobRepository objects)
 {
     /// <summary>Returns up to <paramref name="limit"/> abandoned jobs, newest first.</summary>
     /// <exception cref="IOException">An object store operation failed.</exception>
@@ -14,7 +14,7 @@ internal sealed class DeadJobs(IObjectStore store, JobObjects objects)
         await foreach (var head in store.ListAsync(JobKeys.Dead, after: null, cancellationToken))
         {
             if (dead.Count == limit) break;
-            if (await objects.DeadAsync(head.Key, cancellationToken) is { } one) dead.Add(one);
+            if (await objects.GetDeadJobAsync(head.Key, cancellationToken) is { } one) dead.Add(one);
         }
         return dead;
     }

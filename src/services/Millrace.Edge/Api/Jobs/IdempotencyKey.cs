@@ -21,7 +21,7 @@ internal static class IdempotencyKey
         key = null;
         if (!request.Headers.TryGetValue(Name, out var values)) return null;
         key = values.Count == 1 ? Unquote(values[0] ?? "") : null;
-        return key is null ? Problem.Of(ProblemKinds.BadIdempotencyKey) with { Closes = true } : null;
+        return key is null ? Problem.Create(ProblemKinds.BadIdempotencyKey) with { ClosesConnection = true } : null;
     }
 
     /// <summary>Removes the quotes and escapes from a string. Returns null if the string is invalid.</summary>

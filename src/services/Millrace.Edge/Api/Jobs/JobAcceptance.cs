@@ -15,7 +15,7 @@ namespace Millrace.Edge.Api.Jobs;
 /// job.
 /// </summary>
 internal sealed partial class JobAcceptance(
-    IObjectStore store, JobObjects objects, IJobQueue queue, IOptions<JobsOptions> options, TimeProvider time,
+    IObjectStore store, JobRepository objects, IJobQueue queue, IOptions<JobsOptions> options, TimeProvider time,
     ILogger<JobAcceptance> log, WorkerStores? workers = null)
 {
     private static readonly TimeSpan CleanupTimeout = TimeSpan.FromSeconds(5);
@@ -26,16 +26,16 @@ internal sealed partial class JobAcceptance(
     /// Accepts a job or returns an error. A client disconnect does not cancel the operation, which is limited by
     /// <see cref="JobsOptions.AcceptTimeout"/>.
     /// </summary>
-    public async Task<Acceptance> AcceptAsync(JobDraft draft)
+    public async Task<AcceptanceResult> AcceptAsync(JobDraft draft)
     {
-        if (workers?.Refusal is { } refusal) return new(null, refusal);
+        if (workers?.MismatchError is { } refusal) return new(null, refusal);
         using var timeout = new CancellationTokenSource(options.Value.AcceptTimeout, time);
         return draft.Key is { } key
             ? await AcceptKeyedAsync(draft, key, timeout.Token)
             : await AcceptUnkeyedAsync(draft, timeout.Token);
     }
 
-    private async Task<Acceptance> AcceptUnkeyedAsync(JobDraft draft, CancellationToken cancellationToken)
+    private async Task<AcceptanceResult> AcceptUnkeyedAsync(JobDraft draft, CancellationToken cancellationToken)
     {
         var stored = await StoreAsync(draft, cancellationToken);
         if (stored.Problem is null) return stored.ToAcceptance();
@@ -43,21 +43,22 @@ internal sealed partial class JobAcceptance(
         return isUndone ? stored.ToAcceptance() : new(stored.Record, null);
     }
 
-    private async Task<Acceptance> AcceptKeyedAsync(JobDraft draft, string key, CancellationToken cancellationToken)
+    private async Task<AcceptanceResult> AcceptKeyedAsync(
+        JobDraft draft, string key, CancellationToken cancellationToken)
     {
         var entry = new IdempotencyEntry(draft.Id, draft.PayloadHash, time.GetUtcNow(), IdempotencyStage.Accepting);
-        Acceptance? known;
+        AcceptanceResult? known;
         try
         {
-            (entry, known) = await EnterAsync(draft, key, entry, cancellationToken);
+            (entry, known) = await ReserveKeyAsync(draft, key, entry, cancellationToken);
         }
         catch (Exception exception) when (IsExpected(exception))
         {
-            return new(null, Explain(exception, draft.Id));
+            return new(null, ToProblem(exception, draft.Id));
         }
         if (known is { } answer) return answer;
         var stored = await StoreAsync(draft with { Id = entry.Id }, cancellationToken);
-        await MarkAsync(draft, key, entry with
+        await UpdateStageAsync(draft, key, entry with
         {
             Stage = stored.Problem is null ? IdempotencyStage.Accepted : IdempotencyStage.Refused,
         });
@@ -67,25 +68,25 @@ internal sealed partial class JobAcceptance(
     /// <returns>
     /// The entry to continue with, and a final result if another request with the same key owns the job.
     /// </returns>
-    private async Task<(IdempotencyEntry Entry, Acceptance? Answer)> EnterAsync(
+    private async Task<(IdempotencyEntry Entry, AcceptanceResult? Answer)> ReserveKeyAsync(
         JobDraft draft, string key, IdempotencyEntry mine, CancellationToken cancellationToken)
     {
         var put = await objects.PutAsync(draft.Tenant, key, mine, PutMode.Create, cancellationToken);
         if (put == PutOutcome.Stored) return (mine, null);
-        if (await objects.IdempotencyAsync(draft.Tenant, key, cancellationToken) is not { } first)
+        if (await objects.GetIdempotencyEntryAsync(draft.Tenant, key, cancellationToken) is not { } first)
             return (mine, new(null, Pending()));
         // If the response to the put was lost, the existing entry may be this request's own.
         if (first == mine) return (mine, null);
-        switch (first.Judge(mine.PayloadHash, time.GetUtcNow()))
+        switch (first.Evaluate(mine.PayloadHash, time.GetUtcNow()))
         {
             case IdempotencyVerdict.Mismatch:
-                return (first, new(null, Problem.Of(ProblemKinds.IdempotencyMismatch)));
+                return (first, new(null, Problem.Create(ProblemKinds.IdempotencyMismatch)));
             case IdempotencyVerdict.Wait:
                 return (first, new(null, Pending()));
             case IdempotencyVerdict.Same:
-                var record = await objects.RecordAsync(draft.Tenant, first.Id, cancellationToken);
-                var gone = record is null ? Problem.Of(ProblemKinds.JobExpired) : null;
-                return (first, new(record, gone) { IsSame = true });
+                var record = await objects.GetRecordAsync(draft.Tenant, first.Id, cancellationToken);
+                var gone = record is null ? Problem.Create(ProblemKinds.JobExpired) : null;
+                return (first, new(record, gone) { IsDuplicate = true });
             case IdempotencyVerdict.TakeOver:
                 mine = mine with { Id = first.Id };
                 break;
@@ -94,7 +95,7 @@ internal sealed partial class JobAcceptance(
         return (mine, null);
     }
 
-    private async Task<Stored> StoreAsync(JobDraft draft, CancellationToken cancellationToken)
+    private async Task<JobStoreResult> StoreAsync(JobDraft draft, CancellationToken cancellationToken)
     {
         JobRecord? record = null;
         try
@@ -108,20 +109,21 @@ internal sealed partial class JobAcceptance(
             var put = await objects.CreateAsync(wanted, cancellationToken);
             record = put == PutOutcome.Stored
                 ? wanted
-                : await objects.RecordAsync(draft.Tenant, draft.Id, cancellationToken) ?? wanted;
+                : await objects.GetRecordAsync(draft.Tenant, draft.Id, cancellationToken) ?? wanted;
             return await EnqueueAsync(record, cancellationToken) == EnqueueOutcome.Stored
                 ? new(record, null, true)
-                : new(record, Problem.Of(ProblemKinds.QueueFull) with { RetryAfter = FaultRetry }, false);
+                : new(record, Problem.Create(ProblemKinds.QueueFull) with { RetryAfter = FaultRetry }, false);
         }
         catch (Exception exception) when (IsExpected(exception))
         {
-            return new(record, Explain(exception, draft.Id), exception is QueueFailedException);
+            return new(record, ToProblem(exception, draft.Id), exception is QueueFailedException);
         }
     }
 
     private async Task<EnqueueOutcome> EnqueueAsync(JobRecord record, CancellationToken cancellationToken)
     {
-        var ticket = JobTickets.Bulk(record, JobTickets.CellOf(record.Tenant, queue.Health), time.GetUtcNow());
+        var ticket = JobTickets.CreateBulk(
+            record, JobTickets.SelectCell(record.Tenant, queue.Health), time.GetUtcNow());
         try
         {
             return await queue.EnqueueAsync(ticket, cancellationToken);
@@ -160,7 +162,7 @@ internal sealed partial class JobAcceptance(
 
     // Recording the stage is only an optimization. It saves the next request with the same key from waiting for the
     // takeover timeout.
-    private async Task MarkAsync(JobDraft draft, string key, IdempotencyEntry entry)
+    private async Task UpdateStageAsync(JobDraft draft, string key, IdempotencyEntry entry)
     {
         using var timeout = new CancellationTokenSource(CleanupTimeout, time);
         try
@@ -173,7 +175,7 @@ internal sealed partial class JobAcceptance(
         }
     }
 
-    private Problem Explain(Exception exception, Guid id)
+    private Problem ToProblem(Exception exception, Guid id)
     {
         LogNotAccepted(id, exception);
         var kind = exception switch
@@ -182,10 +184,11 @@ internal sealed partial class JobAcceptance(
             ObjectStoreException { Fault: ObjectStoreFault.Full } => ProblemKinds.StoreFull,
             _ => ProblemKinds.StoreUnavailable,
         };
-        return Problem.Of(kind) with { RetryAfter = FaultRetry };
+        return Problem.Create(kind) with { RetryAfter = FaultRetry };
     }
 
-    private static Problem Pending() => Problem.Of(ProblemKinds.IdempotencyPending) with { RetryAfter = PendingRetry };
+    private static Problem Pending() =>
+        Problem.Create(ProblemKinds.IdempotencyPending) with { RetryAfter = PendingRetry };
 
     private static bool IsExpected(Exception exception) =>
         exception is IOException or TimeoutException or OperationCanceledException;
@@ -194,9 +197,9 @@ internal sealed partial class JobAcceptance(
     /// <param name="Record">The stored record, or null if it is not known to have been stored.</param>
     /// <param name="Problem">The error, or null if the job was accepted.</param>
     /// <param name="MayBeQueued">Whether the ticket is or may be in the queue.</param>
-    private readonly record struct Stored(JobRecord? Record, Problem? Problem, bool MayBeQueued)
+    private readonly record struct JobStoreResult(JobRecord? Record, Problem? Problem, bool MayBeQueued)
     {
-        public Acceptance ToAcceptance() => new(Problem is null ? Record : null, Problem);
+        public AcceptanceResult ToAcceptance() => new(Problem is null ? Record : null, Problem);
     }
 
     /// <summary>Distinguishes a queue failure from an object store failure.</summary>
@@ -217,8 +220,8 @@ internal sealed partial class JobAcceptance(
 /// <summary>The result of submitting a job.</summary>
 /// <param name="Record">The job's record, or null if the job was rejected.</param>
 /// <param name="Problem">The error, or null if the job was accepted.</param>
-internal readonly record struct Acceptance(JobRecord? Record, Problem? Problem)
+internal readonly record struct AcceptanceResult(JobRecord? Record, Problem? Problem)
 {
     /// <summary>Whether the job was created by an earlier request with the same idempotency key.</summary>
-    public bool IsSame { get; init; }
+    public bool IsDuplicate { get; init; }
 }

@@ -54,8 +54,8 @@ internal sealed record JobDraft
         Tenant = Tenant,
         AcceptedAt = now,
         ExpiresAt = now + Keep,
-        Source = Source.At(JobKeys.Source(Tenant, Id)),
-        Watermark = Watermark?.At(JobKeys.Watermark(Tenant, Id)),
+        Source = Source.ToJobSource(JobKeys.Source(Tenant, Id)),
+        Watermark = Watermark?.ToJobSource(JobKeys.Watermark(Tenant, Id)),
         Transforms = Transforms,
         Webhook = Webhook,
         Trace = Trace,
@@ -68,5 +68,5 @@ internal sealed record JobDraft
 internal sealed record DraftImage(ReadOnlyMemory<byte> Bytes, string ContentHash, ImageHeader Header)
 {
     /// <summary>Describes the image as stored under the given key.</summary>
-    public JobSource At(Core.Objects.ObjectKey key) => new(key, ContentHash, Bytes.Length, Header);
+    public JobSource ToJobSource(Core.Objects.ObjectKey key) => new(key, ContentHash, Bytes.Length, Header);
 }

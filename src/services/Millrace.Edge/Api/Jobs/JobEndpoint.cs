@@ -13,7 +13,7 @@ namespace Millrace.Edge.Api.Jobs;
 /// reported as not found.
 /// </summary>
 internal sealed partial class JobEndpoint(
-    JobErrorHandler errors, JobViews views, JobList list, JobObjects objects, IJobQueue queue,
+    JobErrorHandler errors, JobViewReader views, JobList list, JobRepository objects, IJobQueue queue,
     IOptions<JobsOptions> options, TimeProvider time, ILogger<JobEndpoint> log)
 {
     private const int LimitDefault = 20;
@@ -24,15 +24,15 @@ internal sealed partial class JobEndpoint(
     /// Returns a job. If the job succeeded with a single result and the client does not request JSON, redirects to that
     /// result.
     /// </summary>
-    public Task GetAsync(HttpContext context) => errors.AnswerAsync(context, JobCall.Look, AnswerAsync);
+    public Task GetAsync(HttpContext context) => errors.HandleAsync(context, JobCall.Look, HandleGetAsync);
 
     /// <summary>Returns the tenant's jobs, newest first.</summary>
-    public Task ListAsync(HttpContext context) => errors.AnswerAsync(context, JobCall.Look, AnswerListAsync);
+    public Task ListAsync(HttpContext context) => errors.HandleAsync(context, JobCall.Look, HandleListAsync);
 
     /// <summary>Cancels a job that no worker has started.</summary>
-    public Task CancelAsync(HttpContext context) => errors.AnswerAsync(context, JobCall.Cancel, AnswerCancelAsync);
+    public Task CancelAsync(HttpContext context) => errors.HandleAsync(context, JobCall.Cancel, HandleCancelAsync);
 
-    private async Task<Problem?> AnswerAsync(HttpContext context)
+    private async Task<Problem?> HandleGetAsync(HttpContext context)
     {
         var (view, problem) = await FindAsync(context);
         if (view is null) return problem;
@@ -40,7 +40,7 @@ internal sealed partial class JobEndpoint(
         if (prefer.Wait is { } wait)
         {
             if (!view.State.IsFinal()) view = await views.WaitAsync(view.Record, wait, context.RequestAborted);
-            context.Response.Headers[PreferHeader.Applied] = "wait=" + JobAnswer.Seconds(wait);
+            context.Response.Headers[PreferHeader.Applied] = "wait=" + JobResponse.FormatSeconds(wait);
         }
         await SendAsync(context, view);
         return null;
@@ -52,60 +52,60 @@ internal sealed partial class JobEndpoint(
         headers.Vary = "Accept";
         if (!view.State.IsFinal()) RateHeaders.SetRetryAfter(headers, NextPoll);
         var leadsOn = view is { State: JobState.Succeeded, Record.Transforms.Count: 1 } && !WantsJson(context.Request);
-        if (leadsOn) headers.Location = JobAnswer.Of(root, view.Record, view.Record.Transforms[0].Name);
-        return JobAnswer.WriteAsync(
+        if (leadsOn) headers.Location = JobResponse.GetUrl(root, view.Record, view.Record.Transforms[0].Name);
+        return JobResponse.WriteAsync(
             context, view, leadsOn ? StatusCodes.Status303SeeOther : StatusCodes.Status200OK);
     }
 
-    private async Task<Problem?> AnswerListAsync(HttpContext context)
+    private async Task<Problem?> HandleListAsync(HttpContext context)
     {
         var query = context.Request.Query;
         var text = query["limit"].ToString();
         var limit = LimitDefault;
         if (text.Length > 0 && !int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out limit))
             limit = 0;
-        if (limit is < 1 or > LimitMax) return Bad("limit", $"an integer from 1 to {LimitMax}");
+        if (limit is < 1 or > LimitMax) return InvalidParameter("limit", $"an integer from 1 to {LimitMax}");
         var cursor = query["cursor"].ToString();
-        if (cursor.Length > 0 && JobKeys.ReadId(cursor) is null)
-            return Bad("cursor", "the value of 'next' from a previous response");
-        var page = await list.ReadAsync(JobErrorHandler.TenantOf(context), cursor, limit, context.RequestAborted);
-        await JobAnswer.WriteAsync(context, page.Jobs, page.Next);
+        if (cursor.Length > 0 && JobKeys.ParseId(cursor) is null)
+            return InvalidParameter("cursor", "the value of 'next' from a previous response");
+        var page = await list.ReadAsync(JobErrorHandler.GetTenant(context), cursor, limit, context.RequestAborted);
+        await JobResponse.WriteAsync(context, page.Jobs, page.Next);
         return null;
     }
 
-    private async Task<Problem?> AnswerCancelAsync(HttpContext context)
+    private async Task<Problem?> HandleCancelAsync(HttpContext context)
     {
         var (view, problem) = await FindAsync(context);
         if (view is null) return problem;
         if (view.State != JobState.Cancelled && view.State.IsFinal())
-            return Problem.Of(ProblemKinds.JobBegun, "The job has already finished.");
+            return Problem.Create(ProblemKinds.JobBegun, "The job has already finished.");
         var record = view.Record;
         var mine = new JobClaim(record.Id, JobClaimant.Caller, "caller", time.GetUtcNow(), 0);
         var held = await objects.ClaimAsync(record.Tenant, mine, context.RequestAborted);
         if (held.By == JobClaimant.Worker)
-            return Problem.Of(ProblemKinds.JobBegun, "A worker has already started the job.");
+            return Problem.Create(ProblemKinds.JobBegun, "A worker has already started the job.");
 
         // The claim makes the cancellation final. If this write fails, the worker that leases the ticket stores the
         // outcome.
         var now = time.GetUtcNow();
         var outcome = JobOutcome.Cancelled(record.Tenant, record.Id, Guid.CreateVersion7(now), now);
         await objects.FinishAsync(outcome, CancellationToken.None);
-        await TellAsync(record);
-        await JobAnswer.WriteAsync(
-            context, await views.LookAsync(record, context.RequestAborted), StatusCodes.Status200OK);
+        await EnqueueWebhookAsync(record);
+        await JobResponse.WriteAsync(
+            context, await views.GetAsync(record, context.RequestAborted), StatusCodes.Status200OK);
         return null;
     }
 
     // A failure here is harmless. The job's ticket is still in the queue, and the worker that leases it also enqueues
     // the webhook.
-    private async Task TellAsync(JobRecord record)
+    private async Task EnqueueWebhookAsync(JobRecord record)
     {
         if (record.Webhook is null) return;
         using var timeout = new CancellationTokenSource(options.Value.AcceptTimeout, time);
         try
         {
-            var cell = JobTickets.CellOf(record.Tenant, queue.Health);
-            await queue.EnqueueAsync(JobTickets.Webhook(record, cell, time.GetUtcNow()), timeout.Token);
+            var cell = JobTickets.SelectCell(record.Tenant, queue.Health);
+            await queue.EnqueueAsync(JobTickets.CreateWebhook(record, cell, time.GetUtcNow()), timeout.Token);
         }
         catch (Exception exception) when (exception is IOException or TimeoutException or OperationCanceledException)
         {
@@ -117,16 +117,16 @@ internal sealed partial class JobEndpoint(
     {
         var text = context.Request.RouteValues["id"] as string;
         var view = Guid.TryParseExact(text, "D", out var id)
-            ? await views.FindAsync(JobErrorHandler.TenantOf(context), id, context.RequestAborted)
+            ? await views.FindAsync(JobErrorHandler.GetTenant(context), id, context.RequestAborted)
             : null;
-        return (view, view is null ? Problem.Of(ProblemKinds.JobNotFound) : null);
+        return (view, view is null ? Problem.Create(ProblemKinds.JobNotFound) : null);
     }
 
     private static bool WantsJson(HttpRequest request) =>
         request.Headers.Accept.ToString().Contains("application/json", StringComparison.OrdinalIgnoreCase);
 
-    private static Problem Bad(string parameter, string allowed) =>
-        Problem.Of(ProblemKinds.BadParameter) with { Parameter = parameter, Allowed = allowed };
+    private static Problem InvalidParameter(string parameter, string allowed) =>
+        Problem.Create(ProblemKinds.BadParameter) with { Parameter = parameter, Allowed = allowed };
 
     [LoggerMessage(3055, LogLevel.Information,
         "Could not enqueue the webhook for canceled job {Job}; a worker will enqueue it later: {Reason}")]

@@ -19,33 +19,33 @@ internal sealed partial class JobErrorHandler(JobMetrics metrics, ImageLimits li
     /// <summary>Runs a request handler and writes any error that it returns.</summary>
     /// <param name="kind">The operation, used as a metric tag.</param>
     /// <param name="answer">The handler, which either writes a response and returns null or returns an error.</param>
-    public async Task AnswerAsync(HttpContext context, JobCall kind, Func<HttpContext, Task<Problem?>> answer)
+    public async Task HandleAsync(HttpContext context, JobCall kind, Func<HttpContext, Task<Problem?>> answer)
     {
         try
         {
             var problem = await answer(context);
-            metrics.Answered(kind, problem?.Kind.Code);
-            if (problem is not null) await RefuseAsync(context, problem);
+            metrics.Completed(kind, problem?.Kind.Code);
+            if (problem is not null) await RejectAsync(context, problem);
         }
         catch (Exception e) when (context.RequestAborted.IsCancellationRequested
             && e is OperationCanceledException or IOException)
         {
-            metrics.HungUp(kind);
+            metrics.ClientDisconnected(kind);
         }
         catch (Exception e) when (!context.Response.HasStarted && e is ObjectStoreException or TimeoutException)
         {
             LogStoreAway(context.TraceIdentifier, e);
-            metrics.Answered(kind, ProblemKinds.StoreUnavailable.Code);
-            await RefuseAsync(context, Problem.Of(ProblemKinds.StoreUnavailable) with { RetryAfter = FaultRetry });
+            metrics.Completed(kind, ProblemKinds.StoreUnavailable.Code);
+            await RejectAsync(context, Problem.Create(ProblemKinds.StoreUnavailable) with { RetryAfter = FaultRetry });
         }
     }
 
     /// <summary>Returns the tenant of an authenticated request.</summary>
-    public static string TenantOf(HttpContext context) => KnownCaller.Of(context).Caller.Tenant;
+    public static string GetTenant(HttpContext context) => AuthenticatedCaller.From(context).Caller.Tenant;
 
-    private Task RefuseAsync(HttpContext context, Problem problem)
+    private Task RejectAsync(HttpContext context, Problem problem)
     {
-        problem = PlanRefusal.Named(problem, limits, KnownCaller.Of(context).Caller.Limits);
+        problem = PlanErrors.WithPlanLimit(problem, limits, AuthenticatedCaller.From(context).Caller.Limits);
         LogRefused(problem.Kind.Code, context.TraceIdentifier);
         return ProblemWriter.WriteAsync(context, problem);
     }

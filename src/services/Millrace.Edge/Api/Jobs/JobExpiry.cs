@@ -7,9 +7,9 @@ using Millrace.Imaging.Conversions;
 
 namespace Millrace.Edge.Api.Jobs;
 
-/// <summary>Performs the cleanup action that <see cref="JobSweeping"/> selects for a job. Thread-safe.</summary>
+/// <summary>Performs the cleanup action that <see cref="JobSweepPolicy"/> selects for a job. Thread-safe.</summary>
 internal sealed partial class JobExpiry(
-    IObjectStore store, JobObjects objects, IJobQueue queue, JobMetrics metrics, IOptions<JobsOptions> options,
+    IObjectStore store, JobRepository objects, IJobQueue queue, JobMetrics metrics, IOptions<JobsOptions> options,
     TimeProvider time, ILogger<JobExpiry> log)
 {
     private static readonly TimeSpan EnqueueTimeout = TimeSpan.FromSeconds(10);
@@ -24,35 +24,35 @@ internal sealed partial class JobExpiry(
     {
         var kinds = parts.Select(part => part.Part).ToHashSet();
         var (id, now) = (parts[0].Id, time.GetUtcNow());
-        var step = JobSweeping.Decide(id, kinds, null, now, _rules);
+        var step = JobSweepPolicy.Decide(id, kinds, null, now, _rules);
         JobRecord? record = null;
         if (step == SweepStep.Read)
         {
             record = await ReadAsync(parts.First(part => part.Part == JobPart.Record).Key, cancellationToken);
             if (record is null) return new(parts.Count, now + _rules.OrphanAge);
-            step = JobSweeping.Decide(id, kinds, record, now, _rules);
+            step = JobSweepPolicy.Decide(id, kinds, record, now, _rules);
         }
-        var left = await DoAsync(step, parts, record, cancellationToken);
+        var left = await ApplyAsync(step, parts, record, cancellationToken);
         if (left.Count == 0) return new(0, DateTimeOffset.MaxValue);
         if (step == SweepStep.GiveUp) return new(left.Count, now);
         kinds.IntersectWith(left.Select(part => part.Part));
-        return new(left.Count, JobSweeping.QuietUntil(id, kinds, record, _rules) ?? now);
+        return new(left.Count, JobSweepPolicy.GetNextCheckTime(id, kinds, record, _rules) ?? now);
     }
 
     // Returns the objects that remain after the action.
-    private async Task<IReadOnlyList<JobObject>> DoAsync(
+    private async Task<IReadOnlyList<JobObject>> ApplyAsync(
         SweepStep step, IReadOnlyList<JobObject> parts, JobRecord? record, CancellationToken cancellationToken)
     {
         switch (step)
         {
             case SweepStep.GiveUp:
                 // An expired job is counted later, when its images are deleted.
-                if (!await GiveUpAsync(record!, cancellationToken)) metrics.Swept("given-up");
+                if (!await AbandonAsync(record!, cancellationToken)) metrics.Swept("given-up");
                 return parts;
             case SweepStep.Expire:
-                await DeleteAsync(parts.Where(part => IsBytes(part.Part)), cancellationToken);
+                await DeleteAsync(parts.Where(part => IsImage(part.Part)), cancellationToken);
                 metrics.Swept("expired");
-                return [.. parts.Where(part => !IsBytes(part.Part))];
+                return [.. parts.Where(part => !IsImage(part.Part))];
             case SweepStep.Forget:
                 // Delete the record last, so that the next sweep can still identify the job after an interruption.
                 await DeleteAsync(parts.OrderBy(part => part.Part == JobPart.Record), cancellationToken);
@@ -64,7 +64,7 @@ internal sealed partial class JobExpiry(
     }
 
     /// <returns>True if the job reached its own expiration time, which is not a server-side failure.</returns>
-    private async Task<bool> GiveUpAsync(JobRecord record, CancellationToken cancellationToken)
+    private async Task<bool> AbandonAsync(JobRecord record, CancellationToken cancellationToken)
     {
         var failure = new JobFailure(ConversionFailure.NotWorkedOn, "No worker finished the job in time.");
         var outcome = JobOutcome.Failed(
@@ -75,16 +75,16 @@ internal sealed partial class JobExpiry(
         if (held.Attempt != outcome.Attempt) return outcome.IsExpired;
         var dead = new DeadJob(record.Id, record.Tenant, failure.Reason, 0, outcome.FinishedAt);
         if (!outcome.IsExpired) await objects.PutAsync(dead, cancellationToken);
-        if (record.Webhook is not null) await TellAsync(record, cancellationToken);
+        if (record.Webhook is not null) await EnqueueWebhookAsync(record, cancellationToken);
         return outcome.IsExpired;
     }
 
-    private async Task TellAsync(JobRecord record, CancellationToken cancellationToken)
+    private async Task EnqueueWebhookAsync(JobRecord record, CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(EnqueueTimeout, time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-        var cell = JobTickets.CellOf(record.Tenant, queue.Health);
-        await queue.EnqueueAsync(JobTickets.Webhook(record, cell, time.GetUtcNow()), linked.Token);
+        var cell = JobTickets.SelectCell(record.Tenant, queue.Health);
+        await queue.EnqueueAsync(JobTickets.CreateWebhook(record, cell, time.GetUtcNow()), linked.Token);
     }
 
     // An unreadable record is left for an operator to inspect, because a newer build may have written it.
@@ -92,7 +92,7 @@ internal sealed partial class JobExpiry(
     {
         try
         {
-            return await objects.RecordAsync(key, cancellationToken);
+            return await objects.GetRecordAsync(key, cancellationToken);
         }
         catch (ObjectStoreException exception) when (exception.Fault == ObjectStoreFault.Broken)
         {
@@ -106,7 +106,7 @@ internal sealed partial class JobExpiry(
         foreach (var part in parts) await store.DeleteAsync(part.Key, cancellationToken);
     }
 
-    private static bool IsBytes(JobPart part) => part is JobPart.Source or JobPart.Watermark or JobPart.Result;
+    private static bool IsImage(JobPart part) => part is JobPart.Source or JobPart.Watermark or JobPart.Result;
 
     [LoggerMessage(3057, LogLevel.Error, "Job {Job} was abandoned because no worker finished it in time.")]
     private partial void LogGivenUp(Guid job);

@@ -4,7 +4,7 @@ using Millrace.Core.Objects;
 namespace Millrace.Edge.Api.Jobs;
 
 /// <summary>Lists a tenant's jobs, newest first, by scanning object keys.</summary>
-internal sealed class JobList(IObjectStore store, JobViews views)
+internal sealed class JobList(IObjectStore store, JobViewReader views)
 {
     /// <summary>The maximum number of jobs that are read concurrently.</summary>
     private const int ReadsMax = 8;
@@ -12,7 +12,7 @@ internal sealed class JobList(IObjectStore store, JobViews views)
     /// <summary>
     /// The maximum number of objects to scan per requested job. A job has up to 4 objects, plus 16 for each attempt.
     /// </summary>
-    private const int WalkMax = 64;
+    private const int ScanMax = 64;
 
     /// <summary>Reads a page of jobs.</summary>
     /// <param name="cursor">The cursor from the previous page, or an empty string to start at the newest job.</param>
@@ -21,7 +21,7 @@ internal sealed class JobList(IObjectStore store, JobViews views)
     public async Task<JobPage> ReadAsync(
         string tenant, string cursor, int limit, CancellationToken cancellationToken)
     {
-        var (ids, next) = await WalkAsync(tenant, cursor, limit, cancellationToken);
+        var (ids, next) = await ScanAsync(tenant, cursor, limit, cancellationToken);
         var found = new JobView?[ids.Count];
         var parallel = new ParallelOptions { MaxDegreeOfParallelism = ReadsMax, CancellationToken = cancellationToken };
         await Parallel.ForAsync(0, ids.Count, parallel, async (number, cancelled) =>
@@ -29,23 +29,23 @@ internal sealed class JobList(IObjectStore store, JobViews views)
         return new JobPage([.. found.OfType<JobView>()], next);
     }
 
-    private async Task<(List<Guid> Ids, string? Next)> WalkAsync(
+    private async Task<(List<Guid> Ids, string? Next)> ScanAsync(
         string tenant, string cursor, int limit, CancellationToken cancellationToken)
     {
         var ids = new List<Guid>();
-        var folder = JobKeys.JobsOf(tenant);
-        ObjectKey? after = cursor.Length > 0 ? JobKeys.Behind(folder, cursor) : null;
+        var folder = JobKeys.GetJobsPrefix(tenant);
+        ObjectKey? after = cursor.Length > 0 ? JobKeys.GetKeyAfter(folder, cursor) : null;
         var walked = 0;
         await foreach (var head in store.ListAsync(folder, after, cancellationToken))
         {
-            if (JobObject.Read(head.Key) is not { } known) continue;
+            if (JobObject.Parse(head.Key) is not { } known) continue;
             if (known.Part == JobPart.Record)
             {
-                if (ids.Count == limit) return (ids, JobKeys.Id(ids[^1]));
+                if (ids.Count == limit) return (ids, JobKeys.EncodeId(ids[^1]));
                 ids.Add(known.Id);
             }
             // Do not stop at a claim, because the same job's record sorts after it and would be skipped.
-            if (++walked >= limit * WalkMax && known.Part != JobPart.Claim) return (ids, JobKeys.Id(known.Id));
+            if (++walked >= limit * ScanMax && known.Part != JobPart.Claim) return (ids, JobKeys.EncodeId(known.Id));
         }
         return (ids, null);
     }

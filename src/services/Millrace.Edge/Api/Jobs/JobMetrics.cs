@@ -39,24 +39,24 @@ internal sealed class JobMetrics
         var meter = meters.Create(EdgeMetrics.MeterName);
         _calls = meter.CreateCounter<long>(
             "millrace.edge.jobs.requests", "{request}", "Requests to the job endpoints, by operation and outcome.")
-            .FromZero(("call", "outcome"), Ends());
+            .InitializeToZero(("call", "outcome"), GetTagCombinations());
         _swept = meter.CreateCounter<long>(
             "millrace.edge.jobs.swept", "{job}", "Jobs changed by cleanup sweeps, by action.")
-            .FromZero("did", "given-up", "expired", "forgotten");
+            .InitializeToZero("did", "given-up", "expired", "forgotten");
     }
 
     /// <summary>Counts a completed request.</summary>
     /// <param name="problem">The error code, or null if the request succeeded.</param>
-    public void Answered(JobCall call, string? problem) => Count(call, problem ?? Ok);
+    public void Completed(JobCall call, string? problem) => Count(call, problem ?? Ok);
 
     /// <summary>Counts a request whose client disconnected before the response.</summary>
-    public void HungUp(JobCall call) => Count(call, HungUpCode);
+    public void ClientDisconnected(JobCall call) => Count(call, HungUpCode);
 
     /// <summary>Counts a job that a sweep has changed.</summary>
     /// <param name="did">The action: <c>given-up</c>, <c>expired</c> or <c>forgotten</c>.</param>
     public void Swept(string did) => _swept.Add(1, new KeyValuePair<string, object?>("did", did));
 
-    private static IEnumerable<(string Call, string Outcome)> Ends() =>
+    private static IEnumerable<(string Call, string Outcome)> GetTagCombinations() =>
         from call in Enum.GetValues<JobCall>()
         from outcome in ProblemKinds.All.Select(kind => kind.Code).Prepend(HungUpCode).Prepend(Ok)
         select (Name(call), outcome);

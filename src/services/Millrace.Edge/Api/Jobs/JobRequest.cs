@@ -26,12 +26,12 @@ internal sealed record JobRequest(
         [WebhookField, KeepField, .. TransformParameters.All.Select(parameter => parameter.Name)];
 
     /// <summary>Creates the error for an invalid field.</summary>
-    public static Problem Bad(string field, string found, string allowed) =>
-        Problem.Of(ProblemKinds.BadJob, $"{field}: {found}{(found[^1] is '.' or '?' ? "" : ".")}") with
+    public static Problem InvalidField(string field, string found, string allowed) =>
+        Problem.Create(ProblemKinds.BadJob, $"{field}: {found}{(found[^1] is '.' or '?' ? "" : ".")}") with
         {
             Parameter = field,
             Allowed = allowed,
-            Closes = true,
+            ClosesConnection = true,
         };
 
     /// <summary>Returns an error if the retention period is outside the allowed range.</summary>
@@ -41,7 +41,7 @@ internal sealed record JobRequest(
         var allowed = string.Create(
             CultureInfo.InvariantCulture,
             $"a whole number of seconds from {least.TotalSeconds:0} to {most.TotalSeconds:0}");
-        return Bad(KeepField, "the value is out of range", allowed);
+        return InvalidField(KeepField, "the value is out of range", allowed);
     }
 
     /// <summary>Returns an error if the webhook destination is malformed.</summary>
@@ -49,7 +49,7 @@ internal sealed record JobRequest(
         webhook is null
         || (webhook.Length is > 0 and <= WebhookLengthMax && webhook.All(letter => letter is > ' ' and <= '~'))
             ? null
-            : Bad(
+            : InvalidField(
                 WebhookField, "the value is not a valid webhook destination",
                 "a URL or endpoint name in printable ASCII without spaces");
 
@@ -57,13 +57,14 @@ internal sealed record JobRequest(
     /// Returns an error if a JSON job request has query parameters, because all parameters must be in the body.
     /// </summary>
     public static Problem? CheckNoQuery(HttpRequest request) => request.Query.Keys.FirstOrDefault() is { } name
-        ? Problem.Of(
+        ? Problem.Create(
             ProblemKinds.BadParameter,
-            $"The query parameter '{UnknownName.Shown(name)}' is not allowed when the job is submitted as JSON.") with
+            $"The query parameter '{UnknownName.Truncate(name)}' is not allowed when the job is submitted as "
+                + $"JSON.") with
         {
-            Parameter = UnknownName.Shown(name),
+            Parameter = UnknownName.Truncate(name),
             Allowed = $"no query parameters; set transform, {WebhookField} and {KeepField} in the JSON body",
-            Closes = true,
+            ClosesConnection = true,
         }
         : null;
 
@@ -81,14 +82,15 @@ internal sealed record JobRequest(
             if (pair[0] == WebhookField)
             {
                 if (webhook is not null)
-                    problem ??= Bad(WebhookField, "the parameter is specified more than once", "a single value");
-                webhook = Decoded(pair);
+                    problem ??= InvalidField(
+                        WebhookField, "the parameter is specified more than once", "a single value");
+                webhook = DecodeValue(pair);
             }
             else if (pair[0] == KeepField)
             {
                 if (keep is not null)
-                    problem ??= Bad(KeepField, "the parameter is specified more than once", "a single value");
-                problem ??= ReadKeep(Decoded(pair), out keep);
+                    problem ??= InvalidField(KeepField, "the parameter is specified more than once", "a single value");
+                problem ??= ReadKeep(DecodeValue(pair), out keep);
             }
             else
             {
@@ -102,15 +104,15 @@ internal sealed record JobRequest(
     // Names are checked here because the transform parser does not know the job parameters.
     private static Problem? CheckName(string name) => Parameters.Contains(name)
         ? null
-        : UnknownName.InQuery(name, Parameters) with { Closes = true };
+        : UnknownName.InQuery(name, Parameters) with { ClosesConnection = true };
 
     private static Problem? ReadKeep(string text, out TimeSpan? keep)
     {
         var isNumber = int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds);
         keep = isNumber ? TimeSpan.FromSeconds(seconds) : null;
-        return isNumber ? null : Bad(KeepField, "the value must be an integer", "a whole number of seconds");
+        return isNumber ? null : InvalidField(KeepField, "the value must be an integer", "a whole number of seconds");
     }
 
-    private static string Decoded(string[] pair) =>
+    private static string DecodeValue(string[] pair) =>
         pair.Length == 2 ? Uri.UnescapeDataString(pair[1].Replace('+', ' ')) : "";
 }

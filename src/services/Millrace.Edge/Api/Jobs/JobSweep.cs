@@ -19,12 +19,12 @@ internal sealed partial class JobSweep(
     : BackgroundService
 {
     // The pause before resuming an incomplete sweep.
-    private static readonly TimeSpan Breath = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan ResumeDelay = TimeSpan.FromMilliseconds(100);
 
     private readonly JobsOptions _options = options.Value;
     private readonly Jitter _jitter = new(new Random(Guid.CreateVersion7(time.GetUtcNow()).GetHashCode()));
-    private readonly SweepWalk _jobs = new(store, JobKeys.Jobs);
-    private readonly SeenJobs _seen = new();
+    private readonly SweepCursor _jobs = new(store, JobKeys.Jobs);
+    private readonly SweptRangeIndex _seen = new();
     private readonly OldObjectSweep _others = new(store, options.Value, time);
 
     /// <summary>Runs one sweep. Must not be called concurrently.</summary>
@@ -42,7 +42,7 @@ internal sealed partial class JobSweep(
         {
             for (var isDone = true; !stoppingToken.IsCancellationRequested;)
             {
-                var pause = isDone ? _jitter.Around(_options.SweepInterval) : Breath;
+                var pause = isDone ? _jitter.Around(_options.SweepInterval) : ResumeDelay;
                 await Task.Delay(pause, time, stoppingToken);
                 isDone = await TrySweepAsync(stoppingToken);
             }
@@ -73,7 +73,7 @@ internal sealed partial class JobSweep(
         while (left > 0)
         {
             if (!await _jobs.EnterAsync(time.GetUtcNow() - _options.KeepMin, cancellationToken)) return true;
-            left -= 1 + await SweepRangeAsync(Math.Min(left, SeenJobs.RangeObjects), cancellationToken);
+            left -= 1 + await SweepRangeAsync(Math.Min(left, SweptRangeIndex.RangeObjects), cancellationToken);
         }
         return false;
     }
@@ -81,12 +81,12 @@ internal sealed partial class JobSweep(
     /// <returns>The number of objects examined.</returns>
     private async Task<int> SweepRangeAsync(int objectsMax, CancellationToken cancellationToken)
     {
-        var from = _seen.Leap(_jobs.At!.Value, time.GetUtcNow());
+        var from = _seen.SkipNotDue(_jobs.Position!.Value, time.GetUtcNow());
         var (jobs, to) = from.CompareTo(_jobs.End) < 0
             ? await ReadAsync(from, objectsMax, cancellationToken)
             : ([], _jobs.End);
-        if (from.CompareTo(to) < 0) _seen.Note(await SweepAsync(jobs, from, to, cancellationToken));
-        _jobs.GoOn(to);
+        if (from.CompareTo(to) < 0) _seen.Record(await SweepAsync(jobs, from, to, cancellationToken));
+        _jobs.AdvancePast(to);
         return jobs.Sum(job => job.Count);
     }
 
@@ -96,13 +96,14 @@ internal sealed partial class JobSweep(
     {
         var jobs = new List<List<JobObject>>();
         var (count, now) = (0, time.GetUtcNow());
-        await foreach (var head in store.ListAsync(_jobs.Folder, from, cancellationToken))
+        await foreach (var head in store.ListAsync(_jobs.DirectoryPrefix, from, cancellationToken))
         {
-            if (JobObject.Read(head.Key) is not { } part) continue;
+            if (JobObject.Parse(head.Key) is not { } part) continue;
             if (jobs.Count == 0 || jobs[^1][0].Id != part.Id)
             {
-                if (_seen.QuietFrom(head.Key, now) is { } known) return (jobs, known);
-                if (count >= objectsMax) return (jobs, JobKeys.Behind(_jobs.Folder, JobKeys.Id(jobs[^1][0].Id)));
+                if (_seen.FindNotDueRangeStart(head.Key, now) is { } known) return (jobs, known);
+                if (count >= objectsMax)
+                    return (jobs, JobKeys.GetKeyAfter(_jobs.DirectoryPrefix, JobKeys.EncodeId(jobs[^1][0].Id)));
                 jobs.Add([]);
             }
             jobs[^1].Add(part);
@@ -111,7 +112,7 @@ internal sealed partial class JobSweep(
         return (jobs, _jobs.End);
     }
 
-    private async Task<SeenRange> SweepAsync(
+    private async Task<SweptRange> SweepAsync(
         List<List<JobObject>> jobs, ObjectKey from, ObjectKey to, CancellationToken cancellationToken)
     {
         var swept = new SweptJob[jobs.Count];
@@ -122,7 +123,7 @@ internal sealed partial class JobSweep(
         };
         await Parallel.ForAsync(0, jobs.Count, parallel, async (number, cancelled) =>
             swept[number] = await expiry.SweepAsync(jobs[number], cancelled));
-        return new SeenRange(
+        return new SweptRange(
             from, to, swept.Sum(job => job.Objects),
             swept.Select(job => job.QuietUntil).DefaultIfEmpty(DateTimeOffset.MaxValue).Min());
     }

@@ -8,10 +8,10 @@ namespace Millrace.Edge.Api.Jobs;
 internal sealed record JobView(JobRecord Record, JobOutcome? Outcome, JobState State);
 
 /// <summary>Reads the status of jobs and waits for them to finish. Thread-safe.</summary>
-internal sealed class JobViews(
-    JobObjects objects, Draining draining, IOptions<JobsOptions> options, TimeProvider time)
+internal sealed class JobViewReader(
+    JobRepository objects, Draining draining, IOptions<JobsOptions> options, TimeProvider time)
 {
-    private static readonly TimeSpan FirstLook = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan InitialPollDelay = TimeSpan.FromMilliseconds(50);
     private readonly JobsOptions _options = options.Value;
     private int _waiting;
 
@@ -19,17 +19,17 @@ internal sealed class JobViews(
     /// <exception cref="IOException">An object store operation failed.</exception>
     public async Task<JobView?> FindAsync(string tenant, Guid id, CancellationToken cancellationToken)
     {
-        var record = await objects.RecordAsync(tenant, id, cancellationToken);
-        return record is null ? null : await LookAsync(record, cancellationToken);
+        var record = await objects.GetRecordAsync(tenant, id, cancellationToken);
+        return record is null ? null : await GetAsync(record, cancellationToken);
     }
 
     /// <summary>Returns the status of the job with the given record.</summary>
     /// <exception cref="IOException">An object store operation failed.</exception>
-    public async Task<JobView> LookAsync(JobRecord record, CancellationToken cancellationToken)
+    public async Task<JobView> GetAsync(JobRecord record, CancellationToken cancellationToken)
     {
-        var outcome = await objects.OutcomeAsync(record.Tenant, record.Id, cancellationToken);
+        var outcome = await objects.GetOutcomeAsync(record.Tenant, record.Id, cancellationToken);
         var claim = outcome is null ? await objects.ClaimAsync(record.Tenant, record.Id, cancellationToken) : null;
-        return new(record, outcome, JobStates.Of(record, claim, outcome, time.GetUtcNow()));
+        return new(record, outcome, JobStates.From(record, claim, outcome, time.GetUtcNow()));
     }
 
     /// <summary>
@@ -57,9 +57,9 @@ internal sealed class JobViews(
     private async Task<JobView> PollAsync(JobRecord record, TimeSpan limit, CancellationToken cancellationToken)
     {
         var start = time.GetTimestamp();
-        for (var pause = FirstLook; ; pause = Shorter(pause * 2, _options.PollInterval))
+        for (var pause = InitialPollDelay; ; pause = Shorter(pause * 2, _options.PollInterval))
         {
-            var view = await LookAsync(record, cancellationToken);
+            var view = await GetAsync(record, cancellationToken);
             var left = limit - time.GetElapsedTime(start);
             if (view.State.IsFinal() || left <= TimeSpan.Zero || draining.Closing.IsCancellationRequested) return view;
             await PauseAsync(Shorter(left, pause), cancellationToken);

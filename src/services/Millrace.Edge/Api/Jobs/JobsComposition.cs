@@ -29,16 +29,16 @@ public static class JobsComposition
         services.AddSingleton<IValidateOptions<JobsOptions>, UrlSourcesValidator>();
         services.AddWebhookDestinations();
         services.AddOutbound();
-        services.TryAddSingleton<JobObjects>();
+        services.TryAddSingleton<JobRepository>();
         services.AddSingleton<JobMetrics>();
         services.AddSingleton<JobErrorHandler>();
-        services.AddSingleton<JobViews>();
+        services.AddSingleton<JobViewReader>();
         services.AddSingleton<JobList>();
-        services.AddSingleton<JobDrafts>();
+        services.AddSingleton<JobDraftFactory>();
         services.AddSingleton<TruncationCheck>();
-        services.AddSingleton<SourceFetching>();
-        services.AddSingleton<SourceReading>();
-        services.AddSingleton<OpenJobs>();
+        services.AddSingleton<JobSourceFetcher>();
+        services.AddSingleton<JobSourceReader>();
+        services.AddSingleton<OpenJobLimiter>();
         services.AddSingleton<JobAcceptance>();
         services.AddSingleton<SubmitEndpoint>();
         services.AddSingleton<JobEndpoint>();
@@ -61,12 +61,12 @@ public static class JobsComposition
         string[] reading = [HttpMethods.Get, HttpMethods.Head];
         // A key without the jobs scope gets no information from these endpoints, not even whether a job exists.
         var jobs = routes.MapGroup("").Requires(KeyScopes.Jobs);
-        jobs.MapPost(JobAnswer.Path, submit.HandleAsync).ReadsItself();
-        jobs.MapMethods(JobAnswer.Path, reading, job.ListAsync).Reads("limit", "cursor");
-        jobs.MapMethods(JobAnswer.Path + "/{id}", reading, job.GetAsync);
-        jobs.MapDelete(JobAnswer.Path + "/{id}", job.CancelAsync);
-        jobs.MapMethods(JobAnswer.Path + "/{id}/result", reading, result.HandleAsync);
-        jobs.MapMethods(JobAnswer.Path + "/{id}/result/{name}", reading, result.HandleAsync);
+        jobs.MapPost(JobResponse.Path, submit.HandleAsync).ValidatesOwnQuery();
+        jobs.MapMethods(JobResponse.Path, reading, job.ListAsync).AcceptsQuery("limit", "cursor");
+        jobs.MapMethods(JobResponse.Path + "/{id}", reading, job.GetAsync);
+        jobs.MapDelete(JobResponse.Path + "/{id}", job.CancelAsync);
+        jobs.MapMethods(JobResponse.Path + "/{id}/result", reading, result.HandleAsync);
+        jobs.MapMethods(JobResponse.Path + "/{id}/result/{name}", reading, result.HandleAsync);
         jobs.MapPost(UploadEndpoint.Path, services.GetRequiredService<UploadEndpoint>().HandleAsync);
     }
 
@@ -74,7 +74,7 @@ public static class JobsComposition
     /// Returns the handler for the conversion endpoint. If durable jobs are enabled, a request with <c>Prefer:
     /// respond-async</c> is submitted as a job.
     /// </summary>
-    internal static RequestDelegate Convert(IServiceProvider services)
+    internal static RequestDelegate CreateConvertHandler(IServiceProvider services)
     {
         var convert = services.GetRequiredService<ConvertEndpoint>();
         if (services.GetService<SubmitEndpoint>() is not { } submit) return convert.HandleAsync;

@@ -20,12 +20,13 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
         document.Components ??= new();
         document.Components.Schemas ??= new Dictionary<string, IOpenApiSchema>();
         document.Components.Schemas[JobSchema] = DescribeJob(document);
-        Add(document, JobAnswer.Path, HttpMethod.Post, DescribeSubmit(document));
-        Add(document, JobAnswer.Path, HttpMethod.Get, DescribeList(document));
-        Add(document, JobAnswer.Path + "/{id}", HttpMethod.Get, DescribeGet(document));
-        Add(document, JobAnswer.Path + "/{id}", HttpMethod.Delete, DescribeCancel(document));
-        Add(document, JobAnswer.Path + "/{id}/result", HttpMethod.Get, DescribeResult(document, isNamed: false));
-        Add(document, JobAnswer.Path + "/{id}/result/{name}", HttpMethod.Get, DescribeResult(document, isNamed: true));
+        Add(document, JobResponse.Path, HttpMethod.Post, DescribeSubmit(document));
+        Add(document, JobResponse.Path, HttpMethod.Get, DescribeList(document));
+        Add(document, JobResponse.Path + "/{id}", HttpMethod.Get, DescribeGet(document));
+        Add(document, JobResponse.Path + "/{id}", HttpMethod.Delete, DescribeCancel(document));
+        Add(document, JobResponse.Path + "/{id}/result", HttpMethod.Get, DescribeResult(document, isNamed: false));
+        Add(document, JobResponse.Path + "/{id}/result/{name}", HttpMethod.Get,
+            DescribeResult(document, isNamed: true));
         Add(document, UploadEndpoint.Path, HttpMethod.Post, DescribeUpload(document));
         AddPreference(document);
         return Task.CompletedTask;
@@ -44,7 +45,7 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
         // The 202 response is documented only on the jobs endpoint. Client generators allow one response type per
         // operation, and this operation returns an image.
         convert.Parameters!.Add(Header("Prefer", "Set to respond-async to convert the image as a durable job. The "
-            + $"response is then the same as for {JobAnswer.Path}."));
+            + $"response is then the same as for {JobResponse.Path}."));
     }
 
     private static OpenApiOperation DescribeSubmit(OpenApiDocument document)
@@ -62,7 +63,7 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
             [
                 .. convert.Parameters!.Where(parameter => parameter.In == ParameterLocation.Query),
                 Query(JobRequest.KeepField,
-                    "Retention period of the source image and results, in seconds. Default: one day.", Whole()),
+                    "Retention period of the source image and results, in seconds. Default: one day.", Integer()),
                 Query(JobRequest.WebhookField, "The URL or endpoint name to notify when the job finishes."),
                 .. SubmitHeaders(),
             ],
@@ -74,7 +75,7 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
                     ["application/json"] = new OpenApiMediaType { Schema = DescribeRequest() },
                 },
             },
-            Responses = Answers(document, [400, 403, 404, 408, 409, 413, 415, 422, 503],
+            Responses = DescribeResponses(document, [400, 403, 404, 408, 409, 413, 415, 422, 503],
                 ("200", Job(document, "The job has finished. Returned after waiting or for a reused idempotency key.")),
                 ("202", Job(document, "The job was accepted. Poll the Location URL after the Retry-After delay."))),
         };
@@ -91,8 +92,8 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
             AdditionalProperties = Text("A transform in the same format as the transform field."),
         }),
         (JobRequest.WebhookField, Text("The URL or endpoint name to notify when the job finishes.")),
-        (JobRequest.KeepField, Whole("Retention period of the source image and results, in seconds.")))
-        .Having("source");
+        (JobRequest.KeepField, Integer("Retention period of the source image and results, in seconds.")))
+        .WithRequired("source");
 
     private static IEnumerable<IOpenApiParameter> SubmitHeaders() =>
     [
@@ -108,13 +109,13 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
         Tags = new HashSet<OpenApiTagReference>(),
         Parameters =
         [
-            Query("limit", "Maximum number of jobs to return. Range: 1 to 100. Default: 20.", Whole()),
+            Query("limit", "Maximum number of jobs to return. Range: 1 to 100. Default: 20.", Integer()),
             Query("cursor", "The value of 'next' from the previous response."),
         ],
-        Responses = Answers(document, [400, 503],
+        Responses = DescribeResponses(document, [400, 503],
             ("200", Json("A page of jobs.", Object(
                 ("jobs", List(new OpenApiSchemaReference(JobSchema, document))),
-                ("next", Next())).Having("jobs", "next")))),
+                ("next", NextCursor())).WithRequired("jobs", "next")))),
     };
 
     private static OpenApiOperation DescribeGet(OpenApiDocument document) => new()
@@ -127,7 +128,7 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
             InPath("id", "The job ID."),
             Header("Prefer", "Set to wait=N to wait up to N seconds for the job to finish."),
         ],
-        Responses = Answers(document, [404, 503],
+        Responses = DescribeResponses(document, [404, 503],
             ("200", Job(document, "The job.")),
             ("303", Job(document, "Redirects to the result if the job succeeded with a single result and the Accept "
                 + "header does not include application/json."))),
@@ -139,7 +140,7 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
         Summary = "Cancel a job that has not started",
         Tags = new HashSet<OpenApiTagReference>(),
         Parameters = [InPath("id", "The job ID.")],
-        Responses = Answers(document, [404, 409, 503], ("200", Job(document, "The job was canceled."))),
+        Responses = DescribeResponses(document, [404, 409, 503], ("200", Job(document, "The job was canceled."))),
     };
 
     private static OpenApiOperation DescribeResult(OpenApiDocument document, bool isNamed) => new()
@@ -154,7 +155,7 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
             Header("Range", "A single byte range."),
             Header("If-None-Match", "The ETags of the client's cached copies."),
         ],
-        Responses = Answers(document, [404, 409, 410, 416, 422, 503],
+        Responses = DescribeResponses(document, [404, 409, 410, 416, 422, 503],
             ("200", Image("The converted image.")),
             ("206", Image("The requested byte range of the image.")),
             ("304", new OpenApiResponse { Description = "The client's cached copy is up to date." })),
@@ -174,10 +175,11 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
                 ["image/*"] = new OpenApiMediaType { Schema = Binary() },
             },
         },
-        Responses = Answers(document, [400, 408, 411, 413, 415, 503],
+        Responses = DescribeResponses(document, [400, 408, 411, 413, 415, 503],
             ("201", Json("The image was stored.", Object(
-                ("id", Text()), ("source", Text("The upload:ID value to use as a job's source.")), ("bytes", Whole()),
-                ("sha256", Text()), ("expiresAt", Time())).Having("id", "source", "bytes", "sha256", "expiresAt")))),
+                ("id", Text()), ("source", Text("The upload:ID value to use as a job's source.")), ("bytes", Integer()),
+                ("sha256", Text()),
+                ("expiresAt", Time())).WithRequired("id", "source", "bytes", "sha256", "expiresAt")))),
     };
 
     private static OpenApiSchema DescribeJob(OpenApiDocument document) => Object(
@@ -187,30 +189,31 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
         ("acceptedAt", Time()),
         ("expiresAt", Time("The time until which the source image and results are retained.")),
         ("finishedAt", Time("The time at which the job finished. Present only for finished jobs.")),
-        ("attempts", Whole("The number of times the job was started. Present only for finished jobs.")),
+        ("attempts", Integer("The number of times the job was started. Present only for finished jobs.")),
         ("webhook", Text("The URL or endpoint name to notify when the job finishes.")),
-        ("source", Object(OfImage())),
+        ("source", Object(DescribeImageProperties())),
         ("results", List(DescribeJobResult(document))))
-            .Having("id", "state", "href", "acceptedAt", "expiresAt", "source", "results");
+            .WithRequired("id", "state", "href", "acceptedAt", "expiresAt", "source", "results");
 
     private static OpenApiSchema DescribeJobResult(OpenApiDocument document) => Object(
     [
         ("name", Text("The transform name.")),
         ("transform", Text("The transform in canonical form.")),
         ("href", Text("The URL of the result. Present while the result is available.")),
-        .. OfImage(),
+        .. DescribeImageProperties(),
         ("damaged", Flag("True if the source image had missing or corrupt pixel data.")),
         ("etag", Text()),
         ("problem", new OpenApiSchemaReference(ApiDescription.ProblemSchema, document)),
-    ]).Having("name", "transform");
+    ]).WithRequired("name", "transform");
 
-    private static (string, IOpenApiSchema)[] OfImage() =>
+    private static (string, IOpenApiSchema)[] DescribeImageProperties() =>
     [
-        ("type", Text("The media type of the image.")), ("bytes", Whole()), ("width", Whole()), ("height", Whole()),
-        ("frames", Whole()), ("sha256", Text()),
+        ("type", Text("The media type of the image.")), ("bytes", Integer()), ("width", Integer()),
+        ("height", Integer()),
+        ("frames", Integer()), ("sha256", Text()),
     ];
 
-    private static OpenApiResponses Answers(
+    private static OpenApiResponses DescribeResponses(
         OpenApiDocument document, int[] refusals, params (string Status, IOpenApiResponse Answer)[] answers)
     {
         var responses = new OpenApiResponses();
@@ -229,7 +232,7 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
     private static OpenApiResponse Image(string description) => new()
     {
         Description = description,
-        Content = ImageFormats.Written.ToDictionary(
+        Content = ImageFormats.OutputFormats.ToDictionary(
             format => format.MediaType(), _ => new OpenApiMediaType { Schema = Binary() }),
     };
 }

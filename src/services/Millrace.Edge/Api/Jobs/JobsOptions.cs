@@ -124,7 +124,7 @@ public sealed record UrlSource
     /// <summary>Port number. Range: 1 to 65535. Default: the scheme's default port.</summary>
     public int? Port { get; init; }
 
-    internal bool IsWhole =>
+    internal bool IsValid =>
         Scheme is "http" or "https" && Port is null or (>= 1 and <= ushort.MaxValue)
         && HostSuffix.TrimStart('.').Length > 0 && !HostSuffix.Any(char.IsAsciiLetterUpper);
 
@@ -137,14 +137,15 @@ public sealed record UrlSource
 /// <param name="tenants">The tenant directory, or null if API keys are disabled.</param>
 internal sealed class UrlSourcesValidator(ITenantDirectory? tenants = null) : IValidateOptions<JobsOptions>
 {
-    private const string Twice = "Edge:Jobs:UrlSources applies only with --open. With API keys, configure each "
+    private const string RequiresOpenMessage =
+        "Edge:Jobs:UrlSources applies only with --open. With API keys, configure each "
         + "tenant's sources in the management service with PUT /v1/account/sources or "
         + "/admin/v1/tenants/TENANT/sources.";
 
     public ValidateOptionsResult Validate(string? name, JobsOptions options)
     {
-        if (tenants is not null && options.UrlSources.Count > 0) return ValidateOptionsResult.Fail(Twice);
-        return options.UrlSources.All(source => source.IsWhole)
+        if (tenants is not null && options.UrlSources.Count > 0) return ValidateOptionsResult.Fail(RequiresOpenMessage);
+        return options.UrlSources.All(source => source.IsValid)
             ? ValidateOptionsResult.Success
             : ValidateOptionsResult.Fail(
                 "Each UrlSources entry must have a Scheme of http or https and a lowercase HostSuffix (a leading dot "

@@ -31,17 +31,17 @@ internal static class JsonBody
         }
         catch (IOException e)
         {
-            return (default, body.Explain(context, e));
+            return (default, body.ToProblem(context, e));
         }
         catch (OperationCanceledException) when (!context.RequestAborted.IsCancellationRequested)
         {
-            return (default, body.TooSlow());
+            return (default, body.CreateTimeoutProblem());
         }
     }
 
-    private static Problem TooLong() => Problem.Of(
+    private static Problem TooLong() => Problem.Create(
         ProblemKinds.TooManyBytes, FormattableString.Invariant($"At most {BytesMax} bytes of JSON are allowed.")) with
     {
-        Closes = true,
+        ClosesConnection = true,
     };
 }

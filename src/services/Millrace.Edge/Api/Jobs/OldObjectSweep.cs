@@ -9,7 +9,7 @@ internal sealed class OldObjectSweep(IObjectStore store, JobsOptions options, Ti
     // Idempotency keys do not encode their age, so each pass must list all entries and runs less often.
     private static readonly TimeSpan EntriesInterval = IdempotencyEntry.Lifetime / 24;
 
-    private readonly SweepWalk _uploads = new(store, JobKeys.Uploads);
+    private readonly SweepCursor _uploads = new(store, JobKeys.Uploads);
     private readonly SweepLimits _limits = new(options.SweepObjectsMax, options.SweepCallsMax);
     private ObjectKey? _entriesDone;
     private DateTimeOffset _entriesAt;
@@ -22,7 +22,7 @@ internal sealed class OldObjectSweep(IObjectStore store, JobsOptions options, Ti
         var now = time.GetUtcNow();
         var areUploadsDone = await _uploads.DeleteAsync(now - options.UploadKeep, _limits, cancellationToken);
         var areEntriesDone = await SweepEntriesAsync(now, cancellationToken);
-        var dead = ObjectKey.Of(JobKeys.Dead + JobKeys.IdAt(now - options.OrphanAge - options.RecordKeep));
+        var dead = ObjectKey.Parse(JobKeys.Dead + JobKeys.GetIdBoundary(now - options.OrphanAge - options.RecordKeep));
         return await store.DeleteAsync(JobKeys.Dead, dead, _ => true, _limits, cancellationToken) is null
             && areUploadsDone && areEntriesDone;
     }

@@ -25,12 +25,12 @@ internal readonly record struct PreferHeader(bool RespondAsync, TimeSpan? Wait)
             if (name[0].Equals("respond-async", StringComparison.OrdinalIgnoreCase))
                 read = read with { RespondAsync = true };
             if (name[0].Equals("wait", StringComparison.OrdinalIgnoreCase) && name.Length == 2)
-                read = read with { Wait = read.Wait ?? Seconds(name[1]) };
+                read = read with { Wait = read.Wait ?? ParseSeconds(name[1]) };
         }
         return read;
     }
 
-    private static TimeSpan? Seconds(string text) =>
+    private static TimeSpan? ParseSeconds(string text) =>
         int.TryParse(text.Trim('"'), NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
             ? TimeSpan.FromSeconds(Math.Min(seconds, SecondsMax))
             : null;

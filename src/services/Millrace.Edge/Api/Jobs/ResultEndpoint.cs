@@ -12,47 +12,47 @@ namespace Millrace.Edge.Api.Jobs;
 /// Handles <c>GET</c> and <c>HEAD /v1/jobs/{id}/result[/{name}]</c>. Returns a stored result or a byte range of it. For
 /// a failed transform, returns the same error as an interactive request.
 /// </summary>
-internal sealed class ResultEndpoint(JobErrorHandler errors, JobViews views, IObjectStore store, TimeProvider time)
+internal sealed class ResultEndpoint(JobErrorHandler errors, JobViewReader views, IObjectStore store, TimeProvider time)
 {
     private static readonly TimeSpan NextPoll = TimeSpan.FromSeconds(1);
 
-    public Task HandleAsync(HttpContext context) => errors.AnswerAsync(context, JobCall.Fetch, AnswerAsync);
+    public Task HandleAsync(HttpContext context) => errors.HandleAsync(context, JobCall.Fetch, HandleCoreAsync);
 
-    private async Task<Problem?> AnswerAsync(HttpContext context)
+    private async Task<Problem?> HandleCoreAsync(HttpContext context)
     {
         var view = Guid.TryParseExact(context.Request.RouteValues["id"] as string, "D", out var id)
-            ? await views.FindAsync(JobErrorHandler.TenantOf(context), id, context.RequestAborted)
+            ? await views.FindAsync(JobErrorHandler.GetTenant(context), id, context.RequestAborted)
             : null;
-        if (view is null) return Problem.Of(ProblemKinds.JobNotFound);
-        if (NameOf(context, view.Record) is not { } name) return NoResult(view.Record);
-        if (view.Outcome is { IsExpired: true }) return NotThere(JobState.Expired);
+        if (view is null) return Problem.Create(ProblemKinds.JobNotFound);
+        if (GetResultName(context, view.Record) is not { } name) return UnknownResult(view.Record);
+        if (view.Outcome is { IsExpired: true }) return ResultUnavailable(JobState.Expired);
         var made = view.Outcome?.Transforms.FirstOrDefault(one => one.Name == name);
-        if (made?.Failure is { } failure) return JobAnswer.ProblemOf(failure);
-        return view.State.HasResults() ? await SendAsync(context, view, made!.Result!) : NotThere(view.State);
+        if (made?.Failure is { } failure) return JobResponse.ToProblem(failure);
+        return view.State.HasResults() ? await SendAsync(context, view, made!.Result!) : ResultUnavailable(view.State);
     }
 
-    private static string? NameOf(HttpContext context, JobRecord record)
+    private static string? GetResultName(HttpContext context, JobRecord record)
     {
         var asked = context.Request.RouteValues["name"] as string;
         if (asked is null) return record.Transforms.Count == 1 ? record.Transforms[0].Name : null;
         return record.Transforms.Any(transform => transform.Name == asked) ? asked : null;
     }
 
-    private static Problem NoResult(JobRecord record) => Problem.Of(
+    private static Problem UnknownResult(JobRecord record) => Problem.Create(
         ProblemKinds.ResultNotFound,
         "The job has these results: " + string.Join(", ", record.Transforms.Select(transform => transform.Name)) + ".");
 
-    private static Problem NotThere(JobState state) => state switch
+    private static Problem ResultUnavailable(JobState state) => state switch
     {
-        JobState.Expired => Problem.Of(ProblemKinds.JobExpired),
-        JobState.Cancelled => Problem.Of(ProblemKinds.JobCancelled),
-        _ => Problem.Of(ProblemKinds.JobNotFinished) with { RetryAfter = NextPoll },
+        JobState.Expired => Problem.Create(ProblemKinds.JobExpired),
+        JobState.Cancelled => Problem.Create(ProblemKinds.JobCancelled),
+        _ => Problem.Create(ProblemKinds.JobNotFinished) with { RetryAfter = NextPoll },
     };
 
     private async Task<Problem?> SendAsync(HttpContext context, JobView view, JobResult result)
     {
         SetHeaders(context.Response, view, result);
-        if (ResultTag.Matches(context.Request.Headers.IfNoneMatch, result.Tag))
+        if (ResultETag.Matches(context.Request.Headers.IfNoneMatch, result.Tag))
         {
             context.Response.StatusCode = StatusCodes.Status304NotModified;
             return null;
@@ -62,7 +62,7 @@ internal sealed class ResultEndpoint(JobErrorHandler errors, JobViews views, IOb
         {
             context.Response.Headers.ContentRange = new ContentRangeHeaderValue(result.Bytes).ToString();
             context.Response.Headers.Remove(HeaderNames.ETag);
-            return Problem.Of(ProblemKinds.RangeNotSatisfiable);
+            return Problem.Create(ProblemKinds.RangeNotSatisfiable);
         }
         return await SendAsync(context, result, range);
     }
@@ -72,12 +72,12 @@ internal sealed class ResultEndpoint(JobErrorHandler errors, JobViews views, IOb
         var response = context.Response;
         if (HttpMethods.IsHead(context.Request.Method))
         {
-            Describe(response, result, range);
+            SetContentHeaders(response, result, range);
             return null;
         }
         await using var found = await store.GetAsync(result.Key, range.Bytes, context.RequestAborted);
-        if (found is null) return Problem.Of(ProblemKinds.JobExpired);
-        Describe(response, result, range);
+        if (found is null) return Problem.Create(ProblemKinds.JobExpired);
+        SetContentHeaders(response, result, range);
         try
         {
             await found.Content.CopyToAsync(response.Body, context.RequestAborted);
@@ -90,7 +90,7 @@ internal sealed class ResultEndpoint(JobErrorHandler errors, JobViews views, IOb
         return null;
     }
 
-    private static void Describe(HttpResponse response, JobResult result, ResultRange range)
+    private static void SetContentHeaders(HttpResponse response, JobResult result, ResultRange range)
     {
         response.ContentType = result.Format.MediaType();
         response.ContentLength = range.Bytes?.Length ?? result.Bytes;
@@ -106,7 +106,7 @@ internal sealed class ResultEndpoint(JobErrorHandler errors, JobViews views, IOb
         response.Headers.AcceptRanges = "bytes";
         if (result.IsDamaged) response.Headers[ConvertEndpoint.DamagedHeader] = "true";
         response.Headers[ProblemWriter.JobHeader] = view.Record.Id.ToString();
-        var left = JobAnswer.Seconds(view.Record.ExpiresAt - time.GetUtcNow());
+        var left = JobResponse.FormatSeconds(view.Record.ExpiresAt - time.GetUtcNow());
         response.Headers.CacheControl = $"private, max-age={left}, immutable, no-transform";
     }
 }

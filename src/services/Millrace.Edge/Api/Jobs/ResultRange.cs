@@ -22,11 +22,11 @@ internal readonly record struct ResultRange(ByteRange? Bytes, bool IsUnsatisfiab
             return default;
         return RangeHeaderValue.TryParse(headers.Range.ToString(), out var range)
             && range.Unit == "bytes" && range.Ranges.Count == 1
-                ? Of(range.Ranges.Single(), result.Bytes)
+                ? From(range.Ranges.Single(), result.Bytes)
                 : default;
     }
 
-    private static ResultRange Of(RangeItemHeaderValue range, long length)
+    private static ResultRange From(RangeItemHeaderValue range, long length)
     {
         // A range without a start selects that many bytes from the end.
         var from = range.From ?? Math.Max(0, length - range.To!.Value);

@@ -19,40 +19,43 @@ namespace Millrace.Edge.Api.Jobs;
 /// these checks.
 /// </summary>
 internal sealed class SubmitEndpoint(
-    JobErrorHandler errors, BodyReader body, SourceReading sources, JobDrafts drafts, TruncationCheck cut,
-    JobAcceptance acceptance, JobViews views, WebhookDestinations destinations, AdmissionGate gate, OpenJobs open,
+    JobErrorHandler errors, BodyReader body, JobSourceReader sources, JobDraftFactory drafts, TruncationCheck cut,
+    JobAcceptance acceptance, JobViewReader views, WebhookDestinations destinations, AdmissionGate gate,
+    OpenJobLimiter open,
     ImageLimits limits, IOptions<ConvertOptions> convert, IOptions<JobsOptions> options, TimeProvider time)
 {
     private const string Json = "application/json";
 
     // A job submission does not wait for a conversion, so only the request and byte limits apply to its admission.
-    internal static readonly TimeSpan AnyWait = TimeSpan.FromDays(1);
+    internal static readonly TimeSpan UnlimitedWait = TimeSpan.FromDays(1);
     private static readonly TimeSpan FirstPoll = TimeSpan.FromSeconds(1);
 
-    public Task HandleAsync(HttpContext context) => errors.AnswerAsync(context, JobCall.Submit, AnswerAsync);
+    public Task HandleAsync(HttpContext context) => errors.HandleAsync(context, JobCall.Submit, RespondAsync);
 
-    private async Task<Problem?> AnswerAsync(HttpContext context)
+    private async Task<Problem?> RespondAsync(HttpContext context)
     {
         var request = context.Request;
         if (IdempotencyKey.Read(request, out var key) is { } badKey) return badKey;
-        var asked = Asked.Of(KnownCaller.Of(context).Caller, key, IsJson(request), options.Value);
+        var asked = SubmitContext.From(AuthenticatedCaller.From(context).Caller, key, IsJson(request), options.Value);
         var (accepted, problem) = await AcceptAsync(context, asked);
         if (problem is not null) return problem;
-        return await AnswerAsync(context, accepted);
+        return await RespondAsync(context, accepted);
     }
 
-    private async Task<(Acceptance Accepted, Problem? Problem)> AcceptAsync(HttpContext context, Asked asked)
+    private async Task<(AcceptanceResult Accepted, Problem? Problem)> AcceptAsync(
+        HttpContext context, SubmitContext asked)
     {
-        var caller = KnownCaller.Of(context).Caller;
-        var call = new ConvertCall(time)
+        var caller = AuthenticatedCaller.From(context).Caller;
+        var call = new ConversionContext(time)
         {
             Tenant = asked.Tenant,
-            Limits = PlanRefusal.Smaller(limits, caller.Limits),
+            Limits = PlanErrors.GetEffectiveLimits(limits, caller.Limits),
         };
-        if (Open(context.Request, call, asked, out var requested) is { } bad) return (default, bad);
+        if (ParseHead(context.Request, call, asked, out var requested) is { } bad) return (default, bad);
         if (await open.CheckAsync(caller, context.RequestAborted) is { } tooMany) return (default, tooMany);
         using var admitted = gate.Enter(
-            caller, Lane.Bulk, context.Request.ContentLength ?? HashedBuffer.FirstBytes, AnyWait, out var refusal);
+            caller, Lane.Bulk, context.Request.ContentLength ?? HashedBuffer.InitialBytes, UnlimitedWait,
+            out var refusal);
         if (admitted is null) return (default, refusal);
         using var deadline = new RequestDeadline(
             convert.Value.BodyTimeout, time, context.RequestAborted, admitted.Shed);
@@ -63,15 +66,15 @@ internal sealed class SubmitEndpoint(
         using (upload)
         {
             // Once storing begins, the request can no longer be shed.
-            if (admitted.Settle() is { } shed) return (default, shed);
+            if (admitted.Pin() is { } shed) return (default, shed);
             return await AcceptAsync(context, asked, call, upload, named!);
         }
     }
 
-    private async Task<(Acceptance Accepted, Problem? Problem)> AcceptAsync(
-        HttpContext context, Asked asked, ConvertCall call, Upload upload, JobRequest requested)
+    private async Task<(AcceptanceResult Accepted, Problem? Problem)> AcceptAsync(
+        HttpContext context, SubmitContext asked, ConversionContext call, Upload upload, JobRequest requested)
     {
-        var problem = drafts.Make(
+        var problem = drafts.Create(
             context, call, upload, requested with { Keep = requested.Keep ?? asked.KeepDefault }, out var draft);
         problem ??= await cut.CheckAsync(draft!);
         if (problem is not null) return (default, problem);
@@ -79,15 +82,16 @@ internal sealed class SubmitEndpoint(
             draft! with
             {
                 Key = asked.Key,
-                SourceUrl = SourceReading.IsUrl(requested.Source) ? requested.Source : null,
+                SourceUrl = JobSourceReader.IsUrl(requested.Source) ? requested.Source : null,
             });
-        if (accepted is { Record: { } record, IsSame: false })
-            open.Add(KnownCaller.Of(context).Caller, record.Id);
+        if (accepted is { Record: { } record, IsDuplicate: false })
+            open.Add(AuthenticatedCaller.From(context).Caller, record.Id);
         return (accepted, accepted.Problem);
     }
 
     // Validates the headers and query string. For a JSON request, the job parameters are read from the body later.
-    private Problem? Open(HttpRequest request, ConvertCall call, Asked asked, out JobRequest? requested)
+    private Problem? ParseHead(
+        HttpRequest request, ConversionContext call, SubmitContext asked, out JobRequest? requested)
     {
         requested = null;
         if (asked.IsJson) return JobRequest.CheckNoQuery(request);
@@ -99,23 +103,23 @@ internal sealed class SubmitEndpoint(
         return problem;
     }
 
-    private async Task<(UploadReading Reading, JobRequest? Requested)> ReadNamedAsync(
-        HttpContext context, Asked asked, Admitted admitted, RequestDeadline deadline)
+    private async Task<(UploadReadResult Reading, JobRequest? Requested)> ReadNamedAsync(
+        HttpContext context, SubmitContext asked, AdmissionPermit admitted, RequestDeadline deadline)
     {
         var (text, problem) = await JsonBody.ReadAsync(context, body, deadline.Token);
-        if (problem is not null) return (new(null, admitted.Reason(problem)), null);
-        var requested = JobForm.Read(text, out problem);
+        if (problem is not null) return (new(null, admitted.GetEffectiveError(problem)), null);
+        var requested = JobRequestParser.Read(text, out problem);
         problem ??= CheckWebhook(asked, requested!.Webhook) ?? JobRequest.Check(
             requested.Keep, options.Value.KeepMin, asked.KeepMax);
         if (problem is not null) return (new(null, problem), null);
-        problem = sources.Find(asked.Tenant, requested!.Source!, out var named);
+        problem = sources.Resolve(asked.Tenant, requested!.Source!, out var named);
         if (problem is not null) return (new(null, problem), null);
-        deadline.Restart(sources.TimeoutOf(named) ?? options.Value.AcceptTimeout);
+        deadline.Restart(sources.GetTimeout(named) ?? options.Value.AcceptTimeout);
         return (await ReadNamedAsync(context, named, admitted, deadline.Token), requested);
     }
 
-    private async Task<UploadReading> ReadNamedAsync(
-        HttpContext context, NamedSource named, Admitted admitted, CancellationToken cancellationToken)
+    private async Task<UploadReadResult> ReadNamedAsync(
+        HttpContext context, JobSourceReference named, AdmissionPermit admitted, CancellationToken cancellationToken)
     {
         try
         {
@@ -123,50 +127,50 @@ internal sealed class SubmitEndpoint(
         }
         catch (OperationCanceledException) when (!context.RequestAborted.IsCancellationRequested)
         {
-            if (admitted.Settle() is { } shed) return new(null, shed);
-            if (named.Url is not null) return new(null, Problem.Of(ProblemKinds.SourceTimedOut));
+            if (admitted.Pin() is { } shed) return new(null, shed);
+            if (named.Url is not null) return new(null, Problem.Create(ProblemKinds.SourceTimedOut));
             throw new TimeoutException("Timed out reading the source image from the object store.");
         }
     }
 
-    private async Task<Problem?> AnswerAsync(HttpContext context, Acceptance accepted)
+    private async Task<Problem?> RespondAsync(HttpContext context, AcceptanceResult accepted)
     {
         var prefer = PreferHeader.Read(context.Request);
         var record = accepted.Record!;
-        var view = accepted.IsSame || prefer.Wait is not null
+        var view = accepted.IsDuplicate || prefer.Wait is not null
             ? await views.WaitAsync(record, prefer.Wait, context.RequestAborted)
             : new JobView(record, null, JobState.Accepted);
         var headers = context.Response.Headers;
-        headers.Location = JobAnswer.Of(context.Request.PathBase, record.Id);
+        headers.Location = JobResponse.GetUrl(context.Request.PathBase, record.Id);
         headers[ProblemWriter.JobHeader] = record.Id.ToString();
-        if (prefer.Wait is { } wait) headers[PreferHeader.Applied] = "wait=" + JobAnswer.Seconds(wait);
+        if (prefer.Wait is { } wait) headers[PreferHeader.Applied] = "wait=" + JobResponse.FormatSeconds(wait);
         else if (prefer.RespondAsync) headers[PreferHeader.Applied] = "respond-async";
         if (!view.State.IsFinal()) RateHeaders.SetRetryAfter(headers, FirstPoll);
         var status = view.State.IsFinal() ? StatusCodes.Status200OK : StatusCodes.Status202Accepted;
-        await JobAnswer.WriteAsync(context, view, status);
+        await JobResponse.WriteAsync(context, view, status);
         return null;
     }
 
     // Rejects a job whose webhook could not be delivered.
-    private Problem? CheckWebhook(Asked asked, string? webhook)
+    private Problem? CheckWebhook(SubmitContext asked, string? webhook)
     {
         if (JobRequest.Check(webhook) is { } odd) return odd;
         if (webhook is null) return null;
         var found = destinations.Find(asked.Tenant, webhook).Refusal.TrimEnd('.');
         const string allowed = "the name of a webhook endpoint, or a URL equal to or under an endpoint's URL";
-        return found.Length == 0 ? null : JobRequest.Bad(JobRequest.WebhookField, found, allowed);
+        return found.Length == 0 ? null : JobRequest.InvalidField(JobRequest.WebhookField, found, allowed);
     }
 
     private static bool IsJson(HttpRequest request) =>
         request.ContentType?.Split(';')[0].Trim().Equals(Json, StringComparison.OrdinalIgnoreCase) ?? false;
 
     /// <summary>The tenant, idempotency key, body type and retention limits of a submission.</summary>
-    private sealed record Asked(string Tenant, string? Key, bool IsJson, TimeSpan KeepDefault, TimeSpan KeepMax)
+    private sealed record SubmitContext(string Tenant, string? Key, bool IsJson, TimeSpan KeepDefault, TimeSpan KeepMax)
     {
         /// <summary>
         /// Uses the lower of the plan's and the service's maximum retention, but not less than the service's minimum.
         /// </summary>
-        public static Asked Of(in Caller caller, string? key, bool isJson, JobsOptions options)
+        public static SubmitContext From(in Caller caller, string? key, bool isJson, JobsOptions options)
         {
             var most = caller.Limits is { } plan && plan.Retention < options.KeepMax ? plan.Retention : options.KeepMax;
             if (most < options.KeepMin) most = options.KeepMin;

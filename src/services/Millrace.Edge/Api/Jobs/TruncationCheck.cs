@@ -20,14 +20,14 @@ internal sealed class TruncationCheck(IConverter converter, TimeProvider time)
     /// <returns>An error if the image is truncated, or null if it is complete or the check was inconclusive.</returns>
     public async Task<Problem?> CheckAsync(JobDraft draft)
     {
-        if (!MayBeCut(draft.Source) || draft.Transforms.Any(KeepsDamaged)) return null;
+        if (!MayBeTruncated(draft.Source) || draft.Transforms.Any(KeepsDamaged)) return null;
         using var timeout = new CancellationTokenSource(TimeLimit, time);
         try
         {
-            var outcome = await converter.ConvertAsync(OrderOf(draft), timeout.Token);
+            var outcome = await converter.ConvertAsync(CreateOrder(draft), timeout.Token);
             outcome.Image?.Dispose();
             return outcome.Failure == ConversionFailure.Damaged
-                ? Problem.Of(ProblemKinds.Of(ConversionFailure.Damaged), outcome.Reason)
+                ? Problem.Create(ProblemKinds.FromFailure(ConversionFailure.Damaged), outcome.Reason)
                 : null;
         }
         catch (OperationCanceledException)
@@ -36,7 +36,7 @@ internal sealed class TruncationCheck(IConverter converter, TimeProvider time)
         }
     }
 
-    private ConversionOrder OrderOf(JobDraft draft) => new()
+    private ConversionOrder CreateOrder(JobDraft draft) => new()
     {
         Id = Guid.CreateVersion7(time.GetUtcNow()),
         Tenant = draft.Tenant,
@@ -49,22 +49,22 @@ internal sealed class TruncationCheck(IConverter converter, TimeProvider time)
     };
 
     private static bool KeepsDamaged(JobTransform transform) =>
-        TransformText.Read(transform.Transform).Transform is { KeepsDamaged: true };
+        TransformSerializer.Read(transform.Transform).Transform is { KeepsDamaged: true };
 
     // An embedded thumbnail has its own end marker, so only a marker after the last scan counts.
-    private static bool HasNoEnd(ReadOnlySpan<byte> jpeg)
+    private static bool LacksEndMarker(ReadOnlySpan<byte> jpeg)
     {
         ReadOnlySpan<byte> end = [0xFF, 0xD9];
         ReadOnlySpan<byte> scan = [0xFF, 0xDA];
         return jpeg.LastIndexOf(end) < jpeg.LastIndexOf(scan);
     }
 
-    private static bool MayBeCut(DraftImage source)
+    private static bool MayBeTruncated(DraftImage source)
     {
         var bytes = source.Bytes.Span;
         return source.Header.Format switch
         {
-            ImageFormat.Jpeg => HasNoEnd(bytes),
+            ImageFormat.Jpeg => LacksEndMarker(bytes),
             ImageFormat.Png => bytes.LastIndexOf("IEND"u8) < 0,
             ImageFormat.Webp => BinaryPrimitives.ReadUInt32LittleEndian(bytes[4..]) + 8L > bytes.Length,
             _ => false,

@@ -25,27 +25,27 @@ internal sealed class UploadEndpoint(
 {
     public const string Path = "/v1/uploads";
 
-    public Task HandleAsync(HttpContext context) => errors.AnswerAsync(context, JobCall.Upload, AnswerAsync);
+    public Task HandleAsync(HttpContext context) => errors.HandleAsync(context, JobCall.Upload, HandleCoreAsync);
 
-    private async Task<Problem?> AnswerAsync(HttpContext context)
+    private async Task<Problem?> HandleCoreAsync(HttpContext context)
     {
-        var caller = KnownCaller.Of(context).Caller;
-        var barred = caller.Limits is { } plan ? PlanRefusal.OfLane(plan, Lane.Bulk, isKnown: true) : null;
+        var caller = AuthenticatedCaller.From(context).Caller;
+        var barred = caller.Limits is { } plan ? PlanErrors.CheckLane(plan, Lane.Bulk, isKnown: true) : null;
         if (barred is not null) return barred;
-        var (tenant, bytesMax) = (caller.Tenant, PlanRefusal.Smaller(limits, caller.Limits).BytesMax);
-        var media = MediaKinds.Of(context.Request);
+        var (tenant, bytesMax) = (caller.Tenant, PlanErrors.GetEffectiveLimits(limits, caller.Limits).BytesMax);
+        var media = MediaKinds.From(context.Request);
         if (media == MediaKind.Multipart) return await ReadFormAsync(context, caller);
-        if (media != MediaKind.Raw) return Closing(ProblemKinds.UnsupportedMediaType);
-        if (context.Request.ContentLength is not { } length) return Closing(ProblemKinds.LengthRequired);
-        if (length == 0) return Problem.Of(ProblemKinds.EmptyBody);
+        if (media != MediaKind.Raw) return RejectAndClose(ProblemKinds.UnsupportedMediaType);
+        if (context.Request.ContentLength is not { } length) return RejectAndClose(ProblemKinds.LengthRequired);
+        if (length == 0) return Problem.Create(ProblemKinds.EmptyBody);
         if (length > bytesMax) return HashedBuffer.TooManyBytes(bytesMax);
         return await StoreAsync(context, tenant, length);
     }
 
     private async Task<Problem?> ReadFormAsync(HttpContext context, Caller caller)
     {
-        var bytes = context.Request.ContentLength ?? HashedBuffer.FirstBytes;
-        using var admitted = gate.Enter(caller, Lane.Bulk, bytes, SubmitEndpoint.AnyWait, out var refusal);
+        var bytes = context.Request.ContentLength ?? HashedBuffer.InitialBytes;
+        using var admitted = gate.Enter(caller, Lane.Bulk, bytes, SubmitEndpoint.UnlimitedWait, out var refusal);
         if (admitted is null) return refusal;
         using var deadline = new RequestDeadline(
             convert.Value.BodyTimeout, time, context.RequestAborted, admitted.Shed);
@@ -54,8 +54,9 @@ internal sealed class UploadEndpoint(
         using (upload)
         {
             if (!upload.Watermark.IsEmpty)
-                return JobRequest.Bad("watermark", "an upload cannot include a watermark", "only the file field");
-            if (admitted.Settle() is { } shed) return shed;
+                return JobRequest.InvalidField(
+                    "watermark", "an upload cannot include a watermark", "only the file field");
+            if (admitted.Pin() is { } shed) return shed;
             var id = Guid.CreateVersion7(time.GetUtcNow());
             deadline.Restart(options.Value.AcceptTimeout);
             try
@@ -85,11 +86,11 @@ internal sealed class UploadEndpoint(
         }
         catch (OperationCanceledException) when (!context.RequestAborted.IsCancellationRequested)
         {
-            return body.TooSlow();
+            return body.CreateTimeoutProblem();
         }
         catch (IOException e) when (e is not ObjectStoreException)
         {
-            return body.Explain(context, e);
+            return body.ToProblem(context, e);
         }
         await SendAsync(context, id, length, System.Convert.ToHexStringLower(hash.GetHashAndReset()));
         return null;
@@ -98,7 +99,7 @@ internal sealed class UploadEndpoint(
     private Task SendAsync(HttpContext context, Guid id, long length, string sha256)
     {
         var expires = time.GetUtcNow() + options.Value.UploadKeep;
-        return JobAnswer.SendAsync(context, StatusCodes.Status201Created, writer =>
+        return JobResponse.SendAsync(context, StatusCodes.Status201Created, writer =>
         {
             writer.WriteStartObject();
             writer.WriteString("id", id);
@@ -110,5 +111,5 @@ internal sealed class UploadEndpoint(
         });
     }
 
-    private static Problem Closing(ProblemKind kind) => Problem.Of(kind) with { Closes = true };
+    private static Problem RejectAndClose(ProblemKind kind) => Problem.Create(kind) with { ClosesConnection = true };
 }

@@ -23,18 +23,18 @@ internal sealed class ApiDescription(ICallerSource callers) : IOpenApiDocumentTr
     private const string ProblemMediaType = "application/problem+json";
 
     /// <summary>The errors that the convert endpoint never returns.</summary>
-    private static readonly ProblemKind[] Elsewhere =
+    private static readonly ProblemKind[] ExcludedProblems =
         [
             ProblemKinds.NotFound, ProblemKinds.LedgerUnavailable, ProblemKinds.PartNotReady,
             ProblemKinds.NotProgressing, ProblemKinds.TrialFailed,
-            .. ProblemKinds.OfJobs,
+            .. ProblemKinds.JobProblems,
         ];
 
     /// <summary>
     /// The parameters that get an OpenAPI example. Interactive API clients send all examples in one request, and the
     /// examples of all parameters together would conflict.
     /// </summary>
-    private static readonly string[] InFirstTry = ["width", "format"];
+    private static readonly string[] ExampleParameters = ["width", "format"];
 
     public Task TransformAsync(
         OpenApiDocument document, OpenApiDocumentTransformerContext context, CancellationToken cancellationToken)
@@ -54,7 +54,7 @@ internal sealed class ApiDescription(ICallerSource callers) : IOpenApiDocumentTr
         document.Components.Schemas[ProblemSchema] = DescribeProblem();
         // An empty security requirement means that no authentication is required.
         document.Security = [new()];
-        if (callers is KeyCallers) DescribeKeys(document);
+        if (callers is ApiKeyCallerSource) DescribeKeys(document);
         document.Paths[ConvertEndpoint.Path] = new OpenApiPathItem
         {
             Operations = new() { [HttpMethod.Post] = DescribeConvert(document) },
@@ -92,11 +92,11 @@ internal sealed class ApiDescription(ICallerSource callers) : IOpenApiDocumentTr
         In = ParameterLocation.Query,
         Description = $"{parameter.Description} Use {parameter.Allowed}, for example `{parameter.Example}`. "
             + $"Default: {parameter.Default}.",
-        Schema = SchemaOf(parameter),
-        Example = InFirstTry.Contains(parameter.Name) ? ExampleOf(parameter) : null,
+        Schema = CreateSchema(parameter),
+        Example = ExampleParameters.Contains(parameter.Name) ? CreateExample(parameter) : null,
     };
 
-    private static OpenApiSchema SchemaOf(TransformParameter parameter) => parameter.Range is not { } range
+    private static OpenApiSchema CreateSchema(TransformParameter parameter) => parameter.Range is not { } range
         ? parameter.Choices is ["true", "false", ..] ? Schemas.Flag() : Schemas.Text(null, parameter.Choices)
         : new OpenApiSchema
         {
@@ -105,7 +105,7 @@ internal sealed class ApiDescription(ICallerSource callers) : IOpenApiDocumentTr
             Maximum = range.Max.ToString(CultureInfo.InvariantCulture),
         };
 
-    private static JsonNode ExampleOf(TransformParameter parameter) => parameter.Range is { IsWhole: true }
+    private static JsonNode CreateExample(TransformParameter parameter) => parameter.Range is { IsWhole: true }
         ? int.Parse(parameter.Example, CultureInfo.InvariantCulture)
         : parameter.Example;
 
@@ -153,7 +153,7 @@ internal sealed class ApiDescription(ICallerSource callers) : IOpenApiDocumentTr
         // The 304 response is documented on the If-None-Match header instead. Listing it here makes generated clients
         // return no value.
         var responses = new OpenApiResponses { ["200"] = DescribeImage() };
-        foreach (var kinds in ProblemKinds.All.Except(Elsewhere).GroupBy(kind => kind.Status))
+        foreach (var kinds in ProblemKinds.All.Except(ExcludedProblems).GroupBy(kind => kind.Status))
         {
             responses[$"{kinds.Key}"] = DescribeProblems([.. kinds], document);
         }
@@ -168,7 +168,7 @@ internal sealed class ApiDescription(ICallerSource callers) : IOpenApiDocumentTr
             ["ETag"] = Header("A strong ETag, which is the same for the same source image, transform and build."),
             [RateHeaders.Policy] = Header(
                 "The tenant's rate limit: q requests per w seconds. Sent only to clients that use an API key."),
-            [RateHeaders.Left] = Header("The remaining quota: at most r requests in the next t seconds."),
+            [RateHeaders.Remaining] = Header("The remaining quota: at most r requests in the next t seconds."),
             ["Server-Timing"] = Header(
                 "The durations of auth, admit, read, queue, convert and total, in milliseconds."),
             [ProblemWriter.JobHeader] = Header("The request ID, a version 7 UUID."),
@@ -176,7 +176,7 @@ internal sealed class ApiDescription(ICallerSource callers) : IOpenApiDocumentTr
             [ConvertEndpoint.DamagedHeader] = Header(
                 "Set to true if the source image had missing or corrupt pixel data."),
         },
-        Content = ImageFormats.Written.ToDictionary(
+        Content = ImageFormats.OutputFormats.ToDictionary(
             format => format.MediaType(), _ => new OpenApiMediaType { Schema = Schemas.Binary() }),
     };
 
@@ -191,7 +191,7 @@ internal sealed class ApiDescription(ICallerSource callers) : IOpenApiDocumentTr
                 [ProblemMediaType] = new OpenApiMediaType
                 {
                     Schema = new OpenApiSchemaReference(ProblemSchema, document),
-                    Example = ExampleOf(kinds[0]),
+                    Example = CreateExample(kinds[0]),
                 },
             },
         };
@@ -206,7 +206,7 @@ internal sealed class ApiDescription(ICallerSource callers) : IOpenApiDocumentTr
         return response;
     }
 
-    private static JsonObject ExampleOf(ProblemKind kind) => new()
+    private static JsonObject CreateExample(ProblemKind kind) => new()
     {
         ["type"] = kind.Type,
         ["title"] = kind.Title,
@@ -225,7 +225,7 @@ internal sealed class ApiDescription(ICallerSource callers) : IOpenApiDocumentTr
             ["type"] = Schemas.Text("A stable URI that identifies the error type.",
                 ProblemKinds.All.Select(kind => kind.Type)),
             ["title"] = Schemas.Text("A human-readable summary of the error type."),
-            ["status"] = Schemas.Whole("The HTTP status code."),
+            ["status"] = Schemas.Integer("The HTTP status code."),
             ["detail"] = Schemas.Text("An explanation of this error and how to resolve it."),
             ["parameter"] = Schemas.Text("The invalid query parameter, if any."),
             ["allowed"] = Schemas.Text("The allowed values for that parameter."),

@@ -29,7 +29,7 @@ internal static class DescriptionRoutes
     /// <summary>
     /// A Content Security Policy that makes the browser block any remaining third-party requests from the page.
     /// </summary>
-    private const string OwnOriginOnly = """
+    private const string SameOriginPolicy = """
         <meta http-equiv="Content-Security-Policy" content="default-src 'self' 'unsafe-inline' data: blob:">
         """;
 
@@ -38,7 +38,7 @@ internal static class DescriptionRoutes
     {
         routes.MapGet("/", WelcomeAsync);
         routes.MapOpenApi("/openapi/{documentName}.json");
-        routes.MapScalarApiReference(PagePath, Configure).ReadsItself();
+        routes.MapScalarApiReference(PagePath, Configure).ValidatesOwnQuery();
     }
 
     private static Task WelcomeAsync(HttpContext context)
@@ -61,6 +61,6 @@ internal static class DescriptionRoutes
         page.ShowDeveloperTools = DeveloperToolsVisibility.Never;
         page.DisableAgent();
         page.DisableMcp();
-        page.HeadContent = OwnOriginOnly;
+        page.HeadContent = SameOriginPolicy;
     }
 }

@@ -14,7 +14,7 @@ internal sealed class InfoDescription : IOpenApiDocumentTransformer
         OpenApiDocument document, OpenApiDocumentTransformerContext context, CancellationToken cancellationToken)
     {
         var convert = document.Paths[ConvertEndpoint.Path].Operations![HttpMethod.Post];
-        var responses = new OpenApiResponses { ["200"] = Told() };
+        var responses = new OpenApiResponses { ["200"] = DescribeSuccess() };
         foreach (var (status, response) in convert.Responses!)
         {
             if (status != "200") responses[status] = response;
@@ -27,7 +27,7 @@ internal sealed class InfoDescription : IOpenApiDocumentTransformer
             Description = "Returns the size, format, metadata, colors and checksums of the image in the request body "
                 + "as JSON. The response is the same as for /info/ image URLs.",
             Tags = new HashSet<OpenApiTagReference>(),
-            Parameters = [.. InfoOptions.All.Where(option => option.IsServed).Select(Describe)],
+            Parameters = [.. InfoOptions.All.Where(option => option.IsSupported).Select(Describe)],
             RequestBody = convert.RequestBody,
             Responses = responses,
         });
@@ -35,7 +35,7 @@ internal sealed class InfoDescription : IOpenApiDocumentTransformer
         return Task.CompletedTask;
     }
 
-    private static OpenApiParameter Describe(PictureOption option) => new()
+    private static OpenApiParameter Describe(UrlOption option) => new()
     {
         Name = option.Name,
         In = ParameterLocation.Query,
@@ -43,12 +43,12 @@ internal sealed class InfoDescription : IOpenApiDocumentTransformer
         Schema = new OpenApiSchema { Type = JsonSchemaType.String },
     };
 
-    private static OpenApiResponse Told() => new()
+    private static OpenApiResponse DescribeSuccess() => new()
     {
         Description = "The requested image metadata.",
         Content = new Dictionary<string, OpenApiMediaType>
         {
-            [InfoAnswer.MediaType] = new OpenApiMediaType
+            [InfoResponse.MediaType] = new OpenApiMediaType
             {
                 Schema = new OpenApiSchema { Type = JsonSchemaType.Object },
             },

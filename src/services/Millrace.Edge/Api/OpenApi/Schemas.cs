@@ -23,7 +23,7 @@ internal static class Schemas
     public static OpenApiSchema Time(string? description = null) =>
         new() { Type = JsonSchemaType.String, Format = "date-time", Description = description };
 
-    public static OpenApiSchema Whole(string? description = null) =>
+    public static OpenApiSchema Integer(string? description = null) =>
         new() { Type = JsonSchemaType.Integer, Format = "int64", Description = description };
 
     public static OpenApiSchema Flag(string? description = null) =>
@@ -33,7 +33,7 @@ internal static class Schemas
         new() { Type = JsonSchemaType.String, Format = "binary", Description = description };
 
     /// <summary>Creates the schema for a pagination cursor.</summary>
-    public static OpenApiSchema Next() =>
+    public static OpenApiSchema NextCursor() =>
         new() { Type = JsonSchemaType.String | Nothing,
             Description = "The cursor for the next page, or null on the last page." };
 
@@ -47,7 +47,7 @@ internal static class Schemas
     };
 
     /// <summary>Marks properties of an object schema as required.</summary>
-    public static OpenApiSchema Having(this OpenApiSchema schema, params string[] members)
+    public static OpenApiSchema WithRequired(this OpenApiSchema schema, params string[] members)
     {
         schema.Required = new HashSet<string>(members);
         return schema;

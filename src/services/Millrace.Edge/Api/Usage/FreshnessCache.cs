@@ -11,7 +11,7 @@ internal sealed class FreshnessCache(
     IUsageLedger ledger, IOptions<UsageOptions> options, TimeProvider time) : IDisposable
 {
     /// <summary>Epochs that ended longer ago than this are ignored.</summary>
-    private static readonly TimeSpan EndedFor = TimeSpan.FromHours(1);
+    private static readonly TimeSpan EndedEpochLookback = TimeSpan.FromHours(1);
 
     private readonly SemaphoreSlim _reading = new(1);
     private UsageFreshness? _last;
@@ -26,8 +26,9 @@ internal sealed class FreshnessCache(
         {
             if (_last is { } last && time.GetElapsedTime(_readAt) < options.Value.FreshnessAge) return last;
             var (began, now) = (time.GetTimestamp(), time.GetUtcNow());
-            var epochs = await ledger.EpochsAsync(now - EndedFor, cancellationToken).ToListAsync(cancellationToken);
-            (_last, _readAt) = (UsageFreshness.Of(epochs, now), began);
+            var epochs = await ledger.ListEpochsAsync(now - EndedEpochLookback, cancellationToken).ToListAsync(
+                cancellationToken);
+            (_last, _readAt) = (UsageFreshness.Compute(epochs, now), began);
             return _last;
         }
         finally

@@ -12,7 +12,7 @@ internal sealed class PrefetchedStream<T> : IAsyncDisposable
     private PrefetchedStream(IAsyncEnumerator<T> stream, bool isEmpty) => (_stream, _isEmpty) = (stream, isEmpty);
 
     /// <summary>Wraps a sequence and prefetches its first element.</summary>
-    public static async Task<PrefetchedStream<T>> OfAsync(
+    public static async Task<PrefetchedStream<T>> CreateAsync(
         IAsyncEnumerable<T> stream, CancellationToken cancellationToken)
     {
         var reader = stream.GetAsyncEnumerator(cancellationToken);
@@ -28,7 +28,7 @@ internal sealed class PrefetchedStream<T> : IAsyncDisposable
     }
 
     /// <summary>Enumerates all elements. Can be called only once.</summary>
-    public async IAsyncEnumerable<T> AllAsync()
+    public async IAsyncEnumerable<T> ReadAllAsync()
     {
         if (_isEmpty) yield break;
         do yield return _stream.Current;

@@ -32,6 +32,6 @@ public static class UsageComposition
     internal static void Map(IEndpointRouteBuilder routes, IServiceProvider services)
     {
         if (services.GetService<UsageEndpoint>() is not { } usage) return;
-        routes.MapGet(UsageEndpoint.Path, usage.GetAsync).Requires(KeyScopes.Usage).Reads(UsageQuery.Names);
+        routes.MapGet(UsageEndpoint.Path, usage.GetAsync).Requires(KeyScopes.Usage).AcceptsQuery(UsageQuery.Names);
     }
 }

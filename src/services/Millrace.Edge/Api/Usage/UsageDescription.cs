@@ -9,7 +9,7 @@ namespace Millrace.Edge.Api.Usage;
 /// <summary>Adds the usage endpoint to the OpenAPI document.</summary>
 internal sealed class UsageDescription : IOpenApiDocumentTransformer
 {
-    private static readonly int[] Refusals = [400, 401, 403, 503];
+    private static readonly int[] ErrorStatuses = [400, 401, 403, 503];
 
     public Task TransformAsync(
         OpenApiDocument document, OpenApiDocumentTransformerContext context, CancellationToken cancellationToken)
@@ -22,9 +22,9 @@ internal sealed class UsageDescription : IOpenApiDocumentTransformer
                 + "freshness.completeUntil is the time up to which interactive and heavy usage is complete.",
             Tags = new HashSet<OpenApiTagReference>(),
             Parameters = Parameters(),
-            Responses = new OpenApiResponses { ["200"] = Answer() },
+            Responses = new OpenApiResponses { ["200"] = DescribeResponse() },
         };
-        foreach (var refusal in Refusals)
+        foreach (var refusal in ErrorStatuses)
         {
             var kinds = ProblemKinds.All.Where(kind => kind.Status == refusal).ToArray();
             operation.Responses[$"{refusal}"] = ApiDescription.DescribeProblems(kinds, document);
@@ -43,25 +43,26 @@ internal sealed class UsageDescription : IOpenApiDocumentTransformer
             + "366 days for day.", Text(null, "hour", "minute", "day")),
         Query("format", "Response format. Defaults to the Accept header, or JSON. CSV responses are not paginated.",
             Text(null, "json", "csv")),
-        Query("limit", "Maximum number of periods per page. Range: 1 to 1,440. Default: 1,000.", Whole()),
+        Query("limit", "Maximum number of periods per page. Range: 1 to 1,440. Default: 1,000.", Integer()),
         Query("cursor", "The value of 'next' from the previous response. Also pass that response's 'from' and 'to'."),
     ];
 
-    private static OpenApiResponse Answer()
+    private static OpenApiResponse DescribeResponse()
     {
         var answer = Json("The usage recorded so far.", Object(
             ("tenant", Text("The tenant.")), ("from", Time("The start of the first period.")),
             ("to", Time("The end of the last period.")), ("granularity", Text("One of minute, hour or day.")),
             ("freshness", Object(
-                ("completeUntil", Time("The time up to which the data is complete.")), ("recorders", Whole()),
+                ("completeUntil", Time("The time up to which the data is complete.")), ("recorders", Integer()),
                 ("behind", List(
                     Object(("completeUntil", Time())), "The recorders that are late in delivering usage.")))),
-            ("usage", List(Sum(), "The totals for each period, lane and class that had usage.")), ("next", Next())));
+            ("usage", List(DescribeTotal(), "The totals for each period, lane and class that had usage.")),
+            ("next", NextCursor())));
         answer.Content!["text/csv"] = new OpenApiMediaType { Schema = Text("One row per period, lane and class.") };
         return answer;
     }
 
-    private static OpenApiSchema Sum() => Object(
-        ("at", Time("The start of the period.")), ("lane", Text()), ("class", Text()), ("answers", Whole()),
-        ("billable", Whole()), ("bytesIn", Whole()), ("bytesOut", Whole()), ("pixels", Whole()));
+    private static OpenApiSchema DescribeTotal() => Object(
+        ("at", Time("The start of the period.")), ("lane", Text()), ("class", Text()), ("answers", Integer()),
+        ("billable", Integer()), ("bytesIn", Integer()), ("bytesOut", Integer()), ("pixels", Integer()));
 }

@@ -22,56 +22,56 @@ internal sealed partial class UsageEndpoint(
     private const int TenantLengthMax = 64;
     private static readonly TimeSpan FaultRetry = TimeSpan.FromSeconds(5);
 
-    private readonly SemaphoreSlim _places = new(options.Value.ReadsMax);
+    private readonly SemaphoreSlim _slots = new(options.Value.ReadsMax);
 
     /// <summary>Returns the usage of the caller's tenant.</summary>
     public Task GetAsync(HttpContext context) =>
-        AnswerAsync(context, KnownCaller.Of(context).Caller.Tenant, isOperator: false);
+        RespondAsync(context, AuthenticatedCaller.From(context).Caller.Tenant, isOperator: false);
 
     /// <summary>
     /// Handles <c>GET /internal/v1/usage?tenant=…</c> for operators. Without a tenant, returns the total of all
     /// tenants.
     /// </summary>
-    public Task GetAnyAsync(HttpContext context)
+    public Task GetForOperatorAsync(HttpContext context)
     {
         var tenant = context.Request.Query["tenant"].ToString();
         return tenant.Length <= TenantLengthMax
-            ? AnswerAsync(context, tenant.Length == 0 ? null : tenant, isOperator: true)
-            : ProblemWriter.WriteAsync(context, Problem.Of(ProblemKinds.BadParameter) with
+            ? RespondAsync(context, tenant.Length == 0 ? null : tenant, isOperator: true)
+            : ProblemWriter.WriteAsync(context, Problem.Create(ProblemKinds.BadParameter) with
             {
                 Parameter = "tenant",
                 Allowed = $"1 to {TenantLengthMax} characters",
             });
     }
 
-    public void Dispose() => _places.Dispose();
+    public void Dispose() => _slots.Dispose();
 
-    private async Task AnswerAsync(HttpContext context, string? tenant, bool isOperator)
+    private async Task RespondAsync(HttpContext context, string? tenant, bool isOperator)
     {
         var (query, problem) = UsageQuery.Read(
-            context.Request, time.GetUtcNow(), tenant is null ? UsageTotals.Longest : UsageQuery.Longest);
+            context.Request, time.GetUtcNow(), tenant is null ? UsageTotals.GetMaxRange : UsageQuery.GetMaxRange);
         if (query is null)
         {
             await ProblemWriter.WriteAsync(context, problem!);
             return;
         }
-        if (!_places.Wait(0, CancellationToken.None))
+        if (!_slots.Wait(0, CancellationToken.None))
         {
             await ProblemWriter.WriteAsync(
-                context, Problem.Of(ProblemKinds.RequestsFull) with { RetryAfter = FaultRetry });
+                context, Problem.Create(ProblemKinds.RequestsFull) with { RetryAfter = FaultRetry });
             return;
         }
         try
         {
-            await AnswerAsync(context, tenant, query with { NamesRecorders = isOperator });
+            await RespondAsync(context, tenant, query with { NamesRecorders = isOperator });
         }
         finally
         {
-            _places.Release();
+            _slots.Release();
         }
     }
 
-    private async Task AnswerAsync(HttpContext context, string? tenant, UsageQuery query)
+    private async Task RespondAsync(HttpContext context, string? tenant, UsageQuery query)
     {
         using var timeout = new CancellationTokenSource(options.Value.ReadTimeout, time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, context.RequestAborted);
@@ -94,7 +94,7 @@ internal sealed partial class UsageEndpoint(
                 return;
             }
             await ProblemWriter.WriteAsync(
-                context, Problem.Of(ProblemKinds.LedgerUnavailable) with { RetryAfter = FaultRetry });
+                context, Problem.Create(ProblemKinds.LedgerUnavailable) with { RetryAfter = FaultRetry });
         }
     }
 
@@ -104,17 +104,18 @@ internal sealed partial class UsageEndpoint(
         var freshness = await board.ReadAsync(cancellationToken);
         var stream = tenant is null
             ? totals.ReadAsync(query, cancellationToken)
-            : UsagePeriods.FoldAsync(SumsAsync(tenant, query, cancellationToken), query.Granularity);
-        await using var periods = await PrefetchedStream<IReadOnlyList<UsageSum>>.OfAsync(stream, cancellationToken);
+            : UsagePeriods.AggregateAsync(ReadSumsAsync(tenant, query, cancellationToken), query.Granularity);
+        await using var periods = await PrefetchedStream<IReadOnlyList<UsageSum>>.CreateAsync(
+            stream, cancellationToken);
         await (query.IsCsv
-            ? UsageAnswer.WriteCsvAsync(context, freshness, periods, cancellationToken)
-            : UsageAnswer.WriteJsonAsync(context, tenant, query, freshness, periods, cancellationToken));
+            ? UsageResponse.WriteCsvAsync(context, freshness, periods, cancellationToken)
+            : UsageResponse.WriteJsonAsync(context, tenant, query, freshness, periods, cancellationToken));
     }
 
-    private async IAsyncEnumerable<UsageSum> SumsAsync(
+    private async IAsyncEnumerable<UsageSum> ReadSumsAsync(
         string tenant, UsageQuery query, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        foreach (var (from, until) in query.Parts())
+        foreach (var (from, until) in query.GetChunks())
         {
             await foreach (var sum in ledger.ReadAsync(tenant, from, until, cancellationToken)) yield return sum;
         }

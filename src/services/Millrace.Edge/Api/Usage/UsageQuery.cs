@@ -22,7 +22,7 @@ internal sealed record UsageQuery(
     private const string TimeAllowed =
         "a timestamp such as 2026-11-25T12:00:00Z or a date such as 2026-11-25, in the year 2000 or later";
 
-    private static readonly string[] Forms =
+    private static readonly string[] TimeFormats =
         ["yyyy-MM-dd", "yyyy-MM-dd'T'HH:mmK", "yyyy-MM-dd'T'HH:mm:ssK", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK"];
 
     /// <summary>Whether the response includes recorder names, which only operators may see.</summary>
@@ -39,20 +39,22 @@ internal sealed record UsageQuery(
     public static (UsageQuery? Query, Problem? Problem) Read(
         HttpRequest request, DateTimeOffset now, Func<UsageGranularity, TimeSpan> longest)
     {
-        if (GranularityOf(Text(request, "granularity")) is not { } granularity)
-            return Bad("granularity", "minute, hour or day");
-        if (LimitOf(Text(request, "limit")) is not { } limit) return Bad("limit", $"an integer from 1 to {LimitMax}");
-        if (IsCsvOf(request) is not { } isCsv) return Bad("format", "json or csv");
-        if (TimeOf(Text(request, "to"), now) is not { } to) return Bad("to", TimeAllowed);
-        if (TimeOf(Text(request, "from"), to - Usual(granularity)) is not { } from) return Bad("from", TimeAllowed);
-        if (from >= to) return Bad("from", "a time earlier than 'to'");
+        if (ParseGranularity(Text(request, "granularity")) is not { } granularity)
+            return InvalidParameter("granularity", "minute, hour or day");
+        if (ParseLimit(Text(request, "limit")) is not { } limit)
+            return InvalidParameter("limit", $"an integer from 1 to {LimitMax}");
+        if (IsCsvRequested(request) is not { } isCsv) return InvalidParameter("format", "json or csv");
+        if (ParseTime(Text(request, "to"), now) is not { } to) return InvalidParameter("to", TimeAllowed);
+        if (ParseTime(Text(request, "from"), to - GetDefaultRange(granularity)) is not { } from)
+            return InvalidParameter("from", TimeAllowed);
+        if (from >= to) return InvalidParameter("from", "a time earlier than 'to'");
         if (to - from > longest(granularity))
-            return Bad("from", $"a time at most {longest(granularity).TotalDays:0} days before 'to'");
+            return InvalidParameter("from", $"a time at most {longest(granularity).TotalDays:0} days before 'to'");
         var length = granularity.Length();
         var whole = new UsageQuery(
             UsagePeriods.Floor(from, length), UsagePeriods.Ceiling(to, length), granularity,
             UsagePeriods.Floor(from, length), limit, isCsv);
-        return AtCursor(request, whole);
+        return ApplyCursor(request, whole);
     }
 
     /// <summary>
@@ -60,7 +62,7 @@ internal sealed record UsageQuery(
     /// page if every period has usage, and each later chunk is twice as long. The cost of a page is therefore
     /// proportional to its content.
     /// </summary>
-    public IEnumerable<(DateTimeOffset From, DateTimeOffset Until)> Parts()
+    public IEnumerable<(DateTimeOffset From, DateTimeOffset Until)> GetChunks()
     {
         // One extra period shows whether there is a next page, and a second shows that the extra period is complete.
         var length = IsCsv ? To - Begin : Granularity.Length() * (Limit + 2);
@@ -74,25 +76,26 @@ internal sealed record UsageQuery(
     /// <summary>
     /// Returns the maximum range that a tenant can query, which limits a response to about 10,000 totals.
     /// </summary>
-    public static TimeSpan Longest(UsageGranularity granularity) => granularity switch
+    public static TimeSpan GetMaxRange(UsageGranularity granularity) => granularity switch
     {
         UsageGranularity.Minute => TimeSpan.FromDays(1),
         UsageGranularity.Hour => TimeSpan.FromDays(31),
         _ => TimeSpan.FromDays(366),
     };
 
-    private static (UsageQuery?, Problem?) AtCursor(HttpRequest request, UsageQuery whole)
+    private static (UsageQuery?, Problem?) ApplyCursor(HttpRequest request, UsageQuery whole)
     {
         var text = Text(request, "cursor");
         if (text.Length == 0) return (whole, null);
         var isOfARange = Text(request, "from").Length > 0 && Text(request, "to").Length > 0;
-        return isOfARange && TimeOf(text, default) is { } begin && begin >= whole.From && begin < whole.To
+        return isOfARange && ParseTime(text, default) is { } begin && begin >= whole.From && begin < whole.To
             && UsagePeriods.Floor(begin, whole.Granularity.Length()) == begin
                 ? (whole with { Begin = begin }, null)
-                : Bad("cursor", "the value of 'next' from a previous response, with that response's 'from' and 'to'");
+                : InvalidParameter(
+                    "cursor", "the value of 'next' from a previous response, with that response's 'from' and 'to'");
     }
 
-    private static UsageGranularity? GranularityOf(string text) => text switch
+    private static UsageGranularity? ParseGranularity(string text) => text switch
     {
         "minute" => UsageGranularity.Minute,
         "" or "hour" => UsageGranularity.Hour,
@@ -100,21 +103,21 @@ internal sealed record UsageQuery(
         _ => null,
     };
 
-    private static TimeSpan Usual(UsageGranularity granularity) => granularity switch
+    private static TimeSpan GetDefaultRange(UsageGranularity granularity) => granularity switch
     {
         UsageGranularity.Minute => TimeSpan.FromHours(1),
         UsageGranularity.Hour => TimeSpan.FromDays(1),
         _ => TimeSpan.FromDays(30),
     };
 
-    private static int? LimitOf(string text)
+    private static int? ParseLimit(string text)
     {
         if (text.Length == 0) return LimitDefault;
         var isNumber = int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var limit);
         return isNumber && limit is >= 1 and <= LimitMax ? limit : null;
     }
 
-    private static bool? IsCsvOf(HttpRequest request) => Text(request, "format") switch
+    private static bool? IsCsvRequested(HttpRequest request) => Text(request, "format") switch
     {
         "csv" => true,
         "json" => false,
@@ -126,11 +129,11 @@ internal sealed record UsageQuery(
         .Where(one => one.MediaType.Equals(type, StringComparison.OrdinalIgnoreCase))
         .Select(one => one.Quality ?? 1).DefaultIfEmpty(0).Max();
 
-    private static DateTimeOffset? TimeOf(string text, DateTimeOffset otherwise)
+    private static DateTimeOffset? ParseTime(string text, DateTimeOffset otherwise)
     {
         if (text.Length == 0) return otherwise;
         return DateTimeOffset.TryParseExact(
-            text, Forms, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+            text, TimeFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
             && time >= Earliest && time <= Latest
                 ? time.ToUniversalTime()
                 : null;
@@ -138,6 +141,6 @@ internal sealed record UsageQuery(
 
     private static string Text(HttpRequest request, string name) => request.Query[name].ToString();
 
-    private static (UsageQuery?, Problem?) Bad(string parameter, string allowed) =>
-        (null, Problem.Of(ProblemKinds.BadParameter) with { Parameter = parameter, Allowed = allowed });
+    private static (UsageQuery?, Problem?) InvalidParameter(string parameter, string allowed) =>
+        (null, Problem.Create(ProblemKinds.BadParameter) with { Parameter = parameter, Allowed = allowed });
 }

@@ -11,14 +11,14 @@ namespace Millrace.Edge.Api.Usage;
 internal sealed class UsageTotals(IUsageRows rows)
 {
     /// <summary>Returns the maximum range of one query.</summary>
-    public static TimeSpan Longest(UsageGranularity granularity) =>
+    public static TimeSpan GetMaxRange(UsageGranularity granularity) =>
         granularity == UsageGranularity.Minute ? TimeSpan.FromHours(1) : TimeSpan.FromDays(1);
 
     /// <summary>Returns the totals for each period, with an empty tenant.</summary>
     public async IAsyncEnumerable<IReadOnlyList<UsageSum>> ReadAsync(
         UsageQuery query, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        foreach (var (from, until) in query.Parts())
+        foreach (var (from, until) in query.GetChunks())
         {
             var sums = await SumAsync(query.Granularity, from, until, cancellationToken);
             foreach (var period in sums.GroupBy(sum => sum.Key.At)) yield return [.. period.Select(sum => sum.Value)];
@@ -29,7 +29,7 @@ internal sealed class UsageTotals(IUsageRows rows)
         UsageGranularity granularity, DateTimeOffset from, DateTimeOffset until, CancellationToken cancellationToken)
     {
         var sums = new SortedDictionary<(DateTimeOffset At, Lane, UsageClass), UsageSum>();
-        await foreach (var row in rows.RowsAsync(null, from, until, cancellationToken))
+        await foreach (var row in rows.ReadRowsAsync(null, from, until, cancellationToken))
         {
             var at = UsagePeriods.Floor(row.Sum.Minute, granularity.Length());
             var key = (at, row.Sum.Lane, row.Sum.Class);

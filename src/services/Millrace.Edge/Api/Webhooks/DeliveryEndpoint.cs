@@ -26,44 +26,46 @@ internal sealed partial class DeliveryEndpoint(
     private const string Replay = ":replay";
 
     /// <summary>Returns the tenant's deliveries, newest job first.</summary>
-    public Task ListAsync(HttpContext context) => errors.AnswerAsync(context, JobCall.Webhooks, AnswerListAsync);
+    public Task ListAsync(HttpContext context) => errors.HandleAsync(context, JobCall.Webhooks, HandleListAsync);
 
     /// <summary>Returns a delivery and its attempts.</summary>
-    public Task GetAsync(HttpContext context) => errors.AnswerAsync(context, JobCall.Webhooks, async inner =>
+    public Task GetAsync(HttpContext context) => errors.HandleAsync(context, JobCall.Webhooks, async inner =>
     {
-        var (delivery, problem) = await FindAsync(inner, Text(inner));
+        var (delivery, problem) = await FindAsync(inner, GetRouteId(inner));
         if (delivery is null) return problem;
-        await DeliveryAnswer.WriteAsync(inner, delivery, StatusCodes.Status200OK);
+        await DeliveryResponse.WriteAsync(inner, delivery, StatusCodes.Status200OK);
         return null;
     });
 
     /// <summary>Schedules a message to be sent again, regardless of its current state.</summary>
-    public Task ReplayAsync(HttpContext context) => errors.AnswerAsync(context, JobCall.Webhooks, async inner =>
+    public Task ReplayAsync(HttpContext context) => errors.HandleAsync(context, JobCall.Webhooks, async inner =>
     {
-        if (!Text(inner).EndsWith(Replay, StringComparison.Ordinal)) return Problem.Of(ProblemKinds.NotFound);
-        var (delivery, problem) = await FindAsync(inner, Text(inner)[..^Replay.Length]);
+        if (!GetRouteId(inner).EndsWith(Replay, StringComparison.Ordinal)) return Problem.Create(ProblemKinds.NotFound);
+        var (delivery, problem) = await FindAsync(inner, GetRouteId(inner)[..^Replay.Length]);
         if (delivery is null) return problem;
-        var due = new WebhookDue(delivery.Tenant, delivery.Id, Whole(time.GetUtcNow()), IsReplay: true);
+        var due = new WebhookDue(
+            delivery.Tenant, delivery.Id, TruncateToMilliseconds(time.GetUtcNow()), IsReplay: true);
         await objects.PutAsync(due, inner.RequestAborted);
         LogReplay(delivery.Id);
-        await DeliveryAnswer.WriteAsync(inner, delivery, StatusCodes.Status202Accepted);
+        await DeliveryResponse.WriteAsync(inner, delivery, StatusCodes.Status202Accepted);
         return null;
     });
 
-    private async Task<Problem?> AnswerListAsync(HttpContext context)
+    private async Task<Problem?> HandleListAsync(HttpContext context)
     {
-        var tenant = JobErrorHandler.TenantOf(context);
+        var tenant = JobErrorHandler.GetTenant(context);
         var query = context.Request.Query;
         var text = query["limit"].ToString();
         var limit = LimitDefault;
         if (text.Length > 0 && !int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out limit))
             limit = 0;
-        if (limit is < 1 or > LimitMax) return Bad("limit", $"an integer from 1 to {LimitMax}");
+        if (limit is < 1 or > LimitMax) return InvalidParameter("limit", $"an integer from 1 to {LimitMax}");
         var cursor = query["cursor"].ToString();
-        var before = JobKeys.ReadId(cursor);
-        if (cursor.Length > 0 && before is null) return Bad("cursor", "the value of 'next' from a previous response");
+        var before = JobKeys.ParseId(cursor);
+        if (cursor.Length > 0 && before is null)
+            return InvalidParameter("cursor", "the value of 'next' from a previous response");
         var (page, next) = await ReadAsync(tenant, before, limit, context.RequestAborted);
-        await DeliveryAnswer.WriteAsync(context, page, next);
+        await DeliveryResponse.WriteAsync(context, page, next);
         return null;
     }
 
@@ -71,13 +73,13 @@ internal sealed partial class DeliveryEndpoint(
         string tenant, Guid? before, int limit, CancellationToken cancellationToken)
     {
         var page = new List<WebhookDelivery>();
-        ObjectKey? after = before is { } id ? WebhookKeys.Delivery(tenant, id) : null;
+        ObjectKey? after = before is { } id ? WebhookKeys.GetDeliveryKey(tenant, id) : null;
         var (seen, last) = (0, Guid.Empty);
-        await foreach (var head in store.ListAsync(WebhookKeys.DeliveriesOf(tenant), after, cancellationToken))
+        await foreach (var head in store.ListAsync(WebhookKeys.GetDeliveriesPrefix(tenant), after, cancellationToken))
         {
-            if (WebhookKeys.JobOf(head.Key) is not { } job) continue;
-            if (seen == limit) return (page, JobKeys.Id(last));
-            if (await objects.DeliveryAsync(tenant, job, cancellationToken) is { } delivery) page.Add(delivery);
+            if (WebhookKeys.ParseJobId(head.Key) is not { } job) continue;
+            if (seen == limit) return (page, JobKeys.EncodeId(last));
+            if (await objects.GetDeliveryAsync(tenant, job, cancellationToken) is { } delivery) page.Add(delivery);
             (seen, last) = (seen + 1, job);
         }
         return (page, null);
@@ -85,21 +87,21 @@ internal sealed partial class DeliveryEndpoint(
 
     private async Task<(WebhookDelivery? Delivery, Problem? Problem)> FindAsync(HttpContext context, string text)
     {
-        var tenant = JobErrorHandler.TenantOf(context);
+        var tenant = JobErrorHandler.GetTenant(context);
         var delivery = Guid.TryParseExact(text, "D", out var id)
-            ? await objects.DeliveryAsync(tenant, id, context.RequestAborted)
+            ? await objects.GetDeliveryAsync(tenant, id, context.RequestAborted)
             : null;
-        return (delivery, delivery is null ? Problem.Of(ProblemKinds.DeliveryNotFound) : null);
+        return (delivery, delivery is null ? Problem.Create(ProblemKinds.DeliveryNotFound) : null);
     }
 
-    private static string Text(HttpContext context) => context.Request.RouteValues["id"] as string ?? "";
+    private static string GetRouteId(HttpContext context) => context.Request.RouteValues["id"] as string ?? "";
 
     // Object keys store times with millisecond precision.
-    private static DateTimeOffset Whole(DateTimeOffset at) =>
+    private static DateTimeOffset TruncateToMilliseconds(DateTimeOffset at) =>
         DateTimeOffset.FromUnixTimeMilliseconds(at.ToUnixTimeMilliseconds());
 
-    private static Problem Bad(string parameter, string allowed) =>
-        Problem.Of(ProblemKinds.BadParameter) with { Parameter = parameter, Allowed = allowed };
+    private static Problem InvalidParameter(string parameter, string allowed) =>
+        Problem.Create(ProblemKinds.BadParameter) with { Parameter = parameter, Allowed = allowed };
 
     [LoggerMessage(3070, LogLevel.Information, "The tenant requested a replay of the webhook for job {Job}.")]
     private partial void LogReplay(Guid job);

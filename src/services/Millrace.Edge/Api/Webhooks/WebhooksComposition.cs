@@ -33,7 +33,7 @@ public static class WebhooksComposition
         if (services.GetService<DeliveryEndpoint>() is not { } deliveries) return;
         string[] reading = [HttpMethods.Get, HttpMethods.Head];
         routes.MapMethods(DeliveryEndpoint.Path, reading, deliveries.ListAsync)
-            .Requires(KeyScopes.Jobs).Reads("limit", "cursor");
+            .Requires(KeyScopes.Jobs).AcceptsQuery("limit", "cursor");
         routes.MapMethods(DeliveryEndpoint.Path + "/{id}", reading, deliveries.GetAsync).Requires(KeyScopes.Jobs);
         routes.MapPost(DeliveryEndpoint.Path + "/{id}", deliveries.ReplayAsync).Requires(KeyScopes.Jobs);
     }

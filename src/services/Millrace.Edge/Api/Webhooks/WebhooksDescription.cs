@@ -20,8 +20,8 @@ internal sealed class WebhooksDescription : IOpenApiDocumentTransformer
         document.Components.Schemas[DeliverySchema] = DescribeDelivery();
         var delivery = new OpenApiSchemaReference(DeliverySchema, document);
         Add(document, "", HttpMethod.Get, "listDeliveries", "List webhook deliveries, newest jobs first", 200,
-            Object(("deliveries", List(delivery)), ("next", Next())).Having("deliveries", "next"),
-            [Query("limit", "Maximum number of deliveries to return. Range: 1 to 100. Default: 20.", Whole()),
+            Object(("deliveries", List(delivery)), ("next", NextCursor())).WithRequired("deliveries", "next"),
+            [Query("limit", "Maximum number of deliveries to return. Range: 1 to 100. Default: 20.", Integer()),
                 Query("cursor", "The value of 'next' from the previous response.")]);
         Add(document, "/{id}", HttpMethod.Get, "getDelivery", "Get a delivery and its attempts", 200, delivery,
             [InPath("id", "The job ID.")]);
@@ -56,13 +56,13 @@ internal sealed class WebhooksDescription : IOpenApiDocumentTransformer
     private static OpenApiSchema DescribeDelivery() => Object(
         ("id", Text("The job ID.")),
         ("messageId", Text("The value of the webhook-id header, which is the same for every attempt.")),
-        ("type", Text(null, WebhookEvents.All.Select(told => told.Type()))),
+        ("type", Text(null, WebhookEvents.All.Select(told => told.ToTypeName()))),
         ("endpoint", Text("The name of the webhook endpoint.")),
         ("state", Text(null, "pending", "delivered", "failed")),
         ("reason", Text("The reason that the delivery failed.")),
         ("nextAt", Time("The time of the next attempt.")),
         ("tries", List(
-            Object(("at", Time()), ("durationMs", Whole()), ("status", Whole()), ("reason", Text())),
+            Object(("at", Time()), ("durationMs", Integer()), ("status", Integer()), ("reason", Text())),
             "The most recent delivery attempts.")))
-                .Having("id", "messageId", "type", "endpoint", "state", "tries");
+                .WithRequired("id", "messageId", "type", "endpoint", "state", "tries");
 }

@@ -13,10 +13,10 @@ internal sealed class DiskBackoff(int failuresMax, TimeProvider time)
     private readonly Lock _lock = new();
     private int _failures;
     private long? _since;
-    private bool _isTold;
+    private bool _isLogged;
 
     /// <summary>Whether nothing is to be tried now.</summary>
-    public bool IsOn
+    public bool IsActive
     {
         get
         {
@@ -26,27 +26,27 @@ internal sealed class DiskBackoff(int failuresMax, TimeProvider time)
 
     /// <summary>It has failed.</summary>
     /// <returns>Whether to tell: once until it succeeds.</returns>
-    public bool Fail()
+    public bool RecordFailure()
     {
         lock (_lock)
         {
             if (++_failures < failuresMax) return false;
             _since = time.GetTimestamp();
-            var isNew = !_isTold;
-            _isTold = true;
+            var isNew = !_isLogged;
+            _isLogged = true;
             return isNew;
         }
     }
 
     /// <summary>It has succeeded.</summary>
     /// <returns>Whether to tell: it was told that it fails.</returns>
-    public bool Succeed()
+    public bool RecordSuccess()
     {
         lock (_lock)
         {
             (_failures, _since) = (0, null);
-            var wasTold = _isTold;
-            _isTold = false;
+            var wasTold = _isLogged;
+            _isLogged = false;
             return wasTold;
         }
     }

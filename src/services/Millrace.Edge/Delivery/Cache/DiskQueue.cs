@@ -49,10 +49,10 @@ internal sealed class DiskQueue : IDisposable
 
     private void Work()
     {
-        while (Next() is { } work) work();
+        while (Dequeue() is { } work) work();
     }
 
-    private Action? Next()
+    private Action? Dequeue()
     {
         lock (_waiting)
         {

@@ -10,7 +10,7 @@ internal sealed class FairLimiter(long capacity)
     private readonly Lock _lock = new();
     private readonly Dictionary<string, long> _held = new(StringComparer.Ordinal);
     private readonly LinkedList<Waiter> _waiting = [];
-    private readonly long _part = Math.Max(1, capacity / 2);
+    private readonly long _tenantQuota = Math.Max(1, capacity / 2);
     private long _free = capacity;
 
     /// <summary>Takes room; dispose what comes of it to give it back.</summary>
@@ -20,11 +20,11 @@ internal sealed class FairLimiter(long capacity)
     /// <exception cref="OperationCanceledException">There was no room in time.</exception>
     public async Task<FairPermit> EnterAsync(string tenant, long amount, CancellationToken cancellationToken)
     {
-        var waiter = new Waiter(tenant, Math.Min(amount, _part));
+        var waiter = new Waiter(tenant, Math.Min(amount, _tenantQuota));
         lock (_lock)
         {
             _waiting.AddLast(waiter);
-            Serve();
+            GrantWaiters();
         }
         try
         {
@@ -32,7 +32,7 @@ internal sealed class FairLimiter(long capacity)
         }
         catch (OperationCanceledException)
         {
-            if (!Withdraw(waiter)) Leave(tenant, waiter.Amount);
+            if (!Withdraw(waiter)) Release(tenant, waiter.Amount);
             throw;
         }
         return new FairPermit(this, tenant, waiter.Amount, amount);
@@ -43,29 +43,29 @@ internal sealed class FairLimiter(long capacity)
     {
         lock (_lock)
         {
-            if (amount > _free || _held.GetValueOrDefault(tenant) + amount > _part) return false;
+            if (amount > _free || _held.GetValueOrDefault(tenant) + amount > _tenantQuota) return false;
             Take(tenant, amount);
             return true;
         }
     }
 
-    internal void Leave(string tenant, long amount)
+    internal void Release(string tenant, long amount)
     {
         lock (_lock)
         {
             _free += amount;
             if ((_held[tenant] -= amount) == 0) _held.Remove(tenant);
-            Serve();
+            GrantWaiters();
         }
     }
 
     // Who waits for a tenant's own part lets others by; who waits for room does not, or large ones would wait for ever.
-    private void Serve()
+    private void GrantWaiters()
     {
         for (var next = _waiting.First; next is not null && _free > 0;)
         {
             var (waiter, after) = (next.Value, next.Next);
-            if (_held.GetValueOrDefault(waiter.Tenant) + waiter.Amount <= _part)
+            if (_held.GetValueOrDefault(waiter.Tenant) + waiter.Amount <= _tenantQuota)
             {
                 if (waiter.Amount > _free) return;
                 _waiting.Remove(next);
@@ -87,7 +87,7 @@ internal sealed class FairLimiter(long capacity)
         lock (_lock)
         {
             if (!_waiting.Remove(waiter)) return false;
-            Serve();
+            GrantWaiters();
             return true;
         }
     }
@@ -113,7 +113,7 @@ internal sealed class FairPermit(FairLimiter room, string tenant, long counted, 
     private long _granted = granted;
 
     /// <summary>Makes sure that it is at least so much; false: there is no room for it now.</summary>
-    public bool TryHold(long total)
+    public bool TryReserve(long total)
     {
         var more = total - _granted;
         if (more <= 0) return true;
@@ -124,7 +124,7 @@ internal sealed class FairPermit(FairLimiter room, string tenant, long counted, 
 
     public void Dispose()
     {
-        if (_counted > 0) room.Leave(tenant, _counted);
+        if (_counted > 0) room.Release(tenant, _counted);
         _counted = 0;
     }
 }

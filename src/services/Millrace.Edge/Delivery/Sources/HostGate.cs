@@ -13,7 +13,7 @@ internal sealed class HostGate(IOptions<SourceOptions> options, TimeProvider tim
     public const int FailuresMax = 5;
 
     /// <summary>Hosts that are remembered although nobody asks them now: some 200 bytes each.</summary>
-    private const int CalmHostsMax = 10_000;
+    private const int IdleHostsMax = 10_000;
 
     private readonly SourceOptions _options = options.Value;
     private readonly Lock _lock = new();
@@ -29,14 +29,14 @@ internal sealed class HostGate(IOptions<SourceOptions> options, TimeProvider tim
         var isIn = false;
         try
         {
-            await known.Places.WaitAsync(cancellationToken);
+            await known.Slots.WaitAsync(cancellationToken);
             isIn = TryBegin(known);
-            if (!isIn) known.Places.Release();
+            if (!isIn) known.Slots.Release();
             return isIn ? new HostPermit(this, known) : null;
         }
         finally
         {
-            if (!isIn) Forget(known);
+            if (!isIn) ReleaseHost(known);
         }
     }
 
@@ -48,8 +48,8 @@ internal sealed class HostGate(IOptions<SourceOptions> options, TimeProvider tim
             if (isWell == true) host.Failures = 0;
             if (isWell == false && ++host.Failures >= FailuresMax) host.FailedAt = time.GetTimestamp();
         }
-        host.Places.Release();
-        Forget(host);
+        host.Slots.Release();
+        ReleaseHost(host);
     }
 
     // After its rest one fetch finds out for all whether the host is back.
@@ -74,12 +74,12 @@ internal sealed class HostGate(IOptions<SourceOptions> options, TimeProvider tim
         }
     }
 
-    private void Forget(Host host)
+    private void ReleaseHost(Host host)
     {
         lock (_lock)
         {
             if (--host.Users > 0) return;
-            if (host.Failures == 0 || _hosts.Count > CalmHostsMax) _hosts.Remove(host.Name);
+            if (host.Failures == 0 || _hosts.Count > IdleHostsMax) _hosts.Remove(host.Name);
         }
     }
 
@@ -88,7 +88,7 @@ internal sealed class HostGate(IOptions<SourceOptions> options, TimeProvider tim
     {
         public (string Tenant, string Host) Name => name;
 
-        public SemaphoreSlim Places => places;
+        public SemaphoreSlim Slots => places;
 
         public int Users { get; set; }
 
@@ -104,12 +104,12 @@ internal sealed class HostGate(IOptions<SourceOptions> options, TimeProvider tim
 internal sealed class HostPermit(HostGate gate, HostGate.Host host) : IDisposable
 {
     /// <summary>Whether the host did what hosts should; null: nothing was learnt of it.</summary>
-    public bool? IsWell { get; set; }
+    public bool? IsHealthy { get; set; }
 
     /// <summary>
     /// Whether the host has answered and waits for room here: what time that takes is no fault of its.
     /// </summary>
-    public bool WaitsForUs { get; set; }
+    public bool IsWaitingForCapacity { get; set; }
 
-    public void Dispose() => gate.End(host, IsWell);
+    public void Dispose() => gate.End(host, IsHealthy);
 }

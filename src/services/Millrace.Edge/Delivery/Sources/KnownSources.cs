@@ -29,7 +29,7 @@ internal sealed class KnownSources
     }
 
     /// <summary>Remembers a source.</summary>
-    public void Keep(string tenant, string source, KnownSource known)
+    public void Set(string tenant, string source, KnownSource known)
     {
         lock (_lock) Put((tenant, source), known);
     }

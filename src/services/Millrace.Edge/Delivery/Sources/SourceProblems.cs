@@ -9,7 +9,7 @@ namespace Millrace.Edge.Delivery.Sources;
 /// </summary>
 internal static class SourceProblems
 {
-    private static readonly ProblemKind RefusedKind = ProblemKinds.SourceRefused with
+    private static readonly ProblemKind RejectedKind = ProblemKinds.SourceRefused with
     {
         Status = StatusCodes.Status404NotFound,
         Advice = "Use an allowed source URL.",
@@ -21,18 +21,18 @@ internal static class SourceProblems
     };
 
     /// <summary>It may not be named here.</summary>
-    public static Problem Refused(string reason) => Problem.Of(RefusedKind, reason) with { Parameter = "source" };
+    public static Problem Rejected(string reason) => Problem.Create(RejectedKind, reason) with { Parameter = "source" };
 
     /// <summary>It is none of those that may be.</summary>
-    public static Problem NotAllowed() => Refused("The source is not in the list of allowed sources.");
+    public static Problem NotAllowed() => Rejected("The source is not in the list of allowed sources.");
 
     /// <summary>It is not there.</summary>
     public static Problem NotFound() => new(ProblemKinds.SourceNotFound,
         "The source image was not found. Check the source URL.");
 
     /// <summary>Its server gives no picture.</summary>
-    public static Problem Failed(string reason) => Problem.Of(ProblemKinds.SourceFailed, reason);
+    public static Problem Failed(string reason) => Problem.Create(ProblemKinds.SourceFailed, reason);
 
     /// <summary>It did not come in time.</summary>
-    public static Problem TimedOut(string reason) => Problem.Of(TimedOutKind, reason);
+    public static Problem TimedOut(string reason) => Problem.Create(TimedOutKind, reason);
 }

@@ -33,7 +33,7 @@ public readonly record struct DispatchState
     /// <summary>
     /// The number of strikes being written to the poison ledger. No worker can fetch the image until the writes finish.
     /// </summary>
-    public int Striking { get; private init; }
+    public int PendingStrikes { get; private init; }
 
     /// <summary>The first claim, or null if no worker holds a claim.</summary>
     public Claim? First { get; private init; }
@@ -49,7 +49,7 @@ public readonly record struct DispatchState
     /// <summary>
     /// Whether the conversion can be hedged: exactly one worker holds a claim and no hedge has been sent.
     /// </summary>
-    public bool MayHedge => !HasEnded && !IsHedged && Striking == 0 && First is not null && Second is null;
+    public bool MayHedge => !HasEnded && !IsHedged && PendingStrikes == 0 && First is not null && Second is null;
 
     /// <summary>
     /// Whether a stored but unclaimed ticket can be duplicated. This requires that no hedge has been sent and that the
@@ -58,7 +58,7 @@ public readonly record struct DispatchState
     public bool MayRepeat => IsStored && IsIdle && !IsHedged && Strikes == 0;
 
     /// <summary>Returns whether the worker claimed the conversion through the hedge ticket.</summary>
-    public bool IsHedgeOf(Guid worker) => Of(worker)?.IsHedge ?? false;
+    public bool HoldsHedge(Guid worker) => FindClaim(worker)?.IsHedge ?? false;
 
     /// <summary>Starts a conversion and enqueues its first ticket.</summary>
     /// <param name="strikes">The number of earlier crashes attributed to the image.</param>
@@ -72,7 +72,7 @@ public readonly record struct DispatchState
     public DispatchState Stored(TicketCopy copy) => IsLatest(copy) ? this with { IsStored = true } : this;
 
     /// <summary>Handles a ticket that was rejected because the queue is full.</summary>
-    public DispatchStep Refused(TicketCopy copy) =>
+    public DispatchStep Rejected(TicketCopy copy) =>
         IsLatest(copy) && IsIdle ? End(ConversionFailure.QueueFull) : new DispatchStep(this);
 
     /// <summary>Handles a worker's request for the source image.</summary>
@@ -80,25 +80,25 @@ public readonly record struct DispatchState
     /// <param name="isHedge">Whether the worker leased the hedge ticket.</param>
     public FetchStep Fetch(Guid worker, bool isHedge)
     {
-        if (HasEnded) return new FetchStep(this, FetchAnswer.Gone, 0);
-        if (Striking > 0) return new FetchStep(this, FetchAnswer.Later, 0);
+        if (HasEnded) return new FetchStep(this, ClaimStatus.Gone, 0);
+        if (PendingStrikes > 0) return new FetchStep(this, ClaimStatus.Later, 0);
         // A worker that already holds a claim has no use for the other ticket. If it fetches the same ticket again, the
         // response to its earlier fetch was lost.
-        if (Of(worker) is { } own) return isHedge == own.IsHedge ? Grant(own) : Taken();
+        if (FindClaim(worker) is { } own) return isHedge == own.IsHedge ? Grant(own) : Taken();
         if (First is { } first) return isHedge && Second is null && !first.IsHedge ? Grant(worker, true) : Taken();
         return Grant(worker, isHedge);
     }
 
     /// <summary>Records that the worker has passed the image to a kernel.</summary>
     public DispatchState Started(Guid worker) =>
-        Of(worker) is { } claim ? With(claim with { HasStarted = true }) : this;
+        FindClaim(worker) is { } claim ? With(claim with { HasStarted = true }) : this;
 
     /// <summary>Records that the worker has released its claim and returned the ticket to the queue.</summary>
     /// <param name="number">
     /// The claim to release after an interrupted fetch response, or null to release any claim of the worker.
     /// </param>
     public DispatchState GaveUp(Guid worker, int? number) =>
-        Of(worker) is { } claim && (number ?? claim.Number) == claim.Number ? Without(worker) : this;
+        FindClaim(worker) is { } claim && (number ?? claim.Number) == claim.Number ? Without(worker) : this;
 
     /// <summary>
     /// Handles an outcome from a worker. The first outcome is accepted even if the worker's claim has ended, because
@@ -117,23 +117,24 @@ public readonly record struct DispatchState
     /// </summary>
     public DispatchStep WorkerLost(Guid worker)
     {
-        if (Of(worker) is not { } claim) return new DispatchStep(this);
+        if (FindClaim(worker) is not { } claim) return new DispatchStep(this);
         var without = Without(worker);
         return claim.HasStarted
-            ? new DispatchStep(without with { Striking = Striking + 1 }) { IsStrike = true }
+            ? new DispatchStep(without with { PendingStrikes = PendingStrikes + 1 }) { IsStrike = true }
             : without.Retry();
     }
 
     /// <summary>
     /// Ends the claim of a worker that returned an invalid outcome, gave up or shut down, and retries the conversion.
     /// </summary>
-    public DispatchStep Abandoned(Guid worker) => Of(worker) is null ? new DispatchStep(this) : Without(worker).Retry();
+    public DispatchStep Abandoned(Guid worker) =>
+        FindClaim(worker) is null ? new DispatchStep(this) : Without(worker).Retry();
 
     /// <summary>Counts a strike, whether or not it could be written to the poison ledger.</summary>
     /// <param name="verdict">The ledger's current verdict on the image.</param>
     public DispatchStep StrikeCounted(PoisonVerdict verdict)
     {
-        var counted = this with { Striking = Striking - 1, Strikes = Strikes + 1 };
+        var counted = this with { PendingStrikes = PendingStrikes - 1, Strikes = Strikes + 1 };
         return verdict == PoisonVerdict.Quarantined && !HasEnded
             ? counted.End(ConversionFailure.Quarantined)
             : counted.Retry();
@@ -156,14 +157,14 @@ public readonly record struct DispatchState
     public DispatchStep DeadlinePassed()
     {
         if (HasEnded) return new DispatchStep(this);
-        var neverStored = !IsStored && IsUnclaimed && Striking == 0;
+        var neverStored = !IsStored && IsUnclaimed && PendingStrikes == 0;
         return End(neverStored ? ConversionFailure.QueueUnavailable : ConversionFailure.QueueDeadline);
     }
 
     /// <summary>Records that the client has disconnected.</summary>
-    public DispatchState HungUp() => this with { HasEnded = true };
+    public DispatchState ClientDisconnected() => this with { HasEnded = true };
 
-    private bool IsIdle => !HasEnded && IsUnclaimed && Striking == 0;
+    private bool IsIdle => !HasEnded && IsUnclaimed && PendingStrikes == 0;
 
     private bool IsLatest(TicketCopy copy) => !copy.IsHedge && copy.Attempt == Attempt;
 
@@ -184,12 +185,12 @@ public readonly record struct DispatchState
         return new DispatchStep(next) { Enqueue = next.Copy(isHedge: false) };
     }
 
-    private FetchStep Taken() => new(this, FetchAnswer.Taken, 0);
+    private FetchStep Taken() => new(this, ClaimStatus.Taken, 0);
 
     private FetchStep Grant(Claim own)
     {
         var renewed = own with { Number = Claims + 1 };
-        return new FetchStep(With(renewed) with { Claims = renewed.Number }, FetchAnswer.Granted, renewed.Number);
+        return new FetchStep(With(renewed) with { Claims = renewed.Number }, ClaimStatus.Granted, renewed.Number);
     }
 
     private FetchStep Grant(Guid worker, bool isHedge)
@@ -198,10 +199,10 @@ public readonly record struct DispatchState
         var claimed = First is null ? this with { First = claim } : this with { Second = claim };
         // A ticket that was fetched must have been stored, even if the queue has not confirmed it yet.
         return new FetchStep(
-            claimed with { Claims = claim.Number, IsStored = true }, FetchAnswer.Granted, claim.Number);
+            claimed with { Claims = claim.Number, IsStored = true }, ClaimStatus.Granted, claim.Number);
     }
 
-    private Claim? Of(Guid worker) =>
+    private Claim? FindClaim(Guid worker) =>
         First?.Worker == worker ? First : Second?.Worker == worker ? Second : null;
 
     private DispatchState With(Claim claim) =>

@@ -21,7 +21,7 @@ public readonly record struct DispatchStep(DispatchState State)
 /// <summary>The result of a fetch event.</summary>
 /// <param name="Answer">The status to return to the worker.</param>
 /// <param name="Number">The claim number, or 0 if the fetch was not granted.</param>
-public readonly record struct FetchStep(DispatchState State, FetchAnswer Answer, int Number);
+public readonly record struct FetchStep(DispatchState State, ClaimStatus Answer, int Number);
 
 /// <summary>Distinguishes one ticket of a conversion from the others.</summary>
 /// <param name="Attempt">

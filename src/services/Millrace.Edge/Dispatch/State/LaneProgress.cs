@@ -13,7 +13,7 @@ public sealed class LaneProgress
 
     /// <summary>Records that a ticket was claimed.</summary>
     /// <param name="enqueuedAt">The timestamp at which the enqueue operation started.</param>
-    public void Claimed(Lane lane, int cell, long enqueuedAt)
+    public void RecordClaim(Lane lane, int cell, long enqueuedAt)
     {
         if (!_latest.TryGetValue((lane, cell), out var latest) || latest < enqueuedAt)
             _latest[(lane, cell)] = enqueuedAt;
@@ -23,6 +23,6 @@ public sealed class LaneProgress
     /// Returns whether a ticket enqueued after the given time has been claimed in the same lane and cell.
     /// </summary>
     /// <param name="storedAt">The timestamp at which the queue confirmed the waiting ticket.</param>
-    public bool HasPassed(Lane lane, int cell, long storedAt) =>
+    public bool IsOvertaken(Lane lane, int cell, long storedAt) =>
         _latest.TryGetValue((lane, cell), out var latest) && latest > storedAt;
 }

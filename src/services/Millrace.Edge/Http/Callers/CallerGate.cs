@@ -22,7 +22,7 @@ internal sealed class CallerGate(ICallerSource source, TimeProvider time)
     /// Checks that an authenticated caller has an additional scope. Returns an error if the scope is missing.
     /// </summary>
     public static Problem? Check(HttpContext context, KeyScopes scope) =>
-        Check(KnownCaller.Of(context).Caller, scope);
+        Check(AuthenticatedCaller.From(context).Caller, scope);
 
     private async Task CheckAsync(HttpContext context, KeyScopes scope, RequestDelegate next)
     {
@@ -33,26 +33,27 @@ internal sealed class CallerGate(ICallerSource source, TimeProvider time)
             await ProblemWriter.WriteAsync(context, problem);
             return;
         }
-        context.Features.Set(new KnownCaller(reading.Caller, time.GetElapsedTime(began)));
+        context.Features.Set(new AuthenticatedCaller(reading.Caller, time.GetElapsedTime(began)));
         await next(context);
     }
 
     private static Problem? Check(Caller caller, KeyScopes scope) => (caller.Scopes & scope) == scope
         ? null
-        : Problem.Of(ProblemKinds.ScopeMissing, $"This request requires an API key with the {scope.Name()} scope.") with
+        : Problem.Create(
+            ProblemKinds.ScopeMissing, $"This request requires an API key with the {scope.Name()} scope.") with
         {
             Challenge = $"Bearer realm=\"millrace\", error=\"insufficient_scope\", scope=\"{scope.Name()}\"",
-            Closes = true,
+            ClosesConnection = true,
         };
 }
 
 /// <summary>The authenticated caller, which <see cref="CallerGate"/> stores as a request feature.</summary>
 /// <param name="Took">The time that authentication took.</param>
-internal sealed record KnownCaller(Caller Caller, TimeSpan Took)
+internal sealed record AuthenticatedCaller(Caller Caller, TimeSpan Took)
 {
     /// <summary>Returns the authenticated caller of a request.</summary>
     /// <exception cref="InvalidOperationException">The endpoint does not require a scope.</exception>
-    public static KnownCaller Of(HttpContext context) => context.Features.Get<KnownCaller>()
+    public static AuthenticatedCaller From(HttpContext context) => context.Features.Get<AuthenticatedCaller>()
         ?? throw new InvalidOperationException($"{context.Request.Path} is mapped without RequiredScope.");
 }
 

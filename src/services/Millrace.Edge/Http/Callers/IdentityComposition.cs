@@ -19,7 +19,7 @@ public static class IdentityComposition
     public static IServiceCollection AddEdgeOpen(this IServiceCollection services)
     {
         services.AddOptions<OpenOptions>().BindConfiguration("Edge:Open");
-        services.AddSingleton<ICallerSource, OpenCallers>();
+        services.AddSingleton<ICallerSource, OpenCallerSource>();
         services.AddSingleton<CallerGate>();
         return services;
     }
@@ -41,11 +41,11 @@ public static class IdentityComposition
         services.AddSingleton(provider =>
         {
             var keys = provider.GetRequiredService<IOptions<KeyOptions>>().Value;
-            return new WrongKeys(
+            return new InvalidKeyLimiter(
                 keys.WrongPerMinute, keys.WrongAtOnce, seed, provider.GetRequiredService<TimeProvider>());
         });
         services.AddSingleton<KeyMetrics>();
-        services.AddSingleton<ICallerSource, KeyCallers>();
+        services.AddSingleton<ICallerSource, ApiKeyCallerSource>();
         services.AddSingleton<CallerGate>();
         return services;
     }

@@ -8,7 +8,7 @@ internal sealed class KeyMetrics(IMeterFactory meters)
 {
     private readonly Counter<long> _checks = meters.Create("Millrace.Edge").CreateCounter<long>(
         "millrace.identity.checks", "{request}", "API key checks, by outcome.")
-        .FromZero(
+        .InitializeToZero(
             "outcome", "live", "missing", "malformed", "unknown", "void", "suspended", "slowed", "unavailable");
 
     /// <summary>Counts an API key check.</summary>

@@ -21,12 +21,12 @@ internal static partial class TenantHeader
         tenant = Default;
         if (!request.Headers.TryGetValue(Name, out var values)) return null;
         tenant = values.ToString();
-        if (Form().IsMatch(tenant) && tenant != Reserved) return null;
+        if (TenantPattern().IsMatch(tenant) && tenant != Reserved) return null;
         var found = $"The {Name} header must contain 1 to 64 characters from a-z, 0-9 and '-'. It must not start "
             + $"with '-' or be '{Reserved}'.";
-        return Problem.Of(ProblemKinds.BadRequest, found) with { Closes = true };
+        return Problem.Create(ProblemKinds.BadRequest, found) with { ClosesConnection = true };
     }
 
     [GeneratedRegex(@"^[a-z0-9][a-z0-9-]{0,63}\z")]
-    private static partial Regex Form();
+    private static partial Regex TenantPattern();
 }

@@ -4,8 +4,8 @@ namespace Millrace.Edge.Http.Health;
 internal sealed class ConversionProgress(TimeProvider time)
 {
     private readonly Lock _lock = new();
-    private int _underWay;
-    private long _movedAt = time.GetTimestamp();
+    private int _inFlight;
+    private long _lastProgressAt = time.GetTimestamp();
     private long? _succeededAt;
 
     /// <summary>Records that a conversion was dispatched.</summary>
@@ -14,7 +14,7 @@ internal sealed class ConversionProgress(TimeProvider time)
         lock (_lock)
         {
             // The stall timer restarts when work begins after an idle period.
-            if (_underWay++ == 0) _movedAt = time.GetTimestamp();
+            if (_inFlight++ == 0) _lastProgressAt = time.GetTimestamp();
         }
     }
 
@@ -27,18 +27,18 @@ internal sealed class ConversionProgress(TimeProvider time)
     {
         lock (_lock)
         {
-            _underWay--;
-            if (worked) _movedAt = time.GetTimestamp();
-            if (succeeded) _succeededAt = _movedAt;
+            _inFlight--;
+            if (worked) _lastProgressAt = time.GetTimestamp();
+            if (succeeded) _succeededAt = _lastProgressAt;
         }
     }
 
     /// <summary>
     /// Returns how long conversions have been in flight without any finishing, or zero if none are in flight.
     /// </summary>
-    public TimeSpan Stalled()
+    public TimeSpan GetStallDuration()
     {
-        lock (_lock) return _underWay == 0 ? TimeSpan.Zero : time.GetElapsedTime(_movedAt);
+        lock (_lock) return _inFlight == 0 ? TimeSpan.Zero : time.GetElapsedTime(_lastProgressAt);
     }
 
     /// <summary>Returns whether a conversion succeeded within the given period.</summary>

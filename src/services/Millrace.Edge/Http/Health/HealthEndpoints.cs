@@ -9,13 +9,13 @@ namespace Millrace.Edge.Http.Health;
 /// <summary>The liveness and readiness endpoints.</summary>
 internal sealed class HealthEndpoints(
     ConversionProgress progress, ReadinessProbe trial, Draining draining, IEnumerable<IReadinessCheck> parts,
-    IOptions<HealthOptions> options, KnownTenants? known = null)
+    IOptions<HealthOptions> options, IdentityCache? known = null)
 {
     // Returned after the process has received the shutdown signal.
-    private static readonly Problem Stopping = Problem.Of(ProblemKinds.Stopping) with
+    private static readonly Problem Stopping = Problem.Create(ProblemKinds.Stopping) with
     {
         RetryAfter = TimeSpan.FromSeconds(1),
-        Closes = true,
+        ClosesConnection = true,
     };
 
     /// <summary>
@@ -35,20 +35,20 @@ internal sealed class HealthEndpoints(
 
     private async Task<Problem?> FindProblemAsync(CancellationToken cancellationToken)
     {
-        if (draining.IsLeaving) return Stopping;
+        if (draining.IsDraining) return Stopping;
         // When API keys are disabled, there is no identity data to check.
-        if (known?.Freshness < IdentityFreshness.Late) return Problem.Of(ProblemKinds.IdentityUnavailable);
-        if (parts.Select(part => part.Unready).FirstOrDefault(reason => reason is not null) is { } missing)
-            return Problem.Of(ProblemKinds.PartNotReady, missing);
-        var stalled = progress.Stalled();
+        if (known?.Freshness < IdentityFreshness.Late) return Problem.Create(ProblemKinds.IdentityUnavailable);
+        if (parts.Select(part => part.NotReadyReason).FirstOrDefault(reason => reason is not null) is { } missing)
+            return Problem.Create(ProblemKinds.PartNotReady, missing);
+        var stalled = progress.GetStallDuration();
         if (stalled > options.Value.StallTimeout)
         {
-            return Problem.Of(
+            return Problem.Create(
                 ProblemKinds.NotProgressing, $"No conversion has finished in the last {stalled.TotalSeconds:0} s.");
         }
         if (progress.SucceededWithin(ReadinessProbe.Lifetime)) return null;
         var failure = await trial.RunAsync(cancellationToken);
-        return failure is null ? null : Problem.Of(ProblemKinds.TrialFailed, failure);
+        return failure is null ? null : Problem.Create(ProblemKinds.TrialFailed, failure);
     }
 
     private static Task WriteOkAsync(HttpContext context)

@@ -9,5 +9,5 @@ public interface IReadinessCheck
     /// <summary>
     /// A message for operators that explains why the dependency is not ready, or null if it is ready. Must not block.
     /// </summary>
-    string? Unready { get; }
+    string? NotReadyReason { get; }
 }

@@ -49,18 +49,18 @@ internal sealed partial class ReadinessProbe(
 
     private async Task<string?> ConvertAsync()
     {
-        var failure = await FailureAsync();
+        var failure = await RunTestConversionAsync();
         if (failure is not null) LogFailed(failure);
         _endedAt = time.GetTimestamp();
         return failure;
     }
 
-    private async Task<string?> FailureAsync()
+    private async Task<string?> RunTestConversionAsync()
     {
         using var deadline = new CancellationTokenSource(options.Value.TrialTimeout, time);
         try
         {
-            var outcome = await converter.ConvertAsync(Order(), deadline.Token).WaitAsync(deadline.Token);
+            var outcome = await converter.ConvertAsync(CreateOrder(), deadline.Token).WaitAsync(deadline.Token);
             outcome.Image?.Dispose();
             return outcome.Failure is { } failure
                 ? $"The test conversion failed with {failure}. {outcome.Reason}".TrimEnd()
@@ -72,7 +72,7 @@ internal sealed partial class ReadinessProbe(
         }
     }
 
-    private ConversionOrder Order() => new()
+    private ConversionOrder CreateOrder() => new()
     {
         Id = Guid.CreateVersion7(time.GetUtcNow()),
         Tenant = Tenant,

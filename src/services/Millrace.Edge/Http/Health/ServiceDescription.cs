@@ -19,20 +19,20 @@ internal sealed class ServiceDescription : IOpenApiDocumentTransformer
                 + "No API key is required.",
             Tags = new HashSet<OpenApiTagReference>(),
             Security = [],
-            Responses = new OpenApiResponses { ["200"] = Answer() },
+            Responses = new OpenApiResponses { ["200"] = CreateResponse() },
         });
         document.Paths[ServiceDefinition.Path] = item;
         return Task.CompletedTask;
     }
 
-    private static OpenApiResponse Answer() => new()
+    private static OpenApiResponse CreateResponse() => new()
     {
         Description = "The current service information.",
         Content = new Dictionary<string, OpenApiMediaType>
         {
-            [ServiceText.MediaType] = new OpenApiMediaType
+            [ServiceInfoSerializer.MediaType] = new OpenApiMediaType
             {
-                Schema = Of(
+                Schema = CreateSchema(
                     "Information about the service.", ("role", "The role of this process.", JsonSchemaType.String),
                     ("version", "The build version.", JsonSchemaType.String),
                     ("scope", "Either regional or global.", JsonSchemaType.String),
@@ -61,7 +61,7 @@ internal sealed class ServiceDescription : IOpenApiDocumentTransformer
         },
     };
 
-    private static OpenApiSchema Of(
+    private static OpenApiSchema CreateSchema(
         string description, params (string Name, string Description, JsonSchemaType Type)[] members)
     {
         var properties = new Dictionary<string, IOpenApiSchema>();

@@ -19,13 +19,13 @@ internal sealed class WorkerStores(StoreIdentity mine, Func<IReadOnlyList<string
     /// The error for new durable jobs if every connected worker uses a different store, because the jobs would never
     /// run. Null if no workers are connected or at least one may use this store.
     /// </summary>
-    public Problem? Refusal
+    public Problem? MismatchError
     {
         get
         {
             var told = workers();
-            return told.Count > 0 && told.All(IsOther)
-                ? Problem.Of(
+            return told.Count > 0 && told.All(IsMismatch)
+                ? Problem.Create(
                     ProblemKinds.StoreUnavailable, "No connected worker uses this server's object store.") with
                 {
                     RetryAfter = Retry,
@@ -35,7 +35,7 @@ internal sealed class WorkerStores(StoreIdentity mine, Func<IReadOnlyList<string
     }
 
     /// <summary>Returns whether a worker is known to have a different store or no store.</summary>
-    public bool IsOther(string? told) =>
+    public bool IsMismatch(string? told) =>
         told is not (null or StoreIdentity.Unread) && mine.Text != StoreIdentity.Unread && told != mine.Text;
 
     /// <summary>
@@ -46,7 +46,7 @@ internal sealed class WorkerStores(StoreIdentity mine, Func<IReadOnlyList<string
         get
         {
             var told = workers();
-            if (told.Any(IsOther)) return "differs";
+            if (told.Any(IsMismatch)) return "differs";
             return told.Any(one => one is null or StoreIdentity.Unread) ? "unverified" : "same";
         }
     }

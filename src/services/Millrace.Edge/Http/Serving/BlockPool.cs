@@ -16,10 +16,10 @@ internal sealed class BlockPool : MemoryPool<byte>, IMemoryPoolFactory<byte>
     private const int BlockBytes = 32 * 1024;
 
     /// <summary>The maximum number of free blocks to retain (16 MiB).</summary>
-    private const int BlocksKeptMax = 512;
+    private const int FreeBlocksMax = 512;
 
-    private readonly ConcurrentQueue<Block> _kept = new();
-    private int _keptCount;
+    private readonly ConcurrentQueue<Block> _free = new();
+    private int _freeCount;
 
     public override int MaxBufferSize => BlockBytes;
 
@@ -28,8 +28,8 @@ internal sealed class BlockPool : MemoryPool<byte>, IMemoryPoolFactory<byte>
     public override IMemoryOwner<byte> Rent(int minBufferSize = -1)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(minBufferSize, BlockBytes);
-        if (!_kept.TryDequeue(out var block)) return new Block(this);
-        Interlocked.Decrement(ref _keptCount);
+        if (!_free.TryDequeue(out var block)) return new Block(this);
+        Interlocked.Decrement(ref _freeCount);
         return block;
     }
 
@@ -40,8 +40,8 @@ internal sealed class BlockPool : MemoryPool<byte>, IMemoryPoolFactory<byte>
 
     private void Return(Block block)
     {
-        if (Interlocked.Increment(ref _keptCount) <= BlocksKeptMax) _kept.Enqueue(block);
-        else Interlocked.Decrement(ref _keptCount);
+        if (Interlocked.Increment(ref _freeCount) <= FreeBlocksMax) _free.Enqueue(block);
+        else Interlocked.Decrement(ref _freeCount);
     }
 
     /// <summary>A block allocated on the pinned heap, so that I/O operations do not have to pin it.</summary>

@@ -10,18 +10,19 @@ namespace Millrace.Edge.Http.Serving;
 /// </summary>
 public static class IdleConnections
 {
-    private static readonly TimeSpan Time = TimeSpan.FromMinutes(65);
+    private static readonly TimeSpan ProxyKeepAliveTimeout = TimeSpan.FromMinutes(65);
 
-    private static readonly string[] Own =
+    private static readonly string[] TimeoutSettings =
         ["Edge:Serving:KeepAliveTimeout", "Management:Serving:KeepAliveTimeout"];
 
     /// <summary>
     /// Extends the keep-alive timeout if trusted proxies are configured and no timeout is set explicitly.
     /// </summary>
-    public static void OutliveProxies(IServiceCollection services, IConfiguration settings)
+    public static void ExtendKeepAliveForProxies(IServiceCollection services, IConfiguration settings)
     {
-        if (Array.Exists(Own, setting => settings[setting] is not null)) return;
+        if (Array.Exists(TimeoutSettings, setting => settings[setting] is not null)) return;
         if (settings.GetSection("Proxies:Trusted").GetChildren().Any())
-            services.PostConfigure<KestrelServerOptions>(server => server.Limits.KeepAliveTimeout = Time);
+            services.PostConfigure<KestrelServerOptions>(
+                server => server.Limits.KeepAliveTimeout = ProxyKeepAliveTimeout);
     }
 }

@@ -28,9 +28,9 @@ internal sealed record KnownQuery(IReadOnlyList<string>? Names)
         foreach (var (name, values) in request.Query)
         {
             if (!names.Contains(name, StringComparer.OrdinalIgnoreCase))
-                return UnknownName.InQuery(name, names) with { Closes = !HttpMethods.IsGet(request.Method) };
+                return UnknownName.InQuery(name, names) with { ClosesConnection = !HttpMethods.IsGet(request.Method) };
             if (values.Count > 1)
-                return Problem.Of(ProblemKinds.BadParameter) with { Parameter = name, Allowed = "a single value" };
+                return Problem.Create(ProblemKinds.BadParameter) with { Parameter = name, Allowed = "a single value" };
         }
         return null;
     }
@@ -40,19 +40,19 @@ internal sealed record KnownQuery(IReadOnlyList<string>? Names)
 internal static class KnownQueries
 {
     /// <summary>Declares the accepted query parameters, replacing any list inherited from the route group.</summary>
-    public static TBuilder Reads<TBuilder>(this TBuilder route, params string[] names)
+    public static TBuilder AcceptsQuery<TBuilder>(this TBuilder route, params string[] names)
         where TBuilder : IEndpointConventionBuilder => route.WithMetadata(new KnownQuery(names));
 
     /// <summary>
     /// Declares that the endpoint ignores unknown parameters. Use this only for worker endpoints, so that newer workers
     /// keep working during a rolling upgrade.
     /// </summary>
-    public static TBuilder ReadsWhatItKnows<TBuilder>(this TBuilder route)
+    public static TBuilder IgnoresUnknownQuery<TBuilder>(this TBuilder route)
         where TBuilder : IEndpointConventionBuilder => route.WithMetadata(new KnownQuery(Names: null));
 
     /// <summary>
     /// Declares that the endpoint validates its own query string, or is a page whose scripts read the query.
     /// </summary>
-    public static TBuilder ReadsItself<TBuilder>(this TBuilder route)
+    public static TBuilder ValidatesOwnQuery<TBuilder>(this TBuilder route)
         where TBuilder : IEndpointConventionBuilder => route.WithMetadata(new KnownQuery(Names: null));
 }

@@ -11,20 +11,20 @@ internal static class EdgeActivities
     private static readonly ActivitySource Source = new(EdgeMetrics.MeterName);
 
     /// <summary>Starts the span for reading the request body.</summary>
-    public static Activity? Read() => Source.StartActivity("read");
+    public static Activity? StartRead() => Source.StartActivity("read");
 
     /// <summary>Starts the span for waiting for a kernel and converting the image.</summary>
-    public static Activity? Convert() => Source.StartActivity("convert");
+    public static Activity? StartConvert() => Source.StartActivity("convert");
 
     /// <summary>
     /// Returns the <c>traceparent</c> to propagate: the current span's, or the client's if tracing is disabled.
     /// </summary>
-    public static string? TraceOf(HttpRequest request) => TraceOf(request.Headers.TraceParent.ToString());
+    public static string? GetTraceParent(HttpRequest request) => GetTraceParent(request.Headers.TraceParent.ToString());
 
     /// <summary>
     /// Returns the <c>traceparent</c> to propagate: the current span's, or the given value if tracing is disabled.
     /// </summary>
-    public static string? TraceOf(string traceParent)
+    public static string? GetTraceParent(string traceParent)
     {
         var trace = Activity.Current is { IdFormat: ActivityIdFormat.W3C } ours ? ours.Id : traceParent;
         return trace?.Length is > 0 and <= TraceLengthMax ? trace : null;

@@ -15,7 +15,7 @@ internal sealed class EdgeMetrics
     /// <summary>The name of the meter and the activity source.</summary>
     public const string MeterName = "Millrace.Edge";
 
-    private static readonly (string StatusClass, string Outcome)[] Ends =
+    private static readonly (string StatusClass, string Outcome)[] TagCombinations =
     [
         ("2xx", "converted"), ("3xx", "unchanged"), ("4xx", "refused"), ("5xx", "refused"), ("5xx", "failed"),
         ("none", "hung_up"),
@@ -33,15 +33,16 @@ internal sealed class EdgeMetrics
         var meter = meters.Create(MeterName);
         _requests = meter.CreateCounter<long>(
             "millrace.edge.requests", "{request}", "Conversion requests, by status class and outcome.")
-            .FromZero(("status_class", "outcome"), Ends);
+            .InitializeToZero(("status_class", "outcome"), TagCombinations);
         _refusals = meter.CreateCounter<long>(
             "millrace.edge.refusals", "{request}", "Conversion requests that ended with an error, by error code.")
-            .FromZero("reason", ProblemKinds.All.Select(kind => kind.Code));
+            .InitializeToZero("reason", ProblemKinds.All.Select(kind => kind.Code));
         _bytesIn = meter.CreateCounter<long>("millrace.edge.body.in", "By", "Image and watermark bytes read.")
-            .FromZero();
-        _bytesOut = meter.CreateCounter<long>("millrace.edge.body.out", "By", "Result bytes sent.").FromZero();
-        _queueWait = Seconds(meter, "millrace.edge.queue.wait", "Time spent waiting for a free kernel.");
-        _conversion = Seconds(
+            .InitializeToZero();
+        _bytesOut = meter.CreateCounter<long>("millrace.edge.body.out", "By", "Result bytes sent.").InitializeToZero();
+        _queueWait = CreateDurationHistogram(
+            meter, "millrace.edge.queue.wait", "Time spent waiting for a free kernel.");
+        _conversion = CreateDurationHistogram(
             meter, "millrace.edge.conversion.duration", "Time spent in kernels, by source and result format.");
         meter.CreateObservableUpDownCounter("millrace.edge.in_flight", () => gate.State.InFlight, "{request}",
             "Admitted requests whose response is not complete.");
@@ -62,24 +63,24 @@ internal sealed class EdgeMetrics
     public void Unchanged() => Count("3xx", "unchanged");
 
     /// <summary>Records a request that was served from the cache.</summary>
-    public void Kept(int bytes)
+    public void CacheHit(int bytes)
     {
         Count("2xx", "kept");
         _bytesOut.Add(bytes);
     }
 
     /// <summary>Records a request that returned the source image unchanged.</summary>
-    public void PassedOn() => Count("2xx", "passed_on");
+    public void PassedThrough() => Count("2xx", "passed_on");
 
     /// <summary>Records a request that ended with an error.</summary>
-    public void Refused(int status, string code)
+    public void Rejected(int status, string code)
     {
         Count(status < 500 ? "4xx" : "5xx", status == 500 ? "failed" : "refused");
         _refusals.Add(1, new KeyValuePair<string, object?>("reason", code));
     }
 
     /// <summary>Records a request whose client disconnected before the response.</summary>
-    public void HungUp() => Count("none", "hung_up");
+    public void ClientDisconnected() => Count("none", "hung_up");
 
     /// <summary>Records the size of a request body that was read.</summary>
     public void Read(long bytes) => _bytesIn.Add(bytes);
@@ -87,7 +88,7 @@ internal sealed class EdgeMetrics
     private void Count(string statusClass, string outcome) =>
         _requests.Add(1, new("status_class", statusClass), new("outcome", outcome));
 
-    private static Histogram<double> Seconds(Meter meter, string name, string description) =>
+    private static Histogram<double> CreateDurationHistogram(Meter meter, string name, string description) =>
         meter.CreateHistogram(name, "s", description, null, new InstrumentAdvice<double>
         {
             HistogramBucketBoundaries = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30],

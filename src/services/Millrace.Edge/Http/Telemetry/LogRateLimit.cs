@@ -8,13 +8,13 @@ internal sealed class LogRateLimit(int perSecond, TimeProvider time)
     private readonly Lock _lock = new();
     private long _began = time.GetTimestamp();
     private int _taken;
-    private long _untold;
+    private long _suppressed;
 
     /// <summary>Returns whether another entry may be logged in the current second.</summary>
     /// <param name="untold">
     /// The number of entries suppressed since the previous successful call, or 0 if this call fails.
     /// </param>
-    public bool Take(out long untold)
+    public bool TryAcquire(out long untold)
     {
         lock (_lock)
         {
@@ -22,11 +22,11 @@ internal sealed class LogRateLimit(int perSecond, TimeProvider time)
             if (time.GetElapsedTime(_began) >= Second) (_began, _taken) = (time.GetTimestamp(), 0);
             if (_taken >= perSecond)
             {
-                _untold++;
+                _suppressed++;
                 return false;
             }
             _taken++;
-            (untold, _untold) = (_untold, 0);
+            (untold, _suppressed) = (_suppressed, 0);
             return true;
         }
     }

@@ -35,7 +35,7 @@ internal sealed partial class MetricsServer(
     private WebApplication Build()
     {
         var builder = WebApplication.CreateEmptyBuilder(new());
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(Limit);
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(ConfigureLimits);
         builder.WebHost.UseUrls([.. options.Value.Addresses]);
         builder.Services.AddSingleton(logs);
         builder.Services.AddSingleton<IHostLifetime, OuterHostLifetime>();
@@ -46,7 +46,7 @@ internal sealed partial class MetricsServer(
         return app;
     }
 
-    private static void Limit(KestrelServerOptions server)
+    private static void ConfigureLimits(KestrelServerOptions server)
     {
         server.AddServerHeader = false;
         server.Limits.MaxConcurrentConnections = ConnectionsMax;

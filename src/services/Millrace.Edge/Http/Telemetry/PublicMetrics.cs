@@ -29,7 +29,7 @@ internal sealed partial class PublicMetrics(IReadOnlyList<string> nodes)
         {
             context.Response.Body = body;
         }
-        var text = Encoding.UTF8.GetBytes(Hide(Encoding.UTF8.GetString(page.ToArray())));
+        var text = Encoding.UTF8.GetBytes(Redact(Encoding.UTF8.GetString(page.ToArray())));
         context.Response.ContentLength = text.Length;
         await body.WriteAsync(text, context.RequestAborted);
     }
@@ -37,24 +37,25 @@ internal sealed partial class PublicMetrics(IReadOnlyList<string> nodes)
     /// <summary>
     /// Replaces each node address with its index, or with <c>other</c> if the node is not configured.
     /// </summary>
-    public string Hide(string text) => Node().Replace(text, match => $"node=\"{NumberOf(match.Groups[1].Value)}\"");
+    public string Redact(string text) =>
+        NodeLabelPattern().Replace(text, match => $"node=\"{GetNodeLabel(match.Groups[1].Value)}\"");
 
-    private string NumberOf(string node)
+    private string GetNodeLabel(string node)
     {
         for (var number = 0; number < nodes.Count; number++)
         {
-            if (Is(nodes[number], node)) return number.ToString(CultureInfo.InvariantCulture);
+            if (Matches(nodes[number], node)) return number.ToString(CultureInfo.InvariantCulture);
         }
         return "other";
     }
 
     // The metric label always includes the port, but the configured address may omit the default port.
-    private static bool Is(string address, string node) =>
+    private static bool Matches(string address, string node) =>
         Uri.TryCreate(address, UriKind.Absolute, out var uri)
         && (uri.Port < 0
             ? node.StartsWith(uri.Host + ":", StringComparison.OrdinalIgnoreCase)
             : node.Equals($"{uri.Host}:{uri.Port}", StringComparison.OrdinalIgnoreCase));
 
     [GeneratedRegex("(?<=[{,])node=\"([^\"]*)\"")]
-    private static partial Regex Node();
+    private static partial Regex NodeLabelPattern();
 }

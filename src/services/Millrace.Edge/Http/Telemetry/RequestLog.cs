@@ -23,12 +23,12 @@ internal sealed partial class RequestLog(
     /// <summary>Runs the rest of the pipeline and logs the outcome.</summary>
     public async Task HandleAsync(HttpContext context, RequestDelegate next)
     {
-        if (!IsTold(context.Request.Path))
+        if (!IsLogged(context.Request.Path))
         {
             await next(context);
             return;
         }
-        var (facts, span, began) = (new RequestFacts(), Activity.Current, time.GetTimestamp());
+        var (facts, span, began) = (new RequestLogData(), Activity.Current, time.GetTimestamp());
         context.Features.Set(facts);
         try
         {
@@ -36,29 +36,31 @@ internal sealed partial class RequestLog(
         }
         finally
         {
-            Tell(context, facts, span, time.GetElapsedTime(began));
+            WriteEntry(context, facts, span, time.GetElapsedTime(began));
         }
     }
 
-    private void Tell(HttpContext context, RequestFacts facts, Activity? span, TimeSpan took)
+    private void WriteEntry(HttpContext context, RequestLogData facts, Activity? span, TimeSpan took)
     {
-        var tenant = context.Features.Get<KnownCaller>()?.Caller.Tenant ?? None;
+        var tenant = context.Features.Get<AuthenticatedCaller>()?.Caller.Tenant ?? None;
         span?.SetTag("millrace.job", context.TraceIdentifier).SetTag("millrace.tenant", tenant);
-        var reason = ReasonOf(context);
+        var reason = GetFailureReason(context);
         if (reason is null && !IsSampled(context.TraceIdentifier)) return;
-        if (!_budget.Take(out var untold)) return;
+        if (!_budget.TryAcquire(out var untold)) return;
         if (untold > 0) LogUntold(untold);
         LogRequest(
-            context.TraceIdentifier, tenant, context.Request.Method, RouteOf(context), context.Response.StatusCode,
+            context.TraceIdentifier, tenant, context.Request.Method, GetRoutePattern(context),
+            context.Response.StatusCode,
             reason ?? "ok", facts.BytesIn, context.Response.ContentLength ?? 0, Milliseconds(took),
             Milliseconds(facts.Timing.Queued), Milliseconds(facts.Timing.Converted));
     }
 
     /// <returns>The failure reason, or null if the request succeeded.</returns>
-    private static string? ReasonOf(HttpContext context)
+    private static string? GetFailureReason(HttpContext context)
     {
         var problem = context.Features.Get<Problem>();
-        if (context.RequestAborted.IsCancellationRequested || problem is { IsUnheard: true }) return "unheard";
+        if (context.RequestAborted.IsCancellationRequested || problem is { IsClientDisconnected: true })
+            return "unheard";
         if (problem is not null) return problem.Kind.Code;
         return context.Response.StatusCode < StatusCodes.Status400BadRequest ? null : "refused";
     }
@@ -70,13 +72,13 @@ internal sealed partial class RequestLog(
             < options.Value.SuccessShare * uint.MaxValue;
 
     // Logs the route pattern instead of the path, because a path may contain secrets.
-    private static string RouteOf(HttpContext context) =>
+    private static string GetRoutePattern(HttpContext context) =>
         (context.GetEndpoint() as RouteEndpoint)?.RoutePattern.RawText ?? None;
 
     private static double Milliseconds(TimeSpan time) => Math.Round(time.TotalMilliseconds, 1);
 
     // Monitoring systems poll these paths constantly, so they are not logged.
-    private static bool IsTold(PathString path) =>
+    private static bool IsLogged(PathString path) =>
         !path.StartsWithSegments("/health") && !path.StartsWithSegments(TelemetryComposition.MetricsPath)
         && !path.StartsWithSegments(ServiceDefinition.Path);
 

@@ -23,7 +23,7 @@ public static class TelemetryComposition
     /// <summary>The path of the metrics endpoint.</summary>
     internal const string MetricsPath = "/metrics";
 
-    private const string EveryMillrace = "Millrace.*";
+    private const string MillraceSources = "Millrace.*";
     private const string NodesSetting = "Queue:Rabbit:Nodes";
 
     private static readonly double[] SecondsBounds =
@@ -51,17 +51,17 @@ public static class TelemetryComposition
         services.AddHostedService<MetricsServer>();
         var telemetry = services.AddOpenTelemetry()
             .ConfigureResource(resource => resource
-                .AddService("millrace-" + role, "millrace", VersionOf(typeof(TelemetryComposition).Assembly))
+                .AddService("millrace-" + role, "millrace", GetVersion(typeof(TelemetryComposition).Assembly))
                 .AddEnvironmentVariableDetector())
             .WithMetrics(metrics => metrics
-                .AddMeter(EveryMillrace)
-                .AddView(BucketsOf)
+                .AddMeter(MillraceSources)
+                .AddView(GetBuckets)
                 .AddAspNetCoreInstrumentation()
                 .AddRuntimeInstrumentation()
                 .AddPrometheusExporter());
         var (traces, logs) = (IsSet(configuration, TracesEndpoint), IsSet(configuration, LogsEndpoint));
         if (!traces && !logs && !IsSet(configuration, MetricsEndpoint)) return services;
-        if (traces) telemetry.WithTracing(tracing => tracing.AddSource(EveryMillrace).AddAspNetCoreInstrumentation());
+        if (traces) telemetry.WithTracing(tracing => tracing.AddSource(MillraceSources).AddAspNetCoreInstrumentation());
         // The exporter handles all signals and would otherwise send logs to its default endpoint.
         if (!logs)
         {
@@ -74,7 +74,7 @@ public static class TelemetryComposition
     }
 
     // The default buckets assume milliseconds, so every duration below 5 s would fall into the first bucket.
-    private static ExplicitBucketHistogramConfiguration? BucketsOf(Instrument instrument) =>
+    private static ExplicitBucketHistogramConfiguration? GetBuckets(Instrument instrument) =>
         instrument is Histogram<double> { Unit: "s", Advice: null }
             && instrument.Meter.Name.StartsWith("Millrace.", StringComparison.Ordinal)
             ? new ExplicitBucketHistogramConfiguration { Boundaries = SecondsBounds }
@@ -113,6 +113,6 @@ public static class TelemetryComposition
             ServiceDescriptor.Singleton<IValidateOptions<TelemetryOptions>, TelemetryOptionsValidator>());
     }
 
-    private static string VersionOf(Assembly assembly) =>
+    private static string GetVersion(Assembly assembly) =>
         assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion;
 }

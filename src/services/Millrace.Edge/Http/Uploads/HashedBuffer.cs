@@ -12,12 +12,12 @@ namespace Millrace.Edge.Http.Uploads;
 internal sealed class HashedBuffer : IDisposable
 {
     /// <summary>The initial buffer size for a body of unknown length.</summary>
-    public const int FirstBytes = 64 * 1024;
+    public const int InitialBytes = 64 * 1024;
 
     /// <summary>
     /// The maximum initial buffer size. A client can declare a large Content-Length without sending any data.
     /// </summary>
-    private const int FirstBytesMax = 1024 * 1024;
+    private const int InitialBytesMax = 1024 * 1024;
 
     private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
     private readonly long _bytesMax;
@@ -33,7 +33,7 @@ internal sealed class HashedBuffer : IDisposable
         _bytesMax = bytesMax;
         _bytesExpectedMax = Math.Min(bytesMax, bytesExpected ?? bytesMax);
         // Allocate one extra byte, so that the final read can detect the end of the stream without growing the array.
-        var first = Math.Min(_bytesExpectedMax + 1, bytesExpected is null ? FirstBytes : FirstBytesMax);
+        var first = Math.Min(_bytesExpectedMax + 1, bytesExpected is null ? InitialBytes : InitialBytesMax);
         _array = ArrayPool<byte>.Shared.Rent((int)Math.Max(first, 1));
     }
 
@@ -66,7 +66,8 @@ internal sealed class HashedBuffer : IDisposable
 
     /// <summary>Creates the error for a body that exceeds the size limit.</summary>
     public static Problem TooManyBytes(long bytesMax) =>
-        Problem.Of(ProblemKinds.TooManyBytes, $"The maximum size is {bytesMax} bytes.") with { Closes = true };
+        Problem.Create(
+            ProblemKinds.TooManyBytes, $"The maximum size is {bytesMax} bytes.") with { ClosesConnection = true };
 
     /// <summary>
     /// Drops the array without returning it to the pool. Use this method if another thread may still be reading the
@@ -86,8 +87,8 @@ internal sealed class HashedBuffer : IDisposable
         var size = Math.Min(2L * _array.Length, _bytesExpectedMax + 1);
         // This happens only if a file grows while it is being read. An HTTP body never exceeds its Content-Length.
         if (size <= _array.Length)
-            return Problem.Of(ProblemKinds.SourceFailed, "The source file grew while it was being read.");
-        if (grant.Hold(heldBefore + Math.Min(size, _bytesExpectedMax)) is { } full) return full;
+            return Problem.Create(ProblemKinds.SourceFailed, "The source file grew while it was being read.");
+        if (grant.Reserve(heldBefore + Math.Min(size, _bytesExpectedMax)) is { } full) return full;
         var larger = ArrayPool<byte>.Shared.Rent((int)size);
         Bytes.Span.CopyTo(larger);
         ArrayPool<byte>.Shared.Return(_array);

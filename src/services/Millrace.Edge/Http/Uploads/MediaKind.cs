@@ -25,7 +25,7 @@ internal static class MediaKinds
     /// Determines how a request carries its image. <c>application/x-www-form-urlencoded</c> is treated as a raw body,
     /// because <c>curl --data-binary</c> sends that content type by default.
     /// </summary>
-    public static MediaKind Of(HttpRequest request)
+    public static MediaKind From(HttpRequest request)
     {
         var coding = request.Headers.ContentEncoding.ToString();
         if (coding.Length > 0 && !coding.Equals("identity", StringComparison.OrdinalIgnoreCase))
@@ -33,10 +33,10 @@ internal static class MediaKinds
             return MediaKind.Unsupported;
         }
         if (string.IsNullOrEmpty(request.ContentType)) return MediaKind.Raw;
-        return MediaTypeHeaderValue.TryParse(request.ContentType, out var type) ? Of(type) : MediaKind.Unsupported;
+        return MediaTypeHeaderValue.TryParse(request.ContentType, out var type) ? From(type) : MediaKind.Unsupported;
     }
 
-    private static MediaKind Of(MediaTypeHeaderValue type)
+    private static MediaKind From(MediaTypeHeaderValue type)
     {
         if (type.Type.Equals("image", StringComparison.OrdinalIgnoreCase)) return MediaKind.Raw;
         string[] raw = ["application/octet-stream", "application/pdf", "application/x-www-form-urlencoded"];

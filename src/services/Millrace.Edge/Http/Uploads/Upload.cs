@@ -7,7 +7,7 @@ internal sealed class Upload : IDisposable
 {
     private readonly HashedBuffer _source;
     private readonly HashedBuffer? _watermark;
-    private byte[]? _mark;
+    private byte[]? _attachedWatermark;
 
     /// <summary>Takes ownership of both buffers.</summary>
     public Upload(HashedBuffer source, HashedBuffer? watermark)
@@ -25,7 +25,7 @@ internal sealed class Upload : IDisposable
     public byte[] SourceHash { get; }
 
     /// <summary>The watermark image data, or an empty buffer if there is no watermark.</summary>
-    public ReadOnlyMemory<byte> Watermark => _mark ?? _watermark?.Bytes ?? default;
+    public ReadOnlyMemory<byte> Watermark => _attachedWatermark ?? _watermark?.Bytes ?? default;
 
     /// <summary>The SHA-256 hash of <see cref="Watermark"/>, or null if there is no watermark.</summary>
     public byte[]? WatermarkHash { get; private set; }
@@ -34,9 +34,9 @@ internal sealed class Upload : IDisposable
     /// Attaches a watermark that was loaded separately, without taking ownership of it. Does nothing if
     /// <paramref name="bytes"/> is null.
     /// </summary>
-    public void Mark(byte[]? bytes, byte[]? hash)
+    public void AttachWatermark(byte[]? bytes, byte[]? hash)
     {
-        if (bytes is not null) (_mark, WatermarkHash) = (bytes, hash);
+        if (bytes is not null) (_attachedWatermark, WatermarkHash) = (bytes, hash);
     }
 
     /// <summary>

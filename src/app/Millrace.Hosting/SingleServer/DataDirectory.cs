@@ -1,0 +1,157 @@
+using System.Security.Cryptography;
+using Millrace.Hosting.Secrets;
+
+namespace Millrace.Hosting.SingleServer;
+
+/// <summary>The data directory of a single server. Only one process can lock it at a time.</summary>
+internal sealed class DataDirectory : IDisposable
+{
+    private const string SecretName = "operator.secret";
+    private const string AddressName = "operator.url";
+    private const string ManagementName = "management.url";
+    private const string IgnoreName = ".gitignore";
+    private const int SecretBytes = 32;
+
+    // The minimum length that edges and management require.
+    private const int SecretLengthMin = 16;
+    private readonly string _path;
+    private readonly FileStream _lock;
+
+    private DataDirectory(string path, FileStream held) => (_path, _lock) = (path, held);
+
+    /// <summary>The path of the server's optional settings file.</summary>
+    public string SettingsPath => GetSettingsPath(_path);
+
+    /// <summary>The directory of the embedded queue and poison ledger.</summary>
+    public string QueuePath => Path.Combine(_path, "queue");
+
+    /// <summary>The directory of the embedded object store.</summary>
+    public string ObjectsPath => Path.Combine(_path, "objects");
+
+    /// <summary>The directory of the image cache. All of its contents can be regenerated.</summary>
+    public string ImageCachePath => Path.Combine(_path, "pictures");
+
+    /// <summary>The directory of the embedded usage ledger.</summary>
+    public string LedgerPath => GetLedgerPath(_path);
+
+    /// <summary>The directory of the management database.</summary>
+    public string ManagementPath => Path.Combine(_path, "management");
+
+    /// <summary>The directory of usage records that have not been shipped yet.</summary>
+    public string UsagePath => Path.Combine(_path, "usage");
+
+    /// <summary>The directory of the server's response counts.</summary>
+    public string ResponseCountsPath => Path.Combine(_path, "answers");
+
+    /// <summary>The path of the file that contains the operator secret.</summary>
+    public string SecretPath => Path.Combine(_path, SecretName);
+
+    /// <summary>The first tenant's API key, stored until it has been shown.</summary>
+    public FirstSecret FirstKey => new(Path.Combine(_path, "first.key"));
+
+    /// <summary>Creates the directory if necessary and locks it until the instance is disposed.</summary>
+    /// <exception cref="IOException">
+    /// The directory cannot be created or written, or another process has locked it.
+    /// </exception>
+    public static DataDirectory Open(DirectoryInfo folder)
+    {
+        var opened = AcquireLock(folder);
+        try
+        {
+            opened.EnsureGitIgnore();
+            opened.EnsureSecret();
+            return opened;
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            opened.Dispose();
+            throw CreateUnwritableException(folder, exception);
+        }
+    }
+
+    /// <summary>
+    /// Returns the internal URL and the operator secret file of the server that uses a data directory.
+    /// </summary>
+    /// <exception cref="IOException">No server is running with this directory.</exception>
+    public static (Uri Address, string SecretPath) GetOperatorEndpoint(DirectoryInfo folder)
+    {
+        var address = Path.Combine(folder.FullName, AddressName);
+        return File.Exists(address)
+            ? (new Uri(File.ReadAllText(address).Trim()), Path.Combine(folder.FullName, SecretName))
+            : throw new IOException(
+                $"--data: No server is running in '{folder.FullName}'. Start one with 'millrace serve --data'.");
+    }
+
+    /// <summary>Returns the path of the settings file in a data directory.</summary>
+    public static string GetSettingsPath(string folder) => Path.Combine(folder, "millrace.json");
+
+    /// <summary>Returns the path of the usage ledger in a data directory.</summary>
+    public static string GetLedgerPath(string folder) => Path.Combine(folder, "ledger");
+
+    /// <summary>Returns the management URL and the owner token file of the server that uses a data directory.</summary>
+    /// <exception cref="IOException">No server with API keys enabled is running with this directory.</exception>
+    public static (Uri Address, string TokenPath) GetManagementEndpoint(DirectoryInfo folder)
+    {
+        var address = Path.Combine(folder.FullName, ManagementName);
+        return File.Exists(address)
+            ? (new Uri(File.ReadAllText(address).Trim()), Path.Combine(folder.FullName, SecretName))
+            : throw new IOException(
+                $"--data: No server with API keys enabled is running in '{folder.FullName}'. Start one with "
+                + "'millrace serve --data', without --open.");
+    }
+
+    /// <summary>Writes the management URL to a file, where operator commands find it.</summary>
+    public void WriteManagementUrl(string address) =>
+        AtomicFile.Write(Path.Combine(_path, ManagementName), address, AtomicFile.Readable);
+
+    /// <summary>Writes the internal listener's URL to a file, where operator commands find it.</summary>
+    public void WriteOperatorUrl(string address) =>
+        AtomicFile.Write(Path.Combine(_path, AddressName), address, AtomicFile.Readable);
+
+    public void Dispose()
+    {
+        File.Delete(Path.Combine(_path, AddressName));
+        File.Delete(Path.Combine(_path, ManagementName));
+        _lock.Dispose();
+    }
+
+    // Replaces a secret that is too short, such as the empty file that release 0.1 leaves after an interrupted first
+    // startup. This is safe because no server can have run with such a secret.
+    private void EnsureSecret()
+    {
+        if (AtomicFile.Read(SecretPath) is { Length: >= SecretLengthMin }) return;
+        var secret = System.Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(SecretBytes));
+        AtomicFile.Write(SecretPath, secret, AtomicFile.OwnerOnly);
+    }
+
+    // A data directory is often inside a repository, where "git add ." would stage its secrets.
+    private void EnsureGitIgnore()
+    {
+        var path = Path.Combine(_path, IgnoreName);
+        if (!File.Exists(path)) AtomicFile.Write(path, "*", AtomicFile.Readable);
+    }
+
+    private static DataDirectory AcquireLock(DirectoryInfo folder)
+    {
+        var lockPath = Path.Combine(folder.FullName, "millrace.lock");
+        try
+        {
+            folder.Create();
+            return new DataDirectory(
+                folder.FullName, new FileStream(lockPath, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None));
+        }
+        catch (IOException exception) when (File.Exists(lockPath))
+        {
+            throw new IOException(
+                $"--data: '{folder.FullName}' is in use by another millrace process. Stop it or use another directory.",
+                exception);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            throw CreateUnwritableException(folder, exception);
+        }
+    }
+
+    private static IOException CreateUnwritableException(DirectoryInfo folder, Exception exception) =>
+        new($"--data: '{folder.FullName}' is not writable: {exception.Message}", exception);
+}

@@ -1,0 +1,38 @@
+using Millrace.Imaging.Formats;
+
+namespace Millrace.Convert;
+
+/// <summary>Classifies files by extension. All methods expect the extension with its leading dot.</summary>
+internal static class ImageFileExtensions
+{
+    // Extensions of other image formats. These files are treated as images, so that an unsupported one is reported with
+    // a reason instead of being skipped.
+    private static readonly string[] Others =
+    [
+        "bmp", "dib", "ico", "cur", "svg", "svgz", "psd", "psb", "pdf", "jp2", "j2k",
+        "jpx", "jxr", "tga", "dds", "exr", "hdr", "qoi", "pcx", "pbm", "pgm", "ppm", "pnm", "apng",
+    ];
+
+    // Camera RAW files look like TIFF files, but their first page is only a thumbnail.
+    private static readonly string[] Raw =
+    [
+        "cr2", "cr3", "crw", "nef", "nrw", "arw", "srf", "sr2", "dng", "orf", "rw2", "pef", "raf", "3fr", "iiq", "erf",
+    ];
+
+    /// <summary>Returns the format for an extension, or null if the extension is not recognized.</summary>
+    public static ImageFormat? GetFormat(string extension) => Normalize(extension) switch
+    {
+        "jfif" or "jpe" => ImageFormat.Jpeg,
+        "heif" or "hif" => ImageFormat.Heic,
+        var name => ImageFormats.Parse(name),
+    };
+
+    /// <summary>Determines whether an extension belongs to an image format, supported or not.</summary>
+    public static bool IsImage(string extension) =>
+        GetFormat(extension) is not null || Others.Contains(Normalize(extension)) || IsRaw(extension);
+
+    /// <summary>Determines whether an extension belongs to a camera RAW format.</summary>
+    public static bool IsRaw(string extension) => Raw.Contains(Normalize(extension));
+
+    private static string Normalize(string extension) => extension.TrimStart('.').ToLowerInvariant();
+}

@@ -1,0 +1,58 @@
+using Millrace.Urls;
+using Millrace.Urls.Imgproxy;
+using Millrace.Urls.Signing;
+
+namespace Millrace.Url;
+
+/// <summary>The parts of an image URL entered on the command line.</summary>
+/// <param name="Origin">The scheme, host and port. Empty if only a path was entered.</param>
+/// <param name="Info"><c>/info</c> if the URL requests image metadata; otherwise, empty.</param>
+/// <param name="Signature">The signature, or null if the URL has none.</param>
+/// <param name="Path">The part of the path that is signed.</param>
+internal sealed record ImageUrlParts(string Origin, string Info, string? Signature, string Path)
+{
+    /// <summary>
+    /// Splits a URL into its parts. The first segment is treated as a signature unless the URL is valid only without
+    /// one.
+    /// </summary>
+    public static ImageUrlParts Split(string text, ImageUrlRules rules)
+    {
+        var (origin, target) = SplitOrigin(text);
+        if (target.StartsWith(rules.PathPrefix, StringComparison.Ordinal)) target = target[rules.PathPrefix.Length..];
+        var isInfo = target.StartsWith(InfoUrlReader.Prefix + "/", StringComparison.Ordinal);
+        if (isInfo) target = target[InfoUrlReader.Prefix.Length..];
+        var unsigned = new ImageUrlParts(
+            origin, isInfo ? InfoUrlReader.Prefix : "", null, SignedPath.Read("/-" + target)?.Path ?? target);
+        if (IsUnsigned(target) || SignedPath.Read(target) is not { } signed) return unsigned;
+        var whole = unsigned with { Signature = signed.Signature.ToString(), Path = signed.Path };
+        return whole.Validate(rules) is not null && unsigned.Validate(rules) is null ? unsigned : whole;
+    }
+
+    // Splits the text into the origin (scheme, host and port) and the path.
+    private static (string Origin, string Target) SplitOrigin(string text)
+    {
+        if (text.StartsWith('/')) return ("", text);
+        var scheme = text.IndexOf("://", StringComparison.Ordinal);
+        if (scheme < 0) return ("", "/" + text);
+        var slash = text.IndexOf('/', scheme + 3);
+        return slash < 0 ? (text, "/") : (text[..slash], text[slash..]);
+    }
+
+    /// <summary>
+    /// Returns the error that the server would report for the URL, ignoring the signature, or null if the URL is valid.
+    /// </summary>
+    public ImageUrlError? Validate(ImageUrlRules rules)
+    {
+        var path = new SignedPath(Signature ?? "-", Path);
+        return Info.Length > 0
+            ? InfoUrlReader.Read(path, rules).Refusal
+            : ImageUrlReader.Read(path, rules).Refusal;
+    }
+
+    // A signature never contains a colon and is never "plain" or "enc".
+    private static bool IsUnsigned(string target)
+    {
+        var first = target[1..].Split('/')[0];
+        return first.Contains(':', StringComparison.Ordinal) || first is "plain" or "enc";
+    }
+}

@@ -1,0 +1,78 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Millrace.Imaging.Info;
+
+/// <summary>
+/// Image metadata that the kernel returns as JSON instead of an image. Properties that were not requested are null.
+/// </summary>
+public sealed record ImageMetadata
+{
+    /// <summary>The Exif orientation, 1 to 8.</summary>
+    public int Orientation { get; init; }
+
+    /// <summary>The libvips color space name, such as <c>srgb</c>, <c>b-w</c> or <c>cmyk</c>.</summary>
+    public string? ColorSpace { get; init; }
+
+    /// <summary>The number of channels.</summary>
+    public int? Bands { get; init; }
+
+    /// <summary>The libvips sample format, such as <c>uchar</c> or <c>ushort</c>.</summary>
+    public string? SampleFormat { get; init; }
+
+    /// <summary>Whether the image has an alpha channel.</summary>
+    public bool? HasAlpha { get; init; }
+
+    /// <summary>Whether any pixel is not fully opaque.</summary>
+    public bool? HasTransparency { get; init; }
+
+    /// <summary>The color palette, most frequent color first.</summary>
+    public IReadOnlyList<InfoColor>? Palette { get; init; }
+
+    /// <summary>
+    /// The average color. Also null if transparent pixels are excluded and all pixels are transparent.
+    /// </summary>
+    public InfoColor? Average { get; init; }
+
+    /// <summary>The dominant colors by name.</summary>
+    public IReadOnlyDictionary<string, InfoColor>? DominantColors { get; init; }
+
+    /// <summary>The BlurHash string (see blurha.sh).</summary>
+    public string? Blurhash { get; init; }
+
+    /// <summary>The ThumbHash bytes.</summary>
+    public byte[]? Thumbhash { get; init; }
+
+    /// <summary>The Exif field names and values, as libvips reports them.</summary>
+    public IReadOnlyDictionary<string, string>? Exif { get; init; }
+
+    /// <summary>The raw IPTC block, which may be wrapped in Photoshop image resources.</summary>
+    public byte[]? Iptc { get; init; }
+
+    /// <summary>The raw XMP block, which is XML.</summary>
+    public byte[]? Xmp { get; init; }
+
+    /// <summary>Serializes this instance as the JSON that the kernel returns.</summary>
+    public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(this, ImageMetadataJson.Default.ImageMetadata);
+
+    /// <summary>Parses the JSON that the kernel returns. Returns null if the JSON is invalid.</summary>
+    public static ImageMetadata? Read(ReadOnlySpan<byte> bytes)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(bytes, ImageMetadataJson.Default.ImageMetadata);
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+}
+
+/// <summary>An RGBA color in the info response.</summary>
+public readonly record struct InfoColor(byte R, byte G, byte B, byte A);
+
+/// <summary>The JSON contract between the kernel and the edge. Adding fields is backward compatible.</summary>
+[JsonSourceGenerationOptions(DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+[JsonSerializable(typeof(ImageMetadata))]
+internal sealed partial class ImageMetadataJson : JsonSerializerContext;

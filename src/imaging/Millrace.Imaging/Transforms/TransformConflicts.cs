@@ -1,0 +1,132 @@
+using Millrace.Imaging.Formats;
+
+namespace Millrace.Imaging.Transforms;
+
+/// <summary>
+/// Detects parameters that conflict with each other or have no effect in combination. A parameter set to its default
+/// never conflicts. If the output format is source or auto, encoder options are accepted and applied only if the final
+/// format supports them.
+/// </summary>
+internal static class TransformConflicts
+{
+    private sealed record Rule(string Parameter, string Allowed, Func<TransformDraft, bool> Broken);
+
+    private static readonly Rule[] Rules =
+    [
+        new("dpr", "dpr together with width, height, padding or watermark-margin",
+            d => d.Dpr != 1 && !d.HasWidthOrHeight && d.Transform is { MinWidth: null, MinHeight: null }
+                && d.Transform.Padding == default && d.Watermark is { Margin: 0, Size: null, Tiles: null }),
+        new("dpr",
+            $"a dpr that keeps width and height within 1 to {Transform.SideMax}, and padding and watermark-margin "
+            + $"within 0 to {TransformValues.BorderMax}", d => !LengthsInRange(d.ApplyDpr())),
+        new("fit", "cover, contain or fill with both width and height",
+            d => d.Transform.Fit is Fit.Cover or Fit.Contain or Fit.Fill && !d.HasWidthAndHeight),
+        new("fit", "cover-down or auto with both width and height",
+            d => d.Transform.Fit is Fit.CoverDown or Fit.Auto && !d.HasWidthAndHeight),
+        new("fit", "stretch with width or height", d => d.Transform.Fit == Fit.Stretch && !d.HasWidthOrHeight),
+        new("fit", "scale-down with width or height", d => d.ScaleDown && !d.HasWidthOrHeight),
+        new("enlarge", "enlarge=true with width or height", d => d.Transform.Enlarge && !d.HasWidthOrHeight
+            && d.Transform is { Zoom: null, Density: 1 }),
+        new("enlarge", "enlarge=false with fit=scale-down, or fit=inside", d => d.Transform.Enlarge && d.ScaleDown),
+        new("extend", "extend=true with width or height", d => d.Transform.Extend && !d.HasWidthOrHeight),
+        new("extend-ratio", "extend-ratio=true with both width and height",
+            d => d.Transform.ExtendRatio && !d.HasWidthAndHeight),
+        new("extend-gravity", "extend-gravity with extend=true, extend-ratio=true or fit=contain",
+            d => d.Transform.ExtendGravity is not null && !TransformPlacement.Extends(d.Transform)),
+        new("crop-gravity", "crop-gravity with crop=W,H",
+            d => d.Transform.CropGravity is not null && !TransformPlacement.HasGravityCrop(d.Transform)),
+        new("crop-ratio", "crop-ratio with crop=W,H",
+            d => d.Transform.CropRatio is not null && !TransformPlacement.HasGravityCrop(d.Transform)),
+        new("trim-color", "trim-color with trim", d => d.Transform is { Trim: null, TrimColor: not null }),
+        new("trim-equal", "trim-equal with trim",
+            d => d.Transform is { Trim: null, TrimEqual: not TrimAxes.None }),
+        new("trim-animations", "trim-animations=false with trim",
+            d => d.Transform is { Trim: null, TrimAnimations: false }),
+        new("gravity", "gravity with crop=W,H, fit=cover, fit=contain or extend=true",
+            d => d.Transform.Gravity != Gravity.Center && !TransformPlacement.UsesGravity(d.Transform)),
+        WatermarkRule("watermark-gravity", w => w.Gravity != Gravity.Center),
+        WatermarkRule("watermark-opacity", w => w.OpacityPercent != 100),
+        WatermarkRule("watermark-scale", w => w.ScalePercent != 0),
+        WatermarkRule("watermark-margin", w => w.Margin != 0),
+        WatermarkRule("watermark-size", w => w.Size is not null),
+        WatermarkRule("watermark-tiles", w => w.Tiles is not null),
+        WatermarkRule("watermark-rotate", w => w.Rotate != 0),
+        WatermarkRule("watermark-shadow", w => w.Shadow != 0),
+        new("watermark-size", "either watermark-size or watermark-scale and watermark-margin",
+            d => d.Watermark is { Size: not null } and not { ScalePercent: 0, Margin: 0 }),
+        new("watermark-margin", "watermark-margin with a watermark-gravity at an edge or corner, such as south-east",
+            d => d.Watermark.Margin != 0 && !CanonicalTransform.IsEdgeAnchored(d.Watermark.Gravity)),
+        FormatRule("quality", "quality with jpeg, webp, avif, heic or jxl",
+            (t, has) => t.Quality is not null && has.Quality is null),
+        FormatRule("quality", "quality without lossless=true",
+            (t, has) => t.Quality is not null && t.Lossless && has.Lossless),
+        FormatRule("max-bytes", "max-bytes with jpeg, webp, avif, heic or jxl, without lossless=true",
+            (t, has) => t.BytesMax is not null && (has.Quality is null || (t.Lossless && has.Lossless))),
+        FormatRule("auto-quality", "auto-quality with jpeg, webp, avif, heic or jxl, without lossless=true",
+            (t, has) => t.AutoQuality is not null && (has.Quality is null || (t.Lossless && has.Lossless))),
+        DetailRule("or-format", "jpeg, png, webp or avif", (t, format) =>
+            t.OrFormats != FormatSet.None && FormatSets.From(format) == FormatSet.None),
+        DetailRule("near-lossless", "webp, without lossless=true",
+            (t, format) => t.NearLossless && (t.Lossless || format != ImageFormat.Webp)),
+        DetailRule("subsampling", "jpeg, avif or heic", (t, format) => t.Subsampling != Subsampling.Auto
+            && format is not (ImageFormat.Jpeg or ImageFormat.Avif or ImageFormat.Heic)),
+        DetailRule("trellis", "jpeg", (t, format) => t.Jpeg?.Trellis == true && format != ImageFormat.Jpeg),
+        DetailRule("deringing", "jpeg", (t, format) => t.Jpeg?.Deringing == true && format != ImageFormat.Jpeg),
+        DetailRule("optimize-scans", "jpeg", (t, format) =>
+            t.Jpeg?.OptimizeScans == true && format != ImageFormat.Jpeg),
+        DetailRule("quant-table", "jpeg", (t, format) => t.Jpeg?.QuantTable > 0 && format != ImageFormat.Jpeg),
+        DetailRule("colors", "png", (t, format) => t.Colors is not null && format != ImageFormat.Png),
+        FormatRule("progressive", "progressive=true with jpeg, png or gif",
+            (t, has) => t.Progressive && !has.Progressive),
+        FormatRule("lossless", "lossless=true with png, webp, avif, tiff, heic or jxl",
+            (t, has) => t.Lossless && !has.Lossless && !has.AlwaysLossless),
+        FormatRule("effort", "effort with jpeg, png, webp, avif, gif, heic or jxl",
+            (t, has) => t.Effort is not null && has.Effort is null),
+        new("frames", "frames=1 with animation=first, or animation=keep",
+            d => d is { FirstFrame: true, Transform.FramesMax: > 1 }),
+        new("frames", "frames=1, or more frames with webp, gif or png",
+            d => d.Transform.FramesMax > 1 && CanonicalTransform.IsStill(d.Transform.Format)),
+    ];
+
+    /// <summary>Returns the first conflict in a draft, or null if there is none.</summary>
+    /// <param name="draft">A draft whose individual values are valid.</param>
+    /// <param name="given">The original values from the request, by parameter name.</param>
+    public static TransformError? Find(TransformDraft draft, IReadOnlyDictionary<string, string> given)
+    {
+        var broken = Array.Find(Rules, rule => rule.Broken(draft));
+        return broken is null ? null : TransformError.Create(broken.Parameter, given[broken.Parameter], broken.Allowed);
+    }
+
+    private static Rule WatermarkRule(string parameter, Func<Watermark, bool> isSet) =>
+        new(parameter, $"{parameter} together with watermark",
+            d => d.Watermark.Source.Length == 0 && isSet(d.Watermark));
+
+    private static Rule FormatRule(
+        string parameter, string allowed, Func<Transform, EncoderCapabilities, bool> broken) =>
+        new(parameter, allowed, d => CanonicalTransform.GetExplicitFormat(d.Transform.Format) is { } format
+            && broken(d.Transform, EncodingDefaults.GetCapabilities(format)));
+
+    private static Rule DetailRule(string parameter, string formats, Func<Transform, ImageFormat, bool> broken) =>
+        new(parameter, $"{parameter} with {formats}",
+            d => CanonicalTransform.GetExplicitFormat(d.Transform.Format) is { } format && broken(d.Transform, format));
+
+    private static bool LengthsInRange(TransformDraft d) =>
+        InRange(d.Transform.Width) && InRange(d.Transform.Height)
+        && InRange(d.Transform.MinWidth) && InRange(d.Transform.MinHeight)
+        && InRange(d.Transform.Gravity) && InRange(d.Transform.ExtendGravity ?? Gravity.Center)
+        && InRange(d.Transform.Padding) && InRange(d.Watermark);
+
+    private static bool InRange(Watermark mark) =>
+        mark.Margin <= TransformValues.BorderMax && InRange(mark.Gravity)
+        && (mark.Size is not { } size || (InRange(size.Width) && InRange(size.Height)))
+        && (mark.Tiles is not { } gaps || (InRange(gaps.X) && InRange(gaps.Y)));
+
+    private static bool InRange(int? side) => side is null or (>= 1 and <= Transform.SideMax);
+
+    private static bool InRange(Gravity g) => InRange(g.OffsetX) && InRange(g.OffsetY);
+
+    private static bool InRange(Extent offset) => offset.IsShare || Math.Abs(offset.Value) <= Transform.SideMax;
+
+    private static bool InRange(Padding p) =>
+        Math.Max(Math.Max(p.Top, p.Bottom), Math.Max(p.Left, p.Right)) <= TransformValues.BorderMax;
+}

@@ -1,0 +1,60 @@
+namespace Millrace.Imaging.Transforms;
+
+/// <summary>
+/// Calculates the layout of watermarks that have an explicit size. Such watermarks can extend beyond the output.
+/// </summary>
+public static class WatermarkLayout
+{
+    /// <summary>Returns the scaled size of a watermark, preserving its aspect ratio.</summary>
+    /// <param name="width">The output width, including padding.</param>
+    /// <param name="height">The output height, including padding.</param>
+    /// <param name="markWidth">The original width of the watermark.</param>
+    /// <param name="markHeight">The original height of the watermark.</param>
+    public static (int Width, int Height) GetScaledSize(
+        WatermarkSize size, int width, int height, int markWidth, int markHeight)
+    {
+        var box = new Transform
+        {
+            Width = ToTargetDimension(size.Width, width),
+            Height = ToTargetDimension(size.Height, height),
+            Enlarge = true,
+        };
+        var plan = Geometry.PlanScale(box, markWidth, markHeight);
+        return (plan.ScaledWidth, plan.ScaledHeight);
+    }
+
+    /// <summary>
+    /// Returns the top-left position of the watermark on the output. At least one pixel of the watermark is always
+    /// visible.
+    /// </summary>
+    /// <param name="result">The output size.</param>
+    /// <param name="mark">The scaled watermark size.</param>
+    /// <param name="density">The multiplier for gravity offsets that are given in pixels.</param>
+    public static (int X, int Y) GetPosition(
+        Gravity gravity, (int Width, int Height) result, (int Width, int Height) mark, double density)
+    {
+        var shiftX = ToPixels(gravity.OffsetX, result.Width, density);
+        var shiftY = ToPixels(gravity.OffsetY, result.Height, density);
+        return (GetCoordinate(gravity.X, gravity.Focus, shiftX, result.Width, mark.Width),
+            GetCoordinate(gravity.Y, gravity.Focus, shiftY, result.Height, mark.Height));
+    }
+
+    /// <summary>Converts an extent to output pixels.</summary>
+    public static int ToPixels(Extent extent, int side, double density) => (int)Math.Round(
+        extent.IsShare ? (double)side * extent.Value / Geometry.FullScale : extent.Value * density);
+
+    private static int? ToTargetDimension(Extent extent, int side) =>
+        extent.Value == 0 ? null : Math.Max(1, ToPixels(extent, side, 1));
+
+    private static int GetCoordinate(int point, bool focus, int shift, int outer, int inner)
+    {
+        var place = (focus, point) switch
+        {
+            (true, _) => ((long)outer * point / Geometry.FullScale) - (inner / 2),
+            (_, 0) => shift,
+            (_, Geometry.FullScale) => (long)outer - inner - shift,
+            _ => (((long)outer - inner + 1) / 2) + shift,
+        };
+        return (int)Math.Clamp(place, 1L - inner, outer - 1L);
+    }
+}

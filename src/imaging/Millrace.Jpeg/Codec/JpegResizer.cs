@@ -1,0 +1,169 @@
+using Millrace.Imaging.Transforms;
+using Millrace.Jpeg.Planes;
+
+namespace Millrace.Jpeg.Codec;
+
+/// <summary>
+/// Resizes a JPEG without converting it to RGB. Each component is decoded at the smallest sufficient scale, resampled
+/// separately and encoded again.
+/// </summary>
+public sealed class JpegResizer
+{
+    /// <summary>The maximum width or height that libjpeg supports.</summary>
+    private const int SideMax = 65_500;
+
+    private const int FirstTransposedOrientation = 5;
+
+    /// <summary>Chroma is not subsampled at this quality or higher. libvips uses the same threshold.</summary>
+    private const int FullChromaQuality = 90;
+
+    /// <summary>The minimum number of decoded samples per output sample in each direction.</summary>
+    private const double MinOversampling = 1.75;
+
+    /// <summary>
+    /// The minimum when each block is decoded to a single sample. It is lower because the block average is already a
+    /// good downsampling filter.
+    /// </summary>
+    private const double MinDcOnlyOversampling = 1.6;
+
+    /// <summary>
+    /// The maximum buffer size for scaling one plane. A large image scaled to a few long rows can exceed it.
+    /// </summary>
+    private const int BufferBytesMax = 16 << 20;
+
+    private readonly IPlanarFrame _frame;
+
+    private JpegResizer(IPlanarFrame frame) => _frame = frame;
+
+    /// <summary>The ICC profile, or empty if there is none.</summary>
+    public ReadOnlyMemory<byte> Profile => _frame.Applications.Profile;
+
+    /// <summary>The width after orientation is applied.</summary>
+    public int Width => IsTransposed ? _frame.Height : _frame.Width;
+
+    /// <summary>The height after orientation is applied.</summary>
+    public int Height => IsTransposed ? _frame.Width : _frame.Height;
+
+    /// <summary>Whether the image is grayscale, with one byte per pixel instead of three.</summary>
+    public bool IsGray => _frame.Sampling.Count == 1;
+
+    private int Orientation => _frame.Applications.Orientation;
+
+    private bool IsTransposed => Orientation >= FirstTransposedOrientation;
+
+    /// <summary>Parses the headers of a JPEG file.</summary>
+    /// <returns>Null if the fast path does not support the file. The caller then falls back to libvips.</returns>
+    public static JpegResizer? Open(byte[] bytes)
+    {
+        IPlanarFrame? frame = SequentialFrame.Parse(bytes);
+        frame ??= ProgressiveFrame.Parse(bytes) is { IsPlanar: true } progressive ? progressive : null;
+        return frame is { Width: <= SideMax, Height: <= SideMax } ? new JpegResizer(frame) : null;
+    }
+
+    /// <summary>Downscales the image and encodes it as JPEG.</summary>
+    /// <param name="plan">The scaled and cropped dimensions, after orientation is applied.</param>
+    /// <param name="place">The top-left corner of the crop in the scaled image.</param>
+    /// <param name="quality">The JPEG quality, 1 to 100.</param>
+    /// <param name="optimised">Whether to compute optimal Huffman tables.</param>
+    /// <returns>Null if the image is corrupt or needs too much memory. The caller then falls back to libvips.</returns>
+    public byte[]? ToJpeg(ScalePlan plan, (int X, int Y) place, int quality, bool optimised)
+    {
+        var sampling = quality < FullChromaQuality && !IsGray ? 2 : 1;
+        return ScaleAndConvert(
+            plan, place, sampling, planes => PlanesEncoder.Encode(planes, sampling, quality, optimised));
+    }
+
+    /// <summary>Downscales the image and returns its pixels, for encoders that take RGB input.</summary>
+    /// <param name="plan">The scaled and cropped dimensions, after orientation is applied.</param>
+    /// <param name="place">The top-left corner of the crop in the scaled image.</param>
+    /// <param name="halvesColors">Whether the encoder uses 4:2:0 chroma subsampling.</param>
+    /// <returns>
+    /// The pixels in row-major order, or null if the image is corrupt or needs too much memory. The caller then falls
+    /// back to libvips.
+    /// </returns>
+    public byte[]? ToPixels(ScalePlan plan, (int X, int Y) place, bool halvesColors = false) =>
+        ScaleAndConvert(plan, place, halvesColors && !IsGray ? 2 : 1, RgbPixels.FromPlanes);
+
+    private byte[]? ScaleAndConvert(ScalePlan plan, (int X, int Y) place, int sampling, Func<Plane[], byte[]> make)
+    {
+        var across = new ScaleAxis(Width, plan.ScaledWidth, place.X, plan.CropWidth, IsReversed(1, 4, 5, 8));
+        var down = new ScaleAxis(Height, plan.ScaledHeight, place.Y, plan.CropHeight, IsReversed(1, 2, 5, 6));
+        if (IsTransposed) (across, down) = (down, across);
+        if (DecodePlanes(across, down, sampling) is not { } planes) return null;
+        try
+        {
+            return make(planes);
+        }
+        finally
+        {
+            foreach (var plane in planes) plane.Dispose();
+        }
+    }
+
+    // One axis of the image in its stored orientation.
+    private readonly record struct ScaleAxis(int Length, int Scaled, int Start, int Kept, bool IsReversed)
+    {
+        public double Ratio => (double)Length / Scaled;
+
+        public FilterTaps Taps(int side, double density, int sampling)
+        {
+            var origin = IsReversed ? Length - (Start * Ratio) : Start * Ratio;
+            var step = (IsReversed ? -sampling : sampling) * Ratio;
+            var samples = (int)Math.Ceiling(Length * density);
+            return new FilterTaps(
+                samples, side, origin * density, step * density, Component.DivideRoundingUp(Kept, sampling));
+        }
+    }
+
+    private bool IsReversed(params ReadOnlySpan<int> straight) => !straight.Contains(Orientation);
+
+    private Plane[]? DecodePlanes(ScaleAxis across, ScaleAxis down, int sampling)
+    {
+        // Cb and Cr have the same sampling factors.
+        var luma = CreateScaling(0, across, down, 1);
+        var color = IsGray ? luma : CreateScaling(1, across, down, sampling);
+        if (Math.Max(PlaneScaler.GetBufferSize(luma), PlaneScaler.GetBufferSize(color)) > BufferBytesMax) return null;
+        ScaledComponent[] components =
+            [.. _frame.Sampling.Select(
+                (_, i) => new ScaledComponent(_frame.GetQuantizationTable(i), i == 0 ? luma : color))];
+        try
+        {
+            if (!_frame.Decode(components)) return null;
+            return [.. components.Select(component => component.Scaler.TakeResult(IsTransposed))];
+        }
+        finally
+        {
+            foreach (var component in components) component.Dispose();
+        }
+    }
+
+    private Scaling CreateScaling(int component, ScaleAxis across, ScaleAxis down, int sampling)
+    {
+        var (side, blocks) = (ChooseBlockSize(component, across, down, sampling), _frame.Sampling[component]);
+        var (x, y) = GetDensity(component, side);
+        var layout = new McuLayout(PlanarFrames.CountMcus(_frame).Across, blocks.Across * side, blocks.Down * side);
+        return new Scaling(side, layout, across.Taps(side, x, sampling), down.Taps(side, y, sampling));
+    }
+
+    // Returns the smallest decoded block size that leaves enough samples for resampling.
+    private int ChooseBlockSize(int component, ScaleAxis across, ScaleAxis down, int sampling)
+    {
+        var side = 1;
+        while (side < Component.BlockSide)
+        {
+            var (x, y) = GetDensity(component, side);
+            var reserve = Math.Min(across.Ratio * x, down.Ratio * y) * sampling;
+            if (reserve >= (side == 1 ? MinDcOnlyOversampling : MinOversampling)) break;
+            side++;
+        }
+        return side;
+    }
+
+    // Returns the number of decoded samples per source pixel on each axis.
+    private (double X, double Y) GetDensity(int component, int side)
+    {
+        var (one, first) = (_frame.Sampling[component], _frame.Sampling[0]);
+        return ((double)side * one.Across / (Component.BlockSide * first.Across),
+            (double)side * one.Down / (Component.BlockSide * first.Down));
+    }
+}

@@ -1,0 +1,97 @@
+namespace Millrace.Jpeg.Codec;
+
+/// <summary>Decodes the scan of a sequential JPEG, eight MCUs at a time.</summary>
+internal sealed class SequentialDecoder
+{
+    private readonly UnstuffedScan _coded;
+    private readonly McuBlock[] _blocks;
+    private readonly int[] _predicted;
+    private readonly int _intervalMcus;
+    private UnstuffedBitReader _bits;
+    private int _interval = -1;
+    private int _mcusLeft;
+    private long _bitsEnd;
+
+    private SequentialDecoder(SequentialFrame frame, UnstuffedScan coded)
+    {
+        (_coded, _predicted) = (coded, new int[frame.Components.Length]);
+        _intervalMcus = frame.RestartInterval == 0 ? int.MaxValue : frame.RestartInterval;
+        var codes = frame.Components.Select(one => (one.Dc, one.Ac)).Distinct()
+            .ToDictionary(tables => tables, tables => new CoefficientLookup(tables.Dc!, tables.Ac!));
+        _blocks =
+        [
+            .. frame.Components.SelectMany((one, index) => Enumerable.Range(0, one.Across * one.Down)
+                .Select(i => new McuBlock(index, i % one.Across, i / one.Across, codes[(one.Dc, one.Ac)]))),
+        ];
+        McuBlock.Link(_blocks);
+    }
+
+    // True if only the padding bits of the restart interval remain.
+    private bool IsAtEnd => _bitsEnd - _bits.BitPosition is >= 0 and < 8;
+
+    /// <inheritdoc cref="IPlanarFrame.Decode"/>
+    public static bool Decode(SequentialFrame frame, ScaledComponent[] targets)
+    {
+        using var coded = UnstuffedScan.Read(frame.ScanData.Span, frame.RestartInterval > 0);
+        if (coded is null) return false;
+        var scan = new SequentialDecoder(frame, coded);
+        var (across, down) = PlanarFrames.CountMcus(frame);
+        for (var row = 0; row < down; row++)
+        {
+            if (!scan.DecodeRow(across, targets)) return false;
+        }
+        return scan.IsAtEnd && scan._interval == coded.Ends.Count - 1;
+    }
+
+    private bool DecodeRow(int mcus, ScaledComponent[] targets)
+    {
+        for (var first = 0; first < mcus; first += BlockGroup.Mcus)
+        {
+            if (!DecodeGroup(Math.Min(BlockGroup.Mcus, mcus - first))) return false;
+            foreach (var block in _blocks) targets[block.Component].Dequantize(
+                ref block.Group, first, block.X, block.Y);
+        }
+        foreach (var target in targets) target.Scaler.Advance();
+        return true;
+    }
+
+    private bool DecodeGroup(int mcus)
+    {
+        for (var mcu = 0; mcu < mcus;)
+        {
+            if (_mcusLeft == 0 && !Restart()) return false;
+            var end = mcu + Math.Min(mcus - mcu, _mcusLeft);
+            if (!_blocks[0].ReadMcus(ref _bits, _coded.Bytes, mcu, end)) return false;
+            if (_bits.BitPosition > _bitsEnd || !SumDifferences(mcu, end)) return false;
+            _mcusLeft -= end - mcu;
+            mcu = end;
+        }
+        return true;
+    }
+
+    private bool SumDifferences(int first, int end)
+    {
+        var (blocks, predicted) = (_blocks, _predicted);
+        for (var mcu = first; mcu < end; mcu++)
+        {
+            foreach (var block in blocks)
+            {
+                ref var place = ref block.Group[mcu];
+                var dc = predicted[block.Component] += place;
+                if (dc != (short)dc) return false;
+                place = (short)dc;
+            }
+        }
+        return true;
+    }
+
+    private bool Restart()
+    {
+        if (!IsAtEnd || ++_interval == _coded.Ends.Count) return false;
+        _bits = new UnstuffedBitReader((int)(_bitsEnd / 8));
+        _bits.Fill(_coded.Bytes);
+        (_bitsEnd, _mcusLeft) = (8L * _coded.Ends[_interval], _intervalMcus);
+        Array.Clear(_predicted);
+        return true;
+    }
+}

@@ -1,0 +1,68 @@
+using System.Buffers;
+
+namespace Millrace.Jpeg.Codec;
+
+/// <summary>
+/// The entropy-coded data of a scan with stuffed zeros and restart markers removed, so that the bit reader does not
+/// have to check for them. Dispose the instance after decoding to return its pooled buffer.
+/// </summary>
+internal sealed class UnstuffedScan : IDisposable
+{
+    private const byte FirstRestart = 0xD0;
+    private const byte EndOfImage = 0xD9;
+    private const int Restarts = 8;
+    private const int McuBlocksMax = 6;
+
+    /// <summary>
+    /// The number of zero bytes after the data. This is the most that the decoder reads between position checks.
+    /// </summary>
+    private const int Padding = (McuBlocksMax * BlockGroup.Length * 4) + UnstuffedBitReader.PaddingBytes;
+
+    private readonly byte[] _bytes;
+    private readonly List<int> _ends = [];
+    private int _length;
+
+    private UnstuffedScan(int lengthMax) => _bytes = ArrayPool<byte>.Shared.Rent(lengthMax + Padding);
+
+    public ReadOnlySpan<byte> Bytes => _bytes.AsSpan(0, _length + Padding);
+
+    /// <summary>The end offset of each restart interval, which is also the start of the next one.</summary>
+    public IReadOnlyList<int> Ends => _ends;
+
+    /// <param name="coded">The data starting at the first entropy-coded byte of the scan.</param>
+    /// <param name="restarts">Whether restart markers are allowed.</param>
+    /// <returns>Null if the scan is not directly followed by the EOI marker.</returns>
+    public static UnstuffedScan? Read(ReadOnlySpan<byte> coded, bool restarts)
+    {
+        var intervals = new UnstuffedScan(coded.Length);
+        if (intervals.TryUnstuff(coded, restarts)) return intervals;
+        intervals.Dispose();
+        return null;
+    }
+
+    public void Dispose() => ArrayPool<byte>.Shared.Return(_bytes);
+
+    private bool TryUnstuff(ReadOnlySpan<byte> coded, bool restarts)
+    {
+        while (true)
+        {
+            var found = coded.IndexOf((byte)0xFF);
+            if (found < 0 || found + 1 == coded.Length) return false;
+            var marker = coded[found + 1];
+            Append(marker == 0 ? coded[..(found + 1)] : coded[..found]);
+            coded = coded[(found + 2)..];
+            if (marker == 0) continue;
+            _ends.Add(_length);
+            if (marker == EndOfImage) break;
+            if (!restarts || marker != FirstRestart + ((_ends.Count - 1) % Restarts)) return false;
+        }
+        _bytes.AsSpan(_length, Padding).Clear();
+        return true;
+    }
+
+    private void Append(ReadOnlySpan<byte> bytes)
+    {
+        bytes.CopyTo(_bytes.AsSpan(_length));
+        _length += bytes.Length;
+    }
+}

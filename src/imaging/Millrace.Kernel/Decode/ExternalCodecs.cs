@@ -1,0 +1,113 @@
+using System.Reflection;
+using System.Text;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.KernelProtocol;
+using Millrace.Imaging.Transforms;
+using NetVips;
+using Sdcb.SimdCodecs.Bmp;
+using Sdcb.SimdCodecs.Ico;
+using Sdcb.SimdCodecs.Png;
+
+namespace Millrace.Kernel.Decode;
+
+/// <summary>
+/// Handles the formats that the libvips pipeline does not load directly. Each is decoded by a separate library into an
+/// intermediate file with the same profile and metadata, so later steps need no special cases.
+/// </summary>
+internal static class ExternalCodecs
+{
+    // An SVG that uses the common fonts. Rendering it loads them, and they stay loaded.
+    private static readonly byte[] FontSampleSvg = Encoding.UTF8.GetBytes(
+        "<svg xmlns='http://www.w3.org/2000/svg' width='9' height='9'>" + string.Concat(
+            from family in (string[])["sans-serif", "serif", "monospace"]
+            from style in (string[])["", " font-weight='bold'", " font-style='italic'"]
+            select $"<text y='9' font-family='{family}'{style}>a</text>") + "</svg>");
+
+    /// <summary>Loads the installed libraries and the fonts. Must be called before the sandbox is enabled.</summary>
+    public static void Load()
+    {
+        HeifLibrary.Load();
+        JxlLibrary.Load();
+        PdfLibrary.Load();
+        using var drawing = Image.SvgloadBuffer(FontSampleSvg);
+        _ = drawing.Avg();
+
+        // Writing a PNG makes the .NET runtime load its native compression library.
+        using var png = new UncompressedPngWriter(1, 1, 1, 8, EmbeddedMetadata.None);
+        png.Add([0]);
+        png.Finish();
+    }
+
+    /// <summary>The assemblies of the managed decoders.</summary>
+    public static Assembly[] Assemblies { get; } =
+        [typeof(BmpDecoder).Assembly, typeof(IcoDecoder).Assembly, typeof(PngAnimationDecoder).Assembly];
+
+    /// <summary>Describes the installed optional codecs for <see cref="KernelHello.Build"/>.</summary>
+    public static string DescribeBuild() =>
+        (HeifLibrary.CanDecode ? $"; libheif {HeifLibrary.Version}" : "")
+        + (JxlLibrary.IsInstalled ? $"; libjxl {JxlLibrary.Version}" : "")
+        + string.Concat(
+            from format in (ImageFormat[])[ImageFormat.Heic, ImageFormat.Jxl]
+            where CanWrite(format)
+            select "; " + KernelBuild.GetEncoderToken(format));
+
+    /// <summary>Returns whether a decoder for the format is available.</summary>
+    public static bool CanRead(ImageFormat format) => format switch
+    {
+        ImageFormat.Heic => HeifLibrary.CanDecode,
+        ImageFormat.Jxl => JxlLibrary.IsInstalled,
+        _ => true,
+    };
+
+    /// <summary>Returns whether an encoder for the format is available.</summary>
+    public static bool CanWrite(ImageFormat format) => format switch
+    {
+        ImageFormat.Heic => HeifLibrary.CanEncode,
+        ImageFormat.Jxl => JxlLibrary.CanEncode,
+        _ => true,
+    };
+
+    /// <summary>Returns a file that libvips can load: either the original or an intermediate file.</summary>
+    /// <param name="framesUsed">The maximum number of frames that the transform uses.</param>
+    /// <exception cref="ImageDecodeException">The image cannot be decoded.</exception>
+    public static (byte[] Bytes, ImageHeader Header) Open(
+        byte[] bytes, ImageHeader header, Transform transform, int framesUsed)
+    {
+        var isAnimatedPng = header is { Format: ImageFormat.Png, Frames: > 1 } && framesUsed > 1;
+        if (header.Format <= ImageFormat.Tiff && !isAnimatedPng) return (bytes, header);
+        try
+        {
+            var decoded = isAnimatedPng ? AnimatedPng.Decode(bytes, framesUsed) : Decode(bytes, header, transform);
+            return HeaderProbe.Read(decoded).Header is { } inner
+                ? (decoded, inner)
+                : throw ImageDecodeException.Damaged(header.Format.Title());
+        }
+        catch (Exception exception) when (exception is InvalidDataException or ArgumentException or OverflowException
+            or IndexOutOfRangeException or NotSupportedException)
+        {
+            // Managed decoders throw these exceptions on malformed input.
+            throw ImageDecodeException.Damaged(header.Format.Title());
+        }
+        catch (OutOfMemoryException)
+        {
+            throw new ImageDecodeException(
+                ConversionFailure.KernelOutOfMemory, "The conversion exceeded the memory limit for one image.");
+        }
+    }
+
+    private static byte[] Decode(byte[] bytes, ImageHeader header, Transform transform) => header.Format switch
+    {
+        ImageFormat.Heic => HeicDecoder.Decode(bytes, header.PixelsPerFrame),
+        ImageFormat.Jxl => JxlDecoder.Decode(bytes, header.PixelsPerFrame),
+        ImageFormat.Bmp => IconDecoder.DecodeBmp(bytes),
+        ImageFormat.Ico => IconDecoder.DecodeIco(bytes),
+        ImageFormat.Psd => PsdDecoder.Decode(bytes),
+        ImageFormat.Svg => VectorRenderer.RenderSvg(bytes, transform, RenderedPixelsMax),
+        ImageFormat.Pdf => VectorRenderer.RenderPdf(bytes, transform.Page, transform, RenderedPixelsMax),
+        _ => throw new ArgumentOutOfRangeException(nameof(header), header.Format, null),
+    };
+
+    // The maximum number of pixels to render for a vector image.
+    private const long RenderedPixelsMax = 50_000_000;
+}

@@ -1,0 +1,23 @@
+using Millrace.Imaging.Conversions;
+using NetVips;
+
+namespace Millrace.Kernel.Decode;
+
+/// <summary>
+/// A decoding failure with an error message for the client. Derives from the libvips exception type because code that
+/// opens a source image already handles that type.
+/// </summary>
+internal sealed class ImageDecodeException(ConversionFailure failure, string reason) : VipsException(reason)
+{
+    public ConversionFailure Failure { get; } = failure;
+
+    /// <summary>The error message for the client. The exception message may also contain libvips details.</summary>
+    public string Reason { get; } = reason;
+
+    /// <summary>Creates an exception for missing or corrupt pixel data.</summary>
+    public static ImageDecodeException Damaged(string format) =>
+        new(ConversionFailure.Damaged, $"The {format} file is damaged: its data is truncated or cannot be decoded.");
+
+    /// <summary>Creates an exception for a valid file that is not supported.</summary>
+    public static ImageDecodeException Unsupported(string reason) => new(ConversionFailure.UnsupportedFormat, reason);
+}

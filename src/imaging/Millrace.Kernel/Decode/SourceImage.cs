@@ -1,0 +1,205 @@
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
+using Millrace.Kernel.Pixels;
+using NetVips;
+
+namespace Millrace.Kernel.Decode;
+
+/// <summary>
+/// A source image whose header libvips has read but whose pixels are not decoded yet. To avoid opening it twice, a JPEG
+/// is opened with the shrink factor that the output needs, based on the probed dimensions. Dispose the instance after
+/// the pixels have been read.
+/// </summary>
+internal sealed class SourceImage : IDisposable
+{
+    private const int Upright = 1;
+    private const int FirstTransposedOrientation = 5;
+
+    // Pins the bytes, which libvips reads in place. Must not be disposed until all pixels have been read.
+    private readonly NetVips.Source _encoded;
+    private readonly SourceNormalizer _prepared;
+    private readonly string _failOn;
+    private readonly ImageHeader _header;
+    private readonly double _scale;
+    private readonly DecodeCache? _pixels;
+    private Image? _opened;
+
+    private SourceImage(
+        NetVips.Source encoded, SourceNormalizer prepared, string failOn, ImageHeader header, Image opened,
+        double scale,
+        Transform transform, bool several, DecodeCache? pixels)
+    {
+        (_encoded, _prepared, _failOn) = (encoded, prepared, failOn);
+        (_header, _opened, _scale) = (header, opened, scale);
+        Frames = several ? Math.Max(1, opened.Height / opened.PageHeight) : 1;
+        _pixels = Frames == 1 ? pixels : null;
+        Orientation = transform.AutoOrient && Frames == 1 ? GetOrientation(opened) : Upright;
+        NeedsTransform = Colors.NeedsIccTransform(opened, transform);
+        IsHighBitDepth = HighBitDepth.IsPreserved(opened, header.Format, transform);
+        HasAlpha = opened.HasAlpha();
+        PixelBytes = opened.Bands * GetSampleSize(opened.Format);
+        var (width, height) = scale == 1 ? (opened.Width, opened.Height / Frames) : (header.Width, header.Height);
+        (Width, Height) = IsTransposed ? (height, width) : (width, height);
+    }
+
+    /// <summary>The header from the header probe.</summary>
+    public ImageHeader Header => _header;
+
+    /// <summary>Whether the image has an alpha channel.</summary>
+    public bool HasAlpha { get; }
+
+    /// <summary>The number of bytes per decoded pixel.</summary>
+    public int PixelBytes { get; }
+
+    /// <summary>The width after orientation is applied.</summary>
+    public int Width { get; }
+
+    /// <summary>The height of one frame after orientation is applied.</summary>
+    public int Height { get; }
+
+    /// <summary>The number of frames that will be decoded.</summary>
+    public int Frames { get; }
+
+    /// <summary>The Exif orientation to apply, 1 to 8. The value is 1 if orientation is not applied.</summary>
+    public int Orientation { get; }
+
+    /// <summary>Whether an ICC transform to sRGB is needed.</summary>
+    public bool NeedsTransform { get; }
+
+    /// <summary>Whether more than 8 bits per channel are preserved.</summary>
+    public bool IsHighBitDepth { get; }
+
+    /// <summary>Whether specific pages or frames were selected. Their pixels can be read only once.</summary>
+    public bool IsPageSelection { get; private init; }
+
+    public bool IsOriented => Orientation != Upright;
+
+    /// <summary>Whether the orientation swaps the width and height.</summary>
+    public bool IsTransposed => Orientation >= FirstTransposedOrientation;
+
+    /// <summary>Opens an image and reads its header. A progressive JPEG is first transcoded to sequential.</summary>
+    /// <param name="bytes">The encoded image. Must not be modified until the instance is disposed.</param>
+    /// <param name="framesUsed">The maximum number of frames that the transform uses.</param>
+    /// <param name="pixels">
+    /// The decode cache shared by all results of this source image, or null for a single result.
+    /// </param>
+    /// <param name="keepsDamaged">Whether to accept a partially decoded image.</param>
+    public static SourceImage Open(
+        byte[] bytes, ImageHeader header, Transform transform, int framesUsed, DecodeCache? pixels = null,
+        bool keepsDamaged = false)
+    {
+        (bytes, header) = ExternalCodecs.Open(bytes, header, transform, framesUsed);
+        var several = header.Format is ImageFormat.Gif or ImageFormat.Webp && framesUsed > 1;
+        var frames = several ? framesUsed : 1;
+        var failOn = keepsDamaged ? "fail_on=none" : GetFailOnOption(header.Format);
+        var scale = 1.0 / DecodeSize.GetShrinkFactor(header, transform);
+        var prepared = SourceNormalizer.Create(bytes, header, pixels);
+        var encoded = NetVips.Source.NewFromMemory(prepared.Bytes);
+        Image? image = null;
+        try
+        {
+            image = PageSelector.Open(prepared, header, transform, failOn);
+            if (image is not null)
+            {
+                return new SourceImage(
+                    encoded, prepared, failOn, header, image, 1, transform, several: false, pixels: null)
+                {
+                    IsPageSelection = true,
+                };
+            }
+            image = Load(encoded, prepared, BuildLoadOptions(failOn, header.Format, frames, scale));
+            // If libvips disagrees with the probed dimensions, reopen at full size to get the dimensions from libvips.
+            var shrink = (int)(1 / scale);
+            if (shrink > 1 && (image.Width, image.Height) != (header.Width / shrink, header.Height / shrink))
+            {
+                image.Dispose();
+                scale = 1;
+                image = Load(encoded, prepared, BuildLoadOptions(failOn, header.Format, frames, scale));
+            }
+            return new SourceImage(encoded, prepared, failOn, header, image, scale, transform, several, pixels);
+        }
+        catch
+        {
+            image?.Dispose();
+            encoded.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>
+    /// Returns the image for sequential access, shrunk on load as far as the output size allows. The caller must
+    /// dispose it.
+    /// </summary>
+    /// <param name="width">The output width after orientation is applied.</param>
+    /// <param name="height">The output height after orientation is applied.</param>
+    public Image Read(int width, int height)
+    {
+        var scale = GetLoadScale(width, height);
+        var options = BuildLoadOptions(_failOn, _header.Format, Frames, scale);
+        return _pixels?.Read(scale, () => Load(_encoded, _prepared, options)) ?? TakeOrLoad(scale, options);
+    }
+
+    /// <summary>Returns the full-size image for random access. The caller must dispose it.</summary>
+    public Image ReadWhole()
+    {
+        var options = BuildLoadOptions(_failOn, _header.Format, Frames, 1);
+        return IsPageSelection ? TakeOrLoad(1, options) : Load(_encoded, _prepared, options, Enums.Access.Random);
+    }
+
+    public void Dispose()
+    {
+        _opened?.Dispose();
+        _encoded.Dispose();
+    }
+
+    // The JPEG decoder shrinks by integer factors, and the WebP decoder by any factor. Animated WebP is not scaled on
+    // load because that would blend its frames.
+    private double GetLoadScale(int width, int height)
+    {
+        if (IsPageSelection) return 1;
+        if (_header.Format != ImageFormat.Webp || Frames > 1)
+            return _header.Lossless
+                ? 1
+                : 1.0 / DecodeSize.GetShrinkFactor(_header.Format, (Width, Height), (width, height));
+        return Math.Min(1, Math.Max((double)width / Width, (double)height / Height));
+    }
+
+    private Image TakeOrLoad(double scale, string options)
+    {
+        if (scale != _scale || _opened is not { } opened) return Load(_encoded, _prepared, options);
+        _opened = null;
+        return opened;
+    }
+
+    /// <summary>
+    /// Returns the libvips option that fails on any decoding error or warning, so that partial images are rejected.
+    /// Most TIFF warnings concern tags, so <see cref="TiffWarnings"/> evaluates those instead.
+    /// </summary>
+    private static string GetFailOnOption(ImageFormat format) =>
+        format == ImageFormat.Tiff ? "fail_on=error" : "fail_on=warning";
+
+    private static string BuildLoadOptions(string options, ImageFormat format, int frames, double scale)
+    {
+        if (frames > 1) options += FormattableString.Invariant($",n={frames}");
+        if (scale == 1) return options;
+        return format == ImageFormat.Webp
+            ? options + FormattableString.Invariant($",scale={scale:R}")
+            : options + FormattableString.Invariant($",shrink={(int)(1 / scale)}");
+    }
+
+    private static Image Load(
+        NetVips.Source encoded, SourceNormalizer prepared, string options,
+        Enums.Access access = Enums.Access.Sequential) =>
+        prepared.Apply(Image.NewFromSource(encoded, options, access: access));
+
+    private static int GetSampleSize(Enums.BandFormat format) => format switch
+    {
+        Enums.BandFormat.Uchar or Enums.BandFormat.Char => 1,
+        Enums.BandFormat.Ushort or Enums.BandFormat.Short => 2,
+        Enums.BandFormat.Double => 8,
+        _ => 4,
+    };
+
+    private static int GetOrientation(Image image) =>
+        image.Contains("orientation") && image.Get("orientation") is int orientation ? orientation : Upright;
+}

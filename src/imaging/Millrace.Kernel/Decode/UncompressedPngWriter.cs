@@ -1,0 +1,126 @@
+using System.Buffers.Binary;
+using System.IO.Compression;
+using System.IO.Hashing;
+
+namespace Millrace.Kernel.Decode;
+
+/// <summary>
+/// Writes decoded rows as an uncompressed PNG, which passes pixels to libvips together with their profile and metadata.
+/// </summary>
+internal sealed class UncompressedPngWriter : IDisposable
+{
+    private const int ChunkHeader = 8;
+    private const int BlockBytes = 4096;
+
+    // The PNG color types for 1 to 4 channels.
+    private static ReadOnlySpan<byte> ColorTypes => [0, 4, 2, 6];
+
+    private readonly MemoryStream _file;
+    private readonly ZLibStream _rows;
+    private readonly long _pixelsAt;
+
+    /// <param name="channels">1 or 3, plus one for straight (not premultiplied) alpha.</param>
+    /// <param name="bits">The bits per channel, 8 or 16. 16-bit samples are big-endian.</param>
+    /// <param name="notes">The metadata to embed.</param>
+    public UncompressedPngWriter(int width, int height, int channels, int bits, EmbeddedMetadata notes)
+    {
+        RowBytes = width * channels * (bits / 8);
+        var pixels = (RowBytes + 1L) * height;
+        var size = pixels + (pixels / BlockBytes * 6) + notes.Bytes + (2 * BlockBytes);
+        if (size > Array.MaxLength) throw ImageDecodeException.Unsupported("The image is too large to decode.");
+        _file = new MemoryStream((int)size);
+        _file.Write([0x89, .. "PNG\r\n"u8, 0x1A, (byte)'\n']);
+        Span<byte> header = stackalloc byte[13];
+        BinaryPrimitives.WriteInt32BigEndian(header, width);
+        BinaryPrimitives.WriteInt32BigEndian(header[4..], height);
+        (header[8], header[9]) = ((byte)bits, ColorTypes[channels - 1]);
+        Write("IHDR"u8, header);
+        WriteMetadata(notes);
+        _pixelsAt = Begin("IDAT"u8);
+        _rows = new ZLibStream(_file, CompressionLevel.NoCompression, leaveOpen: true);
+    }
+
+    /// <summary>The length of a row in bytes.</summary>
+    public int RowBytes { get; }
+
+    /// <summary>Appends the next row, from top to bottom.</summary>
+    public void Add(ReadOnlySpan<byte> row)
+    {
+        _rows.WriteByte(0);
+        _rows.Write(row[..RowBytes]);
+    }
+
+    /// <summary>Completes the file after the last row and returns it. The array may have trailing zeros.</summary>
+    public byte[] Finish()
+    {
+        _rows.Dispose();
+        End(_pixelsAt);
+        Write("IEND"u8, []);
+        return _file.GetBuffer();
+    }
+
+    public void Dispose()
+    {
+        _rows.Dispose();
+        _file.Dispose();
+    }
+
+    private void WriteMetadata(EmbeddedMetadata notes)
+    {
+        if (notes.Coding is { } coding) Write("cICP"u8, [coding.Primaries, coding.Transfer, 0, 1]);
+        if (notes.Profile is { } profile)
+        {
+            var at = Begin("iCCP"u8);
+            _file.Write("icc\0\0"u8);
+            using (var packed = new ZLibStream(_file, CompressionLevel.NoCompression, leaveOpen: true))
+            {
+                packed.Write(profile);
+            }
+            End(at);
+        }
+        if (notes.Exif is { } exif) Write("eXIf"u8, exif);
+        if (notes.Xmp is { } xmp) Write("iTXt"u8, [.. "XML:com.adobe.xmp\0\0\0\0\0"u8, .. xmp]);
+    }
+
+    private void Write(ReadOnlySpan<byte> kind, ReadOnlySpan<byte> body)
+    {
+        var at = Begin(kind);
+        _file.Write(body);
+        End(at);
+    }
+
+    private long Begin(ReadOnlySpan<byte> kind)
+    {
+        var at = _file.Position;
+        _file.Write([0, 0, 0, 0, .. kind]);
+        return at;
+    }
+
+    private void End(long at)
+    {
+        var chunk = _file.GetBuffer().AsSpan((int)at, (int)(_file.Position - at));
+        BinaryPrimitives.WriteInt32BigEndian(chunk, chunk.Length - ChunkHeader);
+        Span<byte> sum = stackalloc byte[4];
+        BinaryPrimitives.WriteUInt32BigEndian(sum, Crc32.HashToUInt32(chunk[4..]));
+        _file.Write(sum);
+    }
+}
+
+/// <summary>The metadata embedded in an image file. Missing items are null.</summary>
+internal sealed record EmbeddedMetadata
+{
+    public static EmbeddedMetadata None { get; } = new();
+
+    /// <summary>The ICC profile.</summary>
+    public byte[]? Profile { get; init; }
+
+    /// <summary>The ITU-T H.273 color code points, used if there is no ICC profile.</summary>
+    public (byte Primaries, byte Transfer)? Coding { get; init; }
+
+    /// <summary>The Exif data, starting at its TIFF header.</summary>
+    public byte[]? Exif { get; init; }
+
+    public byte[]? Xmp { get; init; }
+
+    public int Bytes => (Profile?.Length ?? 0) + (Exif?.Length ?? 0) + (Xmp?.Length ?? 0);
+}

@@ -1,0 +1,132 @@
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
+using Millrace.Urls.Signing;
+
+namespace Millrace.Urls;
+
+/// <summary>
+/// A parsed image URL. Parsing does not verify the signature (see <see cref="UrlSignature"/>), the expiration time, or
+/// whether the source is allowed.
+/// </summary>
+public sealed record ImageUrl
+{
+    // Shared empty collections keep the allocations for parsing a URL at about 1,000 bytes.
+    internal static readonly IReadOnlyDictionary<ImageFormat, int> NoQualities = new Dictionary<ImageFormat, int>();
+    internal static readonly IReadOnlyList<string> NoTags = [];
+    internal static readonly IReadOnlyList<ImageFormat> NoFormats = [];
+
+    /// <summary>
+    /// The decoded source URL, such as <c>https://…</c>, <c>local:///…</c> or <c>s3://bucket/key</c>, with replacements
+    /// and the base URL applied. The value has a scheme and no control characters, but is not otherwise validated.
+    /// </summary>
+    public required string Source { get; init; }
+
+    /// <summary>
+    /// The canonical transform. Its format is <see cref="OutputFormat.Auto"/> if the format is negotiated through the
+    /// Accept header. Call <see cref="GetTransformFor"/> to get the final transform.
+    /// </summary>
+    public required Transform Transform { get; init; }
+
+    /// <summary>The output format set by the URL or its presets, or null to use the source format.</summary>
+    public ImageFormat? Format { get; init; }
+
+    /// <summary>
+    /// The formats that the Accept header can select, in order of preference. If empty, the response does not depend on
+    /// the Accept header.
+    /// </summary>
+    public IReadOnlyList<ImageFormat> Negotiable { get; init; } = [];
+
+    /// <summary>The per-format qualities set by the URL or its presets.</summary>
+    public IReadOnlyDictionary<ImageFormat, int> Qualities { get; init; } = NoQualities;
+
+    /// <summary>The download file name without its extension, or null to use the source file name.</summary>
+    public string? FileName { get; init; }
+
+    /// <summary>Whether browsers should download the image instead of displaying it.</summary>
+    public bool IsAttachment { get; init; }
+
+    /// <summary>The time after which the URL returns 404, or null if the URL does not expire.</summary>
+    public DateTimeOffset? ExpiresAt { get; init; }
+
+    /// <summary>Whether the source file is returned unprocessed, even if it is not an image.</summary>
+    public bool IsRaw { get; init; }
+
+    /// <summary>Whether the request neither reads from nor writes to the result cache.</summary>
+    public bool BypassesCache { get; init; }
+
+    /// <summary>The tags that can be used to purge the result from the cache.</summary>
+    public IReadOnlyList<string> CacheTags { get; init; } = [];
+
+    /// <summary>The source formats that are returned unprocessed if the output format is the same.</summary>
+    public IReadOnlyList<ImageFormat> SkipFormats { get; init; } = [];
+
+    /// <summary>The source URL of the fallback image, or null if the URL does not specify one.</summary>
+    public string? FallbackSource { get; init; }
+
+    /// <summary>The source URL of the watermark image, or null to use the server's watermark.</summary>
+    public string? WatermarkSource { get; init; }
+
+    /// <summary>The expected checksum of the source file, or null to skip the check.</summary>
+    public SourceHash? Hash { get; init; }
+
+    /// <summary>The limits that the URL sets for the source image.</summary>
+    public SourceLimits Limits { get; init; }
+
+    /// <summary>The format-specific encoder options, which <see cref="GetTransformFor"/> applies.</summary>
+    public FormatChoices Choices { get; init; }
+
+    /// <summary>
+    /// Whether to return the smallest result among several formats. <see cref="ResolveTransform"/> selects the formats.
+    /// </summary>
+    public bool IsBest { get; init; }
+
+    /// <summary>
+    /// The part of the cache key for options that affect the response but are not in the transform. Empty if there are
+    /// no such options.
+    /// </summary>
+    public string CacheKeySuffix => Choices == default && Hash is null && Limits == default && !IsBest
+        ? ""
+        : $"&{Choices}&{Hash}&{Limits}&{IsBest}";
+
+    /// <summary>
+    /// Returns the final transform for a source image. The transform has either the format from
+    /// <see cref="ChooseFormat"/> or, for <c>format:best</c>, the list of candidate formats.
+    /// </summary>
+    /// <param name="accept">The Accept header, or null. Malformed entries are ignored.</param>
+    /// <param name="source">The probed header of the source image.</param>
+    public Transform ResolveTransform(string? accept, ImageHeader source)
+    {
+        var isAnimated = source.Frames > 1 && source.Format.SupportsAnimation() && Transform.FramesMax is null or > 1;
+        if (!IsBest || isAnimated) return GetTransformFor(ChooseFormat(accept, source.Format, isAnimated));
+        var others = FormatSet.Png;
+        if (Names(ImageFormat.Webp)) others |= FormatSet.Webp;
+        if (Names(ImageFormat.Avif)) others |= FormatSet.Avif;
+        return GetTransformFor(ImageFormat.Jpeg) with { OrFormats = others };
+
+        bool Names(ImageFormat format) => Negotiable.Contains(format) && AcceptNegotiation.Accepts(accept, format);
+    }
+
+    /// <summary>
+    /// Selects the output format: the first negotiable format that the client accepts, otherwise the format in the URL,
+    /// otherwise the source format.
+    /// </summary>
+    /// <param name="accept">The Accept header, or null. Malformed entries are ignored.</param>
+    /// <param name="isAnimated">If true, formats that do not support animation are not negotiated.</param>
+    public ImageFormat ChooseFormat(string? accept, ImageFormat source, bool isAnimated)
+    {
+        foreach (var format in Negotiable)
+        {
+            if ((!isAnimated || format.SupportsAnimation()) && AcceptNegotiation.Accepts(accept, format)) return format;
+        }
+        return Format ?? source.ToOutputFormat();
+    }
+
+    /// <summary>
+    /// Returns the transform for an output format, with the quality and encoder options for that format.
+    /// </summary>
+    public Transform GetTransformFor(ImageFormat format)
+    {
+        var quality = Transform.Quality ?? (Qualities.TryGetValue(format, out var named) ? named : null);
+        return CanonicalTransform.WithFormat(Choices.Apply(Transform with { Quality = quality }, format), format);
+    }
+}

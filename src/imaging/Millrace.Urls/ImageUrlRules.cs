@@ -1,0 +1,60 @@
+using Millrace.Imaging.Formats;
+
+namespace Millrace.Urls;
+
+/// <summary>The server or tenant settings that control how image URLs are parsed.</summary>
+public sealed record ImageUrlRules
+{
+    public static ImageUrlRules Default { get; } = new();
+
+    /// <summary>The path prefix before the signature, for example <c>/images</c>. Default: empty.</summary>
+    public string PathPrefix { get; init; } = "";
+
+    /// <summary>Options in URL syntax that apply to every URL before any other options. Default: empty.</summary>
+    public string Defaults { get; init; } = "";
+
+    /// <summary>
+    /// Presets by name, in URL syntax (<c>rs:fill:300:200/q:70</c>) or as an API query string
+    /// (<c>width=300&amp;quality=70</c>). The preset named <c>default</c> applies to every URL, before the URL's own
+    /// options.
+    /// </summary>
+    public IReadOnlyDictionary<string, string> Presets { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>Whether URLs contain only preset names instead of options. Default: false.</summary>
+    public bool OnlyPresets { get; init; }
+
+    /// <summary>
+    /// The long or short names of the options allowed in URLs. An empty set allows all options. Presets can use any
+    /// option.
+    /// </summary>
+    public IReadOnlySet<string> AllowedOptions { get; init; } = new HashSet<string>();
+
+    /// <summary>
+    /// The formats that the Accept header can select if the URL has no format, in order of preference. Default: none.
+    /// </summary>
+    public IReadOnlyList<ImageFormat> AutoFormats { get; init; } = [];
+
+    /// <summary>
+    /// The formats that the Accept header can select even if the URL specifies a format. Default: none.
+    /// </summary>
+    public IReadOnlyList<ImageFormat> EnforcedFormats { get; init; } = [];
+
+    /// <summary>
+    /// Whether URLs can set limits for the source image. Presets can always set limits. Default: false.
+    /// </summary>
+    public bool AllowsLimits { get; init; }
+
+    /// <summary>The multiplier for the opacity of every watermark, from 0 to 1. Default: 1.</summary>
+    public double WatermarkOpacity { get; init; } = 1;
+
+    /// <summary>
+    /// The key for decrypting encrypted source URLs. If null (the default), encrypted source URLs are rejected.
+    /// </summary>
+    public SourceKey? SourceKey { get; init; }
+
+    /// <summary>The prefix added to any source URL that does not already start with it. Default: empty.</summary>
+    public string BaseUrl { get; init; } = "";
+
+    /// <summary>The replacements applied to each source URL, in order, before the base URL is added.</summary>
+    public IReadOnlyList<SourceReplacement> Replacements { get; init; } = [];
+}

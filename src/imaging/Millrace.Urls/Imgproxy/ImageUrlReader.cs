@@ -1,0 +1,92 @@
+using Millrace.Imaging.Formats;
+using Millrace.Urls.Signing;
+
+namespace Millrace.Urls.Imgproxy;
+
+/// <summary>
+/// Parses imgproxy-compatible image URLs of the form <c>/signature/option:argument/…/source</c>. Invalid input never
+/// throws; the result identifies the first invalid part and its allowed values. Time and memory use are bounded by the
+/// limits on URL length and preset expansion.
+/// </summary>
+public static class ImageUrlReader
+{
+    /// <summary>
+    /// The maximum length of a request target, in characters. Matches the usual request line limit of HTTP servers.
+    /// </summary>
+    public const int LengthMax = 8_192;
+
+    // File names such as photo@2x.jpg are common, and the '@' is then mistaken for a format separator.
+    private const string NameHint = ", and encode any '@' in the source URL as %40";
+
+    // The formats for format=auto in a preset. WebP is preferred because it encodes faster.
+    private static readonly ImageFormat[] Negotiated = [ImageFormat.Webp, ImageFormat.Avif];
+
+    /// <summary>Parses a raw request target that has not been percent-decoded.</summary>
+    /// <param name="rawTarget">The request target, starting with a slash. The query string is ignored.</param>
+    /// <param name="rules">The URL rules of the server, or of the tenant that owns the URL.</param>
+    public static ImageUrlResult Read(string rawTarget, ImageUrlRules rules)
+    {
+        if (rawTarget.Length > LengthMax) return Reject("path", rawTarget, $"at most {LengthMax} characters");
+        return SignedPath.Read(rawTarget, rules.PathPrefix) is { } path
+            ? Read(path, rules)
+            : Reject("path", rawTarget, $"{rules.PathPrefix}/SIGNATURE/OPTIONS/SOURCE");
+    }
+
+    /// <summary>
+    /// Parses a path without verifying its signature. Paths longer than <see cref="LengthMax"/> are rejected.
+    /// </summary>
+    public static ImageUrlResult Read(SignedPath path, ImageUrlRules rules)
+    {
+        if (path.Path.Length > LengthMax) return Reject("path", path.Path, $"at most {LengthMax} characters");
+        var draft = new UrlDraft();
+        draft.Watermark.OpacityMax = rules.WatermarkOpacity;
+        var rest = path.Path.AsSpan(1);
+        if (new OptionReader(rules, UrlOptionCatalogue.Catalogue).Read(ref rest, ref draft) is { } wrongOption)
+            return new(null, wrongOption);
+        if (SourceReader.Read(rest, rules, out var source, out var format) is { } wrongSource)
+            return new(null, wrongSource);
+        if (!TryApplyFormat(format, ref draft))
+            return Reject("format", format, UrlOptionCatalogue.Find("format")!.Arguments + NameHint);
+        return new(Build(source, in draft, GetNegotiableFormats(in draft, rules)), null);
+    }
+
+    // A raw source is returned unprocessed, so the format suffix is ignored.
+    private static bool TryApplyFormat(ReadOnlySpan<char> name, ref UrlDraft draft)
+    {
+        if (name.IsEmpty || draft.IsRaw) return true;
+        return UrlOptionCatalogue.ReadFormat(ref draft, name);
+    }
+
+    private static IReadOnlyList<ImageFormat> GetNegotiableFormats(in UrlDraft draft, ImageUrlRules rules)
+    {
+        if (draft.Format is not null) return rules.EnforcedFormats;
+        return draft.IsNegotiated && rules.AutoFormats.Count == 0 ? Negotiated : rules.AutoFormats;
+    }
+
+    private static ImageUrl Build(
+        string source, in UrlDraft draft, IReadOnlyList<ImageFormat> negotiable) => new()
+        {
+            Source = source,
+            Transform = UrlTransformBuilder.Build(in draft, isNegotiable: negotiable.Count > 0),
+            Format = draft.Format,
+            Negotiable = negotiable,
+            Qualities = draft.Qualities ?? ImageUrl.NoQualities,
+            FileName = draft.FileName,
+            IsAttachment = draft.IsAttachment,
+            ExpiresAt = draft.ExpiresAt,
+            IsRaw = draft.IsRaw,
+            BypassesCache = draft.BypassesCache,
+            CacheTags = draft.CacheTags ?? ImageUrl.NoTags,
+            SkipFormats = draft.SkipFormats ?? ImageUrl.NoFormats,
+            FallbackSource = draft.FallbackSource,
+            WatermarkSource = draft.Watermark.Url,
+            Hash = draft.Hash,
+            Limits = new(draft.SourceBytesMax, (long)draft.PixelsMax, (long)draft.FramePixelsMax),
+            Choices = draft.Choices,
+            IsBest = draft.IsBest,
+        };
+
+    private static ImageUrlResult Reject(
+        ReadOnlySpan<char> option, ReadOnlySpan<char> value, string allowed) =>
+        new(null, ImageUrlError.Create(option, value, allowed));
+}

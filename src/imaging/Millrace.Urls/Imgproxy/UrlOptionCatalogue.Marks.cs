@@ -1,0 +1,67 @@
+using Millrace.Imaging.Transforms;
+using static Millrace.Urls.Imgproxy.UrlOption;
+
+namespace Millrace.Urls.Imgproxy;
+
+public static partial class UrlOptionCatalogue
+{
+    private static UrlOption[] CreateWatermarkOptions() =>
+    [
+        Create("watermark", ["wm"],
+            "OPACITY:POSITION:X:Y:SCALE, where OPACITY is from 0 to 1, POSITION is ce, no, so, ea, we, noea, nowe, "
+            + "soea, sowe or re, X and Y are offsets (values of 1 or more are pixels; smaller values are a fraction of "
+            + "the image size), and SCALE is from 0 to 10",
+            "Adds a watermark. POSITION defaults to ce (center); re tiles the watermark with gaps of X and Y. SCALE is "
+            + "the watermark size relative to the output; 0 (the default) keeps the original size.",
+            ReadWatermark, "The request is rejected if no watermark is configured."),
+        Create(
+            "watermark_url", ["wmu"], $"a URL in {Base64}", "URL of an image to use instead of the server's watermark.",
+            (ref d, ref a) => ReadBase64Text(ref d.Watermark.Url, ref a), mayBeEmpty: true),
+        Create("watermark_text", ["wmt"], $"up to {Watermark.TextLengthMax} characters in {Base64}",
+            "Text to use as the watermark. The text can contain Pango markup.",
+            (ref d, ref a) => ReadBase64Text(ref d.Watermark.Text, ref a)
+                && (d.Watermark.Text is null || WatermarkValues.IsDrawable(d.Watermark.Text)),
+            $"The font is sans-serif, regular or bold. The supported markup tags are {WatermarkMarkup.Allowed}.",
+            mayBeEmpty: true),
+        Create("watermark_size", ["wms"], "WIDTH:HEIGHT, each an integer from 0 to 65535",
+            "Scales the watermark to fit within this size in pixels. Applies only if SCALE is 0. A dimension of 0 is "
+            + "calculated from the aspect ratio.",
+            (ref d, ref a) => a.ReadInteger(ref d.Watermark.Width, 0, Transform.SideMax)
+                && a.ReadInteger(ref d.Watermark.Height, 0, Transform.SideMax)),
+        Create("watermark_rotate", ["wmr", "wm_rot"], "an integer angle in degrees",
+            "Rotates the watermark clockwise. Default: 0.",
+            (ref d, ref a) => a.ReadInteger(ref d.Watermark.Rotate, -36_000, 36_000)),
+        Create("watermark_shadow", ["wmsh"], "0 or a number from 0.3 to 100",
+            "Adds a black shadow behind the watermark, blurred with this sigma in pixels. Default: 0 (no shadow).",
+            (ref d, ref a) => a.ReadSigma(ref d.Watermark.Shadow, 0.3, 100)),
+    ];
+
+    private static bool ReadWatermark(ref UrlDraft draft, ref OptionArguments arguments)
+    {
+        var (position, x, y) = (Gravity.Center, 0d, 0d);
+        if (!arguments.ReadNumber(ref draft.Watermark.Opacity, 0, 1)) return false;
+        var name = arguments.ReadNext();
+        draft.Watermark.IsTiled = name is "re";
+        if (!draft.Watermark.IsTiled && !name.IsEmpty)
+        {
+            if (GravityNames.Find(name) is not { Kind: GravityKind.Point } named) return false;
+            position = named;
+        }
+        if (!arguments.ReadNumber(ref x, -Transform.SideMax, Transform.SideMax)) return false;
+        if (!arguments.ReadNumber(ref y, -Transform.SideMax, Transform.SideMax)) return false;
+        draft.Watermark.Position = position with
+        {
+            OffsetX = OptionArguments.ToOffset(x),
+            OffsetY = OptionArguments.ToOffset(y),
+        };
+        draft.Watermark.Scale = 0;
+        return arguments.ReadNumber(ref draft.Watermark.Scale, 0, 10);
+    }
+
+    private static bool ReadBase64Text(ref string? value, ref OptionArguments arguments)
+    {
+        var text = arguments.ReadNext();
+        value = text.IsEmpty ? null : SourceDecoder.FromBase64(text);
+        return text.IsEmpty || value is not null;
+    }
+}

@@ -1,0 +1,39 @@
+using Millrace.Imaging.Info;
+using Millrace.Urls.Signing;
+
+namespace Millrace.Urls;
+
+/// <summary>
+/// A parsed info URL of the form <c>/info/signature/options/source</c>. Parsing does not verify the signature.
+/// </summary>
+public sealed record InfoUrl
+{
+    /// <summary>The signature and the signed part of the path.</summary>
+    public required SignedPath Path { get; init; }
+
+    /// <inheritdoc cref="ImageUrl.Source"/>
+    public required string Source { get; init; }
+
+    /// <inheritdoc cref="ImageUrl.ExpiresAt"/>
+    public DateTimeOffset? ExpiresAt { get; init; }
+
+    /// <summary>The metadata items to return.</summary>
+    public InfoParts Parts { get; init; }
+
+    /// <summary>The maximum number of palette colors, from 2 to 256, or 0 to omit the palette.</summary>
+    public int PaletteMax { get; init; }
+
+    /// <summary>
+    /// The number of horizontal and vertical BlurHash components, each from 1 to 9, or 0 to omit the BlurHash.
+    /// </summary>
+    public (int X, int Y) Blurhash { get; init; }
+
+    /// <summary>The checksums to compute for the source file: md5, sha1, sha256 or sha512.</summary>
+    public IReadOnlyList<string> Hashes { get; init; } = [];
+
+    /// <summary>Returns the part of the request that a kernel handles.</summary>
+    public InfoRequest ToRequest() => new(Parts, PaletteMax, Blurhash.X, Blurhash.Y);
+}
+
+/// <summary>The result of parsing an info URL: either the parsed URL or the first error.</summary>
+public readonly record struct InfoUrlResult(InfoUrl? Url, ImageUrlError? Refusal);

@@ -1,0 +1,78 @@
+namespace Millrace.Core.Identity;
+
+/// <summary>
+/// The API key format: <c>mr_</c>, 30 random base-62 characters (178 bits), and a 6-character CRC-32 of the random
+/// part. The checksum lets a mistyped key be rejected without a lookup, and lets secret scanners distinguish keys from
+/// other text.
+/// </summary>
+public static class ApiKeyFormat
+{
+    public const string Prefix = "mr_";
+
+    /// <summary>The base-62 alphabet used in keys.</summary>
+    public const string Alphabet = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
+
+    public const int RandomLength = 30;
+
+    /// <summary>The total length of a key, in characters.</summary>
+    public const int Length = 3 + RandomLength + ChecksumLength;
+
+    private const int ChecksumLength = 6;
+    private const uint Polynomial = 0xEDB88320;
+
+    private static readonly uint[] CrcTable = [.. Enumerable.Range(0, 256).Select(ComputeCrcTableEntry)];
+
+    /// <summary>Builds a key by adding the prefix and the checksum to the random part.</summary>
+    /// <param name="random">
+    /// <see cref="RandomLength"/> characters from <see cref="Alphabet"/>, chosen by a cryptographic random number
+    /// generator.
+    /// </param>
+    public static string Create(ReadOnlySpan<char> random)
+    {
+        ArgumentOutOfRangeException.ThrowIfNotEqual(random.Length, RandomLength);
+        Span<char> check = stackalloc char[ChecksumLength];
+        WriteChecksum(random, check);
+        return string.Concat(Prefix, random, check);
+    }
+
+    /// <summary>Checks the format and checksum of a key. Does not check that the key exists.</summary>
+    public static bool IsWellFormed(ReadOnlySpan<char> text)
+    {
+        if (text.Length != Length || !text.StartsWith(Prefix, StringComparison.Ordinal)) return false;
+        var random = text.Slice(Prefix.Length, RandomLength);
+        foreach (var letter in random)
+        {
+            if (!char.IsAsciiLetterOrDigit(letter)) return false;
+        }
+        Span<char> check = stackalloc char[ChecksumLength];
+        WriteChecksum(random, check);
+        return text[^ChecksumLength..].SequenceEqual(check);
+    }
+
+    // Writes the most significant digit first. Six digits are enough because 62^6 > 2^32.
+    private static void WriteChecksum(ReadOnlySpan<char> random, Span<char> check)
+    {
+        var rest = Crc32(random);
+        for (var i = ChecksumLength - 1; i >= 0; i--)
+        {
+            (rest, var digit) = Math.DivRem(rest, (uint)Alphabet.Length);
+            check[i] = Alphabet[(int)digit];
+        }
+    }
+
+    // The input must be ASCII. This runs on every request, and the lookup table is ten times faster than a bitwise
+    // loop.
+    private static uint Crc32(ReadOnlySpan<char> text)
+    {
+        var crc = uint.MaxValue;
+        foreach (var letter in text) crc = (crc >> 8) ^ CrcTable[(byte)(crc ^ letter)];
+        return ~crc;
+    }
+
+    private static uint ComputeCrcTableEntry(int low)
+    {
+        var crc = (uint)low;
+        for (var bit = 0; bit < 8; bit++) crc = (crc >> 1) ^ (Polynomial & (0 - (crc & 1)));
+        return crc;
+    }
+}

@@ -1,0 +1,136 @@
+using System.Globalization;
+using System.Text.Json.Serialization;
+
+namespace Millrace.Core.Identity;
+
+/// <summary>The base class of feed documents, which contains the format version.</summary>
+internal abstract class VersionedFeedDto
+{
+    public int V { get; set; }
+
+    protected static List<IdentityEntryDto?> ToDtos(IReadOnlyList<IdentityEntry> entries)
+    {
+        var forms = new List<IdentityEntryDto?>(entries.Count);
+        foreach (var entry in entries) forms.Add(IdentityEntryDto.From(entry));
+        return forms;
+    }
+
+    protected static IdentityParseResult<IReadOnlyList<IdentityEntry>> Read(List<IdentityEntryDto?>? forms)
+    {
+        if (forms is null) return new(null, "The entries field is missing.");
+        var entries = new List<IdentityEntry>(forms.Count);
+        foreach (var form in forms)
+        {
+            if (form is null) return new(null, "The entries field contains null.");
+            var reading = form.ToEntry();
+            if (reading.Value is null) return new(null, reading.Reason);
+            entries.Add(reading.Value);
+        }
+        return new(entries, "");
+    }
+}
+
+/// <summary>The wire format of an <see cref="IdentityPage"/>.</summary>
+internal sealed class IdentityPageDto : VersionedFeedDto
+{
+    public long? Reaches { get; set; }
+
+    public long? Head { get; set; }
+
+    public DateTimeOffset? At { get; set; }
+
+    public int? LiveEdges { get; set; }
+
+    public string? History { get; set; }
+
+    public bool NeedsSnapshot { get; set; }
+
+    // Defaults to false so that a truncated snapshot does not appear complete.
+    public bool IsLast { get; set; }
+
+    public List<IdentityEntryDto?>? Entries { get; set; }
+
+    public static IdentityPageDto From(IdentityPage page) => new()
+    {
+        V = IdentitySerializer.Version,
+        Reaches = page.Reaches,
+        Head = page.Head,
+        At = page.At,
+        LiveEdges = page.LiveEdges,
+        History = page.History,
+        NeedsSnapshot = page.NeedsSnapshot,
+        IsLast = page.IsLast,
+        Entries = ToDtos(page.Entries),
+    };
+
+    public IdentityParseResult<IdentityPage> ToPage()
+    {
+        if (Reaches is not { } reaches || Head is not { } head || At is not { } at || LiveEdges is not { } edges)
+            return new(null, "The page is missing a required field (reaches, head, at or liveEdges).");
+        if (!AreRevisionsValid(reaches, head) || edges < 1)
+            return new(null, "The page has invalid revisions or an invalid edge count.");
+        if (History is not null && !IdentityNames.IsValid(History))
+            return new(null, "The page has an invalid history marker.");
+        var entries = Read(Entries);
+        return entries.Value is null ? new(null, entries.Reason) : new(
+            new IdentityPage
+            {
+                Entries = entries.Value,
+                Reaches = reaches,
+                Head = head,
+                At = at,
+                LiveEdges = edges,
+                History = History,
+                NeedsSnapshot = NeedsSnapshot,
+                IsLast = IsLast,
+            }, "");
+    }
+
+    // When a snapshot is required, the reader may be ahead of a database that was restored from a backup.
+    private bool AreRevisionsValid(long reaches, long head) =>
+        reaches >= 0 && head >= 0 && (reaches <= head || NeedsSnapshot);
+}
+
+/// <summary>The wire format of a key lookup result.</summary>
+internal sealed class IdentityEntriesDto : VersionedFeedDto
+{
+    public List<IdentityEntryDto?>? Entries { get; set; }
+
+    public static IdentityEntriesDto From(IReadOnlyList<IdentityEntry> entries) =>
+        new() { V = IdentitySerializer.Version, Entries = ToDtos(entries) };
+
+    public IdentityParseResult<IReadOnlyList<IdentityEntry>> ToEntries() => Read(Entries);
+}
+
+/// <summary>The wire format of an <see cref="IdentityDigest"/>.</summary>
+internal sealed class IdentityDigestDto : VersionedFeedDto
+{
+    public long? Revision { get; set; }
+
+    public long? Entries { get; set; }
+
+    // Serialized as a string because many JSON parsers read numbers as doubles, which loses precision.
+    public string? Sum { get; set; }
+
+    public static IdentityDigestDto From(IdentityDigest digest) => new()
+    {
+        V = IdentitySerializer.Version,
+        Revision = digest.Revision,
+        Entries = digest.Entries,
+        Sum = digest.Sum.ToString("x16", CultureInfo.InvariantCulture),
+    };
+
+    public IdentityParseResult<IdentityDigest> ToDigest() =>
+        Revision is { } revision && Entries is { } entries && Sum is { Length: 16 }
+            && ulong.TryParse(Sum, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var sum)
+                ? new(new IdentityDigest(revision, entries, sum), "")
+                : new(default, "The digest has a missing or invalid field (revision, entries or sum).");
+}
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault)]
+[JsonSerializable(typeof(IdentityPageDto))]
+[JsonSerializable(typeof(IdentityEntriesDto))]
+[JsonSerializable(typeof(IdentityDigestDto))]
+internal sealed partial class IdentityJson : JsonSerializerContext;

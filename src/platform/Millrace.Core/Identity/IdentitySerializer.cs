@@ -1,0 +1,72 @@
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Millrace.Core.Identity;
+
+/// <summary>
+/// Serializes feed data as single-line JSON, for both HTTP responses and an edge's snapshot file. The <c>v</c> field
+/// contains the format version. Fields can be added within a version, because readers ignore unknown fields. A change
+/// in meaning requires a new version, which older readers reject.
+/// </summary>
+public static class IdentitySerializer
+{
+    /// <summary>The format version that this build writes and reads.</summary>
+    public const int Version = 1;
+
+    /// <summary>The maximum size of a document that can be read, in bytes.</summary>
+    public const int BytesMax = 16 << 20;
+
+    /// <summary>
+    /// Serializes a page. Split the page with <see cref="IdentityPages.Split"/> first so that it fits the read limit.
+    /// </summary>
+    public static byte[] Write(IdentityPage page) =>
+        JsonSerializer.SerializeToUtf8Bytes(IdentityPageDto.From(page), IdentityJson.Default.IdentityPageDto);
+
+    /// <summary>Serializes the result of a key lookup.</summary>
+    public static byte[] Write(IReadOnlyList<IdentityEntry> entries) =>
+        JsonSerializer.SerializeToUtf8Bytes(IdentityEntriesDto.From(entries), IdentityJson.Default.IdentityEntriesDto);
+
+    public static byte[] Write(IdentityDigest digest) =>
+        JsonSerializer.SerializeToUtf8Bytes(IdentityDigestDto.From(digest), IdentityJson.Default.IdentityDigestDto);
+
+    /// <summary>Parses a page. Never throws.</summary>
+    public static IdentityParseResult<IdentityPage> ReadPage(ReadOnlySpan<byte> text) =>
+        Read(text, IdentityJson.Default.IdentityPageDto, form => form.ToPage());
+
+    /// <summary>Parses the result of a key lookup. Never throws.</summary>
+    public static IdentityParseResult<IReadOnlyList<IdentityEntry>> ReadEntries(ReadOnlySpan<byte> text) =>
+        Read(text, IdentityJson.Default.IdentityEntriesDto, form => form.ToEntries());
+
+    /// <summary>Parses a digest. Never throws.</summary>
+    public static IdentityParseResult<IdentityDigest> ReadDigest(ReadOnlySpan<byte> text) =>
+        Read(text, IdentityJson.Default.IdentityDigestDto, form => form.ToDigest());
+
+    private static IdentityParseResult<T> Read<TForm, T>(
+        ReadOnlySpan<byte> text, JsonTypeInfo<TForm> type, Func<TForm, IdentityParseResult<T>> convert)
+        where TForm : VersionedFeedDto
+    {
+        if (text.Length > BytesMax) return new(default, $"The document is larger than {BytesMax} bytes.");
+        try
+        {
+            var form = JsonSerializer.Deserialize(text, type);
+            if (form is null) return new(default, "The document is null.");
+            return form.V == Version
+                ? convert(form)
+                : new(default, FormattableString.Invariant(
+                    $"The document has format version {form.V}, but only version {Version} is supported."));
+        }
+        catch (JsonException exception)
+        {
+            // Report only the position, because the content includes secrets.
+            return new(default, $"The JSON is invalid at {exception.Path} (byte {exception.BytePositionInLine}).");
+        }
+    }
+}
+
+/// <summary>The result of parsing feed data.</summary>
+/// <param name="Value">The parsed value. Undefined if parsing failed.</param>
+/// <param name="Reason">An error message for the operator, or an empty string on success.</param>
+public readonly record struct IdentityParseResult<T>(T? Value, string Reason)
+{
+    public bool IsSuccess => Reason.Length == 0;
+}

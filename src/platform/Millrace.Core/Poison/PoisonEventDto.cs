@@ -1,0 +1,124 @@
+using System.Globalization;
+using System.Text.Json.Serialization;
+
+namespace Millrace.Core.Poison;
+
+/// <summary>The JSON representation of a poison ledger event. Unknown fields from newer builds are ignored.</summary>
+internal sealed class PoisonEventDto
+{
+    private const string Strike = "strike";
+    private const string Release = "release";
+    private const string Acquittal = "acquittal";
+
+    [JsonPropertyName("v")] public int? V { get; set; }
+
+    [JsonPropertyName("kind")] public string? Kind { get; set; }
+
+    [JsonPropertyName("id")] public Guid? Id { get; set; }
+
+    [JsonPropertyName("fingerprint")] public string? Fingerprint { get; set; }
+
+    [JsonPropertyName("atMs")] public long? AtMs { get; set; }
+
+    [JsonPropertyName("by")] public string? By { get; set; }
+
+    [JsonPropertyName("tenant"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Tenant { get; set; }
+
+    [JsonPropertyName("cause"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Cause { get; set; }
+
+    [JsonPropertyName("request"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Request { get; set; }
+
+    /// <summary>
+    /// The kind of work. Older builds neither write nor read this field, and count the strike against all of the
+    /// tenant's work.
+    /// </summary>
+    [JsonPropertyName("work"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Work { get; set; }
+
+    [JsonPropertyName("strike"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Guid? StrikeId { get; set; }
+
+    public static PoisonEventDto From(PoisonEvent happened)
+    {
+        var form = new PoisonEventDto
+        {
+            V = PoisonEventSerializer.Version,
+            Id = happened.EventId,
+            Fingerprint = happened.Subject.Text,
+            AtMs = happened.Time.ToUnixTimeMilliseconds(),
+        };
+        switch (happened)
+        {
+            case PoisonEvent.Struck { Strike: var strike }:
+                (form.Kind, form.By, form.Tenant, form.Cause) =
+                    (Strike, strike.Witness, strike.Tenant, (int)strike.Cause);
+                (form.Request, form.Work) = (strike.Request?.Text, strike.Work?.Text);
+                break;
+            case PoisonEvent.Acquitted acquitted:
+                (form.Kind, form.By, form.Request, form.StrikeId) =
+                    (Acquittal, acquitted.Witness, acquitted.Request.Text, acquitted.StrikeId);
+                break;
+            case PoisonEvent.Released released:
+                (form.Kind, form.By) = (Release, released.OperatorName);
+                break;
+        }
+        return form;
+    }
+
+    public PoisonEventReadResult ToEvent()
+    {
+        if (V != PoisonEventSerializer.Version)
+        {
+            var found = V?.ToString(CultureInfo.InvariantCulture) ?? "missing";
+            return PoisonEventSerializer.Fail(
+                $"The event version is {found}, but this build requires {PoisonEventSerializer.Version}.");
+        }
+        if (GetValidationError() is { } missing) return PoisonEventSerializer.Fail(missing);
+        var subject = new Fingerprint(Fingerprint!);
+        var at = DateTimeOffset.FromUnixTimeMilliseconds(AtMs!.Value);
+        return Kind switch
+        {
+            Strike when string.IsNullOrEmpty(Tenant) || Cause is null =>
+                PoisonEventSerializer.Fail("The strike event has no tenant or no cause."),
+            Strike => new(new PoisonEvent.Struck(
+                new(Id!.Value, subject, Tenant!, ToKnownCause(Cause!.Value), By!, at, GetRequestFingerprint(),
+                    GetWorkKind())), ""),
+            Acquittal when StrikeId is null || GetRequestFingerprint() is null =>
+                PoisonEventSerializer.Fail("The acquittal event has no strike ID or no valid request fingerprint."),
+            Acquittal => new(
+                new PoisonEvent.Acquitted(Id!.Value, StrikeId!.Value, subject, GetRequestFingerprint()!.Value, By!, at),
+                ""),
+            Release => new(new PoisonEvent.Released(Id!.Value, subject, By!, at), ""),
+            _ => PoisonEventSerializer.Fail($"The event kind '{Kind}' is unknown."),
+        };
+    }
+
+    private string? GetValidationError()
+    {
+        if (Id is null || By is null || Kind is null) return "The event is missing the 'id', 'kind' or 'by' field.";
+        if (!IsFingerprint(Fingerprint))
+            return "The event's fingerprint is missing or has an invalid length.";
+        // The strike lifetime is added to the timestamp, so values near the maximum would overflow.
+        var atMax = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds() / 2;
+        return AtMs >= 0 && AtMs <= atMax ? null : "The event's timestamp is missing or out of range.";
+    }
+
+    // A strike with an invalid request fingerprint still counts, but cannot be lifted by a later success.
+    private Fingerprint? GetRequestFingerprint() => IsFingerprint(Request) ? new Fingerprint(Request!) : null;
+
+    // A value that is too long is treated as missing, like in a strike from an older build.
+    private WorkKind? GetWorkKind() => Work is { Length: <= WorkKind.LengthMax } ? new WorkKind(Work) : null;
+
+    private static bool IsFingerprint(string? text) =>
+        text is { Length: >= 64 and <= Poison.Fingerprint.LengthMax };
+
+    // An unknown cause from a newer build is still a crash and must be counted.
+    private static CrashCause ToKnownCause(int cause) =>
+        Enum.IsDefined((CrashCause)cause) ? (CrashCause)cause : CrashCause.Signal;
+}
+
+[JsonSerializable(typeof(PoisonEventDto))]
+internal sealed partial class PoisonJson : JsonSerializerContext;

@@ -1,0 +1,49 @@
+using System.Text.Json;
+
+namespace Millrace.Core.Poison;
+
+/// <summary>
+/// Serializes poison ledger events as JSON. As with tickets, the field <c>v</c> holds the format version. Fields can be
+/// added within a version, and readers ignore unknown fields. Events with another version are reported as unreadable.
+/// </summary>
+public static class PoisonEventSerializer
+{
+    /// <summary>The format version that this build writes and reads.</summary>
+    public const int Version = 1;
+
+    /// <summary>Maximum size of a serialized event, in bytes.</summary>
+    public const int BytesMax = 4 * 1024;
+
+    /// <summary>Serializes an event. The timestamp is truncated to milliseconds.</summary>
+    /// <exception cref="ArgumentException">The serialized event exceeds <see cref="BytesMax"/>.</exception>
+    public static byte[] Write(PoisonEvent happened)
+    {
+        var bytes = JsonSerializer.SerializeToUtf8Bytes(
+            PoisonEventDto.From(happened), PoisonJson.Default.PoisonEventDto);
+        return bytes.Length <= BytesMax
+            ? bytes
+            : throw new ArgumentException($"The event is {bytes.Length} bytes long; the limit is {BytesMax}.");
+    }
+
+    /// <summary>Deserializes an event, or returns the reason why this build cannot read it. Never throws.</summary>
+    public static PoisonEventReadResult Read(ReadOnlySpan<byte> text)
+    {
+        if (text.Length > BytesMax) return Fail($"The event is {text.Length} bytes long; the limit is {BytesMax}.");
+        try
+        {
+            var form = JsonSerializer.Deserialize(text, PoisonJson.Default.PoisonEventDto);
+            return form is null ? Fail("The event is the JSON value null.") : form.ToEvent();
+        }
+        catch (JsonException exception)
+        {
+            return Fail($"The message is not a valid event: {exception.Message}");
+        }
+    }
+
+    internal static PoisonEventReadResult Fail(string reason) => new(null, reason);
+}
+
+/// <summary>The result of deserializing an event. Callers skip an unreadable message and log the reason.</summary>
+/// <param name="Event">The event, or null if the message is unreadable.</param>
+/// <param name="Reason">An error message for the operator. Empty on success.</param>
+public readonly record struct PoisonEventReadResult(PoisonEvent? Event, string Reason);

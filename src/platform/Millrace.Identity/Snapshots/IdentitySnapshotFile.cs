@@ -1,0 +1,168 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
+using Millrace.Core.Identity;
+
+namespace Millrace.Identity.Snapshots;
+
+/// <summary>
+/// Persists the identity table to local disk, so that the process can start while the management service is down. The
+/// file contains one <see cref="IdentitySerializer"/> page per line, followed by a line with the SHA-256 of the
+/// preceding lines. The file is replaced atomically and is ignored entirely if any part is invalid. A second file
+/// records the time of the last contact with the management service. Supports a single writer.
+/// </summary>
+internal sealed class IdentitySnapshotFile(string folder)
+{
+    private const string SnapshotFileName = "identity.copy";
+    private const string LastContactFileName = "identity.heard";
+    private const string ChecksumPrefix = "sha256 ";
+    private const string NewSuffix = ".new";
+    private const int BufferBytes = 1 << 16;
+
+    // The file contains secrets: URL signing pairs and, on webhook senders, webhook secrets.
+    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+
+    private string SnapshotPath => Path.Combine(folder, SnapshotFileName);
+
+    private string LastContactPath => Path.Combine(folder, LastContactFileName);
+
+    /// <summary>Writes all entries of a table to the snapshot file.</summary>
+    /// <param name="table">
+    /// The table, which may change during the write. The file records the position at the start of the write.
+    /// </param>
+    /// <param name="heardAt">The time of the last contact with the management service.</param>
+    /// <param name="cancellationToken">Cancels the write and leaves the existing file unchanged.</param>
+    /// <exception cref="IOException">The write failed. The existing file is unchanged.</exception>
+    public async Task WriteAsync(IdentityTable table, DateTimeOffset heardAt, CancellationToken cancellationToken)
+    {
+        Directory.CreateDirectory(folder);
+        await ReplaceAsync(SnapshotPath, async stream =>
+        {
+            using var sum = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+            var (reaches, history) = table.Position;
+            var page = new IdentityPage
+            {
+                Entries = [],
+                Reaches = reaches,
+                Head = reaches,
+                At = heardAt,
+                LiveEdges = 1,
+                IsLast = false,
+            };
+            foreach (var entries in table.GetEntries().Chunk(IdentityPages.EntriesMax))
+            {
+                foreach (var piece in IdentityPages.Split(page with { Entries = entries }))
+                    await WriteLineAsync(stream, sum, piece with { Reaches = reaches, IsLast = false });
+            }
+            await WriteLineAsync(stream, sum, page with { History = history, IsLast = true });
+            var end = ChecksumPrefix + System.Convert.ToHexStringLower(sum.GetHashAndReset()) + "\n";
+            await stream.WriteAsync(Encoding.ASCII.GetBytes(end), cancellationToken);
+        }, cancellationToken);
+        await WriteLastContactAsync(heardAt, cancellationToken);
+    }
+
+    /// <summary>
+    /// Records the time of the last contact with the management service without rewriting the snapshot.
+    /// </summary>
+    /// <exception cref="IOException">The write failed.</exception>
+    public Task WriteLastContactAsync(DateTimeOffset heardAt, CancellationToken cancellationToken)
+    {
+        var text = heardAt.ToUnixTimeMilliseconds().ToString(CultureInfo.InvariantCulture) + "\n";
+        return ReplaceAsync(
+            LastContactPath, async stream => await stream.WriteAsync(Encoding.ASCII.GetBytes(text), cancellationToken),
+            cancellationToken);
+    }
+
+    /// <summary>Reads the snapshot file. Invalid content is reported in the result, not as an exception.</summary>
+    public SnapshotFileResult Read()
+    {
+        try
+        {
+            return File.Exists(SnapshotPath) ? ReadFile() : new(null, default, "");
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return new(null, default, exception.Message);
+        }
+    }
+
+    private SnapshotFileResult ReadFile()
+    {
+        using var sum = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        using var stream = new FileStream(SnapshotPath, FileMode.Open, FileAccess.Read, FileShare.Read, BufferBytes);
+        var table = new IdentityTable();
+        var (heardAt, isWhole) = (default(DateTimeOffset), false);
+        var lines = new SnapshotLineReader(stream);
+        while (lines.TryReadLine(out var line))
+        {
+            if (isWhole) return VerifyChecksum(table, heardAt, line, sum, lines);
+            var page = IdentitySerializer.ReadPage(line);
+            if (page.Value is null) return new(null, default, "The file contains an invalid line. " + page.Reason);
+            sum.AppendData(line);
+            sum.AppendData("\n"u8);
+            (heardAt, isWhole) = (page.Value.At, page.Value.IsLast);
+            table.Apply(isWhole ? page.Value : page.Value with { Reaches = 0 });
+        }
+        return new(null, default, "The file is truncated.");
+    }
+
+    private SnapshotFileResult VerifyChecksum(
+        IdentityTable table, DateTimeOffset heardAt, ReadOnlySpan<byte> end, IncrementalHash sum,
+        SnapshotLineReader lines)
+    {
+        var expected = Encoding.ASCII.GetBytes(ChecksumPrefix + System.Convert.ToHexStringLower(sum.GetHashAndReset()));
+        return end.SequenceEqual(expected) && !lines.TryReadLine(out _)
+            ? new(table, Max(heardAt, ReadLastContact()), "")
+            : new(null, default, "The checksum does not match.");
+    }
+
+    private DateTimeOffset ReadLastContact()
+    {
+        if (!File.Exists(LastContactPath)) return default;
+        var text = File.ReadLines(LastContactPath).FirstOrDefault("");
+        return long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var milliseconds)
+            && milliseconds <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()
+                ? DateTimeOffset.FromUnixTimeMilliseconds(milliseconds)
+                : default;
+    }
+
+    private static async Task WriteLineAsync(FileStream stream, IncrementalHash sum, IdentityPage page)
+    {
+        var text = IdentitySerializer.Write(page);
+        sum.AppendData(text);
+        sum.AppendData("\n"u8);
+        await stream.WriteAsync(text);
+        await stream.WriteAsync("\n"u8.ToArray());
+    }
+
+    // Writes and flushes a temporary file before renaming it, so that a partial file is never visible.
+    private static async Task ReplaceAsync(
+        string path, Func<FileStream, Task> write, CancellationToken cancellationToken)
+    {
+        var options = new FileStreamOptions
+        {
+            Mode = FileMode.Create,
+            Access = FileAccess.Write,
+            BufferSize = BufferBytes,
+        };
+        if (!OperatingSystem.IsWindows()) options.UnixCreateMode = OwnerOnly;
+        await using (var stream = new FileStream(path + NewSuffix, options))
+        {
+            await write(stream);
+            await stream.FlushAsync(cancellationToken);
+            stream.Flush(flushToDisk: true);
+        }
+        cancellationToken.ThrowIfCancellationRequested();
+        File.Move(path + NewSuffix, path, overwrite: true);
+    }
+
+    private static DateTimeOffset Max(DateTimeOffset one, DateTimeOffset other) => one > other ? one : other;
+}
+
+/// <summary>The result of reading the snapshot file.</summary>
+/// <param name="Table">The table, or null if the file is missing or invalid.</param>
+/// <param name="HeardAt">
+/// The time of the last contact with the management service, according to the local clock.
+/// </param>
+/// <param name="Reason">Why the file was rejected. Empty if the file is valid or missing.</param>
+internal readonly record struct SnapshotFileResult(IdentityTable? Table, DateTimeOffset HeardAt, string Reason);

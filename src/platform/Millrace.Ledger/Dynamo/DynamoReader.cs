@@ -1,0 +1,87 @@
+using System.Runtime.CompilerServices;
+using Amazon.DynamoDBv2;
+using Amazon.DynamoDBv2.Model;
+using Millrace.Core.Retries;
+
+namespace Millrace.Ledger.Dynamo;
+
+/// <summary>Runs paginated queries against the ledger table.</summary>
+internal sealed class DynamoReader(AmazonDynamoDBClient client, StoreRetryPolicy tries, DynamoLedgerOptions options)
+{
+    // Size of the first page when the caller may stop reading early. Each subsequent page is twice as large.
+    private const int FirstItems = 250;
+
+    private const string All = "pk = :pk";
+    private const string Between = "pk = :pk AND sk BETWEEN :from AND :until";
+
+    /// <summary>
+    /// Reads a tenant's rows for one day in chronological order. Uses strongly consistent reads, so the result includes
+    /// all usage covered by checkpoints that were read earlier.
+    /// </summary>
+    /// <param name="minutes">The range to read, which must be within one day.</param>
+    /// <param name="isBeginning">Whether to start with a small page because the caller may stop reading early.</param>
+    public async IAsyncEnumerable<LedgerRow> ReadDayAsync(
+        string tenant, MinuteRange minutes, bool isBeginning,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var request = CreateRequest(DynamoItems.GetUsagePartitionKey(tenant, minutes.From), Between);
+        request.ConsistentRead = true;
+        if (isBeginning) request.Limit = Math.Min(FirstItems, options.PageItems);
+
+        // BETWEEN is inclusive, but every sort key has a suffix after the minute, so the end minute is excluded.
+        request.ExpressionAttributeValues[":from"] = ToAttribute(
+            DynamoItems.GetSortKeyPrefix(minutes.From, isEnd: false));
+        request.ExpressionAttributeValues[":until"] = ToAttribute(
+            DynamoItems.GetSortKeyPrefix(minutes.Until, isEnd: true));
+        await foreach (var item in QueryItemsAsync(request, "read usage", cancellationToken))
+        {
+            foreach (var row in DynamoItems.ToRow(item, tenant, minutes.From).SplitByClass()) yield return row;
+        }
+    }
+
+    /// <summary>Lists the tenants that have usage on a day.</summary>
+    public async IAsyncEnumerable<string> ListTenantsAsync(
+        long day, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        for (var shard = 0; shard < DynamoItems.TenantShards; shard++)
+        {
+            var request = CreateRequest(DynamoItems.GetTenantIndexKey(day, shard), All);
+            request.ConsistentRead = true;
+            await foreach (var item in QueryItemsAsync(request, "list tenants", cancellationToken))
+            {
+                yield return item[DynamoItems.Sort].S;
+            }
+        }
+    }
+
+    /// <summary>
+    /// Lists all epoch checkpoints. Uses eventually consistent reads, which is safe because a stale checkpoint only
+    /// understates the progress.
+    /// </summary>
+    public IAsyncEnumerable<Dictionary<string, AttributeValue>> ListEpochsAsync(CancellationToken cancellationToken) =>
+        QueryItemsAsync(CreateRequest(DynamoItems.Epochs, All), "list epochs", cancellationToken);
+
+    private async IAsyncEnumerable<Dictionary<string, AttributeValue>> QueryItemsAsync(
+        QueryRequest request, string what, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        do
+        {
+            var page = await tries.RunAsync(
+                what, silence => client.QueryAsync(request, silence.Token), cancellationToken);
+            foreach (var item in page.Items ?? []) yield return item;
+            request.ExclusiveStartKey = page.LastEvaluatedKey;
+            request.Limit = Math.Min(request.Limit!.Value * 2, options.PageItems);
+        }
+        while (request.ExclusiveStartKey is { Count: > 0 });
+    }
+
+    private QueryRequest CreateRequest(string partition, string condition) => new()
+    {
+        TableName = options.Table,
+        KeyConditionExpression = condition,
+        ExpressionAttributeValues = new Dictionary<string, AttributeValue> { [":pk"] = ToAttribute(partition) },
+        Limit = options.PageItems,
+    };
+
+    private static AttributeValue ToAttribute(string text) => new() { S = text };
+}

@@ -1,0 +1,82 @@
+using System.Net;
+using System.Net.Http.Headers;
+using Millrace.Core.Outbound;
+
+namespace Millrace.Outbound;
+
+/// <summary>
+/// The result of a request to an untrusted URL: either a response or a fault. The caller must dispose the result.
+/// </summary>
+public sealed class OutboundResult(OutboundResponse? response, OutboundFault? fault) : IDisposable
+{
+    /// <summary>The response, or null if the request failed.</summary>
+    public OutboundResponse? Response => response;
+
+    /// <summary>The reason for the failure, or null if a response was received.</summary>
+    public OutboundFault? Fault => fault;
+
+    internal static OutboundResult Failure(OutboundFaultKind kind, string reason) => new(null, new(kind, reason));
+
+    internal static OutboundResult Failure(OutboundUrlError refusal) =>
+        Failure(OutboundFaultKind.Refused, refusal.GetMessage());
+
+    public void Dispose() => Response?.Dispose();
+}
+
+/// <summary>An HTTP response whose headers have been read.</summary>
+public sealed class OutboundResponse : IDisposable
+{
+    private readonly HttpResponseMessage _message;
+
+    internal OutboundResponse(HttpResponseMessage message, Stream content)
+    {
+        _message = message;
+        Content = content;
+    }
+
+    public HttpStatusCode Status => _message.StatusCode;
+
+    public HttpResponseHeaders Headers => _message.Headers;
+
+    public HttpContentHeaders ContentHeaders => _message.Content.Headers;
+
+    /// <summary>
+    /// The streamed response body. Reading beyond the size limit throws <see cref="TooManyBytesException"/>.
+    /// </summary>
+    public Stream Content { get; }
+
+    /// <summary>Releases the response. The connection is closed if the body was not fully read.</summary>
+    public void Dispose() => _message.Dispose();
+}
+
+/// <summary>Describes why an outbound request received no response.</summary>
+/// <param name="Reason">
+/// A one-sentence message for the client that supplied the URL. Contains no internal details.
+/// </param>
+public sealed record OutboundFault(OutboundFaultKind Kind, string Reason);
+
+/// <summary>The ways in which an outbound request can fail.</summary>
+public enum OutboundFaultKind
+{
+    /// <summary>The URL or a redirect target is not allowed, or the host has no allowed IP address.</summary>
+    Refused,
+
+    /// <summary>The host name could not be resolved, or the connection could not be established.</summary>
+    Unreachable,
+
+    /// <summary>
+    /// The TLS handshake failed because the certificate is untrusted or the server does not support TLS.
+    /// </summary>
+    Tls,
+
+    /// <summary>The response headers were not received before the timeout.</summary>
+    TimedOut,
+
+    /// <summary>The request exceeded the redirect limit.</summary>
+    TooManyRedirects,
+
+    /// <summary>
+    /// The connection was interrupted, the response was not valid HTTP, or the response headers were too large.
+    /// </summary>
+    Broken,
+}

@@ -1,0 +1,127 @@
+using System.Buffers;
+using Microsoft.Win32.SafeHandles;
+using Millrace.Core.Objects;
+
+namespace Millrace.Storage.Files;
+
+/// <summary>A read-only stream over a byte range of a file.</summary>
+internal sealed class FileRangeStream : Stream
+{
+    private const int BufferBytes = 512 * 1024;
+
+    private readonly SafeFileHandle _file;
+    private readonly string _name;
+    private readonly long _offset;
+    private readonly long _length;
+    private readonly DiskThreads _disk;
+    private byte[]? _preloaded;
+    private byte[]? _buffer;
+    private long _position;
+
+    private FileRangeStream(SafeFileHandle file, string name, long offset, long length, DiskThreads disk) =>
+        (_file, _name, _offset, _length, _disk) = (file, name, offset, length, disk);
+
+    /// <summary>Opens the stream. Call this on a disk thread, because small ranges are read immediately.</summary>
+    /// <param name="file">The file handle. The stream takes ownership of it.</param>
+    /// <param name="name">The object key, for error messages.</param>
+    public static FileRangeStream Open(SafeFileHandle file, string name, long offset, long length, DiskThreads disk)
+    {
+        var range = new FileRangeStream(file, name, offset, length, disk);
+        if (length > BufferBytes) return range;
+        var whole = ArrayPool<byte>.Shared.Rent((int)length);
+        if (RandomAccess.Read(file, whole.AsSpan(0, (int)length), offset) == length) range._preloaded = whole;
+        else ArrayPool<byte>.Shared.Return(whole);
+        return range;
+    }
+
+    public override bool CanRead => true;
+
+    public override bool CanSeek => false;
+
+    public override bool CanWrite => false;
+
+    public override long Length => _length;
+
+    public override long Position
+    {
+        get => _position;
+        set => throw new NotSupportedException();
+    }
+
+    public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        var wanted = buffer[..(int)Math.Min(buffer.Length, _length - _position)];
+        if (wanted.IsEmpty) return 0;
+        if (TryCopyPreloaded(wanted.Span)) return Advance(wanted.Length);
+
+        // Read into a private buffer, because a canceled read could otherwise write to memory that the caller has
+        // reused.
+        var own = _buffer ?? ArrayPool<byte>.Shared.Rent((int)Math.Min(_length, BufferBytes));
+        _buffer = null;
+        var part = wanted.Length > own.Length ? wanted[..own.Length] : wanted;
+        var count = await _disk.RunAsync(
+            () => RandomAccess.Read(_file, own.AsSpan(0, part.Length), _offset + _position), cancellationToken);
+        own.AsSpan(0, count).CopyTo(part.Span);
+        _buffer = own;
+        return Advance(count);
+    }
+
+    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
+        ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
+
+    public override int Read(Span<byte> buffer)
+    {
+        var wanted = buffer[..(int)Math.Min(buffer.Length, _length - _position)];
+        if (wanted.IsEmpty) return 0;
+        if (TryCopyPreloaded(wanted)) return Advance(wanted.Length);
+        try
+        {
+            return Advance(RandomAccess.Read(_file, wanted, _offset + _position));
+        }
+        catch (IOException exception) when (exception is not ObjectStoreException)
+        {
+            throw DiskFailure.From(exception, $"read '{_name}'");
+        }
+    }
+
+    public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
+
+    public override void Flush()
+    {
+    }
+
+    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
+    public override void SetLength(long value) => throw new NotSupportedException();
+
+    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    protected override void Dispose(bool disposing)
+    {
+        if (disposing) _file.Dispose();
+
+        // After a canceled read, _buffer is null, so a buffer that is still in use is never returned to the pool.
+        if (disposing && _buffer is { } own) ArrayPool<byte>.Shared.Return(own);
+        if (disposing && _preloaded is { } read) ArrayPool<byte>.Shared.Return(read);
+        (_buffer, _preloaded) = (null, null);
+        base.Dispose(disposing);
+    }
+
+    private bool TryCopyPreloaded(Span<byte> wanted)
+    {
+        if (_preloaded is null) return false;
+        _preloaded.AsSpan((int)_position, wanted.Length).CopyTo(wanted);
+        return true;
+    }
+
+    private int Advance(int read)
+    {
+        if (read == 0)
+        {
+            throw new ObjectStoreException(
+                ObjectStoreFault.Broken, $"The content file of '{_name}' was truncated while it was being read.");
+        }
+        _position += read;
+        return read;
+    }
+}

@@ -1,0 +1,69 @@
+using System.Globalization;
+using Microsoft.Win32.SafeHandles;
+using Millrace.Core.Objects;
+
+namespace Millrace.Storage.Originals;
+
+/// <summary>
+/// Reads source images from a local directory, addressed as <c>local:///photo.jpg</c>. Symbolic links are followed only
+/// within the directory. Files outside it are treated as not found.
+/// </summary>
+public sealed class LocalOriginalStore : IOriginalStore
+{
+    private readonly string _directory;
+
+    /// <summary>Creates a store for a directory.</summary>
+    /// <param name="folder">An existing directory, or a symbolic link to one.</param>
+    /// <exception cref="DirectoryNotFoundException">The directory does not exist.</exception>
+    public LocalOriginalStore(string folder)
+    {
+        var real = Directory.Exists(folder) ? ConfinedFile.RealPath(Path.GetFullPath(folder)) : null;
+        if (real is null)
+        {
+            throw new DirectoryNotFoundException(
+                $"The source image directory '{folder}' does not exist. Create it or specify a different directory.");
+        }
+        _directory = real.EndsWith('/') ? real : real + "/";
+    }
+
+    public string Scheme => "local://";
+
+    public Task<Original?> OpenAsync(string path, string within, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        if (path.Length == 0 || path.Contains('\0') || ResolveDirectory(within) is not { } folder)
+            return Task.FromResult<Original?>(null);
+        var file = ConfinedFile.OpenRead(folder, _directory + path.TrimStart('/'));
+        return Task.FromResult(file is null ? null : CreateOriginal(file));
+    }
+
+    /// <inheritdoc/>
+    /// <remarks>
+    /// For a symbolic link, this compares the metadata of the link itself, so the version never matches.
+    /// </remarks>
+    public bool IsUnchanged(string path, string version)
+    {
+        var file = new FileInfo(_directory + path.TrimStart('/'));
+        return file.Exists && FormatVersion(file.LastWriteTimeUtc, file.Length) == version
+            && ConfinedFile.CanRead(file.FullName);
+    }
+
+    // The subdirectory may be a symbolic link, as long as its target is inside the root directory.
+    private string? ResolveDirectory(string within)
+    {
+        if (within.Length == 0) return _directory;
+        var real = ConfinedFile.RealPath(_directory + within.TrimStart('/'));
+        return real?.StartsWith(_directory, StringComparison.Ordinal) == true ? real + "/" : null;
+    }
+
+    private static Original CreateOriginal(SafeFileHandle file)
+    {
+        var modified = new DateTimeOffset(File.GetLastWriteTimeUtc(file));
+        var length = RandomAccess.GetLength(file);
+        var version = FormatVersion(modified.UtcDateTime, length);
+        return new Original(new FileStream(file, FileAccess.Read, bufferSize: 0), length, version, modified);
+    }
+
+    private static string FormatVersion(DateTime modified, long length) =>
+        string.Create(CultureInfo.InvariantCulture, $"{modified.Ticks:x}-{length:x}");
+}

@@ -1,0 +1,120 @@
+using System.Buffers;
+using System.Globalization;
+using System.Security.Cryptography;
+using Millrace.Core.Objects;
+
+namespace Millrace.Billing.Raw;
+
+/// <summary>
+/// Downloads objects to the local disk and verifies their hashes. Files are named by hash, so files from an earlier run
+/// are reused. Corrupt objects are reported and moved to a separate directory for inspection.
+/// </summary>
+internal sealed class StagingArea(IObjectStore store, BillingOptions options)
+{
+    private const int BufferBytes = 128 * 1024;
+    private readonly string _folder =
+        Directory.CreateDirectory(Path.Combine(options.WorkFolder!, "staged")).FullName;
+
+    private readonly string _aside =
+        Directory.CreateDirectory(Path.Combine(options.WorkFolder!, "set-aside")).FullName;
+
+    /// <summary>
+    /// Downloads objects concurrently. Completed downloads remain on disk if the operation is cancelled.
+    /// </summary>
+    /// <param name="wanted">The object keys and their expected SHA-256 hashes.</param>
+    /// <returns>The local path or an error message for each object.</returns>
+    /// <exception cref="ObjectStoreException">
+    /// The store is unavailable. Corrupt objects do not cause an exception.
+    /// </exception>
+    public async Task<IReadOnlyList<StagedObject>> DownloadAsync(
+        IReadOnlyList<(ObjectKey Key, string Hash)> wanted, IProgress<StagingProgress>? progress,
+        CancellationToken cancellationToken)
+    {
+        var (staged, done) = (new StagedObject[wanted.Count], 0);
+        var parallel = new ParallelOptions
+        {
+            MaxDegreeOfParallelism = options.StoreParallelism,
+            CancellationToken = cancellationToken,
+        };
+        await Parallel.ForAsync(0, wanted.Count, parallel, async (index, token) =>
+        {
+            staged[index] = await DownloadAsync(wanted[index].Key, wanted[index].Hash, index, token);
+            progress?.Report(new StagingProgress(Interlocked.Increment(ref done), wanted.Count));
+        });
+        return staged;
+    }
+
+    /// <summary>Returns a local path for writing a totals file before it is uploaded.</summary>
+    public string GetTemporaryPath(string name) => Path.Combine(_folder, name);
+
+    /// <summary>Deletes the downloaded files with the specified hashes.</summary>
+    public void Remove(IEnumerable<string> hashes)
+    {
+        foreach (var hash in hashes) File.Delete(GetPath(hash));
+    }
+
+    private async Task<StagedObject> DownloadAsync(
+        ObjectKey key, string hash, int index, CancellationToken cancellationToken)
+    {
+        var path = GetPath(hash);
+        if (File.Exists(path)) return new(key, hash, path, null);
+
+        // Include the index in the name, because two objects with identical content may be downloaded concurrently.
+        var part = string.Create(CultureInfo.InvariantCulture, $"{path}.{index}.part");
+        try
+        {
+            await using var stored = await store.GetAsync(key, range: null, cancellationToken);
+            if (stored is null) return new(key, hash, null, $"'{key}' is missing, although its manifest exists.");
+            var found = await CopyAsync(stored.Content, part, cancellationToken);
+            if (found == hash)
+            {
+                File.Move(part, path, overwrite: true);
+                return new(key, hash, path, null);
+            }
+            var aside = Path.Combine(_aside, $"{found}.parquet");
+            File.Move(part, aside, overwrite: true);
+            return new(key, hash, null,
+                $"'{key}' is corrupt: its SHA-256 hash is {found}; expected {hash}. A copy was saved as '{aside}'.");
+        }
+        catch (ObjectStoreException exception) when (exception.Fault == ObjectStoreFault.Broken)
+        {
+            return new(key, hash, null, $"'{key}' cannot be read: {exception.Message}");
+        }
+    }
+
+    private static async Task<string> CopyAsync(Stream content, string path, CancellationToken cancellationToken)
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        var buffer = ArrayPool<byte>.Shared.Rent(BufferBytes);
+        try
+        {
+            await using var file = new FileStream(path, FileMode.Create, FileAccess.Write);
+            while (await content.ReadAsync(buffer, cancellationToken) is > 0 and var read)
+            {
+                hash.AppendData(buffer, 0, read);
+                await file.WriteAsync(buffer.AsMemory(0, read), cancellationToken);
+            }
+            // Later runs trust the final file name, so flush before the rename. Otherwise a power failure could leave a
+            // partial file under that name.
+            file.Flush(flushToDisk: true);
+            return Convert.ToHexStringLower(hash.GetCurrentHash());
+        }
+        finally
+        {
+            ArrayPool<byte>.Shared.Return(buffer);
+        }
+    }
+
+    private string GetPath(string hash) => Path.Combine(_folder, $"{hash}.parquet");
+}
+
+/// <summary>The result of downloading one object.</summary>
+/// <param name="Hash">The expected SHA-256 hash.</param>
+/// <param name="Path">The local path, or null if the download failed.</param>
+/// <param name="Fault">The error message, or null if the download succeeded.</param>
+internal sealed record StagedObject(ObjectKey Key, string Hash, string? Path, string? Fault);
+
+/// <summary>The progress of a set of downloads.</summary>
+/// <param name="Done">Number of objects processed so far.</param>
+/// <param name="Total">Total number of objects.</param>
+public readonly record struct StagingProgress(int Done, int Total);

@@ -1,0 +1,85 @@
+using Millrace.Billing.Raw;
+using Millrace.Core.Objects;
+using Millrace.Core.Usage;
+
+namespace Millrace.Billing.Sealing;
+
+/// <summary>
+/// Reads epoch checkpoints from the object store and the usage ledger, and loss declarations from the object store.
+/// </summary>
+internal sealed class EpochStatusReader(IObjectStore store, IUsageLedger? ledger, BillingOptions options)
+{
+    // The checkpoint of an ended epoch never changes, so it can be cached.
+    private readonly Dictionary<ObjectKey, UsageEpoch> _ended = [];
+
+    /// <summary>
+    /// Returns every epoch that is known to the object store or the ledger. Record counts are not filled in.
+    /// </summary>
+    /// <param name="endedAfter">The ledger may omit epochs that ended before this time.</param>
+    /// <exception cref="ObjectStoreException">An object store request failed.</exception>
+    /// <exception cref="UsageLedgerException">A usage ledger request failed.</exception>
+    /// <exception cref="InvalidDataException">A checkpoint is malformed.</exception>
+    public async Task<List<EpochStatus>> ReadAsync(DateTimeOffset endedAfter, CancellationToken cancellationToken)
+    {
+        var standings = new SortedDictionary<EpochId, EpochStatus>();
+        foreach (var checkpoint in await ReadFromStoreAsync(cancellationToken))
+        {
+            // An ended epoch has two objects, the regular checkpoint and the final one. Use whichever is more advanced,
+            // because a delayed write may have replaced the regular checkpoint with an older one.
+            var id = new EpochId(checkpoint.Recorder, checkpoint.Epoch);
+            if (!standings.TryGetValue(id, out var known) || checkpoint.IsAheadOf(known.Raw!))
+                standings[id] = new EpochStatus { Id = id, Raw = checkpoint };
+        }
+        if (ledger is not null)
+        {
+            await foreach (var checkpoint in ledger.ListEpochsAsync(endedAfter, cancellationToken))
+                Add(standings, checkpoint);
+        }
+        return [.. standings.Values];
+    }
+
+    /// <summary>Returns all loss declarations, ordered by epoch.</summary>
+    /// <exception cref="ObjectStoreException">An object store request failed.</exception>
+    /// <exception cref="InvalidDataException">A declaration is malformed.</exception>
+    public async Task<IReadOnlyList<LostRecords>> ReadLossesAsync(CancellationToken cancellationToken)
+    {
+        var lost = new List<LostRecords>();
+        await foreach (var head in store.ListAsync(BillingKeys.Lost, null, cancellationToken))
+        {
+            if (await SealSerializer.ReadLostAsync(store, head.Key, cancellationToken) is { } read)
+                lost.Add(read.Value);
+        }
+        return lost;
+    }
+
+    private static void Add(SortedDictionary<EpochId, EpochStatus> standings, UsageEpoch checkpoint)
+    {
+        var id = new EpochId(checkpoint.Recorder, checkpoint.Epoch);
+        var known = standings.GetValueOrDefault(id) ?? new EpochStatus { Id = id };
+        standings[id] = known with { Ledger = checkpoint };
+    }
+
+    private async Task<UsageEpoch[]> ReadFromStoreAsync(CancellationToken cancellationToken)
+    {
+        var keys = new List<ObjectKey>();
+        await foreach (var head in store.ListAsync(UsageKeys.Epochs, null, cancellationToken)) keys.Add(head.Key);
+        var checkpoints = new UsageEpoch?[keys.Count];
+        await BoundedParallel.RunAsync(keys.Count, options.StoreParallelism, ReadAsync, cancellationToken);
+        foreach (var (key, checkpoint) in keys.Zip(checkpoints))
+        {
+            if (checkpoint is { HasEnded: true }) _ended[key] = checkpoint;
+        }
+        return [.. checkpoints.OfType<UsageEpoch>()];
+
+        async Task ReadAsync(int index, CancellationToken token) => checkpoints[index] =
+            _ended.TryGetValue(keys[index], out var ended) ? ended : await ReadFromStoreAsync(keys[index], token);
+    }
+
+    private async Task<UsageEpoch?> ReadFromStoreAsync(ObjectKey key, CancellationToken cancellationToken)
+    {
+        if (await SmallObjects.ReadAsync(store, key, UsageSerializer.BytesMax, cancellationToken) is not { } text)
+            return null;
+        var (checkpoint, reason) = UsageSerializer.ReadEpoch(text);
+        return checkpoint ?? throw new InvalidDataException($"'{key}': {reason}");
+    }
+}

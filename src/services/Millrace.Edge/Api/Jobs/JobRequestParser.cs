@@ -1,0 +1,158 @@
+using System.Text.Json;
+using Millrace.Core.Jobs;
+using Millrace.Edge.Conversion;
+using Millrace.Imaging.Text;
+using Millrace.Imaging.Transforms;
+
+namespace Millrace.Edge.Api.Jobs;
+
+/// <summary>
+/// Strictly parses a JSON job request, which contains <c>source</c>, either <c>transform</c> or <c>transforms</c>, and
+/// optional fields. A transform is a query string or an object of parameters.
+/// </summary>
+internal static class JobRequestParser
+{
+    private const string Allowed = "source, transform or transforms, webhook, keepSeconds";
+    private static readonly string[] Fields =
+        ["source", "transform", "transforms", JobRequest.WebhookField, JobRequest.KeepField];
+
+    private const string TransformAllowed =
+        "a query string such as \"width=300&format=webp\", or an object of its parameters";
+
+    /// <summary>Parses a UTF-8 request body.</summary>
+    /// <param name="problem">The error, or null if the body is valid.</param>
+    /// <returns>The request, or null if the body is invalid.</returns>
+    public static JobRequest? Read(ReadOnlyMemory<byte> text, out Problem? problem)
+    {
+        try
+        {
+            using var document = JsonDocument.Parse(text, new JsonDocumentOptions { MaxDepth = 4 });
+            return Read(document.RootElement, out problem);
+        }
+        catch (Exception exception) when (exception is JsonException or InvalidOperationException)
+        {
+            // InvalidOperationException is thrown for strings that are not valid Unicode.
+            problem = JobRequest.InvalidField("body", "the content is not valid JSON", "an object with " + Allowed);
+            return null;
+        }
+    }
+
+    private static JobRequest? Read(JsonElement root, out Problem? problem)
+    {
+        problem = root.ValueKind == JsonValueKind.Object
+            ? null
+            : JobRequest.InvalidField("body", "the value must be a JSON object", "an object with " + Allowed);
+        if (problem is not null) return null;
+        var draft = new Draft();
+        foreach (var field in root.EnumerateObject())
+        {
+            problem = draft.ReadField(field);
+            if (problem is not null) return null;
+        }
+        problem = draft.CheckRequiredFields();
+        return problem is null ? draft.ToRequest() : null;
+    }
+
+    /// <summary>Accumulates the fields of a job request during parsing.</summary>
+    private sealed class Draft
+    {
+        private readonly List<(string Name, Transform Transform)> _transforms = [];
+        private readonly HashSet<string> _taken = new(StringComparer.Ordinal);
+        private string? _source;
+        private string? _webhook;
+        private TimeSpan? _keep;
+
+        public Problem? ReadField(JsonProperty field)
+        {
+            if (!_taken.Add(field.Name))
+                return JobRequest.InvalidField(field.Name, "the field is specified more than once", "a single value");
+            return field.Name switch
+            {
+                "source" => ReadString(field, out _source),
+                JobRequest.WebhookField => ReadString(field, out _webhook),
+                JobRequest.KeepField => ReadRetention(field),
+                "transform" => ReadTransform(field.Name, JobTransform.DefaultName, field.Value),
+                "transforms" => ReadTransforms(field.Value),
+                _ => JobRequest.InvalidField(
+                    Shorten(field.Name), "the field is not recognized." + NearestName.Hint(field.Name, Fields),
+                    Allowed),
+            };
+        }
+
+        public Problem? CheckRequiredFields()
+        {
+            if (_source is null)
+                return JobRequest.InvalidField(
+                    "source", "the field is required", "upload:ID, s3://bucket/key or a URL");
+            if (_taken.Contains("transform") == _taken.Contains("transforms"))
+                return JobRequest.InvalidField(
+                    "transform", "specify exactly one of transform and transforms", TransformAllowed);
+            return null;
+        }
+
+        public JobRequest ToRequest() => new(_transforms, _source, _webhook, _keep);
+
+        private static Problem? ReadString(JsonProperty field, out string? text)
+        {
+            text = field.Value.ValueKind == JsonValueKind.String ? field.Value.GetString() : null;
+            return text is null ? JobRequest.InvalidField(field.Name, "the value must be a string", "a string") : null;
+        }
+
+        private Problem? ReadRetention(JsonProperty field)
+        {
+            var isNumber = field.Value.ValueKind == JsonValueKind.Number;
+            if (!isNumber || !field.Value.TryGetInt32(out var seconds))
+                return JobRequest.InvalidField(field.Name, "the value must be an integer", "a whole number of seconds");
+            _keep = TimeSpan.FromSeconds(seconds);
+            return null;
+        }
+
+        private Problem? ReadTransforms(JsonElement transforms)
+        {
+            const string allowed = "an object that maps 1 to 16 names to transforms";
+            if (transforms.ValueKind != JsonValueKind.Object)
+                return JobRequest.InvalidField("transforms", "the value must be a JSON object", allowed);
+            foreach (var field in transforms.EnumerateObject())
+            {
+                if (ReadTransform("transforms." + Shorten(field.Name), field.Name, field.Value) is { } problem)
+                    return problem;
+            }
+            return _transforms.Count == 0
+                ? JobRequest.InvalidField("transforms", "the object is empty", allowed)
+                : null;
+        }
+
+        private Problem? ReadTransform(string field, string name, JsonElement value)
+        {
+            if (!JobTransform.IsValidName(name))
+                return JobRequest.InvalidField(field, "the transform name is not valid", JobTransform.NameAllowed);
+            if (_transforms.Exists(one => one.Name == name))
+                return JobRequest.InvalidField(field, "the transform name is used more than once", "a unique name");
+            if (_transforms.Count == JobRecord.TransformsMax)
+                return JobRequest.InvalidField(
+                    field, "too many transforms", $"at most {JobRecord.TransformsMax} transforms");
+            if (Parse(value) is not { } parsing)
+                return JobRequest.InvalidField(field, "the value is not a valid transform", TransformAllowed);
+            if (parsing.Refusal is { } refusal) return RequestHead.ToProblem(refusal) with { ClosesConnection = true };
+            _transforms.Add((name, parsing.Transform!));
+            return null;
+        }
+
+        private static TransformParseResult? Parse(JsonElement value) => value.ValueKind switch
+        {
+            JsonValueKind.String => TransformParser.Parse(value.GetString()!),
+            JsonValueKind.Object when value.EnumerateObject().All(field => IsScalar(field.Value)) =>
+                TransformParser.Parse(value.EnumerateObject().Select(
+                    field => new KeyValuePair<string, string>(field.Name, GetScalarText(field.Value)))),
+            _ => null,
+        };
+
+        private static bool IsScalar(JsonElement value) =>
+            value.ValueKind is not (JsonValueKind.Object or JsonValueKind.Array or JsonValueKind.Null);
+
+        private static string GetScalarText(JsonElement value) =>
+            value.ValueKind == JsonValueKind.String ? value.GetString()! : value.GetRawText();
+
+        private static string Shorten(string name) => name.Length <= 40 ? name : name[..40];
+    }
+}

@@ -1,0 +1,89 @@
+using Microsoft.Extensions.Options;
+using Millrace.Core.Jobs;
+using Millrace.Core.Objects;
+using Millrace.Edge.Admission;
+using Millrace.Edge.Http.Problems;
+using Millrace.Edge.Http.Uploads;
+
+namespace Millrace.Edge.Api.Jobs;
+
+/// <summary>
+/// Reads a source image that a job request references instead of including. The image is copied into the job, so later
+/// changes to the original cannot affect an accepted job.
+/// </summary>
+internal sealed class JobSourceReader(IObjectStore store, JobSourceFetcher fetching, IOptions<JobsOptions> options)
+{
+    private const string UploadScheme = "upload:";
+    private const string BucketScheme = "s3://";
+
+    /// <summary>Returns whether a source is an HTTP or HTTPS URL.</summary>
+    public static bool IsUrl(string? source) => source is not null
+        && (source.StartsWith("http:", StringComparison.OrdinalIgnoreCase)
+            || source.StartsWith("https:", StringComparison.OrdinalIgnoreCase));
+
+    /// <summary>Resolves a source reference. Returns an error if the reference is invalid or not allowed.</summary>
+    public Problem? Resolve(string tenant, string source, out JobSourceReference named)
+    {
+        named = default;
+        if (source.StartsWith(UploadScheme, StringComparison.Ordinal))
+        {
+            if (!Guid.TryParse(source.AsSpan(UploadScheme.Length), out var id)) return NotFound();
+            named = new(tenant, JobKeys.Upload(tenant, id), null);
+            return null;
+        }
+        if (source.StartsWith(BucketScheme, StringComparison.Ordinal))
+        {
+            var barred = FindInBucket(tenant, source, out var key);
+            named = new(tenant, key, null);
+            return barred;
+        }
+        if (!IsUrl(source)) return JobRequest.InvalidField(
+            "source", "the source type is not supported", DescribeAllowedSources(tenant));
+        named = new(tenant, default, source);
+        return fetching.Check(tenant, source);
+    }
+
+    /// <summary>
+    /// Returns the fetch timeout for a URL, or null for a stored object, to which the job acceptance timeout applies.
+    /// </summary>
+    public TimeSpan? GetTimeout(JobSourceReference named) => named.Url is null ? null : fetching.Timeout;
+
+    /// <summary>Reads the source image into memory and computes its hash.</summary>
+    /// <exception cref="IOException">An object store operation failed.</exception>
+    public async Task<UploadReadResult> ReadAsync(
+        JobSourceReference named, AdmissionPermit admitted, CancellationToken cancellationToken)
+    {
+        if (named.Url is { } url) return await fetching.ReadAsync(named.Tenant, url, admitted, cancellationToken);
+        await using var found = await store.GetAsync(named.Key, range: null, cancellationToken);
+        return found is null
+            ? new(null, NotFound())
+            : await ImageStreamReader.ReadAsync(found.Content, found.Head.Length, admitted, cancellationToken);
+    }
+
+    private Problem? FindInBucket(string tenant, string source, out ObjectKey key)
+    {
+        key = default;
+        var (bucket, allowed) = (options.Value.SourceBucket, DescribeAllowedSources(tenant));
+        var prefix = $"{BucketScheme}{bucket}/{JobKeys.GetSourcesPrefix(tenant)}";
+        if (bucket.Length == 0 || !source.StartsWith(prefix, StringComparison.Ordinal))
+        {
+            return Problem.Create(ProblemKinds.SourceRefused, $"The source must be {allowed}.") with
+            {
+                Parameter = "source",
+                Allowed = allowed,
+            };
+        }
+        return ObjectKey.TryParse(source[(BucketScheme.Length + bucket.Length + 1)..], out key) ? null : NotFound();
+    }
+
+    private string DescribeAllowedSources(string tenant) => options.Value.SourceBucket is { Length: > 0 } bucket
+        ? $"upload:ID, {BucketScheme}{bucket}/{JobKeys.GetSourcesPrefix(tenant)}… or the URL of an allowed source"
+        : "upload:ID or the URL of an allowed source";
+
+    private static Problem NotFound() => Problem.Create(ProblemKinds.SourceNotFound);
+}
+
+/// <summary>A resolved reference to a job's source image.</summary>
+/// <param name="Key">The object store key. Not used for a URL.</param>
+/// <param name="Url">The URL, or null if the image is in the object store.</param>
+internal readonly record struct JobSourceReference(string Tenant, ObjectKey Key, string? Url);

@@ -1,0 +1,34 @@
+using System.Security.Cryptography;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Info;
+using Millrace.Imaging.Transforms;
+using Millrace.Urls;
+
+namespace Millrace.Edge.Conversion;
+
+/// <summary>Builds the image metadata response for info URLs and <c>POST /v1/images:info</c>.</summary>
+internal static class InfoResponse
+{
+    public const string MediaType = "application/json";
+
+    /// <summary>Creates the transform that makes a kernel return the requested metadata.</summary>
+    public static Transform CreateTransform(InfoUrl info) => Transform.ForInfo(info.ToRequest().ToString());
+
+    /// <summary>
+    /// Computes the requested checksums of a source file, in hexadecimal, by algorithm name. Returns an empty
+    /// dictionary if <paramref name="info"/> is null.
+    /// </summary>
+    public static IReadOnlyDictionary<string, string> ComputeHashes(ReadOnlyMemory<byte> source, InfoUrl? info) =>
+        (info?.Hashes ?? []).ToDictionary(name => name, name => System.Convert.ToHexStringLower(
+            CryptographicOperations.HashData(new HashAlgorithmName(name.ToUpperInvariant()), source.Span)));
+
+    /// <summary>Serializes the response body.</summary>
+    /// <param name="call">The request state, with the image header, file size and checksums set.</param>
+    /// <param name="found">The kernel's result for the info transform.</param>
+    /// <exception cref="InvalidDataException">The kernel's result is not valid image metadata.</exception>
+    public static byte[] Write(ConversionContext call, InfoUrl info, ConvertedImage found) => InfoSerializer.Write(
+        info.Parts, call.Header!, call.BytesIn,
+        ImageMetadata.Read(found.Bytes.Span) ?? throw new InvalidDataException(
+        "The kernel did not return valid image metadata."),
+        call.Hashes);
+}

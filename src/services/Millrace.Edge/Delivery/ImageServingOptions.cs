@@ -1,0 +1,112 @@
+using System.ComponentModel.DataAnnotations;
+using Microsoft.Extensions.Options;
+using Millrace.Core.Identity;
+using Millrace.Urls.Signing;
+
+namespace Millrace.Edge.Delivery;
+
+/// <summary>Settings for serving images by URL. Configuration section: <c>Pictures</c>.</summary>
+public sealed record ImageServingOptions
+{
+    /// <summary>
+    /// Tenant for the server's own URLs, which are the URLs that select no tenant by host name or by <c>/t/TENANT/</c>.
+    /// Default: <c>open</c>.
+    /// </summary>
+    [Required, StringLength(IdentityNames.LengthMax)] public string Tenant { get; init; } = "open";
+
+    /// <summary>
+    /// Key and salt pairs for signing the server's own URLs. A signature from any pair is accepted. Tenants' pairs are
+    /// stored in the management service. Default: none.
+    /// </summary>
+    public IReadOnlyList<SigningPairOptions> SigningPairs { get; init; } = [];
+
+    /// <summary>Length to which signatures are truncated, in bytes. Range: 1 to 32. Default: 32.</summary>
+    [Range(1, UrlSignature.BytesMax)] public int SignatureSize { get; init; } = UrlSignature.BytesMax;
+
+    /// <summary>Signatures that are accepted without verification for the server's own URLs. Default: none.</summary>
+    public IReadOnlyList<string> TrustedSignatures { get; init; } = [];
+
+    /// <summary>
+    /// Whether the server's own URLs can be unsigned, as in <c>/unsafe/…</c>. If enabled, any client that can reach the
+    /// server can request any allowed source image at any size. Default: false; <c>--open</c> also allows unsigned
+    /// URLs.
+    /// </summary>
+    public bool AllowUnsigned { get; init; }
+
+    /// <summary>
+    /// Time for which browsers and CDNs can cache an image (<c>Cache-Control: max-age</c>). Range: 0 to 10 years.
+    /// Default: 1 year.
+    /// </summary>
+    [Range(typeof(TimeSpan), "00:00:00", "3650.00:00:00")]
+    public TimeSpan Ttl { get; init; } = TimeSpan.FromDays(365);
+
+    /// <summary>
+    /// Whether to forward the source's <c>Cache-Control</c> header, if present, instead of using <c>Ttl</c>. Default:
+    /// false.
+    /// </summary>
+    public bool PassCacheControl { get; init; }
+
+    /// <summary>
+    /// Whether responses include a <c>Link</c> header with the source URL as the canonical URL. Default: false.
+    /// </summary>
+    public bool LinkCanonical { get; init; }
+
+    /// <summary>
+    /// Whether the <c>Sec-CH-Width</c> and <c>Sec-CH-DPR</c> client hints set the default width and device pixel ratio.
+    /// Default: false.
+    /// </summary>
+    public bool ClientHints { get; init; }
+
+    /// <summary>
+    /// Origins allowed to read responses through CORS, for example <c>https://example.com</c>, or <c>*</c> for any
+    /// origin. Also applies to POST conversions. The CORS header is sent with every response, because caches reuse the
+    /// same response for image elements and scripts. Default: none, so pages can display images but scripts cannot read
+    /// them.
+    /// </summary>
+    public IReadOnlyList<string> AllowOrigins { get; init; } = [];
+
+    /// <summary>
+    /// Source URL of the fallback image for the server's own URLs. The fallback image is returned if the requested
+    /// image cannot be fetched or processed. Default: empty (no fallback).
+    /// </summary>
+    public string Fallback { get; init; } = "";
+}
+
+/// <summary>A key and salt for signing URLs. <see cref="ToString"/> reveals neither value.</summary>
+public sealed record SigningPairOptions
+{
+    /// <summary>Signing key in hexadecimal. The minimum length is 1 byte; 32 bytes are recommended.</summary>
+    public string Key { get; init; } = "";
+
+    /// <summary>Signing salt in hexadecimal. The minimum length is 1 byte; 32 bytes are recommended.</summary>
+    public string Salt { get; init; } = "";
+
+    public override string ToString() => "a signing pair";
+
+    internal bool IsValid => IsHexadecimal(Key) && IsHexadecimal(Salt);
+
+    private static bool IsHexadecimal(string text) =>
+        text.Length > 0 && text.Length % 2 == 0 && text.All(char.IsAsciiHexDigit);
+}
+
+[OptionsValidator]
+internal sealed partial class PicturesOptionsValidator : IValidateOptions<ImageServingOptions>;
+
+/// <summary>Validates the signing pairs and allowed origins in <see cref="ImageServingOptions"/>.</summary>
+internal sealed class ImageServingListsValidator : IValidateOptions<ImageServingOptions>
+{
+    public ValidateOptionsResult Validate(string? name, ImageServingOptions options)
+    {
+        if (!options.SigningPairs.All(pair => pair.IsValid))
+            return ValidateOptionsResult.Fail("SigningPairs: each pair must have a Key and a Salt in hexadecimal.");
+        var wrong = options.AllowOrigins.FirstOrDefault(origin => !IsOrigin(origin));
+        return wrong is null
+            ? ValidateOptionsResult.Success
+            : ValidateOptionsResult.Fail(
+                $"AllowOrigins: '{wrong}' is not valid. Use * or an origin such as https://example.com.");
+    }
+
+    private static bool IsOrigin(string text) => text == "*"
+        || (Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Scheme is "http" or "https"
+            && url.GetLeftPart(UriPartial.Authority) == text);
+}

@@ -1,0 +1,63 @@
+using Millrace.Imaging.Formats;
+
+namespace Millrace.Edge.Dispatch.State;
+
+/// <summary>The speed and failure statistics of one worker in a <see cref="WorkerSpeedTable"/>.</summary>
+internal sealed class WorkerSpeed
+{
+    /// <summary>
+    /// The number of samples required before a format's mean is used. The time per megapixel varies tenfold between
+    /// photographs, and a worker's first conversions are slow.
+    /// </summary>
+    private const int MinSamples = 40;
+
+    /// <summary>The smoothing divisor of the moving average. Each new sample has a weight of 1/N.</summary>
+    private const int SmoothingDivisor = 64;
+
+    // The means are logarithmic, so an image that takes ten times as long has no more influence than one that takes a
+    // tenth of the time.
+    private readonly Dictionary<ImageFormat, (double Mean, int Count)> _formats = [];
+    private double _failures;
+    private TimeSpan _failedAt;
+
+    public bool IsConnected { get; set; } = true;
+
+    public bool IsSkipped { get; set; }
+
+    public TimeSpan AdmittedAt { get; set; }
+
+    /// <summary>The decayed failure count as of the last computation.</summary>
+    public double Failures { get; private set; }
+
+    public double? Ratio { get; private set; }
+
+    public bool IsSlow => Ratio > WorkerSpeedTable.SlowAbove;
+
+    public void RecordSample(ImageFormat format, double msPerMegapixel)
+    {
+        var (mean, count) = _formats.GetValueOrDefault(format);
+        var over = Math.Min(count + 1, SmoothingDivisor);
+        _formats[format] = (mean + ((Math.Log(msPerMegapixel) - mean) / over), count + 1);
+    }
+
+    public void RecordFailure(TimeSpan now)
+    {
+        _failures = GetDecayedFailures(now) + 1;
+        _failedAt = now;
+    }
+
+    /// <summary>Returns the worker's geometric mean for a format, or null if there are too few samples.</summary>
+    public double? GetMean(ImageFormat format) =>
+        _formats.TryGetValue(format, out var known) && known.Count >= MinSamples ? Math.Exp(known.Mean) : null;
+
+    public void Compute(Dictionary<ImageFormat, double?> medians, TimeSpan now)
+    {
+        Failures = GetDecayedFailures(now);
+        var logs = medians.Where(median => median.Value > 0 && GetMean(median.Key) > 0)
+            .Select(median => Math.Log(GetMean(median.Key)!.Value / median.Value!.Value)).ToArray();
+        Ratio = logs.Length == 0 ? null : Math.Exp(logs.Average());
+    }
+
+    private double GetDecayedFailures(TimeSpan now) =>
+        _failures * Math.Pow(0.5, (now - _failedAt) / WorkerSpeedTable.FailureHalfLife);
+}

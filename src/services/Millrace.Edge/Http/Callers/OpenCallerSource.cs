@@ -1,0 +1,29 @@
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Options;
+using Millrace.Core.Identity;
+
+namespace Millrace.Edge.Http.Callers;
+
+/// <summary>
+/// Accepts every request without authentication and trusts the tenant that the client names. Use this only on a
+/// loopback address.
+/// </summary>
+internal sealed class OpenCallerSource(IOptions<OpenOptions> options) : ICallerSource
+{
+    public ValueTask<CallerResult> ReadAsync(HttpContext context)
+    {
+        var tenant = TenantHeader.Default;
+        var problem = options.Value.HonoursTenantHeader ? TenantHeader.Read(context.Request, out tenant) : null;
+        return new(new CallerResult(new Caller(tenant, null, KeyScopes.All, null, null), problem));
+    }
+}
+
+/// <summary>Settings for running without API keys. Configuration section: <c>Edge:Open</c>.</summary>
+public sealed record OpenOptions
+{
+    /// <summary>
+    /// Whether the <c>Millrace-Tenant</c> header selects the tenant. If false, all requests belong to the tenant
+    /// <c>open</c>. Default: true.
+    /// </summary>
+    public bool HonoursTenantHeader { get; init; } = true;
+}

@@ -1,0 +1,40 @@
+using Microsoft.AspNetCore.Http;
+
+namespace Millrace.Management.Callers;
+
+/// <summary>
+/// Middleware that enforces each endpoint's <see cref="AccessPolicy"/>. The caller is authenticated and authorized
+/// before the request is read.
+/// </summary>
+internal sealed class ManagementAuthMiddleware(
+    OperatorAuthenticator operators, TenantAuthenticator tenants, ClusterAuthenticator cluster,
+    DatabaseErrorHandler trouble)
+{
+    /// <summary>
+    /// Forwards or rejects a request. Requests to endpoints without a management policy pass through.
+    /// </summary>
+    public Task HandleAsync(HttpContext context, RequestDelegate next)
+    {
+        var access = context.GetEndpoint()?.Metadata.GetMetadata<AccessPolicy>();
+        return access is null or { Of: CallerKind.Everybody }
+            ? next(context)
+            : trouble.GuardAsync(context, () => CheckAsync(context, access, next));
+    }
+
+    private async Task CheckAsync(HttpContext context, AccessPolicy access, RequestDelegate next)
+    {
+        var reading = access.Of switch
+        {
+            CallerKind.Operator => await operators.AuthenticateAsync(context, access.Role),
+            CallerKind.Tenant => await tenants.AuthenticateAsync(context),
+            _ => cluster.Authenticate(context),
+        };
+        if (reading.Problem is { } problem)
+        {
+            await ProblemWriter.WriteAsync(context, problem);
+            return;
+        }
+        if (reading.Caller is { } caller) context.Features.Set(caller);
+        await next(context);
+    }
+}

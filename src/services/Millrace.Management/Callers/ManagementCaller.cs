@@ -1,0 +1,33 @@
+using Microsoft.AspNetCore.Http;
+using Millrace.Core.Identity;
+using Millrace.Management.Operators;
+
+namespace Millrace.Management.Callers;
+
+/// <summary>
+/// The authenticated caller, which <see cref="ManagementAuthMiddleware"/> stores as a request feature.
+/// </summary>
+internal sealed record ManagementCaller
+{
+    /// <summary>The operator, or null if the caller is a tenant.</summary>
+    public Operator? Operator { get; init; }
+
+    /// <summary>The tenant's API key, or null if the caller is an operator.</summary>
+    public KeyEntry? Key { get; init; }
+
+    /// <summary>The caller's name in the audit log.</summary>
+    public string Actor => Operator?.Name ?? "key:" + Key!.Id;
+
+    /// <summary>Returns the caller of an authenticated request.</summary>
+    /// <exception cref="InvalidOperationException">The endpoint allows anonymous access.</exception>
+    public static ManagementCaller From(HttpContext context) => context.Features.Get<ManagementCaller>()
+        ?? throw new InvalidOperationException($"The request to {context.Request.Path} has no authenticated caller.");
+}
+
+/// <summary>The result of authenticating a request.</summary>
+/// <param name="Caller">The caller. Null on failure and for requests that use the cluster secret.</param>
+/// <param name="Problem">The error to return, or null on success.</param>
+internal readonly record struct ManagementAuthResult(ManagementCaller? Caller, Problem? Problem)
+{
+    public static ManagementAuthResult Failure(Problem problem) => new(null, problem);
+}

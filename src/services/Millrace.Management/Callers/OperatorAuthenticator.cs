@@ -1,0 +1,66 @@
+using System.Security.Cryptography;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Options;
+using Millrace.Management.Operators;
+using Millrace.Management.Responses;
+
+namespace Millrace.Management.Callers;
+
+/// <summary>
+/// Authenticates operators by a token stored in the database, the owner token file, or an OIDC token.
+/// </summary>
+internal sealed class OperatorAuthenticator
+{
+    private readonly OperatorTokens _tokens;
+    private readonly OidcTokenValidator _oidc;
+    private readonly InvalidKeyLimiter _wrong;
+    private readonly byte[]? _owner;
+
+    /// <summary>Reads the owner token file, if one is configured.</summary>
+    public OperatorAuthenticator(
+        OperatorTokens tokens, OidcTokenValidator oidc, InvalidKeyLimiter wrong, IOptions<CallerOptions> options)
+    {
+        (_tokens, _oidc, _wrong) = (tokens, oidc, wrong);
+        var file = options.Value.OwnerFile;
+        if (file.Length > 0) _owner = Bearer.ComputeHash(CallerSecretFiles.Read(file));
+    }
+
+    /// <summary>Authenticates the operator and checks that the operator has at least the given role.</summary>
+    public async ValueTask<ManagementAuthResult> AuthenticateAsync(HttpContext context, OperatorRole least)
+    {
+        if (Bearer.GetToken(context.Request) is not { } token)
+            return ManagementAuthResult.Failure(CreateMissingTokenProblem());
+        var found = _wrong.IsExhausted(context.Connection.RemoteIpAddress)
+            ? null
+            : await FindAsync(token, context.RequestAborted);
+        if (found is null) return RejectInvalidToken(context);
+        return found.Role >= least
+            ? new(new ManagementCaller { Operator = found }, null)
+            : ManagementAuthResult.Failure(Problem.Create(
+                ProblemKinds.RoleMissing, $"This operation requires the '{least.Name()}' role.") with
+            {
+                Challenge = Bearer.Realm + ", error=\"insufficient_scope\"",
+                ClosesConnection = true,
+            });
+    }
+
+    private async ValueTask<Operator?> FindAsync(string token, CancellationToken cancellationToken)
+    {
+        var hash = Bearer.ComputeHash(token);
+        if (_owner is not null && CryptographicOperations.FixedTimeEquals(hash, _owner))
+            return new Operator("token:owner-file", OperatorRole.Owner);
+        if (OperatorTokens.IsToken(token)) return await _tokens.FindAsync(token, cancellationToken);
+        return await _oidc.FindAsync(token);
+    }
+
+    private static Problem CreateMissingTokenProblem() =>
+        Problem.Create(ProblemKinds.TokenMissing) with { Challenge = Bearer.Realm, ClosesConnection = true };
+
+    private ManagementAuthResult RejectInvalidToken(HttpContext context)
+    {
+        var wait = _wrong.Record(context.Connection.RemoteIpAddress);
+        return ManagementAuthResult.Failure(wait == TimeSpan.Zero
+            ? Problem.Create(ProblemKinds.TokenUnknown) with { Challenge = Bearer.Invalid, ClosesConnection = true }
+            : Problem.Create(ProblemKinds.TooManyWrongKeys) with { RetryAfter = wait, ClosesConnection = true });
+    }
+}

@@ -1,0 +1,69 @@
+using Microsoft.AspNetCore.Http;
+using Millrace.Core.Identity;
+using Millrace.Management.Responses;
+
+namespace Millrace.Management.Callers;
+
+/// <summary>
+/// Authenticates tenants by API key. Keys are read directly from the database, so changes such as revocations take
+/// effect immediately.
+/// </summary>
+internal sealed class TenantAuthenticator(IIdentityFeed feed, InvalidKeyLimiter wrong, TimeProvider time)
+{
+    // Uses the sender role so that this reader is not counted as a live edge.
+    private static readonly IdentityReader Self = new("management", IdentityRole.Sender);
+
+    private static Problem MissingKeyProblem =>
+        Problem.Create(ProblemKinds.KeyMissing) with { Challenge = Bearer.Realm, ClosesConnection = true };
+
+    /// <summary>Authenticates the API key and checks that the key has the <c>account</c> scope.</summary>
+    public async ValueTask<ManagementAuthResult> AuthenticateAsync(HttpContext context)
+    {
+        if (Bearer.GetToken(context.Request) is not { } token)
+            return ManagementAuthResult.Failure(MissingKeyProblem);
+        var address = context.Connection.RemoteIpAddress;
+        if (!ApiKeyFormat.IsWellFormed(token) || wrong.IsExhausted(address)) return RejectInvalidKey(context);
+        try
+        {
+            return Authorize(context, await feed.FindKeyAsync(Self, KeyHash.Compute(token), context.RequestAborted));
+        }
+        catch (IdentityFeedException)
+        {
+            return ManagementAuthResult.Failure(Problem.Create(ProblemKinds.DatabaseUnavailable) with
+            {
+                RetryAfter = TimeSpan.FromSeconds(1),
+                ClosesConnection = true,
+            });
+        }
+    }
+
+    private ManagementAuthResult Authorize(HttpContext context, IReadOnlyList<IdentityEntry> found)
+    {
+        var key = found.OfType<KeyEntry>().FirstOrDefault();
+        var tenant = found.OfType<TenantEntry>().FirstOrDefault();
+        var isLive = key is { IsRemoved: false } && !(key.ExpiresAt <= time.GetUtcNow())
+            && tenant is { IsRemoved: false, State: not TenantState.Deleted };
+        if (!isLive) return RejectInvalidKey(context);
+        if (tenant!.State == TenantState.Suspended)
+            return ManagementAuthResult.Failure(
+                Problem.Create(ProblemKinds.TenantSuspended) with { ClosesConnection = true });
+        return key!.Scopes.HasFlag(KeyScopes.Account)
+            ? new(new ManagementCaller { Key = key }, null)
+            : ManagementAuthResult.Failure(CreateMissingScopeProblem());
+    }
+
+    private ManagementAuthResult RejectInvalidKey(HttpContext context)
+    {
+        var wait = wrong.Record(context.Connection.RemoteIpAddress);
+        return ManagementAuthResult.Failure(wait == TimeSpan.Zero
+            ? Problem.Create(ProblemKinds.KeyUnknown) with { Challenge = Bearer.Invalid, ClosesConnection = true }
+            : Problem.Create(ProblemKinds.TooManyWrongKeys) with { RetryAfter = wait, ClosesConnection = true });
+    }
+
+    private static Problem CreateMissingScopeProblem() =>
+        Problem.Create(ProblemKinds.ScopeMissing, "This operation requires the 'account' scope.") with
+        {
+            Challenge = Bearer.Realm + ", error=\"insufficient_scope\", scope=\"account\"",
+            ClosesConnection = true,
+        };
+}

@@ -1,0 +1,76 @@
+using System.Collections.Concurrent;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.Options;
+using Millrace.Core.Identity;
+using Millrace.Management.Store;
+
+namespace Millrace.Management.Feed;
+
+/// <summary>
+/// Tracks feed readers in the database, to count live edges across all management replicas. A reader's heartbeat is
+/// written at most four times per <see cref="StoreOptions.ReaderLifetime"/>, so the database load does not grow with
+/// the request rate.
+/// </summary>
+internal sealed class FeedReaderRegistry(IOptions<StoreOptions> options, TimeProvider time)
+{
+    private const int ReadersMax = 10_000;
+
+    private readonly ConcurrentDictionary<string, DateTimeOffset> _lastHeartbeats = new();
+    private readonly TimeSpan _lifetime = options.Value.ReaderLifetime;
+    private readonly Lock _lock = new();
+    private (DateTimeOffset At, int Edges) _counted = (DateTimeOffset.MinValue, 1);
+
+    /// <summary>Records a reader's heartbeat, or removes the reader if it is shutting down.</summary>
+    /// <returns>
+    /// The number of live edges, including the reader if it is an edge that is not shutting down. At least 1.
+    /// </returns>
+    public async Task<int> CountAsync(ManagementDb db, IdentityReader reader, CancellationToken cancellationToken)
+    {
+        var now = time.GetUtcNow();
+        if (reader.IsLeaving)
+        {
+            // Mark the heartbeat as recent, so that a request still in flight does not register the reader again.
+            _lastHeartbeats[reader.Id] = now;
+            await db.Readers.Where(row => row.Id == reader.Id).ExecuteDeleteAsync(cancellationToken);
+            lock (_lock) _counted.At = DateTimeOffset.MinValue;
+        }
+        else if (IsDue(reader.Id, now))
+        {
+            await WriteHeartbeatAsync(db, reader, now, cancellationToken);
+            lock (_lock) _counted.At = DateTimeOffset.MinValue;
+        }
+        lock (_lock)
+        {
+            if (now - _counted.At < _lifetime / 8 && now >= _counted.At) return _counted.Edges;
+        }
+        var since = now - _lifetime;
+        var edges = await db.Readers.CountAsync(
+            row => row.Role != IdentityRole.Sender && row.SeenAt > since, cancellationToken);
+        lock (_lock) _counted = (now, Math.Max(1, edges));
+        return Math.Max(1, edges);
+    }
+
+    private bool IsDue(string reader, DateTimeOffset now)
+    {
+        var before = now - (_lifetime / 4);
+        if (_lastHeartbeats.TryGetValue(reader, out var told) && told > before && told <= now) return false;
+        if (_lastHeartbeats.Count >= ReadersMax) _lastHeartbeats.Clear();
+        _lastHeartbeats[reader] = now;
+        return true;
+    }
+
+    private async Task WriteHeartbeatAsync(
+        ManagementDb db, IdentityReader reader, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        var gone = now - (_lifetime * 10);
+        await db.Readers.Where(row => row.SeenAt < gone).ExecuteDeleteAsync(cancellationToken);
+        // This upsert works in both SQLite and PostgreSQL, and is safe if two replicas run it concurrently.
+        await db.Database.ExecuteSqlAsync(
+            $"""
+             INSERT INTO readers ("Id", "Role", "SeenAt")
+             VALUES ({reader.Id}, {(int)reader.Role}, {now.ToUnixTimeMilliseconds()})
+             ON CONFLICT ("Id") DO UPDATE SET "Role" = excluded."Role", "SeenAt" = excluded."SeenAt"
+             """,
+            cancellationToken);
+    }
+}

@@ -1,0 +1,44 @@
+using Millrace.Management.Audit;
+using Millrace.Management.Keys;
+using Millrace.Management.Operators;
+using Millrace.Management.Plans;
+using Millrace.Management.Routes;
+using Millrace.Management.Team;
+using Millrace.Management.Tenants;
+
+namespace Millrace.Management;
+
+/// <summary>Maps the operator and tenant endpoints of the management API.</summary>
+internal sealed class ManagementApi(
+    TenantRepository tenants, KeyRepository keys, PlanRepository plans, ExtrasRepository extras, AuditReader audit,
+    OperatorTokens tokens)
+{
+    private readonly TenantEndpoints _tenants = new(tenants, plans);
+
+    /// <summary>Maps both the operator endpoints and the tenant self-service endpoints.</summary>
+    public void Map(RouteTable routes)
+    {
+        _tenants.Map(routes);
+        MapTenantResources(routes, TenantRoute.Admin);
+        new ExtrasEndpoints(extras, tenants).MapOperatorOnly(routes);
+        new PlanEndpoints(plans).Map(routes);
+        new AuditEndpoints(audit).Map(routes);
+        new OperatorEndpoints(tokens).Map(routes);
+        MapAccountEndpoints(routes);
+    }
+
+    /// <summary>Maps only the tenant self-service endpoints under <c>/v1/account</c>.</summary>
+    public void MapAccountEndpoints(RouteTable routes)
+    {
+        _tenants.MapAccountEndpoint(routes);
+        MapTenantResources(routes, TenantRoute.Account);
+    }
+
+    private void MapTenantResources(RouteTable routes, TenantRoute at)
+    {
+        new KeyEndpoints(keys).Map(routes, at);
+        new SigningPairEndpoints(extras).Map(routes, at);
+        new WebhookConfigEndpoints(extras).Map(routes, at);
+        new ExtrasEndpoints(extras, tenants).Map(routes, at);
+    }
+}

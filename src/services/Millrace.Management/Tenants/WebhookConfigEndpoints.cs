@@ -1,0 +1,106 @@
+using System.Security.Cryptography;
+using Microsoft.AspNetCore.Http;
+using Millrace.Core.Identity;
+using Millrace.Management.Responses;
+using Millrace.Management.Routes;
+
+namespace Millrace.Management.Tenants;
+
+/// <summary>
+/// The API for managing a tenant's webhook endpoints. Signing secrets are generated here and returned only once.
+/// </summary>
+internal sealed class WebhookConfigEndpoints(ExtrasRepository extras)
+{
+    private const int SecretBytes = 32;
+
+    public void Map(RouteTable routes, TenantRoute at)
+    {
+        var map = new OperationMap(routes, at.Prefix + "/endpoints", TenantJson.Default);
+        map.Get("", at.Read, new(at.GetOperationId("list", "Endpoints"), "List webhook endpoints")
+        {
+            ResponseType = TenantJson.Default.PageEndpointForm,
+            IsList = true,
+            LimitDefault = ApiRequest.LimitMax,
+            Problems = [ProblemKinds.ResourceNotFound],
+        }, ListAsync);
+        map.Put<EndpointBody>("/{endpoint}", at.Write, new(
+            at.GetOperationId("put", "Endpoint"), "Create or update a webhook endpoint")
+        {
+            Description = "For a new endpoint, the response includes the signing secret. An update does not change "
+                + "the secrets.",
+            ResponseType = TenantJson.Default.EndpointForm,
+            Problems = [ProblemKinds.ResourceNotFound, ProblemKinds.InvalidState],
+        }, PutAsync);
+        map.Post("/{endpoint}:rotate", at.Write, new(
+            at.GetOperationId("rotate", "Endpoint"), "Rotate the signing secret of a webhook endpoint")
+        {
+            Description = "Generates a new secret. Webhooks are then signed with both the new secret and the previous "
+                + "one. Any older secret is removed.",
+            ResponseType = TenantJson.Default.EndpointForm,
+            Problems = [ProblemKinds.ResourceNotFound, ProblemKinds.InvalidState],
+        }, RotateAsync);
+        map.Delete("/{endpoint}", at.Write, new(at.GetOperationId("delete", "Endpoint"), "Delete a webhook endpoint")
+        {
+            Status = StatusCodes.Status204NoContent,
+            Problems = [ProblemKinds.ResourceNotFound],
+        }, DeleteAsync);
+    }
+
+    private async Task<ApiResponse> ListAsync(ApiRequest call)
+    {
+        if (call.ReadPage(out var page, ApiRequest.LimitMax) is { } problem) return problem;
+        var found = await extras.FindAsync(call.Tenant, call.RequestAborted);
+        return found.Error is { } refusal ? ManagementErrors.ToProblem(refusal) : ApiResponse.Json(
+            Pages.Create(page, [.. found.Value!.Endpoints.Select(EndpointForm.From)], endpoint => endpoint.Name),
+            TenantJson.Default.PageEndpointForm);
+    }
+
+    private Task<ApiResponse> PutAsync(ApiRequest call, EndpointBody body)
+    {
+        var name = call.GetRouteValue("endpoint");
+        var fresh = GenerateSecret();
+        return SetAsync(call, name, fresh, before => new TenantEndpoint(
+            name, body.Url, body.Types, before?.Secrets ?? [fresh]));
+    }
+
+    private Task<ApiResponse> RotateAsync(ApiRequest call)
+    {
+        var fresh = GenerateSecret();
+        return SetAsync(call, call.GetRouteValue("endpoint"), fresh, before => before is null
+            ? ManagementError.NotFound("webhook endpoint")
+            : before with { Secrets = [fresh, before.Secrets[0]] });
+    }
+
+    private async Task<ApiResponse> DeleteAsync(ApiRequest call)
+    {
+        var name = call.GetRouteValue("endpoint");
+        var outcome = await extras.UpdateAsync(
+            call.Caller.Actor, call.Tenant,
+            before => before with { Endpoints = [.. before.Endpoints.Where(each => each.Name != name)] },
+            null, call.RequestAborted);
+        return outcome.Error is { } refusal ? ManagementErrors.ToProblem(refusal) : ApiResponse.NoContent;
+    }
+
+    // The edit may be retried. The result of the last attempt is the stored value.
+    private async Task<ApiResponse> SetAsync(
+        ApiRequest call, string name, string fresh, Func<TenantEndpoint?, Outcome<TenantEndpoint>> edit)
+    {
+        TenantEndpoint? made = null;
+        var outcome = await extras.UpdateAsync(
+            call.Caller.Actor, call.Tenant,
+            before =>
+            {
+                var edited = edit(before.Endpoints.FirstOrDefault(each => each.Name == name));
+                if (edited.Error is { } refused) return refused;
+                made = edited.Value!;
+                return before with { Endpoints = [.. before.Endpoints.Where(each => each.Name != name), made] };
+            },
+            null, call.RequestAborted);
+        if (outcome.Error is { } refusal) return ManagementErrors.ToProblem(refusal);
+        var told = made!.Secrets.Contains(fresh) ? fresh : null;
+        return ApiResponse.Json(EndpointForm.From(made, told), TenantJson.Default.EndpointForm);
+    }
+
+    private static string GenerateSecret() =>
+        "whsec_" + Convert.ToBase64String(RandomNumberGenerator.GetBytes(SecretBytes));
+}

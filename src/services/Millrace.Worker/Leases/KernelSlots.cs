@@ -1,0 +1,256 @@
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+using Millrace.Core.Tickets;
+using Millrace.Worker.Edges;
+using Millrace.Worker.Pool;
+
+namespace Millrace.Worker.Leases;
+
+/// <summary>
+/// Manages the worker's conversion slots and derives its lease credit from them. The credit is one ticket per kernel,
+/// plus one whose source image is fetched in advance. It is reduced while edges report the worker as slow. Leases that
+/// no longer need a regular kernel are excluded from the count, up to a limit, so that images in quarantine or in
+/// delivery do not leave kernels idle. Thread-safe.
+/// </summary>
+internal sealed partial class KernelSlots
+{
+    /// <summary>
+    /// The credit is reduced when the worker is more than this many times slower than the fleet median.
+    /// </summary>
+    public const double SlowAbove = 2;
+
+    /// <summary>The full credit is restored when the worker's relative slowness falls below this value.</summary>
+    public const double RecoversBelow = 1.5;
+
+    private readonly Lock _lock = new();
+    private readonly EdgePaces _paces;
+    private readonly ILogger _logger;
+    private readonly int _full;
+    private readonly int _excludedLeasesMax;
+    private int _excludedLeases;
+    private bool _isSlow;
+
+    public KernelSlots(
+        IOptions<KernelPoolOptions> pool, EdgePaces paces, LeaseMetrics metrics, ILogger<KernelSlots> logger)
+    {
+        _paces = paces;
+        _logger = logger;
+        _full = pool.Value.Kernels + 1;
+        Bytes = new LaneLimiter(_full);
+        Kernels = new LaneLimiter(pool.Value.Kernels);
+        Quarantine = new QueueLimiter(pool.Value.QuarantineKernels, pool.Value.QuarantineQueueMax);
+        _excludedLeasesMax = _full + Quarantine.Capacity;
+        Credit = new LeaseCredit(_full);
+        metrics.Observe(() => Credit.Tickets, () => paces.Slowest, () => Quarantine.InUse);
+    }
+
+    /// <summary>The lease credit that the queue applies to this worker.</summary>
+    public LeaseCredit Credit { get; }
+
+    /// <summary>
+    /// Limits the source images held in memory to one more than the number of kernels, so that the next image is ready
+    /// when a kernel becomes free.
+    /// </summary>
+    internal LaneLimiter Bytes { get; }
+
+    /// <summary>Limits concurrent conversions in regular kernels.</summary>
+    internal LaneLimiter Kernels { get; }
+
+    /// <summary>
+    /// Limits concurrent conversions in quarantine kernels, and the number of images waiting for one.
+    /// </summary>
+    internal QueueLimiter Quarantine { get; }
+
+    /// <summary>Excludes a lease from the credit because it no longer needs a regular kernel.</summary>
+    public void ExcludeLease() => UpdateCredit(1);
+
+    /// <summary>Reverses <see cref="ExcludeLease"/> when the lease ends or needs a regular kernel again.</summary>
+    public void EndExclusion() => UpdateCredit(-1);
+
+    /// <summary>Recomputes the credit from the latest slowness reports.</summary>
+    public void Refresh() => UpdateCredit(0);
+
+    /// <summary>Returns whether the worker counts as slow, applying hysteresis based on the previous state.</summary>
+    public static bool IsSlow(bool before, double pace) => before ? pace >= RecoversBelow : pace > SlowAbove;
+
+    private void UpdateCredit(int elsewhere)
+    {
+        lock (_lock)
+        {
+            _excludedLeases += elsewhere;
+            var pace = _paces.Slowest;
+            var isSlow = IsSlow(_isSlow, pace);
+            var own = isSlow ? Math.Max(1, (int)(_full / pace)) : _full;
+            if (isSlow != _isSlow) LogSlownessChange(isSlow, pace, own);
+            _isSlow = isSlow;
+            var tickets = own + Math.Min(_excludedLeases, _excludedLeasesMax);
+            if (tickets != Credit.Tickets) Credit.Tickets = tickets;
+        }
+    }
+
+    private void LogSlownessChange(bool isSlow, double pace, int tickets)
+    {
+        if (isSlow) LogSlow(pace, tickets);
+        else LogRecovered(pace);
+    }
+
+    [LoggerMessage(2023, LogLevel.Warning,
+        "Edges report this worker as {Pace:0.#} times slower than the fleet median; limiting it to {Tickets} "
+        + "concurrent tickets")]
+    private partial void LogSlow(double pace, int tickets);
+
+    [LoggerMessage(2024, LogLevel.Information,
+        "This worker is no longer slow ({Pace:0.#} times the fleet median); restoring its full concurrency")]
+    private partial void LogRecovered(double pace);
+}
+
+/// <summary>
+/// The slots that one leased image holds in <see cref="KernelSlots"/>. An image holds either a memory slot followed by
+/// a regular kernel slot, or only a quarantine slot. Not thread-safe.
+/// </summary>
+/// <param name="wait">Cancels all waits.</param>
+/// <param name="waitLimit">An optional timeout on waits for a regular kernel. It is disposed with this object.</param>
+/// <param name="lent">
+/// A memory slot borrowed from the image's job and reused by the job's later transforms. This object releases it only
+/// when the image moves to quarantine.
+/// </param>
+internal sealed class KernelSlot(
+    KernelSlots all, Lane lane, CancellationToken wait, KernelWaitLimit? waitLimit = null, LanePermit? lent = null)
+    : IDisposable
+{
+    private readonly bool _isLent = lent is not null;
+    private LanePermit? _bytes = lent;
+    private QueuePermit? _quarantine;
+    private Task _keepsQuarantine = Task.CompletedTask;
+    private bool _isExcluded;
+
+    /// <summary>Whether the image has acquired a quarantine slot.</summary>
+    public bool IsQuarantined => _quarantine is not null;
+
+    private CancellationToken WaitToken => waitLimit?.Token ?? wait;
+
+    /// <summary>Waits for a memory slot, which is required before the source image is fetched.</summary>
+    public async Task AcquireMemorySlotAsync() => _bytes = await all.Bytes.EnterAsync(lane, WaitToken);
+
+    /// <summary>Waits for a regular kernel slot.</summary>
+    /// <param name="isBrief">
+    /// Whether the conversion is short enough to use the slot reserved for interactive work.
+    /// </param>
+    /// <param name="isBegun">
+    /// Whether the image goes to the front of its lane because its job has already started.
+    /// </param>
+    /// <returns>A permit that releases the slot when it is disposed.</returns>
+    public Task<LanePermit> AcquireKernelSlotAsync(bool isBrief, bool isBegun) =>
+        all.Kernels.EnterAsync(lane, WaitToken, isBrief, isBegun);
+
+    /// <summary>Releases the memory slot immediately and waits for a quarantine slot.</summary>
+    /// <returns>False if the quarantine queue is full.</returns>
+    public async Task<bool> TryEnterQuarantineAsync()
+    {
+        ReleaseRegularSlot();
+        _quarantine ??= await all.Quarantine.EnterAsync(wait);
+        return IsQuarantined;
+    }
+
+    /// <summary>Releases the quarantine slot because the image's strikes have been lifted.</summary>
+    public void LeaveQuarantine()
+    {
+        _quarantine?.Dispose();
+        _quarantine = null;
+        if (_isExcluded) all.EndExclusion();
+        _isExcluded = false;
+    }
+
+    /// <summary>
+    /// Delays the release of the quarantine slot until the task completes, so that a waiting request for the same image
+    /// can benefit from this image's acquittal.
+    /// </summary>
+    public void KeepQuarantineUntil(Task known) => _keepsQuarantine = known;
+
+    /// <summary>Releases the slots because the image no longer needs any kernel.</summary>
+    public void ReleaseSlots()
+    {
+        ReleaseRegularSlot();
+        _ = EndQuarantineAsync();
+    }
+
+    /// <inheritdoc cref="KernelWaitLimit.Pause"/>
+    public void Pause() => waitLimit?.Pause();
+
+    /// <inheritdoc cref="KernelWaitLimit.Resume"/>
+    public void Resume() => waitLimit?.Resume();
+
+    public void Dispose()
+    {
+        if (!_isLent) _bytes?.Dispose();
+        _ = EndQuarantineAsync();
+        if (_isExcluded) all.EndExclusion();
+        _isExcluded = false;
+        waitLimit?.Dispose();
+    }
+
+    private async Task EndQuarantineAsync()
+    {
+        await _keepsQuarantine;
+        _quarantine?.Dispose();
+    }
+
+    private void ReleaseRegularSlot()
+    {
+        _bytes?.Dispose();
+        if (!_isExcluded) all.ExcludeLease();
+        _isExcluded = true;
+    }
+}
+
+/// <summary>
+/// Limits how long a ticket waits for a regular kernel before it is requeued for another worker. Time spent fetching
+/// the source image is excluded, because another worker would need the same time. Not thread-safe.
+/// </summary>
+internal sealed class KernelWaitLimit : IDisposable
+{
+    private readonly CancellationTokenSource _timeout;
+    private readonly CancellationTokenSource _linked;
+    private readonly TimeProvider _time;
+    private readonly TimeSpan? _limit;
+    private TimeSpan _waited;
+    private long _since;
+    private bool _isPaused;
+
+    /// <summary>Starts the timer.</summary>
+    /// <param name="most">The limit on the total wait time, or null for no limit.</param>
+    /// <param name="wait">An additional token that cancels the waits.</param>
+    public KernelWaitLimit(TimeSpan? most, TimeProvider time, CancellationToken wait)
+    {
+        (_limit, _time, _since) = (most, time, time.GetTimestamp());
+        _timeout = new CancellationTokenSource(most ?? Timeout.InfiniteTimeSpan, time);
+        _linked = CancellationTokenSource.CreateLinkedTokenSource(_timeout.Token, wait);
+    }
+
+    /// <summary>A token that is cancelled when the limit is reached or the caller cancels.</summary>
+    public CancellationToken Token => _linked.Token;
+
+    /// <summary>Pauses the timer while the image is being fetched or is waiting for a quarantine kernel.</summary>
+    public void Pause()
+    {
+        if (_isPaused) return;
+        _isPaused = true;
+        _timeout.CancelAfter(Timeout.InfiniteTimeSpan);
+        _waited += _time.GetElapsedTime(_since);
+    }
+
+    /// <summary>Resumes the timer when the image waits for a regular kernel again.</summary>
+    public void Resume()
+    {
+        if (_limit is not { } most) return;
+        _isPaused = false;
+        _since = _time.GetTimestamp();
+        _timeout.CancelAfter(_waited < most ? most - _waited : TimeSpan.Zero);
+    }
+
+    public void Dispose()
+    {
+        _linked.Dispose();
+        _timeout.Dispose();
+    }
+}

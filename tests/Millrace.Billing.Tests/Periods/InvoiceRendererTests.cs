@@ -1,0 +1,68 @@
+using Millrace.Billing.Periods;
+using Millrace.Billing.Rating;
+using Millrace.Core.Plans;
+
+namespace Millrace.Billing.Tests.Periods;
+
+/// <summary>
+/// What a version of the invoices' forms writes never changes: months that were frozen with it are made again.
+/// </summary>
+public sealed class InvoiceRendererTests
+{
+    [Theory]
+    [InlineData(1, "9ae62e506b54ada3", "1d79d7e5b9273e76", "86b308a526afcfd3")]
+    public void Write_OfAVersion_IsTheSameBytesForEver(int version, string json, string csv, string html)
+    {
+        var made = InvoiceRenderer.Render(Sample(), version);
+
+        Assert.Equal((json, csv, html), (Hash(made.Json), Hash(made.Csv), Hash(made.Html)));
+    }
+
+    [Fact]
+    public void Latest_IsHeldByTheTestAbove()
+    {
+        var held = typeof(InvoiceRendererTests).GetMethod(nameof(Write_OfAVersion_IsTheSameBytesForEver))!
+            .GetCustomAttributesData().Count(attribute => attribute.AttributeType == typeof(InlineDataAttribute));
+
+        Assert.Equal(InvoiceRenderer.Latest, held);
+    }
+
+    private static string Hash(byte[] bytes) => SmallObjects.Hash(bytes)[..16];
+
+    // Every kind of line, every unit that there was with the first version, and text that must be made safe.
+    private static Invoice Sample() => new()
+    {
+        Number = "M00000042",
+        Period = "2026-11",
+        Date = "2026-12-01",
+        Seller = "Mill & Race\n1 <Water> Lane",
+        Tenant = "=acme, \"inc\"",
+        Currency = "EUR",
+        Lines =
+        [
+            Line(LineKind.Monthly, null, 1, 1, 10_000_000, 5_145_835),
+            Line(LineKind.Included, UsageUnit.StandardResults, 1_000, 1_000, 0, 0),
+            .. Enum.GetValues<UsageUnit>().Where(unit => unit != UsageUnit.CacheHits)
+                .Select(unit => Line(LineKind.Use, unit, 1_234_567, 1_000, 500_000, 617_283)),
+            Line(LineKind.Late, UsageUnit.AvifResults, 4, 1, null, 3_000_000),
+        ],
+        RoundingMicros = 1_467,
+        TotalMicros = 11_851_000,
+    };
+
+    private static InvoiceLine Line(
+        LineKind kind, UsageUnit? unit, long units, long perUnits, long? price, long amount) => new()
+        {
+            Kind = kind,
+            Period = "2026-11",
+            Plan = "basic",
+            PlanVersion = 2,
+            From = new(2026, 11, 1, 0, 0, 0, TimeSpan.Zero),
+            Until = new(2026, 11, 16, 10, 30, 0, 500, TimeSpan.Zero),
+            Unit = unit,
+            Units = units,
+            PerUnits = perUnits,
+            PriceMicros = price,
+            AmountMicros = amount,
+        };
+}

@@ -1,0 +1,97 @@
+using System.Text.Json;
+using Microsoft.Extensions.Time.Testing;
+using Millrace.Core.Availability;
+
+namespace Millrace.Core.Tests.Availability;
+
+public sealed class ServiceInfoSerializerTests
+{
+    private readonly FakeTimeProvider _time = new(new DateTimeOffset(2026, 11, 30, 14, 47, 30, TimeSpan.Zero));
+
+    [Fact]
+    public void Of_AServiceThatHasJustBegun_TellsNoFigureAndSinceWhen()
+    {
+        var windows = Windows(new ResponseCounters(_time), ServiceDefinition.Edge);
+
+        Assert.Equal(["5m", "1h", "30d"], windows.Select(window => window.GetProperty("window").GetString()));
+        Assert.All(windows, window =>
+        {
+            Assert.Equal("2026-11-30T14:47:30Z", window.GetProperty("since").GetString());
+            Assert.False(window.GetProperty("whole").GetBoolean());
+            Assert.False(window.TryGetProperty("availability", out _));
+            Assert.False(window.TryGetProperty("budgetLeft", out _));
+        });
+    }
+
+    [Fact]
+    public void Of_AServiceWithAnswers_TellsTheFiguresOfEachWindow()
+    {
+        var answers = new ResponseCounters(_time);
+        for (var answer = 0; answer < 1998; answer++) answers.GetCounter(ServiceDefinition.Edge).Count(
+            ResponseKind.Good);
+        answers.GetCounter(ServiceDefinition.Edge).Count(ResponseKind.Bad);
+        _time.Advance(TimeSpan.FromMinutes(10));
+        answers.GetCounter(ServiceDefinition.Edge).Count(ResponseKind.Good);
+        answers.GetCounter(ServiceDefinition.Edge).Count(ResponseKind.Shed);
+
+        var windows = Windows(answers, ServiceDefinition.Edge);
+
+        Assert.Equal((true, 1.0, 1.0), Figures(windows[0]));
+        Assert.Equal((false, 0.9995, 0.5), Figures(windows[1]));
+        Assert.Equal(1, windows[1].GetProperty("shed").GetInt64());
+        Assert.Equal((false, 0.9995, 0.5), Figures(windows[2]));
+    }
+
+    [Fact]
+    public void Of_OneFailureInMillions_NeverTellsThatNothingFailed()
+    {
+        var windows = new ResponseWindows(_time.GetUtcNow());
+        var answers = new ResponseCounters(_time);
+        windows.Restore(new(_time.GetUtcNow(), [(_time.GetUtcNow(), new(99_999_999, 1, 0, 0))]));
+        answers.GetCounter(ServiceDefinition.Edge).Restore(windows.GetHistory(_time.GetUtcNow()));
+
+        var month = Windows(answers, ServiceDefinition.Edge)[2];
+
+        Assert.Equal((false, 0.999999, 0.99999), Figures(month));
+    }
+
+    [Fact]
+    public void Of_AServiceWithoutAnObjective_TellsNoBudget()
+    {
+        var answers = new ResponseCounters(_time);
+        answers.GetCounter(ServiceDefinition.Worker).Count(ResponseKind.Good);
+
+        var windows = Windows(answers, ServiceDefinition.Worker);
+
+        Assert.All(windows, window => Assert.False(window.TryGetProperty("budgetLeft", out _)));
+        Assert.All(windows, window => Assert.Equal(1.0, window.GetProperty("availability").GetDouble()));
+    }
+
+    [Fact]
+    public void Of_TheWallClockSetBack_CountsOn()
+    {
+        var time = new TurnedBackTime();
+        var answers = new ResponseCounters(time);
+        answers.GetCounter(ServiceDefinition.Edge).Count(ResponseKind.Good);
+        time.Wall = time.Wall.AddDays(-3);
+        answers.GetCounter(ServiceDefinition.Edge).Count(ResponseKind.Good);
+
+        Assert.All(
+            Windows(answers, ServiceDefinition.Edge), window => Assert.Equal(2, window.GetProperty("good").GetInt64()));
+    }
+
+    private sealed class TurnedBackTime : TimeProvider
+    {
+        public DateTimeOffset Wall { get; set; } = new(2026, 11, 30, 14, 47, 30, TimeSpan.Zero);
+
+        public override DateTimeOffset GetUtcNow() => Wall;
+    }
+
+    private static (bool Whole, double Availability, double BudgetLeft) Figures(JsonElement window) => (
+        window.GetProperty("whole").GetBoolean(), window.GetProperty("availability").GetDouble(),
+        window.GetProperty("budgetLeft").GetDouble());
+
+    private static List<JsonElement> Windows(ResponseCounters answers, ServiceDefinition service) =>
+        [.. JsonDocument.Parse(ServiceInfoSerializer.Serialize(service, answers)).RootElement
+            .GetProperty("availability").GetProperty("windows").EnumerateArray()];
+}

@@ -1,0 +1,104 @@
+using Millrace.Core.Retries;
+
+namespace Millrace.Core.Tests.Retries;
+
+public sealed class StoreRetryPolicyTests
+{
+    private const int TriesMax = 3;
+
+    private int _retried;
+
+    [Fact]
+    public async Task Run_AfterPassingFailures_GivesTheAnswerOfTheLastTry()
+    {
+        var answer = await Retries().RunAsync(
+            "ask", (number, _) => number < TriesMax ? throw new TimeoutException() : Task.FromResult(number),
+            int.MaxValue, TestContext.Current.CancellationToken);
+
+        Assert.Equal((TriesMax, TriesMax - 1), (answer, _retried));
+    }
+
+    [Theory]
+    [InlineData(int.MaxValue, TriesMax)]
+    [InlineData(1, 1)]
+    public async Task Run_ThatFailsEachTime_EndsWithTheJudgedFailure(int triesMax, int tries)
+    {
+        var failure = await Assert.ThrowsAsync<IOException>(() => Retries().RunAsync<int>(
+            "ask", (_, _) => throw new TimeoutException(), triesMax, TestContext.Current.CancellationToken));
+
+        Assert.Equal(("It cannot ask.", tries - 1), (failure.Message, _retried));
+    }
+
+    [Fact]
+    public async Task Run_ThatIsRefused_IsNotTriedAgain()
+    {
+        await Assert.ThrowsAsync<IOException>(() => Retries().RunAsync<int>(
+            "ask", _ => throw new UnauthorizedAccessException(), TestContext.Current.CancellationToken));
+
+        Assert.Equal(0, _retried);
+    }
+
+    [Fact]
+    public async Task Run_WithABug_ThrowsItAsItIs()
+    {
+        await Assert.ThrowsAsync<InvalidOperationException>(() => Retries().RunAsync<int>(
+            "ask", _ => throw new InvalidOperationException(), TestContext.Current.CancellationToken));
+
+        Assert.Equal(0, _retried);
+    }
+
+    [Fact]
+    public async Task Run_ThatGetsOnBitByBit_IsTriedMoreOftenThanOneThatDoesNot()
+    {
+        var left = 2 * TriesMax;
+
+        await Retries().RunAsync(
+            "store", _ => Task.FromResult(--left == 0 ? AttemptProgress.Done : AttemptProgress.Some),
+            TestContext.Current.CancellationToken);
+
+        Assert.Equal(0, left);
+        await Assert.ThrowsAsync<IOException>(() => Retries().RunAsync(
+            "store", _ => Task.FromResult(AttemptProgress.None), TestContext.Current.CancellationToken));
+    }
+
+    [Fact]
+    public async Task Run_InSilence_EndsEachTry()
+    {
+        await Assert.ThrowsAsync<IOException>(() => Retries(TimeSpan.FromMilliseconds(1)).RunAsync<int>(
+            "ask",
+            async silence =>
+            {
+                await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, silence.Token);
+                return 0;
+            },
+            TestContext.Current.CancellationToken));
+
+        Assert.Equal(TriesMax - 1, _retried);
+    }
+
+    [Fact]
+    public async Task Run_ThatItsCallerAbandons_IsCancelled()
+    {
+        using var caller = new CancellationTokenSource();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Retries().RunAsync<int>(
+            "ask",
+            silence =>
+            {
+                caller.Cancel();
+                silence.Token.ThrowIfCancellationRequested();
+                return Task.FromResult(0);
+            },
+            caller.Token));
+
+        Assert.Equal(0, _retried);
+    }
+
+    private StoreRetryPolicy Retries(TimeSpan? silence = null) => new(
+        new RetrySettings(silence ?? TimeSpan.FromMinutes(1), TimeSpan.FromTicks(1), TriesMax), Judge,
+        () => _retried++, TimeProvider.System, new Jitter(new Random(1)));
+
+    private static AttemptFailure? Judge(string what, Exception exception) => exception is InvalidOperationException
+        ? null
+        : new AttemptFailure(new IOException($"It cannot {what}."), exception is not UnauthorizedAccessException);
+}

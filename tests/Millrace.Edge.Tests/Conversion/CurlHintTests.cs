@@ -1,0 +1,33 @@
+using System.Net.Http.Headers;
+
+namespace Millrace.Edge.Tests.Conversion;
+
+/// <summary>What is sent by <c>curl -d</c>, and how quotes come back.</summary>
+public sealed class CurlHintTests
+{
+    [Theory]
+    [InlineData("application/x-www-form-urlencoded", true)]
+    [InlineData("application/octet-stream", false)]
+    public async Task Post_WhenAFormIsNoImage_SaysHowToSendOne(string type, bool isTold)
+    {
+        await using var server = await EdgeServer.StartAsync();
+        using var body = new StringContent("photo.jpg");
+        body.Headers.ContentType = new MediaTypeHeaderValue(type);
+
+        var response = await server.Client.PostAsync(
+            EdgeServer.ConvertPath, body, TestContext.Current.CancellationToken);
+
+        var problem = await response.ProblemAsync(415, "unsupported-format");
+        Assert.Equal(isTold, problem.Detail().Contains("--data-binary", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Post_WhenRefused_HasQuotesAsTheyAre()
+    {
+        await using var server = await EdgeServer.StartAsync();
+
+        var response = await server.ConvertAsync("?widht=20");
+
+        Assert.Contains("did you mean 'width'?", await response.TextAsync(), StringComparison.Ordinal);
+    }
+}

@@ -1,0 +1,139 @@
+using System.Net;
+using Millrace.Core.Usage;
+
+namespace Millrace.Edge.Tests.Delivery;
+
+/// <summary>Pictures that an edge keeps, as browsers see them.</summary>
+public sealed class CacheEntryTests : IDisposable
+{
+    private const string Photo = "/unsafe/w:20/plain/local:///photo.png";
+    private readonly string _folder = Directory.CreateTempSubdirectory("millrace-pictures-").FullName;
+    private int _made;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Fact]
+    public async Task Get_WhatIsKept_TakesNeitherSourceNorKernel()
+    {
+        await using var server = await StartAsync(Holding);
+        var tag = await KeepAsync(server);
+        var (made, opened) = (_made, server.Originals.Opened);
+
+        using var kept = await server.GetAsync(Photo);
+        using var unchanged = await server.GetAsync(Photo, ("If-None-Match", tag));
+        var many = await Task.WhenAll(Enumerable.Range(0, 50).Select(_ => server.GetAsync(Photo)));
+
+        Assert.Equal("width=20&format=png&metadata=copyright", await kept.TextAsync());
+        Assert.Equal(tag, kept.Headers.ETag!.ToString());
+        Assert.Equal(MemoryOriginals.ModifiedAt, kept.Content.Headers.LastModified);
+        Assert.Equal(HttpStatusCode.NotModified, unchanged.StatusCode);
+        Assert.All(many, answer => Assert.Equal(HttpStatusCode.OK, answer.StatusCode));
+        Assert.Equal((made, opened), (_made, server.Originals.Opened));
+        await server.Edge.Measured.UntilAsync("millrace.edge.requests", "outcome=kept");
+        var record = server.Edge.Usage.Records[^1];
+        Assert.Equal((200, UsageClass.Hit, false, 0), (record.Status, record.Class, record.IsBillable, record.Results));
+        Assert.Equal((0L, 0L), (record.BytesIn, record.Pixels));
+        Assert.Equal(made, server.Edge.Usage.Records.Count(each => each.IsBillable));
+
+        using var anew = await server.GetAsync("/unsafe/bc:1/w:20/plain/local:///photo.png");
+        Assert.Equal((made + 1, opened + 1), (_made, server.Originals.Opened));
+    }
+
+    // As it is where the originals are in a bucket.
+    [Fact]
+    public async Task Get_ManyTimesAtOnceOfAStoreThatHasToBeAsked_AsksItOnce()
+    {
+        await using var server = await StartAsync();
+        await KeepAsync(server);
+        using var read = await server.GetAsync(Photo);
+        var hold = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        (server.Originals.Held, var opened) = (hold.Task, server.Originals.Opened);
+
+        var many = Enumerable.Range(0, 20).Select(_ => server.GetAsync(Photo)).ToList();
+        await server.Edge.Measured.UntilGaugeAsync("millrace.pictures.requests", 20);
+        hold.SetResult();
+
+        Assert.All(await Task.WhenAll(many), answer => Assert.Equal(HttpStatusCode.OK, answer.StatusCode));
+        Assert.Equal(opened + 1, server.Originals.Opened);
+    }
+
+    [Fact]
+    public async Task Get_OfAChangedSource_IsMadeAnew()
+    {
+        await using var server = await StartAsync();
+        var tag = await KeepAsync(server);
+        var made = _made;
+
+        server.Originals["/photo.png"] = Pictures.Png(41);
+        using var changed = await server.GetAsync(Photo);
+        server.Originals["/photo.png"] = Pictures.Png();
+        using var back = await server.GetAsync(Photo);
+
+        Assert.NotEqual(tag, changed.Headers.ETag!.ToString());
+        Assert.Equal(tag, back.Headers.ETag!.ToString());
+        Assert.InRange(_made, made + 1, made + 2);
+    }
+
+    [Fact]
+    public async Task Get_AfterARestart_IsAnsweredFromDiskWhileItsSourceMayBeNamed()
+    {
+        string tag;
+        await using (var before = await StartAsync(Holding)) tag = await KeepAsync(before);
+
+        await using (var after = await StartAsync(Holding))
+        {
+            var made = _made;
+            Assert.Equal(tag, await KeepAsync(after));
+            // The folder is read beside the first requests.
+            Assert.InRange(_made, made, made + 1);
+        }
+        await using var narrowed = await StartAsync(Holding, ("Pictures:Sources:Allowed:0", "https://example.com/"));
+        for (var i = 0; i < 5; i++)
+        {
+            using var refused = await narrowed.GetAsync(Photo);
+            await refused.ProblemAsync(404, "source-refused");
+        }
+    }
+
+    [Fact]
+    public async Task Get_WhereTheFolderCannotBe_IsMadeEachTimeAndToldOnce()
+    {
+        var file = Path.Combine(_folder, "file");
+        await File.WriteAllTextAsync(file, "no folder", TestContext.Current.CancellationToken);
+        await using var server = await StartAsync(("Pictures:Cache:Folder", Path.Combine(file, "pictures")));
+
+        for (var i = 0; i < 5; i++)
+        {
+            using var answer = await server.GetAsync(Photo);
+            Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
+        }
+
+        Assert.Equal(5, _made);
+        var told = server.Edge.Log.All.Count(line => line.Text.StartsWith("3104 ", StringComparison.Ordinal));
+        Assert.InRange(told, 0, 1);
+    }
+
+    private static (string, string) Holding => ("Pictures:Cache:SourceTtl", "1.00:00:00");
+
+    private Task<PictureServer> StartAsync(params (string Key, string Value)[] settings) => PictureServer.StartAsync(
+        (request, _) =>
+        {
+            Interlocked.Increment(ref _made);
+            return Task.FromResult(Converters.Success(request));
+        },
+        [("Pictures:Cache:Folder", _folder), ("Pictures:Cache:FreeBytesMin", "0"),
+            ("Pictures:Cache:ReadTimeout", "00:00:10"), .. settings]);
+
+    // Asks until it is answered without a conversion; gives its tag.
+    private async Task<string> KeepAsync(PictureServer server)
+    {
+        for (var start = TimeProvider.System.GetTimestamp(); ;)
+        {
+            var made = _made;
+            using var answer = await server.GetAsync(Photo);
+            Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
+            if (_made == made) return answer.Headers.ETag!.ToString();
+            Assert.True(TimeProvider.System.GetElapsedTime(start) < EdgeServer.Patience, "It is never kept.");
+        }
+    }
+}

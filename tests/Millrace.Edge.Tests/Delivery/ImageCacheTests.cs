@@ -1,0 +1,198 @@
+using System.Diagnostics;
+using Millrace.Edge.Delivery.Cache;
+using Millrace.Edge.Delivery.Sources;
+using Millrace.Edge.Victim;
+
+namespace Millrace.Edge.Tests.Delivery;
+
+public sealed class ImageCacheTests : IDisposable
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory("millrace-pictures-").FullName;
+
+    private string[] Files => Directory.GetFiles(_folder, "*", SearchOption.AllDirectories);
+
+    private long BytesOfAll => Files.Sum(file => new FileInfo(file).Length);
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Fact]
+    public async Task Find_AfterARestart_HasWhatWasKept()
+    {
+        using (var before = Open())
+        {
+            for (var number = 0; number < 10; number++) await before.KeepAsync(number);
+        }
+        File.WriteAllText(Path.Combine(_folder, "00000000000000ff.new"), "half");
+        File.WriteAllText(Path.Combine(_folder, "notes.txt"), "somebody's");
+
+        using var after = Open();
+
+        for (var number = 0; number < 10; number++) await UntilAsync(() => after.HasAsync(number));
+        Assert.Equal(11, Files.Length);
+    }
+
+    [Theory]
+    [InlineData(5)]
+    [InlineData(40)]
+    [InlineData(9_000)]
+    public async Task Find_AFileWithAFlippedBit_IsNoneAndTheFileGoes(int place)
+    {
+        using var pictures = Open();
+        await pictures.KeepAsync(0);
+        var bytes = await File.ReadAllBytesAsync(Files.Single(), TestContext.Current.CancellationToken);
+        bytes[place] ^= 4;
+        await File.WriteAllBytesAsync(Files.Single(), bytes, TestContext.Current.CancellationToken);
+
+        Assert.False(await pictures.HasAsync(0));
+
+        await UntilAsync(() => Task.FromResult(Files.Length == 0));
+        await pictures.KeepAsync(0);
+    }
+
+    [Fact]
+    public async Task Offer_UnderASmallBound_LetsThoseGoThatNobodyAsksFor()
+    {
+        const int bytesMax = 1_200_000;
+        using var pictures = Open(bytesMax);
+
+        for (var number = 0; number < 150; number++)
+        {
+            await pictures.KeepAsync(number);
+            Assert.True(await pictures.HasAsync(0), $"The picture that is asked for most is gone after {number}.");
+            Assert.InRange(BytesOfAll, 1, bytesMax);
+        }
+
+        Assert.InRange(BytesOfAll, bytesMax * 3 / 4, bytesMax);
+        Assert.False(await pictures.HasAsync(1));
+        Assert.Equal(BytesOfAll, await SizeAfterRestartAsync(pictures, bytesMax));
+        Assert.InRange(await SizeAfterRestartAsync(pictures, bytesMax / 2), 1, bytesMax / 2);
+    }
+
+    [Fact]
+    public async Task Offer_WhereOthersFillTheDisk_GivesItsRoomBack()
+    {
+        using (var before = Open()) await before.KeepAsync(0);
+
+        using (new SomePictures(SomePictures.In(_folder) with { FreeBytesMin = 1L << 50 }))
+        {
+            await UntilAsync(() => Task.FromResult(Files.Length == 0));
+        }
+    }
+
+    [Fact]
+    public async Task Find_WhileItIsReplaced_HasTheOldOneOrTheNew()
+    {
+        using var pictures = Open();
+        await pictures.KeepAsync(0);
+        var replacing = ReplaceAsync(pictures);
+
+        while (!replacing.IsCompleted) Assert.True(await pictures.HasAsync(0));
+
+        await replacing;
+        Assert.Single(Files);
+    }
+
+    [Fact]
+    public void Offer_WhatItsSourceForbidsToKeep_IsNotKept()
+    {
+        using (var pictures = Open())
+        {
+            pictures.Offer(1, "no-store");
+            pictures.Offer(2, "private, max-age=60");
+            pictures.Offer(3, null, [.. Enumerable.Range(0, CacheFileInfo.TagsMax + 1).Select(tag => $"{tag}")]);
+        }
+
+        Assert.Empty(Files);
+    }
+
+    [Fact]
+    public async Task Purge_ByTenantSourceOrTag_TakesThoseAndStaysSo()
+    {
+        using (var pictures = Open())
+        {
+            for (var number = 0; number < 6; number++)
+                await pictures.KeepAsync(number, number % 2 == 0 ? ["even", "all"] : ["all"]);
+
+            Assert.Equal(0, await pictures.Cache.PurgeAsync("bert", null, null));
+            Assert.Equal(0, await pictures.Cache.PurgeAsync("bert", SomePictures.SourceOf(1), null));
+            Assert.Equal(1, await pictures.Cache.PurgeAsync(SomePictures.Tenant, SomePictures.SourceOf(1), null));
+            Assert.Equal(3, await pictures.Cache.PurgeAsync(SomePictures.Tenant, null, "even"));
+            Assert.Equal(2, Files.Length);
+        }
+        using var after = Open();
+        Assert.Equal(2, await after.Cache.PurgeAsync(SomePictures.Tenant, null, null));
+        Assert.Empty(Files);
+    }
+
+    [Fact]
+    public async Task Find_WhenTheDiskHangs_IsNoneInTime()
+    {
+        using var pictures = new SomePictures(
+            SomePictures.In(_folder) with { ReadTimeout = TimeSpan.FromMilliseconds(100) });
+        await pictures.KeepAsync(0);
+        var file = Files.Single();
+        File.Delete(file);
+        // To open a pipe takes until somebody writes to it.
+        using (var made = Process.Start("mkfifo", file)) await made.WaitForExitAsync(Cancel);
+
+        for (var i = 0; i < 10; i++) Assert.False(await pictures.HasAsync(0));
+
+        await using (new FileStream(file, FileMode.Open, FileAccess.ReadWrite))
+        {
+            // Nobody reads on where nothing was written.
+        }
+    }
+
+    [Theory]
+    [InlineData("max-age=60", 59, true)]
+    [InlineData("max-age=60", 60, false)]
+    [InlineData("public, max-age=600, s-maxage=30", 31, false)]
+    [InlineData("no-cache, max-age=60", 1, false)]
+    [InlineData("max-age=60", -1, false)]
+    [InlineData("public", 9, true)]
+    [InlineData(null, 9, true)]
+    [InlineData(null, 10, false)]
+    public void Hold_AsTheSourceSaid(string? cacheControl, int seconds, bool holds)
+    {
+        var said = new DateTimeOffset(2026, 12, 21, 0, 0, 0, TimeSpan.Zero);
+        var source = new SourceVersion { CacheControl = cacheControl, SaidAt = said };
+
+        var options = new ImageCacheOptions { SourceTtl = TimeSpan.FromSeconds(10) };
+
+        Assert.Equal(holds, CacheFreshness.IsFresh(source, options, said.AddSeconds(seconds)));
+        Assert.False(CacheFreshness.IsFresh(source with { SaidAt = null }, options, said));
+    }
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    private static async Task ReplaceAsync(SomePictures pictures)
+    {
+        for (var time = 0; time < 200; time++)
+        {
+            pictures.Offer(0);
+            await pictures.Cache.FlushAsync();
+        }
+    }
+
+    private static async Task UntilAsync(Func<Task<bool>> condition)
+    {
+        var start = TimeProvider.System.GetTimestamp();
+        while (!await condition())
+        {
+            Assert.True(TimeProvider.System.GetElapsedTime(start) < EdgeServer.Patience, "Waited in vain.");
+            await Task.Delay(TimeSpan.FromMilliseconds(5), TimeProvider.System, Cancel);
+        }
+    }
+
+    private SomePictures Open(long bytesMax = 1L << 30) =>
+        new(SomePictures.In(_folder) with { BytesMax = bytesMax });
+
+    private async Task<long> SizeAfterRestartAsync(SomePictures before, long bytesMax)
+    {
+        before.Dispose();
+        using var after = Open(bytesMax);
+        // Answered once the folder is known.
+        Assert.Equal(0, await after.Cache.PurgeAsync("nobody", null, null));
+        return BytesOfAll;
+    }
+}

@@ -1,0 +1,102 @@
+using Millrace.Edge.Delivery.Cache;
+using Millrace.Edge.Victim;
+
+namespace Millrace.Edge.Tests.Delivery;
+
+public sealed class MemoryImageCacheTests : IDisposable
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory("millrace-pictures-").FullName;
+
+    private string[] Files => Directory.GetFiles(_folder, "*", SearchOption.AllDirectories);
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Fact]
+    public async Task Find_WhatWasReadOnce_ReadsNoFileAgain()
+    {
+        using var pictures = Open();
+        await pictures.KeepAsync(0);
+        File.Delete(Files.Single());
+
+        Assert.True(await pictures.HasAsync(0));
+        Assert.True(await pictures.HasAsync(0));
+    }
+
+    [Fact]
+    public async Task Find_WhatWasPurged_IsNone()
+    {
+        using var pictures = Open();
+        await pictures.KeepAsync(0);
+
+        await pictures.Cache.PurgeAsync(SomePictures.Tenant, SomePictures.SourceOf(0), null);
+
+        Assert.False(await pictures.HasAsync(0));
+    }
+
+    [Fact]
+    public async Task Find_WhatWasOfferedThisMoment_HasItUnlessItWasPurged()
+    {
+        using var pictures = new SomePictures(SomePictures.In(_folder));
+
+        for (var number = 0; number < 20; number++)
+        {
+            pictures.Offer(number);
+            Assert.True(await pictures.HasAsync(number), $"Picture {number} is made again.");
+        }
+
+        pictures.Offer(20);
+        var purging = pictures.Cache.PurgeAsync(SomePictures.Tenant, null, null);
+        Assert.False(await pictures.HasAsync(20));
+        await purging;
+        Assert.False(await pictures.HasAsync(0));
+    }
+
+    // The file of a later one is another, whatever it is of.
+    [Fact]
+    public void Find_OfAnotherFile_IsNone()
+    {
+        var memory = new MemoryImageCache(1 << 20);
+        var stored = Stored(0, stamp: 1);
+        using (var picture = SomePictures.Of(0)) memory.Store(stored, picture);
+
+        using var found = memory.Find(stored);
+
+        Assert.Equal(SomePictures.BytesOf(0), found!.Image.Bytes.ToArray());
+        Assert.Null(memory.Find(Stored(0, stamp: 2)));
+        Assert.Null(memory.Find(Stored(1, stamp: 1)));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(9_999)]
+    [InlineData(100_000)]
+    [InlineData(1_000_000)]
+    public void Hold_MoreThanThereIsRoomFor_KeepsWithinIt(long bytesMax)
+    {
+        var memory = new MemoryImageCache(bytesMax);
+        var all = Enumerable.Range(0, 100).Select(number => Stored(number, stamp: 1)).ToList();
+
+        for (var number = 0; number < all.Count; number++)
+        {
+            using var picture = SomePictures.Of(number);
+            memory.Store(all[number], picture);
+            memory.Store(all[number], picture);
+            Assert.InRange(memory.Bytes, 0, bytesMax);
+        }
+
+        var held = Enumerable.Range(0, all.Count).Where(number => IsHeld(memory, all[number])).ToList();
+        Assert.Equal(held.Sum(number => SomePictures.BytesOf(number).Length), memory.Bytes);
+        Assert.Equal(bytesMax >= 100_000, held.Count > 0);
+    }
+
+    private static bool IsHeld(MemoryImageCache memory, CacheFileInfo stored)
+    {
+        using var found = memory.Find(stored);
+        return found is not null;
+    }
+
+    private static CacheFileInfo Stored(int number, long stamp) =>
+        CacheFileInfo.Create(SomePictures.KeyOf(number), [], stamp, SomePictures.BytesOf(number).Length);
+
+    private SomePictures Open() => new(SomePictures.In(_folder) with { MemoryBytesMax = 1 << 20 });
+}

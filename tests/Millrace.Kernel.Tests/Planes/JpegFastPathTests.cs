@@ -1,0 +1,206 @@
+using System.Globalization;
+using ImageMagick;
+using Millrace.Imaging.Transforms;
+using Millrace.Kernel.Tests.Pictures;
+using Millrace.Testing;
+
+namespace Millrace.Kernel.Tests.Planes;
+
+/// <summary>
+/// An ordinary JPEG made smaller without libvips: as good as with it, and judged alike. Whoever asks for metadata is
+/// served by libvips, so the same request with and without goes both ways.
+/// </summary>
+public sealed class JpegFastPathTests(Kernels kernels)
+{
+    private const string ThroughLibvips = "&metadata=copyright";
+
+    /// <summary>Of structural similarity, in any one photograph, and in all patterns on average.</summary>
+    private const double LossMax = 0.005;
+
+    /// <summary>
+    /// In any one pattern of pure red, green and blue, finer than its result can show: where scaling goes beyond the
+    /// strongest colour, a plane is cut off by itself, which dims what lies beside an edge.
+    /// </summary>
+    private const double PatternLossMax = 0.05;
+
+    private static readonly string[] Samplings = ["4:2:0", "4:2:2", "4:4:4", "4:4:0"];
+
+    [Theory]
+    [InlineData("width=300", "jpeg")]
+    [InlineData("width=300", "webp")]
+    [InlineData("width=420&height=300&fit=cover&gravity=north", "jpeg")]
+    public async Task Photographs_AreAsGoodAsThroughLibvips(string transform, string format)
+    {
+        var gains = new Gains();
+        foreach (var photo in TestFiles.Photos.Where((_, i) => i % 3 == 0))
+        {
+            await AddAsync(gains, TestFiles.Photo(photo), $"{transform}&format={format}", photo);
+        }
+        gains.AssertNone(LossMax);
+    }
+
+    /// <summary>As a phone's picture is to one of 300 pixels: of each block its mean is left.</summary>
+    [Fact]
+    public async Task Photographs_MadeThirteenTimesSmaller_AreAsGoodAsThroughLibvips()
+    {
+        var gains = new Gains();
+        foreach (var photo in TestFiles.Photos.Where((_, i) => i % 2 == 0))
+        {
+            var source = TestFiles.Photo(photo);
+            using var image = new MagickImage(source);
+            image.AutoOrient();
+            var width = string.Create(CultureInfo.InvariantCulture, $"width={image.Width / 13.33:0}&format=jpeg");
+            await AddAsync(gains, source, width, photo);
+        }
+        gains.AssertNone(LossMax);
+    }
+
+    [Fact]
+    public async Task Patterns_AreAsGoodAsThroughLibvips()
+    {
+        var gains = new Gains();
+        foreach (var pattern in new[] { "text", "lines", "rings", "edges" })
+        {
+            foreach (var sampling in new[] { "4:2:0", "4:4:4" })
+            {
+                var (source, name) = (Encode(Draw(pattern), sampling), $"{pattern}, {sampling}");
+                foreach (var width in new[] { 90, 150, 260 })
+                {
+                    await AddAsync(gains, source, $"width={width}&format=jpeg", name);
+                }
+            }
+        }
+        gains.AssertNone(PatternLossMax, LossMax);
+    }
+
+    [Fact]
+    public async Task AnySidesAndSampling_LookAsThroughLibvips()
+    {
+        var random = new Random(12);
+        for (var i = 0; i < 40; i++)
+        {
+            var (width, height) = (random.Next(20, 200), random.Next(20, 200));
+            var sampling = Samplings[i % Samplings.Length];
+            var source = Encode(
+                Raster.Paint(width, height, (x, y) => new((byte)(x * 250 / width), (byte)(y * 250 / height), 99)),
+                sampling);
+            var transform = $"width={random.Next(9, width)}&format=jpeg&quality={random.Next(70, 100)}";
+
+            var found = await kernels.RasterAsync(source, transform);
+
+            var error = found.Error(await kernels.RasterAsync(source, transform + ThroughLibvips));
+            Assert.True(error < 4, $"{width} × {height}, {sampling}, {transform}: error {error}");
+        }
+    }
+
+    [Fact]
+    public async Task Damage_IsJudgedAsByLibvips()
+    {
+        var source = Encode(Raster.Noise(90, 70), "4:2:0");
+        var (random, judged) = (new Random(5), 0);
+        for (var i = 0; i < 150; i++)
+        {
+            var damaged = source.ToArray();
+            damaged[random.Next(2, source.Length)] ^= (byte)(1 << random.Next(8));
+            if (i % 5 == 0) damaged = damaged[..random.Next(damaged.Length)];
+
+            var found = await kernels.TryAsync(damaged, "width=30&format=jpeg");
+            var expected = await kernels.TryAsync(damaged, "width=30&format=jpeg" + ThroughLibvips);
+
+            found.Image?.Dispose();
+            expected.Image?.Dispose();
+            Assert.Equal((expected.Failure, expected.Reason), (found.Failure, found.Reason));
+            if (found.Failure is not null) judged++;
+        }
+        Assert.InRange(judged, 20, 149);
+    }
+
+    [Theory]
+    [InlineData(80, "4:2:0")]
+    [InlineData(95, "4:4:4")]
+    public async Task Quality_HasTheStepsAndTheSamplingThatLibvipsHas(int quality, string sampling)
+    {
+        var (source, transform) = (TestFiles.Photo("p16-fossa.jpg"), $"width=200&format=jpeg&quality={quality}");
+
+        var found = await kernels.ConvertAsync(source, transform);
+        var expected = await kernels.ConvertAsync(source, transform + ThroughLibvips);
+
+        Assert.Equal(Steps(expected.Bytes), Steps(found.Bytes));
+        using var image = new MagickImage(found.Bytes);
+        Assert.Equal(sampling == "4:2:0" ? "2x2,1x1,1x1" : "1x1,1x1,1x1", image.GetAttribute("jpeg:sampling-factor"));
+        Assert.InRange(found.Bytes.Length, expected.Bytes.Length * 0.9, expected.Bytes.Length * 1.1);
+    }
+
+    private async Task AddAsync(Gains gains, byte[] source, string transform, string name)
+    {
+        var found = await kernels.RasterAsync(source, transform);
+        var other = await kernels.RasterAsync(source, transform + ThroughLibvips);
+        Assert.NotEqual(other.Rgba, found.Rgba);
+        using var upright = new MagickImage(source);
+        upright.AutoOrient();
+        var ideal = Ideal(Raster.Of(upright), found.Width, found.Height);
+
+        gains.Add($"{name}, {transform}", Likeness.Ssim(ideal, found), Likeness.Ssim(ideal, other));
+    }
+
+    // Where a box is covered, its upper part is kept.
+    private static Raster Ideal(Raster source, int width, int height)
+    {
+        var scale = Math.Max((double)width / source.Width, (double)height / source.Height);
+        var (wide, high) = ((int)Math.Round(source.Width * scale), (int)Math.Round(source.Height * scale));
+        return LinearReduction.Of(source, wide, high).Crop((wide - width) / 2, 0, width, height);
+    }
+
+    private static Raster Draw(string pattern) => Raster.Paint(520, 390, (x, y) => pattern switch
+    {
+        // Strokes of red letters on blue: all of it is colour.
+        "text" => (x % 11 < 3 || y % 17 < 3) && (x / 40 % 2 == 0) ? ColorAssert.Red : ColorAssert.Blue,
+        "lines" => (x + (y / 3)) % 19 == 0 || y % 23 == 0 ? ColorAssert.Black : ColorAssert.White,
+        "rings" => Gray(Math.Cos(((x * x) + (y * y)) / 900.0)),
+        _ => (x / 65 + (y / 65)) % 2 == 0 ? ColorAssert.Green : new(200, 0, 120),
+    });
+
+    private static Color Gray(double wave)
+    {
+        var value = (byte)(127 + (120 * wave));
+        return new(value, value, value);
+    }
+
+    private static byte[] Encode(Raster raster, string sampling)
+    {
+        using var image = raster.ToMagick();
+        image.Quality = 92;
+        image.Settings.SetDefine(MagickFormat.Jpeg, "sampling-factor", sampling);
+        return image.ToByteArray(MagickFormat.Jpeg);
+    }
+
+    /// <summary>Of one way over the other, picture by picture.</summary>
+    private sealed class Gains
+    {
+        private readonly List<(string What, double Ours, double Libvips)> _all = [];
+
+        public void Add(string what, double ours, double libvips) => _all.Add((what, ours, libvips));
+
+        /// <summary>There is no more loss than this, in any picture and on average.</summary>
+        public void AssertNone(double lossMax, double averageMax = 0)
+        {
+            var gains = _all.Select(one => one.Ours - one.Libvips).ToArray();
+            var lines = _all.Select(one => $"{one.What}: {one.Ours:0.0000}, through libvips {one.Libvips:0.0000}");
+            var isGood = gains.Average() >= -averageMax && gains.Min() >= -lossMax;
+            Assert.True(isGood, $"On average {gains.Average():0.0000}\n{string.Join('\n', lines)}");
+        }
+    }
+
+    // The segments of quantization tables, one after the other, in one segment or in several.
+    private static byte[] Steps(byte[] jpeg)
+    {
+        var steps = new List<byte>();
+        for (var at = 2; jpeg[at + 1] != 0xDA;)
+        {
+            var length = (jpeg[at + 2] << 8) | jpeg[at + 3];
+            if (jpeg[at + 1] == 0xDB) steps.AddRange(jpeg.AsSpan(at + 4, length - 2));
+            at += 2 + length;
+        }
+        return [.. steps];
+    }
+}

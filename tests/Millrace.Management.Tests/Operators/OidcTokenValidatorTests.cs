@@ -1,0 +1,169 @@
+using System.Security.Cryptography;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Options;
+using Millrace.Management.Operators;
+
+namespace Millrace.Management.Tests.Operators;
+
+/// <summary>Whose tokens for operators are accepted: the issuer's, for this audience, while it holds.</summary>
+public sealed class OidcTokenValidatorTests : IAsyncLifetime
+{
+    private static readonly string[] Several = ["millrace-viewer", "millrace-owner", "x"];
+
+    private LocalIssuer _issuer = null!;
+
+    public async ValueTask InitializeAsync() => _issuer = await LocalIssuer.StartAsync();
+
+    public ValueTask DisposeAsync() => _issuer.DisposeAsync();
+
+    [Theory]
+    [InlineData("millrace-viewer", OperatorRole.Viewer)]
+    [InlineData("millrace-operator", OperatorRole.Operator)]
+    [InlineData("millrace-owner", OperatorRole.Owner)]
+    public async Task Find_WhenTheClaimIsOneText_IsThatRole(string role, OperatorRole expected)
+    {
+        using var operators = Operators();
+
+        var found = await operators.FindAsync(_issuer.Token(role));
+
+        Assert.Equal(new Operator("oidc:anna", expected), found);
+    }
+
+    [Fact]
+    public async Task Find_WhenTheClaimListsSeveral_IsTheHighest()
+    {
+        using var operators = Operators();
+
+        var found = await operators.FindAsync(_issuer.Token(Several));
+
+        Assert.Equal(OperatorRole.Owner, found?.Role);
+    }
+
+    [Fact]
+    public async Task Find_WhenTheClaimIsWithinAnother_FollowsThePath()
+    {
+        using var operators = Operators(options => options with { RolesClaim = "realm_access.roles" });
+
+        var found = await operators.FindAsync(_issuer.Token(
+            new Dictionary<string, object> { ["roles"] = Several[..1] }, rolesClaim: "realm_access"));
+
+        Assert.Equal(OperatorRole.Viewer, found?.Role);
+    }
+
+    [Theory]
+    [InlineData("https://shop.example.com/roles", "https://shop.example.com/roles")]
+    [InlineData("https://shop.example.com/app.roles", "https://shop.example.com/app")]
+    [InlineData("cognito:groups", "cognito:groups")]
+    public async Task Find_WhenTheClaimsNameHasDots_IsThatRole(string setting, string claim)
+    {
+        using var operators = Operators(options => options with { RolesClaim = setting });
+        object roles = setting == claim ? Several[..1] : new Dictionary<string, object> { ["roles"] = Several[..1] };
+
+        var found = await operators.FindAsync(_issuer.Token(roles, rolesClaim: claim));
+
+        Assert.Equal(OperatorRole.Viewer, found?.Role);
+    }
+
+    [Theory]
+    [InlineData(LocalIssuer.Audience, true)]
+    [InlineData("another", false)]
+    public async Task Find_WhenTheTokenHasAClientAndNoAudience_IsSomebodyOfOurClient(string client, bool isKnown)
+    {
+        using var operators = Operators();
+
+        Assert.Equal(isKnown, await operators.FindAsync(_issuer.Token(client: client)) is not null);
+    }
+
+    [Fact]
+    public async Task Find_WhenNoRoleIsOurs_IsNobody()
+    {
+        using var operators = Operators();
+
+        Assert.Null(await operators.FindAsync(_issuer.Token("admin")));
+        Assert.Null(await operators.FindAsync(_issuer.Token(1)));
+        Assert.Null(await operators.FindAsync(_issuer.Token(rolesClaim: "groups")));
+    }
+
+    [Fact]
+    public async Task Find_WhenTheTokenIsForOthers_IsNobody()
+    {
+        using var operators = Operators();
+
+        Assert.Null(await operators.FindAsync(_issuer.Token(audience: "another")));
+        Assert.Null(await operators.FindAsync(_issuer.Token(issuer: "https://example.org")));
+        Assert.Null(await operators.FindAsync(_issuer.Token(
+            expires: TimeProvider.System.GetUtcNow().UtcDateTime - TimeSpan.FromMinutes(1))));
+    }
+
+    [Fact]
+    public async Task Find_WhenTheSignatureIsNotTheIssuers_IsNobody()
+    {
+        using var operators = Operators();
+        using var strange = RSA.Create(2048);
+        var token = _issuer.Token();
+
+        Assert.Null(await operators.FindAsync(_issuer.Token(credentials: LocalIssuer.Credentials(strange, "first"))));
+        Assert.Null(await operators.FindAsync(_issuer.Token(credentials: _issuer.PublicKeyAsSecret())));
+        Assert.Null(await operators.FindAsync(Unsigned(token)));
+        Assert.Null(await operators.FindAsync("not a token"));
+    }
+
+    [Fact]
+    public async Task Find_WhenTheIssuerHasNewKeys_FetchesThem()
+    {
+        using var operators = Operators();
+        Assert.NotNull(await operators.FindAsync(_issuer.Token()));
+
+        _issuer.Rotate("second");
+        var start = TimeProvider.System.GetTimestamp();
+        while (await operators.FindAsync(_issuer.Token()) is null)
+        {
+            Assert.True(TimeProvider.System.GetElapsedTime(start) < TimeSpan.FromSeconds(30), "never fetched");
+            await Task.Delay(
+                TimeSpan.FromMilliseconds(100), TimeProvider.System, TestContext.Current.CancellationToken);
+        }
+    }
+
+    [Fact]
+    public async Task Find_WhenStrangersSendManyTokens_AsksTheIssuerRarely()
+    {
+        using var operators = Operators();
+        using var strange = RSA.Create(2048);
+
+        for (var i = 0; i < 50; i++)
+            await operators.FindAsync(_issuer.Token(credentials: LocalIssuer.Credentials(strange, $"none-{i}")));
+
+        Assert.InRange(_issuer.Asked, 1, 10);
+    }
+
+    [Fact]
+    public async Task Find_WhenTheIssuerIsAway_IsNobody()
+    {
+        var token = _issuer.Token();
+        using var operators = Operators();
+        await _issuer.DisposeAsync();
+
+        Assert.Null(await operators.FindAsync(token));
+    }
+
+    [Fact]
+    public async Task Find_WithoutAnIssuer_IsNobody()
+    {
+        using var operators = Operators(_ => new OidcOptions());
+
+        Assert.Null(await operators.FindAsync(_issuer.Token()));
+    }
+
+    private OidcTokenValidator Operators(Func<OidcOptions, OidcOptions>? change = null)
+    {
+        var options = new OidcOptions { Issuer = _issuer.Address, Audience = LocalIssuer.Audience };
+        return new OidcTokenValidator(
+            Options.Create(change is null ? options : change(options)), NullLogger<OidcTokenValidator>.Instance);
+    }
+
+    private static string Unsigned(string token)
+    {
+        var header = Microsoft.IdentityModel.Tokens.Base64UrlEncoder.Encode("""{"alg":"none","typ":"JWT"}""");
+        return $"{header}.{token.Split('.')[1]}.";
+    }
+}

@@ -1,0 +1,106 @@
+using System.Runtime.CompilerServices;
+using Microsoft.Extensions.DependencyInjection;
+using Millrace.Contracts.Tickets;
+using Millrace.Core.Jobs;
+using Millrace.Core.Objects;
+using Millrace.Core.Tickets;
+using Millrace.Core.Webhooks;
+using Millrace.Queue.Sqlite;
+using Millrace.Webhooks.Retries;
+using Millrace.Webhooks.Sending;
+
+namespace Millrace.Webhooks.Tests;
+
+/// <summary>Tries whose time has come while the queue has no room.</summary>
+public sealed class DueAttemptScannerTests : IDisposable
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("millrace-webhooks-");
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    [Fact]
+    public async Task Look_WhileTheQueueIsFull_LeavesTheTryAndTakesItOnceThereIsRoom()
+    {
+        await using var receiver = await Receiver.StartAsync(500, 200);
+        var room = new Room();
+        await using var sender = Make(receiver, room);
+        await sender.OpenAsync();
+        var record = await sender.EndJobAsync();
+        var handler = sender.Get<DeliveryHandler>();
+        await handler.HandleAsync(sender.TicketOf(record), CancellationToken.None);
+        sender.Time.Advance(TimeSpan.FromMinutes(1));
+
+        room.IsFull = true;
+        var whileFull = await sender.Get<DueAttemptScanner>().ScanAsync(CancellationToken.None);
+        var left = await sender.DueAsync();
+        room.IsFull = false;
+        var withRoom = await sender.Get<DueAttemptScanner>().ScanAsync(CancellationToken.None);
+        await using var consumer = new Consumer(sender.Queue, 1, [Lane.Webhook]);
+        await handler.HandleAsync((await consumer.NextAsync()).Ticket, CancellationToken.None);
+
+        Assert.Equal((0, 1), (whileFull, withRoom));
+        Assert.Single(left);
+        Assert.Empty(await sender.DueAsync());
+        Assert.Equal(DeliveryState.Delivered, (await sender.DeliveryAsync(record))!.State);
+    }
+
+    [Fact]
+    public async Task Keep_OfATicketThatWasHandedOutOften_KeepsItWhileTheQueueIsFull()
+    {
+        await using var receiver = await Receiver.StartAsync(200);
+        var room = new Room { IsFull = true };
+        await using var sender = Make(receiver, room);
+        await sender.OpenAsync();
+        var record = await sender.EndJobAsync();
+        // Its record cannot be read, so that it is given back.
+        await sender.Store.PutAsync(
+            JobKeys.Record(record.Tenant, record.Id), "{\"v\":2}"u8.ToArray(), PutMode.Replace, CancellationToken.None);
+        var lease = new OftenGiven(sender.TicketOf(record));
+
+        await sender.Get<LeaseManager>().ProcessAsync(lease, CancellationToken.None);
+
+        Assert.Equal((false, true), (lease.IsCompleted, lease.IsReleased));
+    }
+
+    private Sender Make(Receiver receiver, Room room) => Sender.Make(
+        _folder, [Sender.Endpoint(receiver.Url)], change: services => services.AddSingleton<IJobQueue>(
+            provider => new NarrowQueue(provider.GetRequiredService<SqliteJobQueue>(), room)));
+
+    private sealed class Room
+    {
+        public bool IsFull { get; set; }
+    }
+
+    private sealed class NarrowQueue(IJobQueue inner, Room room) : IJobQueue
+    {
+        public IReadOnlyList<CellHealth> Health => inner.Health;
+
+        public Task<EnqueueOutcome> EnqueueAsync(Ticket ticket, CancellationToken cancellationToken) =>
+            room.IsFull ? Task.FromResult(EnqueueOutcome.Full) : inner.EnqueueAsync(ticket, cancellationToken);
+
+        public async IAsyncEnumerable<ILease> LeaseAsync(
+            IReadOnlyList<Lane> lanes, LeaseCredit credit, [EnumeratorCancellation] CancellationToken cancellationToken)
+        {
+            await foreach (var lease in inner.LeaseAsync(lanes, credit, cancellationToken)) yield return lease;
+        }
+    }
+
+    private sealed class OftenGiven(Ticket ticket) : ILease
+    {
+        public bool IsCompleted { get; private set; }
+
+        public bool IsReleased { get; private set; }
+
+        public Ticket Ticket => ticket;
+
+        public int Deliveries => 12;
+
+        public ValueTask<bool> CompleteAsync() => new(IsCompleted = true);
+
+        public ValueTask ReleaseAsync(TimeSpan delay)
+        {
+            IsReleased = true;
+            return ValueTask.CompletedTask;
+        }
+    }
+}

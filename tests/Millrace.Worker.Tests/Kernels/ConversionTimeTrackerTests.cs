@@ -1,0 +1,56 @@
+using Millrace.Worker.Kernels;
+
+namespace Millrace.Worker.Tests.Kernels;
+
+public sealed class ConversionTimeTrackerTests
+{
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Before = 7 * Second;
+    private static readonly KernelLimits Allowed = new(20 * Second, 20 * Second, 120 * Second, MemoryBytes: 1);
+
+    [Theory]
+    [InlineData(1.0, 20, null)]
+    [InlineData(1.0, 21, KernelTerminationCause.Deadline)]
+    [InlineData(0.1, 119, null)]
+    [InlineData(0.1, 121, KernelTerminationCause.Starved)]
+    [InlineData(0.003, 119, null)]
+    [InlineData(0.001, 19, null)]
+    [InlineData(0.001, 21, KernelTerminationCause.Deadline)]
+    [InlineData(0.0, 21, KernelTerminationCause.Deadline)]
+    [InlineData(2.0, 11, KernelTerminationCause.Deadline)]
+    public void Exceeds_OnAShareOfAProcessor_CountsWhatTheKernelHad(double share, int seconds, object? expected)
+    {
+        var time = Looked(share, seconds);
+
+        Assert.Equal(expected, time.CheckLimits(Allowed));
+    }
+
+    [Fact]
+    public void Exceeds_AfterTheMachineStoodStill_DoesNotCountThat()
+    {
+        var time = Looked(share: 0.5, seconds: 5);
+
+        time.Sample(elapsed: 100 * Second, Before + (2.5 * Second));
+
+        Assert.Null(time.CheckLimits(Allowed));
+    }
+
+    [Fact]
+    public void Exceeds_WhenItStopsWorkingMidway_CountsFromThen()
+    {
+        var time = Looked(share: 1, seconds: 15);
+
+        for (var at = 15.0; at <= 34; at += 0.02) time.Sample(at * Second, Before + (15 * Second));
+        Assert.Null(time.CheckLimits(Allowed));
+        for (var at = 34.0; at <= 36; at += 0.02) time.Sample(at * Second, Before + (15 * Second));
+
+        Assert.Equal(KernelTerminationCause.Deadline, time.CheckLimits(Allowed));
+    }
+
+    private static ConversionTimeTracker Looked(double share, int seconds)
+    {
+        var time = new ConversionTimeTracker(Before);
+        for (var at = 0.0; at <= seconds; at += 0.02) time.Sample(at * Second, Before + (share * at * Second));
+        return time;
+    }
+}
