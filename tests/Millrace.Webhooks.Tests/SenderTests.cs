@@ -338,8 +338,11 @@ public sealed class SenderTests : IDisposable
         sender.Time.Advance(TimeSpan.FromDays(31));
 
         var sweeps = 1;
-        while (await sender.Get<Webhooks.Retries.DeliveryLogSweeper>().SweepAsync(CancellationToken.None)) Assert.True(
-            ++sweeps < 9);
+        while (await sender.Get<Webhooks.Retries.DeliveryLogSweeper>().SweepAsync(CancellationToken.None))
+        {
+            Assert.True(
+                ++sweeps < 9);
+        }
 
         Assert.Empty(await store.ListAsync(WebhookKeys.Deliveries, null, cancel).ToListAsync(cancel));
     }

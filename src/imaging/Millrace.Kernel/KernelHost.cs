@@ -40,8 +40,10 @@ public static class KernelHost
     {
         var settings = KernelSettings.Parse(arguments);
         if (settings is null)
+        {
             return ReportUsageError(
                 "invalid arguments. This program is started by millrace and cannot be run directly.");
+        }
         if (onImage is null && Environment.GetEnvironmentVariable(FaultSwitch) is not null)
             return ReportUsageError($"fault injection is not available in a production kernel. Unset {FaultSwitch}.");
 

@@ -55,8 +55,11 @@ public sealed class BillingService(
                     + $"{FormatHour(log.GetNextUnsealedHour(first))}"
                 : "sealed: nothing yet",
         };
-        foreach (var (period, _) in await CreateBiller().ListClosedPeriodsAsync(cancellationToken)) lines.Add(
-            $"billed: {period}");
+        foreach (var (period, _) in await CreateBiller().ListClosedPeriodsAsync(cancellationToken))
+        {
+            lines.Add(
+                $"billed: {period}");
+        }
         lines.AddRange(inventory.Epochs.Where(epoch => !epoch.HasEnded).Select(epoch =>
             $"epoch {epoch.Id}: {FormatNumber(epoch.Delivered)} records, up to "
                 + $"{FormatTime(epoch.Reaches)}{FormatClockOffset(epoch)}"));

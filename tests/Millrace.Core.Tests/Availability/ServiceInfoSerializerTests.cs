@@ -27,8 +27,11 @@ public sealed class ServiceInfoSerializerTests
     public void Of_AServiceWithAnswers_TellsTheFiguresOfEachWindow()
     {
         var answers = new ResponseCounters(_time);
-        for (var answer = 0; answer < 1998; answer++) answers.GetCounter(ServiceDefinition.Edge).Count(
-            ResponseKind.Good);
+        for (var answer = 0; answer < 1998; answer++)
+        {
+            answers.GetCounter(ServiceDefinition.Edge).Count(
+                ResponseKind.Good);
+        }
         answers.GetCounter(ServiceDefinition.Edge).Count(ResponseKind.Bad);
         _time.Advance(TimeSpan.FromMinutes(10));
         answers.GetCounter(ServiceDefinition.Edge).Count(ResponseKind.Good);

@@ -60,8 +60,11 @@ public sealed class AcquittalTests
 
         // By a clock that is behind: the later one has the earlier time.
         state = state.Apply(Loss(2, 1, 1, TimeSpan.Zero));
-        foreach (var loss in known) state = state.Apply(
-            PoisonEvent.Acquitted.Create(loss, "worker", Start + Minute * 3));
+        foreach (var loss in known)
+        {
+            state = state.Apply(
+                PoisonEvent.Acquitted.Create(loss, "worker", Start + Minute * 3));
+        }
 
         Assert.Equal(1, state.CountStrikes(Image(1), Start + Minute * 4));
         Assert.Equal(

@@ -127,7 +127,8 @@ public sealed class PoisonEventSerializerTests
     public void Write_WhenAWitnessHasALongName_Refuses()
     {
         var strike = ((PoisonEvent.Struck)Strike)
-            .Strike with { Witness = new string('w', PoisonEventSerializer.BytesMax) };
+            .Strike with
+        { Witness = new string('w', PoisonEventSerializer.BytesMax) };
 
         Assert.Throws<ArgumentException>(() => PoisonEventSerializer.Write(new PoisonEvent.Struck(strike)));
     }

@@ -60,7 +60,8 @@ internal sealed class WireWorker : IDisposable
 
     public Task ConnectAsync() => _socket.ConnectAsync(
         new UriBuilder(
-            _client.BaseAddress!) { Scheme = "ws", Path = WorkerProtocolHttp.SessionPath, Query = Query }.Uri,
+            _client.BaseAddress!)
+        { Scheme = "ws", Path = WorkerProtocolHttp.SessionPath, Query = Query }.Uri,
         Cancelled);
 
     public Task SayAsync(string text) =>

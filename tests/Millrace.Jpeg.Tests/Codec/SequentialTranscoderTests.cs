@@ -40,8 +40,11 @@ public sealed class SequentialTranscoderTests
     {
         foreach (var seed in Seeds)
         {
-            for (var length = 0; length < seed.Length; length++) Assert.Null(
-                SequentialTranscoder.Rewrite(seed[..length]));
+            for (var length = 0; length < seed.Length; length++)
+            {
+                Assert.Null(
+                    SequentialTranscoder.Rewrite(seed[..length]));
+            }
         }
     }
 

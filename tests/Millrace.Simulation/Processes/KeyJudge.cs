@@ -29,8 +29,10 @@ internal sealed class KeyJudge(Judge judge, SimManagement management)
         var isMade = _made.TryGetValue(hash, out var made) && table.AppliedRevision >= made;
         var isRevoked = _revoked.TryGetValue(hash, out var revoked);
         if (isMade && !isRevoked && standing != KeyStatus.Live)
+        {
             judge.Broken(
                 "key", $"{edge} at {table.AppliedRevision} refuses a key of {made} that is not revoked: {standing}");
+        }
         if (isRevoked && table.AppliedRevision >= revoked && standing == KeyStatus.Live)
             judge.Broken("key", $"{edge} at {table.AppliedRevision} takes a key that was revoked at {revoked}");
     }

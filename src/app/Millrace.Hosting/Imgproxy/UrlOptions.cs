@@ -160,7 +160,9 @@ internal sealed class UrlOptionsValidator : IValidateOptions<UrlOptions>
         var all = rules with { OnlyPresets = false, AllowedOptions = new HashSet<string>() };
         if (ImageUrlReader.Read(
             SamplePath, all with { Presets = new Dictionary<string, string>() }).Refusal is { } refusal)
+        {
             return $"Defaults: {refusal}";
+        }
         return rules.Presets.Keys
             .Select(name =>
                 (name, ImageUrlReader.Read(SamplePath with { Path = $"/pr:{name}{SamplePath.Path}" }, all).Refusal))

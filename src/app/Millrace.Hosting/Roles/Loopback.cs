@@ -14,7 +14,9 @@ internal static class Loopback
         {
             if (!Uri.TryCreate(ReplaceWildcardHost(url), UriKind.Absolute, out var uri)
                 || uri.Scheme != Uri.UriSchemeHttp)
+            {
                 return $"--urls: '{url}' is not a valid HTTP listen URL. Example: http://127.0.0.1:8080.";
+            }
             if (open && !IsLoopback(uri))
                 return $"--open disables API keys and requires a loopback address, but '{url}' is not one.";
         }

@@ -15,8 +15,11 @@ internal sealed class StoreIdentityRefresher(IObjectStore store, StoreIdentity i
     {
         try
         {
-            while (true) await Task.Delay(
-                await TryRefreshAsync(stoppingToken) ? RefreshInterval : RetryDelay, time, stoppingToken);
+            while (true)
+            {
+                await Task.Delay(
+                    await TryRefreshAsync(stoppingToken) ? RefreshInterval : RetryDelay, time, stoppingToken);
+            }
         }
         catch (OperationCanceledException)
         {

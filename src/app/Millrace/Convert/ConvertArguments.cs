@@ -39,8 +39,10 @@ internal sealed record ConvertArguments
         var extension = Directory.Exists(Input) ? "" : Path.GetExtension(Output ?? Input);
         // Pass an unsupported image extension to the parser, so that the error lists the supported output formats.
         if (ImageFileExtensions.IsImage(extension) && !query.Any(pair => pair.Key == "format"))
+        {
             query =
                 [.. query, new("format", ImageFileExtensions.GetFormat(extension)?.Name() ?? extension.TrimStart('.'))];
+        }
         var parsing = TransformParser.Parse(query);
         return parsing.Transform?.Format == OutputFormat.Auto
             ? new TransformParseResult(

@@ -51,8 +51,10 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
         }
         using var asking = new MemberDiagnostics(TimeProvider.System);
         foreach (var member in members)
+        {
             yield return await RunSingleCheckAsync(
                 "member", token => asking.RunAsync(member, token), cancellationToken);
+        }
     }
 
     private async IAsyncEnumerable<Finding> CheckComponentsAsync(

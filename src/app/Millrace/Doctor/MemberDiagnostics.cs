@@ -35,8 +35,10 @@ internal sealed class MemberDiagnostics : IDisposable
             var seen = $"{service.GetProperty("role")} {service.GetProperty("version")}";
             if (!ready.IsSuccessStatusCode) return Finding.Error(part, $"{seen} is not ready: {reason}");
             if (GetWorkerStoresState(service) == "differs")
+            {
                 return Finding.Error(
                     part, $"{seen} has workers with a different or missing object store: {StoreMismatchAdvice}");
+            }
             if (ready.Headers.Date is { } told
                 && ClockDiagnostics.Evaluate(part, told - _time.GetUtcNow()) is { Grade: Grade.Bad } off)
             {

@@ -53,8 +53,11 @@ internal sealed class RegionDirectory(string path)
                 settings.BuildFiles(host).Where(file => !WriteWithoutOverwrite($"{host}/{file.Key}", file.Value))
                 .Select(file => $"{host}/{file.Key}"));
         }
-        foreach (var name in new[] { "standard.json", "steps.sh" }) WriteWithoutOverwrite(
-            name, HostSettings.ReadSample(name));
+        foreach (var name in new[] { "standard.json", "steps.sh" })
+        {
+            WriteWithoutOverwrite(
+                name, HostSettings.ReadSample(name));
+        }
         kept.AddRange(Proxies.Select(name => $"proxy/{name}").Where(
             name => !WriteWithoutOverwrite(name, settings.BuildProxyConfig(Path.GetFileName(name)))));
         // These two files are derived from the host list and are always regenerated.

@@ -106,8 +106,10 @@ internal static class Export
         if (CreateFormat(arguments, []).AgeMax is { } age && now - arguments.From > age)
             return $"--from: {arguments.Form} does not accept events older than {age.TotalDays:0} days.";
         if (arguments.IsByHour)
+        {
             return await CheckHoursSealedAsync(
                 arguments, services.GetRequiredService<SealedHours>(), cancellationToken);
+        }
         return arguments.EvenIfIncomplete
             ? null
             : await CheckLedgerCompleteAsync(

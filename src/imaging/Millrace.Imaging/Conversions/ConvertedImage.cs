@@ -43,7 +43,8 @@ public sealed class ConvertedImage(
         ObjectDisposedException.ThrowIf(Volatile.Read(ref _released) != 0, this);
         Interlocked.Increment(ref _referenceCount);
         return new ConvertedImage(
-            Bytes, Format, Width, Height, Frames, Source, ReleaseReference) { IsDamaged = IsDamaged };
+            Bytes, Format, Width, Height, Frames, Source, ReleaseReference)
+        { IsDamaged = IsDamaged };
     }
 
     public void Dispose()

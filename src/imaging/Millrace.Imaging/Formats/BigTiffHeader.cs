@@ -25,7 +25,9 @@ internal static class BigTiffHeader
             return ProbeOutcome.Truncated(ImageFormat.Tiff);
         if (ReadDimension(reader, first, WidthTag) is not { } width
             || ReadDimension(reader, first, HeightTag) is not { } height)
+        {
             return ProbeOutcome.Damaged("The first page of the TIFF file does not specify a width or height.");
+        }
 
         // Stop at a backward offset, which could form a loop. No real file is known to use one.
         var pages = 1;

@@ -26,8 +26,10 @@ internal static class HevcParameterSet
             {
                 if (!reader.TryUInt16(position, out var length)) return 0;
                 if ((kind & 0x3F) == SequenceParameters)
+                {
                     return ParseSequenceParameters(
                         reader.Slice(position + 2 + UnitHeader, Math.Min((int)length, UnitBytesMax)));
+                }
                 position += 2 + length;
             }
         }

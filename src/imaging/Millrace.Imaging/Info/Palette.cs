@@ -74,7 +74,9 @@ public static class Palette
             while (cut > 0 && GetChannel(Pixels[cut - 1], Widest) == border) cut--;
             while (cut == 0
                 || (cut < Pixels.Count && GetChannel(Pixels[cut], Widest) == GetChannel(Pixels[cut - 1], Widest)))
+            {
                 cut++;
+            }
             return [Create(Pixels[..cut]), Create(Pixels[cut..])];
         }
 

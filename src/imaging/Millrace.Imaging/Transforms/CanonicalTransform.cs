@@ -172,8 +172,11 @@ public static class CanonicalTransform
     {
         if (t.Watermark is not { } mark) return t;
         var gravity = Placement.NormalizeGravity(mark.Gravity);
-        return t with { Watermark =
-            mark with { Gravity = gravity, Margin = IsEdgeAnchored(gravity) ? mark.Margin : 0 } };
+        return t with
+        {
+            Watermark =
+            mark with { Gravity = gravity, Margin = IsEdgeAnchored(gravity) ? mark.Margin : 0 }
+        };
     }
 
     private static Transform NormalizeEncoding(Transform t)

@@ -113,18 +113,18 @@ public static class Geometry
 
     private static (int Width, int Height) GetScaledSize(Transform t, int width, int height) =>
         (t.Width, t.Height) switch
-    {
-        (null, null) => (width, height),
-        ({ } boxWidth, null) => ScaleToWidth(t, boxWidth, width, height),
-        (null, { } boxHeight) => ScaleToHeight(t, boxHeight, width, height),
-        ({ } boxWidth, { } boxHeight) when t.Fit == Fit.Fill =>
-            t.Enlarge ? (boxWidth, boxHeight) : (Math.Min(boxWidth, width), Math.Min(boxHeight, height)),
-        ({ } boxWidth, { } boxHeight) =>
-            // Inside uses the smaller of the two scale factors, and cover uses the larger.
-            (long)boxWidth * height <= (long)boxHeight * width == (t.Fit != Fit.Cover)
-                ? ScaleToWidth(t, boxWidth, width, height)
-                : ScaleToHeight(t, boxHeight, width, height),
-    };
+        {
+            (null, null) => (width, height),
+            ({ } boxWidth, null) => ScaleToWidth(t, boxWidth, width, height),
+            (null, { } boxHeight) => ScaleToHeight(t, boxHeight, width, height),
+            ({ } boxWidth, { } boxHeight) when t.Fit == Fit.Fill =>
+                t.Enlarge ? (boxWidth, boxHeight) : (Math.Min(boxWidth, width), Math.Min(boxHeight, height)),
+            ({ } boxWidth, { } boxHeight) =>
+                // Inside uses the smaller of the two scale factors, and cover uses the larger.
+                (long)boxWidth * height <= (long)boxHeight * width == (t.Fit != Fit.Cover)
+                    ? ScaleToWidth(t, boxWidth, width, height)
+                    : ScaleToHeight(t, boxHeight, width, height),
+        };
 
     private static (int Width, int Height) ScaleToWidth(Transform t, int boxWidth, int width, int height) =>
         boxWidth > width && !t.Enlarge ? (width, height) : (boxWidth, ScaleLength(height, boxWidth, width));

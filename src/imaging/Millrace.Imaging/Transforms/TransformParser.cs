@@ -51,7 +51,9 @@ public static class TransformParser
         {
             if (QueryStringParser.Decode(name) is not { } plainName
                 || QueryStringParser.Decode(value) is not { } plainValue)
+            {
                 return Reject(name, value, AllowedEncoding);
+            }
             decoded.Add(new(plainName, plainValue));
         }
         return Parse(decoded);

@@ -48,8 +48,11 @@ internal sealed class CoefficientLookup
     {
         (_dc, _ac) = (dc, ac);
         StepTable singles = default;
-        for (var i = 0; i < 1 << StepTable.Bits; i++) singles[i] = DecodeSymbol(
-            (uint)i << (32 - StepTable.Bits), false);
+        for (var i = 0; i < 1 << StepTable.Bits; i++)
+        {
+            singles[i] = DecodeSymbol(
+                (uint)i << (32 - StepTable.Bits), false);
+        }
         for (var i = 0; i < 1 << StepTable.Bits; i++)
         {
             _fromDc[i] = Extend(DecodeSymbol((uint)i << (32 - StepTable.Bits), true), i, singles);

@@ -219,7 +219,9 @@ internal sealed class ProgressiveFrame : IPlanarFrame
             var choice = body[2 + (2 * i)];
             if (_tables.GetDcTable(choice >> 4) is not { IsValidForDc: true } first
                 || _tables.GetAcTable(choice & 0xF) is not { } others)
+            {
                 return false;
+            }
             if (components[i].Precision.Contains(0)) return false;
             (dc[i], ac[i]) = (first, others);
             components[i].Precision.AsSpan().Clear();

@@ -48,8 +48,11 @@ internal sealed class SequentialDecoder
         for (var first = 0; first < mcus; first += BlockGroup.Mcus)
         {
             if (!DecodeGroup(Math.Min(BlockGroup.Mcus, mcus - first))) return false;
-            foreach (var block in _blocks) targets[block.Component].Dequantize(
-                ref block.Group, first, block.X, block.Y);
+            foreach (var block in _blocks)
+            {
+                targets[block.Component].Dequantize(
+                    ref block.Group, first, block.X, block.Y);
+            }
         }
         foreach (var target in targets) target.Scaler.Advance();
         return true;

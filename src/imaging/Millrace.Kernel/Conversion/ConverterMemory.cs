@@ -90,14 +90,14 @@ internal static class ConverterMemory
 
     private static int GetOutputBytesPerPixel(ImageFormat format, bool isLossless, bool hasAlpha) =>
         (format, isLossless) switch
-    {
-        (ImageFormat.Avif, true) => LosslessAvif,
-        (ImageFormat.Avif, _) => hasAlpha ? TransparentAvif : Avif,
-        (ImageFormat.Webp, true) => LosslessWebp,
-        (ImageFormat.Heic, _) => isLossless ? LosslessHeic : Heic,
-        (ImageFormat.Jxl, _) => isLossless || hasAlpha ? LosslessJxl : Jxl,
-        _ => Result,
-    };
+        {
+            (ImageFormat.Avif, true) => LosslessAvif,
+            (ImageFormat.Avif, _) => hasAlpha ? TransparentAvif : Avif,
+            (ImageFormat.Webp, true) => LosslessWebp,
+            (ImageFormat.Heic, _) => isLossless ? LosslessHeic : Heic,
+            (ImageFormat.Jxl, _) => isLossless || hasAlpha ? LosslessJxl : Jxl,
+            _ => Result,
+        };
 
     /// <summary>
     /// Returns whether a conversion was large enough that the heap should be trimmed before the next one.

@@ -158,9 +158,11 @@ internal sealed class SourceImage : IDisposable
     {
         if (IsPageSelection) return 1;
         if (_header.Format != ImageFormat.Webp || Frames > 1)
+        {
             return _header.Lossless
                 ? 1
                 : 1.0 / DecodeSize.GetShrinkFactor(_header.Format, (Width, Height), (width, height));
+        }
         return Math.Min(1, Math.Max((double)width / Width, (double)height / Height));
     }
 

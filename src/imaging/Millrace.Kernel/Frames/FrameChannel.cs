@@ -47,7 +47,9 @@ internal sealed class FrameChannel
         var watermark = GC.AllocateUninitializedArray<byte>(header.WatermarkBytes);
         if (!StandardInput.TryReadExactly(text) || !StandardInput.TryReadExactly(source)
             || !StandardInput.TryReadExactly(watermark))
+        {
             return new ReceivedRequest(null, 0, Closed: true);
+        }
         var transforms = Encoding.UTF8.GetString(text).Split(KernelFrames.TransformSeparator)
             .Select(one => TransformSerializer.Read(one).Transform).OfType<Transform>().ToList();
         var isWhole = transforms.Count == 1 + text.Count((byte)KernelFrames.TransformSeparator);

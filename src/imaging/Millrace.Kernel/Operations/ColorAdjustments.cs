@@ -18,8 +18,10 @@ internal static class ColorAdjustments
         if (tones is not { Brightness: 0, Contrast: 1 })
             picture.ApplyToFrames(image => ApplyToColorBands(image, colors => Adjust(colors, tones)));
         if (tones.Saturation != 1 && picture.Image.Bands >= 3)
+        {
             picture.ApplyToFrames(
                 image => ApplyToColorBands(image, colors => Saturate(colors, (double)tones.Saturation)));
+        }
         if (tones is { Monochrome: null, Duotone: null, Colorize: null, Gradient: null }) return;
         picture.Apply(Colors.ToRgb);
         if (tones.Monochrome is { } monochrome)

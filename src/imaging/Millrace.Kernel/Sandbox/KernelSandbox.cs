@@ -50,8 +50,10 @@ internal static class KernelSandbox
     public static IEnumerable<string> Enable()
     {
         if (Posix.geteuid() == 0 && HasPrivileges() && !DropRoot())
+        {
             yield return "root privileges cannot be dropped: run as another user, or add the SETUID and SETGID "
                 + "capabilities";
+        }
         if (Posix.prctl(Posix.PrSetDumpable, 0, 0, 0, 0) != 0) yield return "the dumpable flag cannot be cleared";
         if (Seccomp.Load() is { } reason) yield return reason;
     }

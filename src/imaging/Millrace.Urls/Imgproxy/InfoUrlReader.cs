@@ -52,7 +52,9 @@ public static class InfoUrlReader
         {
             if (QueryStringParser.Decode(value) is not { } plain || plain.Contains('/')
                 || InfoOptions.Find(name) is null)
+            {
                 return new(null, ImageUrlError.Create(name, value, QueryAllowed));
+            }
             options.Append(name).Append(':').Append(plain).Append('/');
         }
         var draft = new UrlDraft();

@@ -111,8 +111,10 @@ internal struct OptionReader(ImageUrlRules rules, OptionLookup catalogue)
         // Ignore direct and indirect recursive references, so that the preset is applied only once.
         if (_presets.Contains(name)) return null;
         if (_presets.Count == DepthMax)
+        {
             return ImageUrlError.Create(
                 UrlOptionCatalogue.Preset.Name, name, $"presets nested at most {DepthMax} deep");
+        }
         _presets.Add(name);
         var refusal = IsQuery(options) ? ReadQuery(options, ref draft) : ReadAll(options, ref draft);
         _presets.RemoveAt(_presets.Count - 1);

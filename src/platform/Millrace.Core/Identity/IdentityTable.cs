@@ -61,9 +61,12 @@ public sealed class IdentityTable
     {
         get
         {
-            lock (_lock) return _highestRevision > _appliedRevision
-                ? null
-                : new IdentityDigest(_appliedRevision, _entries, _sum);
+            lock (_lock)
+            {
+                return _highestRevision > _appliedRevision
+                    ? null
+                    : new IdentityDigest(_appliedRevision, _entries, _sum);
+            }
         }
     }
 

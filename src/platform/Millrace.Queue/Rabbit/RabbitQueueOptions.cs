@@ -158,12 +158,16 @@ public sealed record RabbitQueueOptions : IValidatableObject
         foreach (var node in Nodes)
         {
             if (!node.IsAbsoluteUri || node.Scheme is not ("amqp" or "amqps") || node.AbsolutePath.Length > 1)
+            {
                 yield return new(
                     $"Nodes: '{FormatWithoutCredentials(node)}' must have the form amqp://host:port or "
                         + $"amqps://host:port.");
+            }
             else if (node.UserInfo.Length > 0)
+            {
                 yield return new(
                     $"Nodes: '{FormatWithoutCredentials(node)}' contains credentials. Use UserFile and PasswordFile.");
+            }
         }
         if (ClientCertificateFile is null != ClientKeyFile is null)
             yield return new("ClientCertificateFile and ClientKeyFile must be set together.");

@@ -67,8 +67,10 @@ internal sealed class DiskThreads : IDisposable
         {
             ObjectDisposedException.ThrowIf(_isDisposed, this);
             if (_waiting.Count >= waitingMax)
+            {
                 throw CreateUnavailableException(
                     "Too many disk operations are queued (Storage:Files:WaitingMax).", null);
+            }
             _waiting.Enqueue(work);
             Monitor.Pulse(_waiting);
         }

@@ -14,7 +14,9 @@ internal static class S3BucketAdvisor
         if (options.WriteOnce || !await IsVersioningEnabledAsync(client, options, cancellationToken)) return [];
         if (await GetLifecycleRulesAsync(client, options, cancellationToken) is not { } rules
             || rules.Exists(ExpiresOldVersions))
+        {
             return [];
+        }
         return [$"The bucket '{options.Bucket}' has versioning enabled but no lifecycle rule that expires old "
             + "versions, so deleted objects are retained indefinitely. Add this rule, together with any existing "
             + "rules: aws s3api put-bucket-lifecycle-configuration --bucket "

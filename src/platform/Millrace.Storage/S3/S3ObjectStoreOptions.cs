@@ -97,10 +97,14 @@ public sealed record S3ObjectStoreOptions : IValidatableObject
     public IEnumerable<ValidationResult> Validate(ValidationContext validationContext)
     {
         if (Endpoint is not null && (!Endpoint.IsAbsoluteUri || Endpoint.Scheme is not ("http" or "https")))
+        {
             yield return new("Endpoint: the URL must have the form https://host:port or http://host:port.");
+        }
         else if (Endpoint is { UserInfo.Length: > 0 })
+        {
             yield return new(
                 "Endpoint: the URL must not contain credentials. Use environment variables or a credentials file.");
+        }
         if (!ObjectKey.IsPrefix(Prefix))
             yield return new($"Prefix: '{Prefix}' must be empty or consist of path segments that each end in a slash.");
     }

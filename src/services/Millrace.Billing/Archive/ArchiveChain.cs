@@ -40,7 +40,9 @@ internal sealed class ArchiveChain(IObjectStore hot, IObjectStore cold)
         var bytes = ArchiveSerializer.Write(manifest);
         if (!await SmallObjects.CreateAsync(
             cold, ArchiveSerializer.GetManifestKey(manifest.Number), bytes, cancellationToken))
+        {
             return false;
+        }
         _head = SmallObjects.Hash(bytes);
         _manifests.Add(manifest);
         await WriteMarkerAsync(manifest.Number, cancellationToken);

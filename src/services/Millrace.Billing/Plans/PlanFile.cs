@@ -112,8 +112,13 @@ internal sealed record PlanFileVersionDto
     public PlanPrices ToPrices() => new(Currency, MonthlyMicros, Charges);
 
     public IEnumerable<string> Validate() => PlanRules.Validate(
-        new PlanTerms { Limits = PlaceholderLimits, Currency = Currency, MonthlyMicros = MonthlyMicros,
-            Charges = Charges });
+        new PlanTerms
+        {
+            Limits = PlaceholderLimits,
+            Currency = Currency,
+            MonthlyMicros = MonthlyMicros,
+            Charges = Charges
+        });
 
     // Limits are irrelevant for billing, but PlanRules needs valid limits in order to validate the prices.
     private static TenantLimits PlaceholderLimits { get; } = new()

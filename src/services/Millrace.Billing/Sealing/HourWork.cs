@@ -32,18 +32,18 @@ internal sealed record HourWork(
     /// <summary>Builds the inputs record of the new seal.</summary>
     public SealInputs ToInputs(SummedHour summed, IReadOnlyList<PlanBoundary> cuts, IReadOnlyList<LostRecords> lost) =>
         new()
-    {
-        Hour = Hour,
-        Segments =
+        {
+            Hour = Hour,
+            Segments =
         [
             .. Found.OrderBy(found => found.Segment.Key.ToString(), StringComparer.Ordinal)
                 .Select(found => new SealedSegment(
                     found.Segment.Key.ToString(), found.Manifest!.Hash, found.Manifest.Records)),
         ],
-        Epochs = summed.Epochs,
-        Cuts = cuts,
-        Lost = [.. lost.Where(each => each.Epoch < Hour.AddHours(1).ToUnixTimeMilliseconds())],
-    };
+            Epochs = summed.Epochs,
+            Cuts = cuts,
+            Lost = [.. lost.Where(each => each.Epoch < Hour.AddHours(1).ToUnixTimeMilliseconds())],
+        };
 
     /// <summary>Computes the cumulative record count of each epoch, including the new seal.</summary>
     /// <param name="before">The cumulative counts before the new seal.</param>

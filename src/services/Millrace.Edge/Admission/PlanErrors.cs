@@ -12,10 +12,11 @@ internal static class PlanErrors
     /// <summary>Creates the error for an exceeded rate limit.</summary>
     public static Problem RateExceeded(TenantLimits limits, TimeSpan retryAfter) =>
         Problem.Create(ProblemKinds.RateLimited) with
-    {
-        Allowed = Text($"{limits.RequestsPerSecond:0.###} requests per second, with bursts of up to {limits.Burst}"),
-        RetryAfter = WholeSeconds(retryAfter),
-    };
+        {
+            Allowed = Text(
+                $"{limits.RequestsPerSecond:0.###} requests per second, with bursts of up to {limits.Burst}"),
+            RetryAfter = WholeSeconds(retryAfter),
+        };
 
     /// <summary>Creates the error for too many concurrent conversions.</summary>
     public static Problem ConcurrencyExceeded(TenantLimits limits, Lane lane, TimeSpan retryAfter) =>

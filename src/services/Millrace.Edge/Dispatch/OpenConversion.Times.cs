@@ -162,8 +162,10 @@ internal sealed partial class OpenConversion
         var transform = Order.Request.Transform;
         var frames = Math.Min(Order.Header.Frames, transform.GetMaxDecodedFrames(Order.Header.Format));
         if (outcome.Timing.Attempts == 1)
+        {
             _dispatcher.Fleet.RecordConversion(
                 worker, image.Format, outcome.Timing.Converted, Order.Header.GetPixelCount(frames));
+        }
     }
 
     /// <summary>

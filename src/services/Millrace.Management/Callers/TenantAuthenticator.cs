@@ -45,8 +45,10 @@ internal sealed class TenantAuthenticator(IIdentityFeed feed, InvalidKeyLimiter 
             && tenant is { IsRemoved: false, State: not TenantState.Deleted };
         if (!isLive) return RejectInvalidKey(context);
         if (tenant!.State == TenantState.Suspended)
+        {
             return ManagementAuthResult.Failure(
                 Problem.Create(ProblemKinds.TenantSuspended) with { ClosesConnection = true });
+        }
         return key!.Scopes.HasFlag(KeyScopes.Account)
             ? new(new ManagementCaller { Key = key }, null)
             : ManagementAuthResult.Failure(CreateMissingScopeProblem());

@@ -96,8 +96,10 @@ public sealed class KeyRepository
     private static ManagementError? Check(Change change, KeyRequest wanted)
     {
         if (!PlainText.IsValid(wanted.Name, NameMax))
+        {
             return ManagementError.Invalid(
                 $"The key name must have at most {NameMax} characters and no control characters.");
+        }
         if (wanted.Scopes == KeyScopes.None || (wanted.Scopes & ~KeyScopes.All) != 0)
             return ManagementError.Invalid("scopes must contain one or more of convert, jobs, usage and account.");
         return wanted.ExpiresAt <= change.Now ? ManagementError.Invalid("expiresAt must be in the future.") : null;

@@ -44,18 +44,18 @@ internal sealed class ExtrasEndpoints(ExtrasRepository extras, TenantRepository 
 
     private static Operation DefineGet(TenantRoute at, string what, string summary) =>
         new(at.GetOperationId("get", what), summary)
-    {
-        ResponseType = GetResponseType(what),
-        Problems = [ProblemKinds.ResourceNotFound],
-    };
+        {
+            ResponseType = GetResponseType(what),
+            Problems = [ProblemKinds.ResourceNotFound],
+        };
 
     private static Operation DefinePut(TenantRoute at, string what, string summary) =>
         new(at.GetOperationId("put", what), summary)
-    {
-        ResponseType = GetResponseType(what),
-        RequiresIfMatch = true,
-        Problems = [ProblemKinds.ResourceNotFound, ProblemKinds.InvalidState],
-    };
+        {
+            ResponseType = GetResponseType(what),
+            RequiresIfMatch = true,
+            Problems = [ProblemKinds.ResourceNotFound, ProblemKinds.InvalidState],
+        };
 
     private static JsonTypeInfo GetResponseType(string what) => what switch
     {

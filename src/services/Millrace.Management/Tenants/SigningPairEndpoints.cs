@@ -33,10 +33,10 @@ internal sealed class SigningPairEndpoints(ExtrasRepository extras)
         }, call => CreateAsync(call, at));
         map.Put<PairBody>(
             "/{pair}", at.Write, new(at.GetOperationId("put", "SigningPair"), "Import or update a URL signing pair")
-        {
-            ResponseType = TenantJson.Default.PairForm,
-            Problems = [ProblemKinds.ResourceNotFound, ProblemKinds.InvalidState],
-        }, PutAsync);
+            {
+                ResponseType = TenantJson.Default.PairForm,
+                Problems = [ProblemKinds.ResourceNotFound, ProblemKinds.InvalidState],
+            }, PutAsync);
         map.Delete("/{pair}", at.Write, new(at.GetOperationId("delete", "SigningPair"), "Delete a URL signing pair")
         {
             Description = "URLs signed with this pair are no longer accepted. This operation is idempotent.",

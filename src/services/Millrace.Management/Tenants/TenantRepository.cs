@@ -186,12 +186,12 @@ public sealed class TenantRepository
 
     private static void RecordPlanAssignment(Change change, TenantRow row) =>
         change.Db.TenantPlans.Add(new TenantPlanRow
-    {
-        Tenant = row.Id,
-        Revision = change.Revision,
-        From = change.Now,
-        Plan = row.Plan,
-    });
+        {
+            Tenant = row.Id,
+            Revision = change.Revision,
+            From = change.Now,
+            Plan = row.Plan,
+        });
 
     private static async Task<ManagementError?> ApplyAsync(Change change, TenantRow row, TenantChange wanted)
     {

@@ -56,13 +56,13 @@ internal sealed class WebhookPoster(
 
     private static string GetFailureReason(OutboundResult answer, WebhookVerdict verdict, int? status) =>
         verdict.Result switch
-    {
-        WebhookResult.Delivered => "",
-        _ when answer.Fault is { } fault => fault.Reason,
-        _ when status is >= 300 and < 400 => "The endpoint returned a redirect. Redirects are not followed.",
-        WebhookResult.Gone => "The endpoint no longer accepts messages.",
-        _ => "The endpoint did not return a 2xx status.",
-    };
+        {
+            WebhookResult.Delivered => "",
+            _ when answer.Fault is { } fault => fault.Reason,
+            _ when status is >= 300 and < 400 => "The endpoint returned a redirect. Redirects are not followed.",
+            WebhookResult.Gone => "The endpoint no longer accepts messages.",
+            _ => "The endpoint did not return a 2xx status.",
+        };
 }
 
 /// <summary>A webhook message and its destination.</summary>

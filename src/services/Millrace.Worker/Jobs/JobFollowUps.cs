@@ -30,7 +30,9 @@ internal sealed class JobFollowUps(IJobQueue queue, Jitter jitter, IOptions<JobO
     {
         if (lease.Deliveries >= _options.RenewAfter
             && await TryEnqueueReplacementAsync(lease.Ticket, cancellationToken))
+        {
             return LeaseResult.Complete(LeaseOutcome.Released);
+        }
         return ReleaseWithBackoff(faults);
     }
 

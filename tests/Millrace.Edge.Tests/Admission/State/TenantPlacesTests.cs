@@ -171,8 +171,11 @@ public sealed class TenantPlacesTests
     public void Ask_BeyondTheMostThatAreRemembered_ForgetsWhoIsFullSoonest()
     {
         var places = new TenantSlots(Limits, idleMax: 10);
-        for (var i = 0; i < 100; i++) places.TakeToken(
-            $"t{i}", new TenantQuota(0.001, 1, 1, 1), TimeSpan.FromSeconds(i));
+        for (var i = 0; i < 100; i++)
+        {
+            places.TakeToken(
+                $"t{i}", new TenantQuota(0.001, 1, 1, 1), TimeSpan.FromSeconds(i));
+        }
 
         Assert.Equal(10, places.Tenants);
         Assert.False(places.TakeToken("t99", new TenantQuota(0.001, 1, 1, 1), TimeSpan.FromSeconds(100)).IsTaken);

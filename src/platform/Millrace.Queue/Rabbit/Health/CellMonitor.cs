@@ -65,8 +65,10 @@ internal sealed class CellMonitor(int cell, RabbitBroker broker, RabbitQueueOpti
             _channel ??= await (await broker.GetConsumerNodeAsync(cell + _turn, linked.Token)).OpenChannelAsync(
                 linked.Token);
             foreach (var lane in Lanes.All)
+            {
                 GetLaneMonitor(lane).Depth = await GetDepthAsync(
                     _channel, broker.Topology.GetQueueName(cell, lane), linked.Token);
+            }
             _failures = 0;
         }
         catch (Exception exception) when (exception

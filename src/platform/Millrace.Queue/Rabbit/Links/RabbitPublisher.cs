@@ -70,9 +70,12 @@ internal sealed class RabbitPublisher(RabbitBroker broker, RabbitQueueOptions op
         CancellationToken cancellationToken)
     {
         var next = publication.BeginAttempt();
-        if (node is null) return (broker.IsBlocked
-            ? PublishOutcome.Crowded
-            : GetOutcomeUnlessStored(next, PublishOutcome.Unsent), false);
+        if (node is null)
+        {
+            return (broker.IsBlocked
+                ? PublishOutcome.Crowded
+                : GetOutcomeUnlessStored(next, PublishOutcome.Unsent), false);
+        }
         if (!node.TryWrite(next)) return (GetOutcomeUnlessStored(next, PublishOutcome.Crowded), false);
         try
         {

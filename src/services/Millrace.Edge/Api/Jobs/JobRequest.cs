@@ -82,8 +82,10 @@ internal sealed record JobRequest(
             if (pair[0] == WebhookField)
             {
                 if (webhook is not null)
+                {
                     problem ??= InvalidField(
                         WebhookField, "the parameter is specified more than once", "a single value");
+                }
                 webhook = DecodeValue(pair);
             }
             else if (pair[0] == KeepField)

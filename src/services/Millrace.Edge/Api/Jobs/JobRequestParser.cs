@@ -82,11 +82,15 @@ internal static class JobRequestParser
         public Problem? CheckRequiredFields()
         {
             if (_source is null)
+            {
                 return JobRequest.InvalidField(
                     "source", "the field is required", "upload:ID, s3://bucket/key or a URL");
+            }
             if (_taken.Contains("transform") == _taken.Contains("transforms"))
+            {
                 return JobRequest.InvalidField(
                     "transform", "specify exactly one of transform and transforms", TransformAllowed);
+            }
             return null;
         }
 
@@ -129,8 +133,10 @@ internal static class JobRequestParser
             if (_transforms.Exists(one => one.Name == name))
                 return JobRequest.InvalidField(field, "the transform name is used more than once", "a unique name");
             if (_transforms.Count == JobRecord.TransformsMax)
+            {
                 return JobRequest.InvalidField(
                     field, "too many transforms", $"at most {JobRecord.TransformsMax} transforms");
+            }
             if (Parse(value) is not { } parsing)
                 return JobRequest.InvalidField(field, "the value is not a valid transform", TransformAllowed);
             if (parsing.Refusal is { } refusal) return RequestHead.ToProblem(refusal) with { ClosesConnection = true };

@@ -37,8 +37,11 @@ internal sealed class JobSourceReader(IObjectStore store, JobSourceFetcher fetch
             named = new(tenant, key, null);
             return barred;
         }
-        if (!IsUrl(source)) return JobRequest.InvalidField(
-            "source", "the source type is not supported", DescribeAllowedSources(tenant));
+        if (!IsUrl(source))
+        {
+            return JobRequest.InvalidField(
+                "source", "the source type is not supported", DescribeAllowedSources(tenant));
+        }
         named = new(tenant, default, source);
         return fetching.Check(tenant, source);
     }

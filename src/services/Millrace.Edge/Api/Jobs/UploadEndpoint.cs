@@ -54,8 +54,10 @@ internal sealed class UploadEndpoint(
         using (upload)
         {
             if (!upload.Watermark.IsEmpty)
+            {
                 return JobRequest.InvalidField(
                     "watermark", "an upload cannot include a watermark", "only the file field");
+            }
             if (admitted.Pin() is { } shed) return shed;
             var id = Guid.CreateVersion7(time.GetUtcNow());
             deadline.Restart(options.Value.AcceptTimeout);

@@ -34,8 +34,11 @@ internal static class Schemas
 
     /// <summary>Creates the schema for a pagination cursor.</summary>
     public static OpenApiSchema NextCursor() =>
-        new() { Type = JsonSchemaType.String | Nothing,
-            Description = "The cursor for the next page, or null on the last page." };
+        new()
+        {
+            Type = JsonSchemaType.String | Nothing,
+            Description = "The cursor for the next page, or null on the last page."
+        };
 
     public static OpenApiSchema List(IOpenApiSchema items, string? description = null) =>
         new() { Type = JsonSchemaType.Array, Items = items, Description = description };

@@ -123,7 +123,9 @@ internal sealed partial class ImageCache : IDisposable
         var bytes = picture.Image.Bytes.Length;
         if (!_options.IsOn || _writeBackoff.IsActive || bytes > _options.BytesMax / LargestPart
             || !_offered.TryTake(bytes))
+        {
             return;
+        }
         var (hash, shared) = (CacheFileInfo.HashKey(key), picture.Share());
         _pending.Add(hash, shared);
         // A purge that came before has not seen it.

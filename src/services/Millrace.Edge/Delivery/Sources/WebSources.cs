@@ -76,8 +76,11 @@ internal sealed class WebSources(
             });
         }
         if (ToProblem(response.Status) is { } refused)
+        {
             return SourceFetchResult.FromProblem(
-                refused) with { IsFinal = response.Status < HttpStatusCode.InternalServerError };
+                refused) with
+            { IsFinal = response.Status < HttpStatusCode.InternalServerError };
+        }
         var (length, bytesMax) = (response.ContentHeaders.ContentLength, held.Limits.BytesMax);
         if (length > bytesMax) return SourceFetchResult.FromProblem(HashedBuffer.TooManyBytes(bytesMax));
         turn.IsWaitingForCapacity = true;

@@ -22,7 +22,9 @@ public static class IdleConnections
     {
         if (Array.Exists(TimeoutSettings, setting => settings[setting] is not null)) return;
         if (settings.GetSection("Proxies:Trusted").GetChildren().Any())
+        {
             services.PostConfigure<KestrelServerOptions>(
                 server => server.Limits.KeepAliveTimeout = ProxyKeepAliveTimeout);
+        }
     }
 }

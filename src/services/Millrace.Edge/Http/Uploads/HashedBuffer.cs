@@ -67,7 +67,8 @@ internal sealed class HashedBuffer : IDisposable
     /// <summary>Creates the error for a body that exceeds the size limit.</summary>
     public static Problem TooManyBytes(long bytesMax) =>
         Problem.Create(
-            ProblemKinds.TooManyBytes, $"The maximum size is {bytesMax} bytes.") with { ClosesConnection = true };
+            ProblemKinds.TooManyBytes, $"The maximum size is {bytesMax} bytes.") with
+        { ClosesConnection = true };
 
     /// <summary>
     /// Drops the array without returning it to the pool. Use this method if another thread may still be reading the
