@@ -4,25 +4,26 @@ using Millrace.Testing;
 namespace Millrace.Tests.Released;
 
 /// <summary>
-/// What the first release promised, held against this build: the data folder that it wrote, and a program written
-/// against its API and command line. Both are scripts in tests/Released; <c>./dev released</c> runs them alone.
+/// Checks this build against the data that earlier releases wrote and against clients written for those releases.
+/// The suites are Python programs in tests/Released. <c>./dev released</c> runs them without the other tests.
 /// </summary>
 public sealed class ReleasedTests
 {
-    private static readonly TimeSpan Longest = TimeSpan.FromMinutes(20);
+    private static readonly TimeSpan SuiteTimeout = TimeSpan.FromMinutes(10);
 
-    [Fact]
-    public Task Data_OfTheRelease_IsAnsweredAsItWas() => PassesAsync(
-        "check.py", TestFiles.Executable, TestFiles.Released("data.tar.gz"), TestFiles.Released("expect.json"));
+    [Theory]
+    [InlineData("0.1-stored")]
+    public Task StoredData_FromEarlierRelease_IsReadUnchanged(string suite) => AssertPassesAsync(suite);
 
-    [Fact]
-    public Task Client_OfTheRelease_FindsAllAsItWas() => PassesAsync("client.py", TestFiles.Executable);
+    [Theory]
+    [InlineData("0.1-client")]
+    public Task Client_ForEarlierRelease_StillWorks(string suite) => AssertPassesAsync(suite);
 
-    private static async Task PassesAsync(string script, params string[] arguments)
+    private static async Task AssertPassesAsync(string suite)
     {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        patience.CancelAfter(Longest);
-        var start = new ProcessStartInfo("python3", [TestFiles.Released(script), .. arguments])
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
+        timeout.CancelAfter(SuiteTimeout);
+        var start = new ProcessStartInfo("python3", [TestFiles.Released("run.py"), TestFiles.Executable, suite])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
@@ -30,14 +31,14 @@ public sealed class ReleasedTests
         using var process = Process.Start(start)!;
         try
         {
-            var said = process.StandardOutput.ReadToEndAsync(patience.Token);
-            var errors = process.StandardError.ReadToEndAsync(patience.Token);
-            await process.WaitForExitAsync(patience.Token);
-            Assert.True(process.ExitCode == 0, $"{script}:\n{await said}{await errors}");
+            var output = process.StandardOutput.ReadToEndAsync(timeout.Token);
+            var errors = process.StandardError.ReadToEndAsync(timeout.Token);
+            await process.WaitForExitAsync(timeout.Token);
+            Assert.True(process.ExitCode == 0, $"{suite}:\n{await output}{await errors}");
         }
         finally
         {
-            // It stops the servers that it has started.
+            // On SIGTERM, the script stops the servers that it started.
             if (!process.HasExited) Signals.Send(process.Id, Signals.Terminate);
         }
     }

@@ -1,0 +1,1 @@
+"""Code that the fixtures of all releases share."""

@@ -1,0 +1,56 @@
+"""Assertions that record a failure and continue, so that one run reports every difference."""
+from __future__ import annotations
+
+import threading
+import traceback
+from typing import Callable
+
+from harness.polling import wait_for
+
+
+class Results:
+    """The totals of the current suite. Thread-safe."""
+
+    def __init__(self) -> None:
+        self.passed = self.failed = 0
+        self.verbose = False
+        self._lock = threading.Lock()
+
+    def reset(self) -> None:
+        self.passed = self.failed = 0
+
+    def record(self, label: str, passed: bool, details: object) -> None:
+        with self._lock:
+            if not passed:
+                self.failed += 1
+                print("FAILED", label, "--", str(details)[:2000], flush=True)
+                return
+            self.passed += 1
+            if self.verbose:
+                print("ok    ", label, flush=True)
+
+
+results = Results()
+
+
+def check(label: str, condition: object, details: object = "") -> bool:
+    """Records one check. The details are printed if the condition is false."""
+    results.record(label, bool(condition), details)
+    return bool(condition)
+
+
+def check_equal(label: str, actual: object, expected: object) -> bool:
+    return check(label, actual == expected, f"expected {repr(expected)[:500]}, got {repr(actual)[:500]}")
+
+
+def check_eventually(label: str, read: Callable[[], object], expected: object) -> None:
+    """Checks that read() returns the expected value within 20 seconds."""
+    check_equal(label, expected if wait_for(lambda: read() == expected, 20) else read(), expected)
+
+
+def run_section(section: Callable[..., None], *arguments: object) -> None:
+    """Runs a group of checks. An exception counts as one failure and does not prevent later groups from running."""
+    try:
+        section(*arguments)
+    except Exception:
+        check(f"{section.__module__}.{section.__name__} completes", False, traceback.format_exc()[-2000:])

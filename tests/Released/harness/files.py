@@ -1,0 +1,19 @@
+"""Reads and extracts fixture files."""
+from __future__ import annotations
+
+import os
+import tarfile
+from typing import Any, Dict
+
+
+def read_text(*path: str) -> str:
+    with open(os.path.join(*path), encoding="utf-8") as file:
+        return file.read()
+
+
+def extract_data(release_directory: str, destination: str) -> None:
+    """Extracts the data.tar.gz of a release, preserving file modes and modification times."""
+    os.mkdir(destination, 0o700)
+    with tarfile.open(os.path.join(release_directory, "data.tar.gz")) as archive:
+        options: Dict[str, Any] = {"filter": "tar"} if hasattr(tarfile, "tar_filter") else {}
+        archive.extractall(destination, **options)

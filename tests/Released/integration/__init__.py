@@ -1,1 +1,0 @@
-"""What an integrator does with Millrace, a module for each part of its face."""

@@ -1,0 +1,73 @@
+#!/usr/bin/env python3
+"""Verifies that a build of Millrace is compatible with earlier releases.
+
+    run.py MILLRACE_BINARY [SUITE...] [-v]
+
+Each release has a directory with two suites. The "stored" suite opens a data directory that the release wrote
+(data.tar.gz) and compares the responses with expect.json. The "client" suite uses the routes, fields and flags of the
+release. All keys and secrets in the fixtures were generated for these tests.
+
+All suites run by default. Each failed check is printed; -v also prints the checks that pass. The exit code is 1 if a
+check failed. Change an expectation only if it was wrong, and record the reason next to it.
+
+Servers listen on loopback, use temporary directories and run at fixed dates, so the real date has no effect.
+Requires Python 3.8 or later, libfaketime and a font (fonts-dejavu-core).
+"""
+from __future__ import annotations
+
+import argparse
+import os
+import signal
+import sys
+import tempfile
+import time
+
+import v0_1.client.suite
+import v0_1.stored.suite
+from harness.checks import results, run_section
+from harness.clock import find_libfaketime, restart_on_real_clock
+from harness.server import stop_all
+
+SUITES = {
+    "0.1-stored": v0_1.stored.suite.run,
+    "0.1-client": v0_1.client.suite.run,
+}
+
+
+def run_suite(name: str, binary: str) -> bool:
+    """Runs one suite and prints its totals. Returns True if every check passed."""
+    started = time.monotonic()
+    results.reset()
+    with tempfile.TemporaryDirectory(prefix="millrace-released-") as directory:
+        try:
+            run_section(SUITES[name], binary, directory)
+        finally:
+            stop_all()
+    print(f"{name}: {results.passed} ok, {results.failed} failed, {time.monotonic() - started:.0f} s", flush=True)
+    return results.failed == 0
+
+
+def main() -> int:
+    restart_on_real_clock()
+    parser = argparse.ArgumentParser(usage=argparse.SUPPRESS, description=__doc__,
+                                     formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("binary", metavar="MILLRACE_BINARY", help="path of the executable to test")
+    parser.add_argument("suites", metavar="SUITE", nargs="*", help="one of " + ", ".join(SUITES))
+    parser.add_argument("-v", "--verbose", action="store_true", help="also print the checks that pass")
+    arguments = parser.parse_intermixed_args()
+    for name in arguments.suites:
+        if name not in SUITES:
+            parser.error(f"unknown suite '{name}'; the suites are {', '.join(SUITES)}")
+    try:
+        find_libfaketime()
+    except FileNotFoundError as error:
+        parser.error(str(error))
+    results.verbose = arguments.verbose
+    # Turn SIGTERM into an exception, so that the servers are stopped and the temporary directory is deleted.
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
+    passed = [run_suite(name, os.path.abspath(arguments.binary)) for name in arguments.suites or SUITES]
+    return 0 if all(passed) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())
