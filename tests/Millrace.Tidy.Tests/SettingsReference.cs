@@ -18,10 +18,12 @@ internal sealed partial class SettingsReference(IReadOnlyCollection<TextFile> fi
         .ToLookup(record => record.Identifier.Text);
 
     private readonly Dictionary<string, string> _typeOfSection = (
-        from pair in files.Single(file => file.Path == SettingRules.ListPath).Syntax.DescendantNodes()
-            .OfType<TupleExpressionSyntax>()
-        let type = (TypeOfExpressionSyntax)pair.Arguments[1].Expression
-        select (pair.Arguments[0].GetFirstToken().ValueText, type.Type.ToString())).ToDictionary();
+        from record in files.SelectMany(file => file.Syntax.DescendantNodes().OfType<RecordDeclarationSyntax>())
+        from declared in record.Members.OfType<FieldDeclarationSyntax>()
+        from constant in declared.Declaration.Variables
+        where constant.Identifier.Text == "Section"
+        select (constant.Initializer!.Value.GetFirstToken().ValueText,
+            $"{(record.Parent as BaseNamespaceDeclarationSyntax)?.Name}.{record.Identifier.Text}")).ToDictionary();
 
     /// <exception cref="InvalidDataException">A setting has no summary.</exception>
     public string Rewrite(string document) => MarkedTable().Replace(document, table =>
@@ -43,7 +45,7 @@ internal sealed partial class SettingsReference(IReadOnlyCollection<TextFile> fi
 
     private RecordDeclarationSyntax Find(string type) => _records[type.Split('.')[^1]].Single(record =>
         $"{(record.Parent as BaseNamespaceDeclarationSyntax)?.Name}.{record.Identifier.Text}"
-            .EndsWith($".{type}", StringComparison.Ordinal));
+            .EndsWith(type, StringComparison.Ordinal));
 
     private static bool IsSetting(PropertyDeclarationSyntax property) =>
         property.Modifiers.Any(SyntaxKind.PublicKeyword) && property.AccessorList?.Accessors.Count == 2;

@@ -23,6 +23,7 @@ public sealed class SettingsReferenceTests
         var reference = Of("""
             record ThingOptions
             {
+                public const string Section = "Some:Thing";
                 /// <summary>
                 /// One of <c>a|b</c>,
                 /// for <see cref="Hosts"/>.
@@ -58,16 +59,13 @@ public sealed class SettingsReferenceTests
     [Fact]
     public void Rewrite_ASettingWithoutSummary_NamesIt()
     {
-        var reference = Of("record ThingOptions { public int Max { get; init; } }");
+        var reference = Of(
+            """record ThingOptions { const string Section = "Some:Thing"; public int Max { get; init; } }""");
 
         var thrown = Assert.Throws<InvalidDataException>(() => reference.Rewrite(Marker));
 
         Assert.Contains("Some:Thing:Max", thrown.Message, StringComparison.Ordinal);
     }
 
-    private static SettingsReference Of(string code) => new(
-    [
-        Planted.Code(code),
-        new(SettingRules.ListPath, """class KnownSettings { object All = ("Some:Thing", typeof(ThingOptions)); }"""),
-    ]);
+    private static SettingsReference Of(string code) => new([Planted.Code(code)]);
 }

@@ -64,9 +64,6 @@ public sealed class TidyTests
     public void Events_HaveAnIdEach() => AssertNone(EventRules.Ids(Repository.Code.Where(IsProduct)));
 
     [Fact]
-    public void Settings_AreKnown() => AssertNone(SettingRules.Known([.. Repository.Code.Where(IsProduct)]));
-
-    [Fact]
     public void Code_PutsNothingOffAndSwitchesNoCheckOff() =>
         AssertNone(Repository.Code.Concat(Repository.Projects).SelectMany(MarkerRules.Markers));
 

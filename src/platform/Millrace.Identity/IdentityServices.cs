@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
+using Millrace.Configuration;
 using Millrace.Core.Identity;
 using Millrace.Core.Retries;
 using Millrace.Identity.Feed;
@@ -21,8 +22,7 @@ public static class IdentityServices
     public static IServiceCollection AddIdentity(this IServiceCollection services, IdentityRole role, int seed)
     {
         services.TryAddSingleton(TimeProvider.System);
-        services.AddOptions<IdentityOptions>().BindConfiguration("Identity").ValidateOnStart();
-        services.AddSingleton<IValidateOptions<IdentityOptions>, IdentityOptionsValidator>();
+        services.AddSettings<IdentityOptions>();
         services.AddSingleton<IdentityCache>();
         services.AddSingleton<ITenantDirectory>(provider => provider.GetRequiredService<IdentityCache>());
         services.AddSingleton<IdentityMetrics>();
@@ -49,8 +49,7 @@ public static class IdentityServices
     public static IServiceCollection AddHttpIdentityFeed(this IServiceCollection services)
     {
         services.TryAddSingleton(TimeProvider.System);
-        services.AddOptions<HttpFeedOptions>().BindConfiguration("Identity:Feed").ValidateOnStart();
-        services.AddSingleton<IValidateOptions<HttpFeedOptions>, HttpFeedOptionsValidator>();
+        services.AddSettings<HttpFeedOptions>();
         services.AddSingleton<IValidateOptions<HttpFeedOptions>, HttpFeedConnectionValidator>();
         services.AddSingleton<IIdentityFeed, HttpIdentityFeed>();
         return services;

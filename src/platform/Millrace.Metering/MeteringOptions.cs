@@ -1,11 +1,12 @@
 using System.ComponentModel.DataAnnotations;
-using Microsoft.Extensions.Options;
 
 namespace Millrace.Metering;
 
 /// <summary>Settings for recording and shipping usage. Configuration section: <c>Metering</c>.</summary>
 public sealed record MeteringOptions
 {
+    public const string Section = "Metering";
+
     /// <summary>
     /// Directory for the usage journals. Must be on persistent storage, because records remain there until the usage
     /// ledger and the object store have both received them. Several processes can share the directory; each uses a
@@ -127,6 +128,3 @@ public sealed record MeteringOptions
     [Range(typeof(TimeSpan), "00:00:01", "01:00:00")]
     public TimeSpan ClockTolerance { get; init; } = TimeSpan.FromSeconds(30);
 }
-
-[OptionsValidator]
-public sealed partial class MeteringOptionsValidator : IValidateOptions<MeteringOptions>;

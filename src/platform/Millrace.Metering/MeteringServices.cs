@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Millrace.Configuration;
 using Millrace.Core.Objects;
 using Millrace.Core.Usage;
 
@@ -21,8 +22,7 @@ public static class MeteringServices
     {
         services.AddMetrics();
         services.TryAddSingleton(TimeProvider.System);
-        services.AddOptions<MeteringOptions>().BindConfiguration("Metering").ValidateOnStart();
-        services.AddSingleton<IValidateOptions<MeteringOptions>, MeteringOptionsValidator>();
+        services.AddSettings<MeteringOptions>();
         services.AddSingleton<MeteringMetrics>();
         services.AddSingleton(provider => new MeteringPipeline(
             provider.GetRequiredService<IOptions<MeteringOptions>>(), provider.GetService<IUsageLedger>(),

@@ -12,6 +12,8 @@ namespace Millrace.Outbound;
 /// </summary>
 public sealed record OutboundOptions
 {
+    public const string Section = "Outbound";
+
     /// <summary>
     /// Non-public networks to which outbound connections are allowed, for example <c>10.1.0.0/16</c>. Intended for
     /// tests and on-premises services. Any client that can supply a URL can reach every host in these networks, so a
@@ -76,9 +78,6 @@ public sealed record OutboundOptions
             [OutboundRules.Nat64WellKnownPrefix, .. Nat64Prefixes.Select(prefix => IPNetwork.Parse(prefix))],
     };
 }
-
-[OptionsValidator]
-internal sealed partial class OutboundRangesValidator : IValidateOptions<OutboundOptions>;
 
 /// <summary>Validates the networks, NAT64 prefixes and proxy URL at startup.</summary>
 internal sealed class OutboundNetworksValidator : IValidateOptions<OutboundOptions>

@@ -2,6 +2,7 @@ using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
+using Millrace.Configuration;
 using Millrace.Core.Webhooks;
 
 namespace Millrace.Outbound;
@@ -31,7 +32,7 @@ public static class OutboundServices
         // Binding the configuration twice would duplicate every list entry.
         if (services.Any(known => known.ServiceType == typeof(WebhookDestinations))) return services;
         services.AddOutboundOptions();
-        services.AddOptions<WebhookSettings>().BindConfiguration("Webhooks").ValidateOnStart();
+        services.AddSettings<WebhookSettings>();
         services.AddSingleton<IValidateOptions<WebhookSettings>, WebhookSettingsValidator>();
         services.TryAddSingleton<WebhookDestinations>();
         return services;
@@ -40,8 +41,7 @@ public static class OutboundServices
     private static void AddOutboundOptions(this IServiceCollection services)
     {
         if (services.Any(known => known.ImplementationType == typeof(OutboundNetworksValidator))) return;
-        services.AddOptions<OutboundOptions>().BindConfiguration("Outbound").ValidateOnStart();
-        services.AddSingleton<IValidateOptions<OutboundOptions>, OutboundRangesValidator>();
+        services.AddSettings<OutboundOptions>();
         services.AddSingleton<IValidateOptions<OutboundOptions>, OutboundNetworksValidator>();
     }
 }

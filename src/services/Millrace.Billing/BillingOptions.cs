@@ -1,11 +1,12 @@
 using System.ComponentModel.DataAnnotations;
-using Microsoft.Extensions.Options;
 
 namespace Millrace.Billing;
 
 /// <summary>Settings for sealing and billing usage. Configuration section: <c>Billing</c>.</summary>
 public sealed record BillingOptions
 {
+    public const string Section = "Billing";
+
     /// <summary>
     /// Local directory for segments that are being aggregated and for DuckDB spill files. Needs free space of about
     /// twice the size of the largest hour's segments. The contents are temporary and need no backup. Required.
@@ -56,6 +57,3 @@ public sealed record BillingOptions
         ErrorMessage = "Billing:NumberPrefix must consist of at most 8 letters, digits or hyphens.")]
     public string NumberPrefix { get; init; } = "M";
 }
-
-[OptionsValidator]
-public sealed partial class BillingOptionsValidator : IValidateOptions<BillingOptions>;

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Options;
 using Millrace.Billing.Archive;
 using Millrace.Billing.Exporting;
 using Millrace.Billing.Plans;
+using Millrace.Configuration;
 using Millrace.Core.Objects;
 using Millrace.Core.Usage;
 
@@ -21,8 +22,7 @@ public static class BillingServices
     {
         services.TryAddSingleton(TimeProvider.System);
         services.AddBillingOptions();
-        services.AddOptions<ArchiveOptions>().BindConfiguration("Archive").ValidateOnStart();
-        services.AddSingleton<IValidateOptions<ArchiveOptions>, ArchiveOptionsValidator>();
+        services.AddSettings<ArchiveOptions>();
         services.AddSingleton(provider => new BillingService(
             provider.GetRequiredService<IObjectStore>(), provider.GetService<IUsageLedger>(),
             provider.GetRequiredService<IPlanHistory>(), provider.GetService<ColdStore>(),
@@ -43,8 +43,7 @@ public static class BillingServices
 
     private static void AddBillingOptions(this IServiceCollection services)
     {
-        services.AddOptions<BillingOptions>().BindConfiguration("Billing").ValidateOnStart();
-        services.AddSingleton<IValidateOptions<BillingOptions>, BillingOptionsValidator>();
+        services.AddSettings<BillingOptions>();
     }
 
     /// <summary>

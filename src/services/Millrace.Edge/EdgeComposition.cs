@@ -7,6 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
 using Microsoft.OpenApi;
+using Millrace.Configuration;
 using Millrace.Core.Availability;
 using Millrace.Core.Identity;
 using Millrace.Edge.Admission;
@@ -33,8 +34,6 @@ namespace Millrace.Edge;
 /// </summary>
 public static class EdgeComposition
 {
-    private const string Section = "Edge:";
-
     /// <summary>
     /// Registers the edge's services, including a default <see cref="ImageLimits"/> and <see cref="TimeProvider"/>. An
     /// <see cref="IConverter"/> and a caller source from <see cref="IdentityComposition"/> must be registered
@@ -44,10 +43,10 @@ public static class EdgeComposition
     {
         services.TryAddSingleton(TimeProvider.System);
         services.TryAddSingleton(new ImageLimits());
-        AddOptions<AdmissionOptions, AdmissionOptionsValidator>(services, "Admission");
-        AddOptions<ConvertOptions, ConvertOptionsValidator>(services, "Convert");
-        AddOptions<HealthOptions, HealthOptionsValidator>(services, "Health");
-        AddOptions<ServingOptions, ServingOptionsValidator>(services, "Serving");
+        services.AddSettings<AdmissionOptions>();
+        services.AddSettings<ConvertOptions>();
+        services.AddSettings<HealthOptions>();
+        services.AddSettings<ServingOptions>();
         AddAdmission(services);
         services.AddSingleton<EdgeMetrics>();
         services.AddTelemetryOptions();
@@ -107,14 +106,6 @@ public static class EdgeComposition
         // This is the imgproxy health path, so existing health checks keep working after a migration.
         routes.MapMethods("/health", methods, HealthEndpoints.LiveAsync).DisableHttpMetrics().ValidatesOwnQuery();
         routes.MapMethods("/health/ready", methods, health.ReadyAsync).DisableHttpMetrics().ValidatesOwnQuery();
-    }
-
-    private static void AddOptions<TOptions, TValidator>(IServiceCollection services, string section)
-        where TOptions : class
-        where TValidator : class, IValidateOptions<TOptions>
-    {
-        services.AddOptions<TOptions>().BindConfiguration(Section + section).ValidateOnStart();
-        services.AddSingleton<IValidateOptions<TOptions>, TValidator>();
     }
 
     // Without API keys there is no feed that reports other edges, and tenants have no limits to divide.

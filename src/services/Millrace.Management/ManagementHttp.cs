@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
+using Millrace.Configuration;
 using Millrace.Management.Callers;
 using Millrace.Management.Edges;
 using Millrace.Management.OpenApi;
@@ -20,8 +21,6 @@ namespace Millrace.Management;
 /// </summary>
 public static class ManagementHttp
 {
-    private const string Section = "Management:";
-
     /// <summary>
     /// Adds the HTTP services, configured from the <c>Management:Callers</c>, <c>Management:Oidc</c> and
     /// <c>Management:Serving</c> sections. The database services must be added separately.
@@ -30,9 +29,9 @@ public static class ManagementHttp
     public static IServiceCollection AddManagementHttp(this IServiceCollection services, int seed)
     {
         services.TryAddSingleton(TimeProvider.System);
-        AddOptions<CallerOptions, CallerOptionsValidator>(services, "Callers");
-        AddOptions<OidcOptions, OidcOptionsValidator>(services, "Oidc");
-        AddOptions<ServingOptions, ServingOptionsValidator>(services, "Serving");
+        services.AddSettings<CallerOptions>();
+        services.AddSettings<OidcOptions>();
+        services.AddSettings<ServingOptions>();
         services.AddSingleton<IValidateOptions<CallerOptions>, CallerSecretFiles>();
         services.AddSingleton<IValidateOptions<OidcOptions>, OidcIssuerValidator>();
         AddAuthenticators(services, seed);
@@ -111,13 +110,5 @@ public static class ManagementHttp
         services.AddSingleton<ClusterAuthenticator>();
         services.AddSingleton<DatabaseErrorHandler>();
         services.AddSingleton<ManagementAuthMiddleware>();
-    }
-
-    private static void AddOptions<TOptions, TValidator>(IServiceCollection services, string section)
-        where TOptions : class
-        where TValidator : class, IValidateOptions<TOptions>
-    {
-        services.AddOptions<TOptions>().BindConfiguration(Section + section).ValidateOnStart();
-        services.AddSingleton<IValidateOptions<TOptions>, TValidator>();
     }
 }

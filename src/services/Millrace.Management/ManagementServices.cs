@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
+using Millrace.Configuration;
 using Millrace.Core.Identity;
 using Millrace.Management.Audit;
 using Millrace.Management.Feed;
@@ -21,8 +22,7 @@ public static class ManagementServices
     /// </summary>
     public static IServiceCollection AddManagementStore(this IServiceCollection services)
     {
-        services.AddOptions<StoreOptions>().BindConfiguration("Management:Store").ValidateOnStart();
-        services.AddSingleton<IValidateOptions<StoreOptions>, StoreOptionsValidator>();
+        services.AddSettings<StoreOptions>();
         services.AddSingleton<IValidateOptions<StoreOptions>, StoreKindCheck>();
         services.AddSingleton(TimeProvider.System);
         services.AddSingleton<DatabaseConnector>().AddSingleton<ChangeSignal>().AddSingleton<ChangeLog>();

@@ -1,11 +1,12 @@
 using System.ComponentModel.DataAnnotations;
-using Microsoft.Extensions.Options;
 
 namespace Millrace.Webhooks;
 
 /// <summary>Options for sending webhooks. Configuration section: <c>Webhooks:Sender</c>.</summary>
 public sealed record SenderOptions
 {
+    public const string Section = "Webhooks:Sender";
+
     /// <summary>
     /// Maximum number of messages that a sender processes concurrently. Range: 1 to 10,000. Default: 256.
     /// </summary>
@@ -83,6 +84,3 @@ public sealed record SenderOptions
     [Range(typeof(TimeSpan), "00:00:00.100", "00:01:00")]
     public TimeSpan EnqueueTimeout { get; init; } = TimeSpan.FromSeconds(5);
 }
-
-[OptionsValidator]
-public sealed partial class SenderOptionsValidator : IValidateOptions<SenderOptions>;

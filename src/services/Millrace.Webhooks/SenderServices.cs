@@ -1,6 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using Microsoft.Extensions.Options;
+using Millrace.Configuration;
 using Millrace.Core.Availability;
 using Millrace.Core.Jobs;
 using Millrace.Core.Retries;
@@ -26,8 +26,7 @@ public static class SenderServices
         services.AddMetrics();
         services.AddOutbound();
         services.AddWebhookDestinations();
-        services.AddOptions<SenderOptions>().BindConfiguration("Webhooks:Sender").ValidateOnStart();
-        services.AddSingleton<IValidateOptions<SenderOptions>, SenderOptionsValidator>();
+        services.AddSettings<SenderOptions>();
         services.TryAddSingleton<JobRepository>();
         services.TryAddSingleton<WebhookObjects>();
         services.AddSingleton(new Jitter(new Random(seed)));

@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
+using Millrace.Configuration;
 using Millrace.Core.Availability;
 using Millrace.Core.Jobs;
 using Millrace.Core.Retries;
@@ -33,8 +34,7 @@ public static class WorkerServices
         services.AddMetrics();
         services.TryAddSingleton(TimeProvider.System);
         services.TryAddSingleton(new ImageLimits());
-        services.AddOptions<KernelPoolOptions>().BindConfiguration("Worker:Pool").ValidateOnStart();
-        services.AddSingleton<IValidateOptions<KernelPoolOptions>, KernelPoolOptionsValidator>();
+        services.AddSettings<KernelPoolOptions>();
         services.AddSingleton<WorkerMetrics>();
         services.AddSingleton<KernelPool>();
         services.AddHostedService(provider => provider.GetRequiredService<KernelPool>());
@@ -50,8 +50,7 @@ public static class WorkerServices
     /// </summary>
     public static IServiceCollection AddWorkerLeases(this IServiceCollection services)
     {
-        services.AddOptions<LeaseOptions>().BindConfiguration("Worker:Leases").ValidateOnStart();
-        services.AddSingleton<IValidateOptions<LeaseOptions>, LeaseOptionsValidator>();
+        services.AddSettings<LeaseOptions>();
         services.TryAddSingleton<Func<Guid>>(provider =>
         {
             var time = provider.GetRequiredService<TimeProvider>();
@@ -90,8 +89,7 @@ public static class WorkerServices
     /// </summary>
     public static IServiceCollection AddWorkerJobs(this IServiceCollection services)
     {
-        services.AddOptions<JobOptions>().BindConfiguration("Worker:Jobs").ValidateOnStart();
-        services.AddSingleton<IValidateOptions<JobOptions>, JobOptionsValidator>();
+        services.AddSettings<JobOptions>();
         services.TryAddSingleton<JobRepository>();
         services.AddSingleton<JobImageStore>();
         services.AddSingleton<JobConversion>();
@@ -108,8 +106,7 @@ public static class WorkerServices
     /// </summary>
     public static IServiceCollection AddHttpEdgeLink(this IServiceCollection services)
     {
-        services.AddOptions<EdgeLinkOptions>().BindConfiguration("Worker:Edges").ValidateOnStart();
-        services.AddSingleton<IValidateOptions<EdgeLinkOptions>, EdgeLinkOptionsValidator>();
+        services.AddSettings<EdgeLinkOptions>();
         services.AddSingleton<EdgeConnector>();
         services.AddSingleton<IEdgeLink, HttpEdgeLink>();
         return services;

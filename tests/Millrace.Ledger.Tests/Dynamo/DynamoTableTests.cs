@@ -3,6 +3,7 @@ using Amazon.DynamoDBv2;
 using Amazon.DynamoDBv2.Model;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
+using Millrace.Configuration;
 using Millrace.Contracts;
 using Millrace.Contracts.Usage;
 using Millrace.Core.Usage;
@@ -165,7 +166,7 @@ public sealed class DynamoTableTests(SharedDynalite dynalite)
     {
         var options = new DynamoLedgerOptions { Endpoint = new Uri(endpoint) };
 
-        var result = new DynamoLedgerOptionsValidator().Validate(null, options);
+        var result = new SettingsValidator<DynamoLedgerOptions>().Validate(null, options);
 
         Assert.True(result.Failed);
         Assert.DoesNotContain("secret", result.FailureMessage, StringComparison.Ordinal);

@@ -1,3 +1,4 @@
+using Millrace.Configuration;
 using Millrace.Queue.Rabbit;
 
 namespace Millrace.Queue.Tests.Rabbit;
@@ -10,7 +11,7 @@ public sealed class RabbitQueueOptionsTests
     [Fact]
     public void Validate_WhenDefaultWithNodes_Succeeds()
     {
-        Assert.True(new RabbitQueueOptionsValidator().Validate(null, Good).Succeeded);
+        Assert.True(new SettingsValidator<RabbitQueueOptions>().Validate(null, Good).Succeeded);
     }
 
     [Theory]
@@ -35,5 +36,5 @@ public sealed class RabbitQueueOptionsTests
     }
 
     private static string Failure(RabbitQueueOptions options) =>
-        new RabbitQueueOptionsValidator().Validate(null, options).FailureMessage ?? "none";
+        new SettingsValidator<RabbitQueueOptions>().Validate(null, options).FailureMessage ?? "none";
 }

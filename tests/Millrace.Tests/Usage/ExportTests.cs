@@ -179,8 +179,11 @@ public sealed class ExportTests : IAsyncLifetime
     public async Task Export_ByHour_IsOfWhatWasSealedAndComesToTheSame()
     {
         using var release = new TemporaryFolder();
-        using (var data = new GZipStream(File.OpenRead(TestFiles.Released("data.tar.gz")), CompressionMode.Decompress))
+        using (var data = new GZipStream(
+            File.OpenRead(TestFiles.Released("v0_1/data.tar.gz")), CompressionMode.Decompress))
+        {
             await TarFile.ExtractToDirectoryAsync(data, release.Path, true, TestContext.Current.CancellationToken);
+        }
         string[] day =
             ["--data", release.Path, "--form", "openmeter", "--from", "2026-11-30", "--to", "2026-12-18T23:00Z"];
 

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Options;
+using Millrace.Configuration;
 using Millrace.Imaging.Signing;
 using Millrace.Urls;
 
@@ -15,7 +16,7 @@ internal static class UrlRules
     {
         foreach (var note in ImgproxyVariables.AddTo(builder.Configuration))
             Console.Error.WriteLine("millrace: " + note);
-        builder.Services.AddOptions<UrlOptions>().BindConfiguration(UrlOptions.Section).ValidateOnStart();
+        builder.Services.AddSettings<UrlOptions>();
         builder.Services.AddSingleton<IValidateOptions<UrlOptions>, UrlOptionsValidator>();
         builder.Services.AddSingleton(provider => provider.GetRequiredService<IOptions<UrlOptions>>().Value.ToRules());
     }

@@ -1,4 +1,6 @@
 using System.Security.Cryptography;
+using Millrace.Hosting.Configuration;
+using Millrace.Hosting.Logging;
 using Millrace.Management;
 
 namespace Millrace.Hosting.Roles;

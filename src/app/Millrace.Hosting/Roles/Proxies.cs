@@ -1,6 +1,7 @@
 using System.Net;
 using Microsoft.AspNetCore.HttpOverrides;
 using Microsoft.Extensions.Options;
+using Millrace.Configuration;
 using Millrace.Edge.Http.Serving;
 using IPNetwork = System.Net.IPNetwork;
 
@@ -9,6 +10,8 @@ namespace Millrace.Hosting.Roles;
 /// <summary>Reverse proxy options for all roles. Configuration section: <c>Proxies</c>.</summary>
 internal sealed record ProxyOptions
 {
+    public const string Section = "Proxies";
+
     /// <summary>
     /// IP addresses or networks of trusted reverse proxies, for example <c>127.0.0.1</c> or <c>10.0.0.0/8</c>. The
     /// <c>X-Forwarded-For</c>, <c>-Proto</c>, <c>-Host</c> and <c>-Prefix</c> headers are honored only from these
@@ -35,7 +38,7 @@ internal static class Proxies
     /// <summary>Registers and validates the proxy options.</summary>
     public static void Add(WebApplicationBuilder builder)
     {
-        builder.Services.AddOptions<ProxyOptions>().BindConfiguration("Proxies").ValidateOnStart();
+        builder.Services.AddSettings<ProxyOptions>();
         builder.Services.AddSingleton<IValidateOptions<ProxyOptions>, ProxyOptionsValidator>();
         IdleConnections.ExtendKeepAliveForProxies(builder.Services, builder.Configuration);
     }

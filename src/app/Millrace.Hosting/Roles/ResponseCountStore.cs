@@ -1,6 +1,7 @@
 using System.ComponentModel.DataAnnotations;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
+using Millrace.Configuration;
 using Millrace.Core.Availability;
 
 namespace Millrace.Hosting.Roles;
@@ -28,8 +29,7 @@ internal sealed partial class ResponseCountStore(
     {
         if (string.IsNullOrEmpty(builder.Configuration[FolderSetting]))
             builder.Configuration[FolderSetting] = UsageRecording.GetDirectory(builder.Configuration);
-        builder.Services.AddOptions<ServiceOptions>().BindConfiguration(ServiceOptions.Section).ValidateOnStart();
-        builder.Services.AddSingleton<IValidateOptions<ServiceOptions>, ServiceOptionsValidator>();
+        builder.Services.AddSettings<ServiceOptions>();
         builder.Services.TryAddSingleton(TimeProvider.System);
         builder.Services.TryAddSingleton<ResponseCounters>();
         builder.Services.AddSingleton<IReadOnlyList<ServiceDefinition>>(services);
@@ -128,6 +128,3 @@ public sealed record ServiceOptions
     [Range(typeof(TimeSpan), "00:00:01", "01:00:00")]
     public TimeSpan KeepInterval { get; init; } = TimeSpan.FromSeconds(10);
 }
-
-[OptionsValidator]
-internal sealed partial class ServiceOptionsValidator : IValidateOptions<ServiceOptions>;

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
 using Millrace.Core.Usage;
+using Millrace.Hosting.Configuration;
 using Millrace.Hosting.Secrets;
 using Millrace.Management.Store;
 using Millrace.Worker.Kernels;

@@ -1,4 +1,5 @@
 using Millrace.Core.Identity;
+using Millrace.Hosting.Configuration;
 using Millrace.Hosting.Roles;
 using Millrace.Management;
 using Millrace.Web;

@@ -1,6 +1,8 @@
 using Millrace.Billing;
 using Millrace.Billing.Plans;
 using Millrace.Hosting;
+using Millrace.Hosting.Configuration;
+using Millrace.Hosting.Logging;
 using Millrace.Hosting.Roles;
 using Millrace.Hosting.SingleServer;
 using Millrace.Management;

@@ -1,5 +1,6 @@
 using Millrace.Billing.Archive;
 using Millrace.Core.Objects;
+using Millrace.Hosting.Configuration;
 using Millrace.Hosting.Roles;
 
 namespace Millrace.Bills;

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Millrace.Hosting;
+using Millrace.Hosting.Configuration;
 using Millrace.Hosting.Roles;
 using Millrace.Hosting.SingleServer;
 using Millrace.Roles;

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using Millrace.Hosting.Roles;
+using Millrace.Hosting.Configuration;
 
 namespace Millrace.Config;
 

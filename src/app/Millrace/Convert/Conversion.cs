@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Options;
 using Millrace.Hosting;
+using Millrace.Hosting.Logging;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;

@@ -1,9 +1,10 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
-using Microsoft.Extensions.Options;
+using Millrace.Configuration;
 using Millrace.Core.Identity;
 using Millrace.Core.Objects;
 using Millrace.Core.Usage;
+using Millrace.Hosting.Configuration;
 using Millrace.Hosting.Roles;
 using Millrace.Hosting.Secrets;
 using Millrace.Hosting.SingleServer;
@@ -118,8 +119,7 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
         Ledgers.Add(builder);
         if (arguments.Brokers is not null)
         {
-            builder.Services.AddOptions<RabbitQueueOptions>().BindConfiguration("Queue:Rabbit").ValidateOnStart();
-            builder.Services.AddSingleton<IValidateOptions<RabbitQueueOptions>, RabbitQueueOptionsValidator>();
+            builder.Services.AddSettings<RabbitQueueOptions>();
             builder.Services.AddSingleton<RabbitDiagnostics>();
         }
         if (arguments is { Management: not null, SecretPath: not null }) builder.Services.AddHttpIdentityFeed();

@@ -1,4 +1,4 @@
-using Millrace.Hosting.Roles;
+using Millrace.Hosting.Configuration;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.KernelProtocol;
 using Millrace.Worker;

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Millrace.Hosting.Roles;
+using Millrace.Hosting.Configuration;
 using Millrace.Imaging.Text;
 
 namespace Millrace.Init;

@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using Millrace.Hosting.Roles;
+using Millrace.Hosting.Configuration;
 using Millrace.Hosting.Secrets;
 
 namespace Millrace.Init;

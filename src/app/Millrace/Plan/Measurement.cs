@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text;
-using Millrace.Hosting;
+using Millrace.Hosting.Logging;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Transforms;
 using Millrace.Worker;

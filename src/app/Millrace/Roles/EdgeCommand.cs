@@ -1,16 +1,7 @@
 using System.CommandLine;
-using System.Security.Cryptography;
-using Millrace.Core.Availability;
-using Millrace.Edge;
-using Millrace.Edge.Dispatch;
-using Millrace.Edge.Http.Callers;
-using Millrace.Edge.Http.Telemetry;
-using Millrace.Edge.Internal;
-using Millrace.Hosting;
+using Millrace.Hosting.Configuration;
 using Millrace.Hosting.Imgproxy;
 using Millrace.Hosting.Roles;
-using Millrace.Identity;
-using Millrace.Queue.Rabbit;
 
 namespace Millrace.Roles;
 
@@ -57,38 +48,13 @@ internal static class EdgeCommand
     {
         var refusal = Loopback.Validate(parsed.GetRequiredValue(Urls), parsed.GetValue(Open));
         if (refusal is not null) return RoleHost.Fail(refusal);
-        return await RoleHost.GuardAsync(
-            () => RoleHost.RunAsync(Compose(parsed), Map, GetReadyMessage, cancellationToken));
+        return await RoleHost.GuardAsync(() => EdgeRole.RunAsync(
+            ReadArguments(parsed), parsed.GetValue(Open), parsed.GetValue(Name), cancellationToken));
     }
 
-    private static WebApplicationBuilder Compose(ParseResult parsed)
-    {
-        var builder = Settings.CreateBuilder();
-        if (parsed.GetValue(SettingsFile) is { } file) Settings.AddFile(builder.Configuration, file.FullName);
-        builder.Configuration.AddInMemoryCollection(FromCommandLine(parsed));
-        UrlRules.Add(builder);
-        builder.WebHost.UseUrls(parsed.GetRequiredValue(Urls));
-        ConsoleLog.Use(builder.Logging, parsed.GetRequiredValue(Log) == "json", LogLevel.Information);
-        Settings.AddLimits(builder.Services);
-        builder.Services.AddRabbitQueue(RandomNumberGenerator.GetInt32(int.MaxValue));
-        Ledgers.AddToEdge(builder);
-        UsageRecording.Add(builder, "edge", parsed.GetValue(Name));
-        ResponseCountStore.Add(builder, ServiceDefinition.Edge);
-        builder.Services.AddEdge();
-        AddCallers(builder.Services, parsed.GetValue(Open));
-        builder.Services.AddEdgeDispatch();
-        DurableJobs.AddToEdge(builder);
-        Originals.Add(builder);
-        builder.Services.AddEdgeInternal();
-        builder.Services.AddMillraceTelemetry(builder.Configuration, "edge");
-        return builder;
-    }
-
-    private static void AddCallers(IServiceCollection services, bool open)
-    {
-        if (open) services.AddEdgeOpen();
-        else services.AddHttpIdentityFeed().AddEdgeIdentity(RandomNumberGenerator.GetInt32(int.MaxValue));
-    }
+    private static RoleArguments ReadArguments(ParseResult parsed) => new(
+        parsed.GetRequiredValue(Urls), parsed.GetValue(SettingsFile), FromCommandLine(parsed),
+        parsed.GetRequiredValue(Log) == "json");
 
     private static Dictionary<string, string?> FromCommandLine(ParseResult parsed)
     {
@@ -103,17 +69,5 @@ internal static class EdgeCommand
         Follower.Write(settings, parsed, parsed.GetRequiredValue(SecretFile));
         BrokerList.AddTo(settings, parsed.GetRequiredValue(Brokers));
         return settings;
-    }
-
-    private static void Map(WebApplication app)
-    {
-        app.MapEdge();
-        app.MapMillraceTelemetry(isForClients: true);
-    }
-
-    private static string GetReadyMessage(WebApplication app, string address)
-    {
-        var inside = app.Services.GetRequiredService<InternalAddresses>().All.First();
-        return $"millrace edge is ready: clients at {address}, workers and operators at {inside}";
     }
 }

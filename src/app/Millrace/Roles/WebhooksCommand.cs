@@ -1,14 +1,5 @@
 using System.CommandLine;
-using System.Security.Cryptography;
-using Millrace.Core.Availability;
-using Millrace.Core.Identity;
-using Millrace.Edge.Http.Telemetry;
-using Millrace.Hosting;
 using Millrace.Hosting.Roles;
-using Millrace.Identity;
-using Millrace.Identity.Following;
-using Millrace.Queue.Rabbit;
-using Millrace.Webhooks;
 
 namespace Millrace.Roles;
 
@@ -45,53 +36,19 @@ internal static class WebhooksCommand
         };
         Follower.AddTo(command);
         command.SetAction((parsed, cancellationToken) => RoleHost.GuardAsync(
-            () => RunAsync(parsed, cancellationToken)));
+            () => WebhooksRole.RunAsync(ReadArguments(parsed), parsed.GetValue(Open), cancellationToken)));
         return command;
     }
 
-    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
+    private static RoleArguments ReadArguments(ParseResult parsed) => new(
+        parsed.GetRequiredValue(Urls), parsed.GetValue(SettingsFile), FromCommandLine(parsed),
+        parsed.GetRequiredValue(Log) == "json");
+
+    private static Dictionary<string, string?> FromCommandLine(ParseResult parsed)
     {
-        var builder = Settings.CreateBuilder();
-        if (parsed.GetValue(SettingsFile) is { } file) Settings.AddFile(builder.Configuration, file.FullName);
         var settings = new Dictionary<string, string?>();
         BrokerList.AddTo(settings, parsed.GetRequiredValue(Brokers));
         Follower.Write(settings, parsed, parsed.GetValue(SecretFile));
-        builder.Configuration.AddInMemoryCollection(settings);
-        builder.WebHost.UseUrls(parsed.GetRequiredValue(Urls));
-        ConsoleLog.Use(builder.Logging, parsed.GetRequiredValue(Log) == "json", LogLevel.Information);
-        if (!ObjectStores.Add(builder))
-        {
-            throw Settings.CreateMissingException(
-                builder.Configuration,
-                "No object store is configured. The webhook sender reads jobs from it. Set the Storage section.");
-        }
-        ResponseCountStore.Add(builder, ServiceDefinition.Webhooks);
-        builder.Services.AddRabbitQueue(RandomNumberGenerator.GetInt32(int.MaxValue));
-        if (!parsed.GetValue(Open)) AddEndpoints(builder.Services);
-        builder.Services.AddWebhookSender(RandomNumberGenerator.GetInt32(int.MaxValue));
-        builder.Services.AddMillraceTelemetry(builder.Configuration, "webhooks");
-        return await RoleHost.RunAsync(builder, Map, GetReadyMessage, cancellationToken);
+        return settings;
     }
-
-    private static void AddEndpoints(IServiceCollection services) => services.AddHttpIdentityFeed().AddIdentity(
-        IdentityRole.Sender, RandomNumberGenerator.GetInt32(int.MaxValue));
-
-    private static void Map(WebApplication app)
-    {
-        app.MapMillraceTelemetry();
-        app.MapService(ServiceDefinition.Webhooks);
-        app.MapGet("/health/live", () => Results.Text("ok\n"));
-        app.MapGet(
-            "/health/ready", (SenderHealth health) => (GetIdentityUnreadyReason(app) ?? health.Unready) is { } reason
-            ? Results.Text(reason + "\n", statusCode: StatusCodes.Status503ServiceUnavailable)
-            : Results.Text("ok\n"));
-    }
-
-    private static string? GetIdentityUnreadyReason(WebApplication app) =>
-        app.Services.GetService<IdentityCache>() is { Table: null }
-            ? "No tenant data has been received from management yet, and no snapshot file is available."
-            : null;
-
-    private static string GetReadyMessage(WebApplication app, string address) =>
-        $"millrace webhooks is ready: health and metrics at {address}";
 }

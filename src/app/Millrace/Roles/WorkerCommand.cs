@@ -1,16 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
-using System.Security.Cryptography;
-using Millrace.Core.Availability;
-using Millrace.Core.Poison;
-using Millrace.Edge.Http.Health;
-using Millrace.Edge.Http.Telemetry;
-using Millrace.Hosting;
+using Millrace.Hosting.Configuration;
 using Millrace.Hosting.Roles;
-using Millrace.Imaging.KernelProtocol;
-using Millrace.Queue.Rabbit;
-using Millrace.Worker;
-using Millrace.Worker.Leases;
 using Millrace.Worker.Pool;
 
 namespace Millrace.Roles;
@@ -39,30 +30,13 @@ internal static class WorkerCommand
             Urls, Brokers, SecretFile, Name, Kernels, Sandbox, SettingsFile, Log,
         };
         command.SetAction((parsed, cancellationToken) => RoleHost.GuardAsync(
-            () => RoleHost.RunAsync(Compose(parsed), Map, GetReadyMessage, cancellationToken)));
+            () => WorkerRole.RunAsync(ReadArguments(parsed), parsed.GetValue(Name), cancellationToken)));
         return command;
     }
 
-    private static WebApplicationBuilder Compose(ParseResult parsed)
-    {
-        var builder = Settings.CreateBuilder();
-        if (parsed.GetValue(SettingsFile) is { } file) Settings.AddFile(builder.Configuration, file.FullName);
-        builder.Configuration.AddInMemoryCollection(FromCommandLine(parsed));
-        builder.WebHost.UseUrls(parsed.GetRequiredValue(Urls));
-        ConsoleLog.Use(builder.Logging, parsed.GetRequiredValue(Log) == "json", LogLevel.Information);
-        Settings.AddLimits(builder.Services);
-        builder.Services.AddRabbitQueue(RandomNumberGenerator.GetInt32(int.MaxValue));
-        builder.Services.AddKernelPool();
-        builder.Services.AddHttpEdgeLink();
-        Ledgers.Add(builder);
-        if (ObjectStores.IsConfigured(builder.Configuration))
-            UsageRecording.Add(builder, "worker", parsed.GetValue(Name));
-        ResponseCountStore.Add(builder, ServiceDefinition.Worker);
-        builder.Services.AddWorkerLeases();
-        DurableJobs.AddToWorker(builder);
-        builder.Services.AddMillraceTelemetry(builder.Configuration, "worker");
-        return builder;
-    }
+    private static RoleArguments ReadArguments(ParseResult parsed) => new(
+        parsed.GetRequiredValue(Urls), parsed.GetValue(SettingsFile), FromCommandLine(parsed),
+        parsed.GetRequiredValue(Log) == "json");
 
     private static Dictionary<string, string?> FromCommandLine(ParseResult parsed)
     {
@@ -79,24 +53,4 @@ internal static class WorkerCommand
         Settings.AddFaultSwitch(settings);
         return settings;
     }
-
-    private static void Map(WebApplication app)
-    {
-        app.MapMillraceTelemetry();
-        var pool = app.Services.GetRequiredService<KernelPool>();
-        app.MapService(ServiceDefinition.Worker, writer => KernelBuild.WriteFormats(writer, [pool.Build]));
-        app.MapGet("/health/live", () => Results.Text("ok\n"));
-        app.MapGet("/health/ready", (LeaseHealth health, IPoisonLedger ledger, IEnumerable<IReadinessCheck> parts) =>
-            GetUnreadyReason(health, ledger, parts) is { } reason
-                ? Results.Text(reason + "\n", statusCode: StatusCodes.Status503ServiceUnavailable)
-                : Results.Text("ok\n"));
-    }
-
-    private static string? GetUnreadyReason(
-        LeaseHealth health, IPoisonLedger ledger, IEnumerable<IReadinessCheck> parts) =>
-        health.NotReadyReason ?? ledger.LagReason
-        ?? parts.Select(part => part.NotReadyReason).FirstOrDefault(reason => reason is not null);
-
-    private static string GetReadyMessage(WebApplication app, string address) =>
-        $"millrace worker is ready: health and metrics at {address}";
 }

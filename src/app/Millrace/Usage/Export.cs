@@ -8,6 +8,8 @@ using Millrace.Bills;
 using Millrace.Core.Retries;
 using Millrace.Core.Usage;
 using Millrace.Hosting;
+using Millrace.Hosting.Configuration;
+using Millrace.Hosting.Logging;
 using Millrace.Hosting.Roles;
 using Millrace.Hosting.Secrets;
 using Millrace.Hosting.SingleServer;

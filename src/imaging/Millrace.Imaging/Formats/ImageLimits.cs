@@ -8,6 +8,8 @@ namespace Millrace.Imaging.Formats;
 /// </summary>
 public sealed record ImageLimits
 {
+    public const string Section = "Limits";
+
     /// <summary>
     /// Maximum file size of a source image in bytes. Range: 1 byte to 1 GiB. Default: 32 MiB, which is 128 times the
     /// average image of 256 KB.

@@ -6,6 +6,8 @@ namespace Millrace.Core.Webhooks;
 /// </summary>
 public sealed record WebhookSettings
 {
+    public const string Section = "Webhooks";
+
     /// <summary>Maximum number of endpoints across all tenants.</summary>
     public const int EndpointsMax = 10_000;
 

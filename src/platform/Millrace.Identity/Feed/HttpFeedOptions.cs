@@ -6,6 +6,8 @@ namespace Millrace.Identity.Feed;
 /// <summary>Settings for connecting to the management service. Configuration section: <c>Identity:Feed</c>.</summary>
 public sealed record HttpFeedOptions
 {
+    public const string Section = "Identity:Feed";
+
     /// <summary>
     /// URLs of the management service, for example <c>https://manage-1:9300</c>. If one fails, the next is tried.
     /// Between 1 and 16 URLs are required. Can also be set with <c>--management</c>.
@@ -31,9 +33,6 @@ public sealed record HttpFeedOptions
     [Range(typeof(TimeSpan), "00:00:00.050", "00:01:00")]
     public TimeSpan SilenceTimeout { get; init; } = TimeSpan.FromSeconds(3);
 }
-
-[OptionsValidator]
-internal sealed partial class HttpFeedOptionsValidator : IValidateOptions<HttpFeedOptions>;
 
 /// <summary>Validates the management URLs and the secret file at startup.</summary>
 internal sealed class HttpFeedConnectionValidator : IValidateOptions<HttpFeedOptions>

@@ -1,5 +1,4 @@
 using System.ComponentModel.DataAnnotations;
-using Microsoft.Extensions.Options;
 
 namespace Millrace.Identity.Following;
 
@@ -8,6 +7,8 @@ namespace Millrace.Identity.Following;
 /// </summary>
 public sealed record IdentityOptions
 {
+    public const string Section = "Identity";
+
     /// <summary>
     /// Directory for the snapshot file, which lets this process start while the management service is down. The
     /// directory is created if necessary. The file contains secrets and has mode 0600. Default: empty (no snapshot
@@ -105,6 +106,3 @@ public sealed record IdentityOptions
     /// </summary>
     [Range(1, 1_000_000)] public int UnknownMax { get; init; } = 10_000;
 }
-
-[OptionsValidator]
-internal sealed partial class IdentityOptionsValidator : IValidateOptions<IdentityOptions>;

@@ -1,5 +1,4 @@
 using System.ComponentModel.DataAnnotations;
-using Microsoft.Extensions.Options;
 
 namespace Millrace.Ledger.Dynamo;
 
@@ -10,6 +9,8 @@ namespace Millrace.Ledger.Dynamo;
 /// </summary>
 public sealed record DynamoLedgerOptions : IValidatableObject
 {
+    public const string Section = "Ledger:Dynamo";
+
     /// <summary>
     /// URL of a DynamoDB-compatible database such as ScyllaDB Alternator, in the form <c>https://host:port</c>. If not
     /// set, Amazon DynamoDB in <see cref="Region"/> is used.
@@ -99,6 +100,3 @@ public sealed record DynamoLedgerOptions : IValidatableObject
             yield return new("Endpoint must not contain credentials. Use environment variables or a credentials file.");
     }
 }
-
-[OptionsValidator]
-public sealed partial class DynamoLedgerOptionsValidator : IValidateOptions<DynamoLedgerOptions>;

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
+using Millrace.Configuration;
 using Millrace.Core.Usage;
 
 namespace Millrace.Ledger.Dynamo;
@@ -16,8 +17,7 @@ public static class DynamoLedgerServices
     public static IServiceCollection AddDynamoLedger(this IServiceCollection services)
     {
         services.AddLedgerCommon<DynamoLedger>();
-        services.AddOptions<DynamoLedgerOptions>().BindConfiguration("Ledger:Dynamo").ValidateOnStart();
-        services.AddSingleton<IValidateOptions<DynamoLedgerOptions>, DynamoLedgerOptionsValidator>();
+        services.AddSettings<DynamoLedgerOptions>();
         services.AddSingleton(provider => new DynamoLedger(
             provider.GetRequiredService<IOptions<DynamoLedgerOptions>>(),
             provider.GetRequiredService<LedgerMetrics>(), provider.GetRequiredService<TimeProvider>(),

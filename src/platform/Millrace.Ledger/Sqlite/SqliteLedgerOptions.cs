@@ -1,11 +1,12 @@
 using System.ComponentModel.DataAnnotations;
-using Microsoft.Extensions.Options;
 
 namespace Millrace.Ledger.Sqlite;
 
 /// <summary>Settings for the embedded SQLite usage ledger. Configuration section: <c>Ledger:Sqlite</c>.</summary>
 public sealed record SqliteLedgerOptions
 {
+    public const string Section = "Ledger:Sqlite";
+
     /// <summary>
     /// Directory that contains <c>ledger.db</c>. Created if it does not exist. Only one process can write to the
     /// ledger. Required; <c>serve</c> uses <c>DIR/ledger</c>.
@@ -23,6 +24,3 @@ public sealed record SqliteLedgerOptions
     /// </summary>
     [Range(1L << 20, 1L << 40)] public long FileBytesMax { get; init; } = 16L << 30;
 }
-
-[OptionsValidator]
-public sealed partial class SqliteLedgerOptionsValidator : IValidateOptions<SqliteLedgerOptions>;

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Options;
+using Millrace.Configuration;
 using Millrace.Core.Usage;
 
 namespace Millrace.Ledger.Sqlite;
@@ -16,8 +16,7 @@ public static class SqliteLedgerServices
     public static IServiceCollection AddSqliteLedger(this IServiceCollection services)
     {
         services.AddLedgerCommon<SqliteLedger>();
-        services.AddOptions<SqliteLedgerOptions>().BindConfiguration("Ledger:Sqlite").ValidateOnStart();
-        services.AddSingleton<IValidateOptions<SqliteLedgerOptions>, SqliteLedgerOptionsValidator>();
+        services.AddSettings<SqliteLedgerOptions>();
         services.AddSingleton<SqliteLedger>();
         services.AddHostedService(provider => provider.GetRequiredService<SqliteLedger>());
         return services;

@@ -1,5 +1,4 @@
 using System.ComponentModel.DataAnnotations;
-using Microsoft.Extensions.Options;
 using Millrace.Core.Cells;
 
 namespace Millrace.Queue.Rabbit;
@@ -11,6 +10,8 @@ namespace Millrace.Queue.Rabbit;
 /// </summary>
 public sealed record RabbitQueueOptions : IValidatableObject
 {
+    public const string Section = "Queue:Rabbit";
+
     /// <summary>The environment variable that provides the user name if <see cref="UserFile"/> is not set.</summary>
     public const string UserVariable = "MILLRACE_RABBIT_USER";
 
@@ -176,6 +177,3 @@ public sealed record RabbitQueueOptions : IValidatableObject
     private static string FormatWithoutCredentials(Uri node) =>
         node.IsAbsoluteUri ? $"{node.Scheme}://{node.Authority}" : "relative";
 }
-
-[OptionsValidator]
-public sealed partial class RabbitQueueOptionsValidator : IValidateOptions<RabbitQueueOptions>;

@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Millrace.Configuration;
 using Millrace.Core.Poison;
 using Millrace.Core.Tickets;
 using Millrace.Queue.Rabbit.Links;
@@ -28,8 +29,7 @@ public static class RabbitServices
         services.AddMetrics();
         services.TryAddSingleton(TimeProvider.System);
         services.TryAddSingleton(new PoisonRules());
-        services.AddOptions<RabbitQueueOptions>().BindConfiguration("Queue:Rabbit").ValidateOnStart();
-        services.AddSingleton<IValidateOptions<RabbitQueueOptions>, RabbitQueueOptionsValidator>();
+        services.AddSettings<RabbitQueueOptions>();
         services.TryAddSingleton<QueueMetrics>();
         services.AddSingleton<RabbitMetrics>();
         services.AddSingleton(provider => new RabbitBroker(

@@ -1,5 +1,4 @@
 using System.ComponentModel.DataAnnotations;
-using Microsoft.Extensions.Options;
 
 namespace Millrace.Queue.Sqlite;
 
@@ -9,6 +8,8 @@ namespace Millrace.Queue.Sqlite;
 /// </summary>
 public sealed record SqliteQueueOptions
 {
+    public const string Section = "Queue:Sqlite";
+
     /// <summary>
     /// Directory for <c>queue.db</c> and <c>poison.db</c>. It is created if it does not exist, and only one process can
     /// use it at a time. Required.
@@ -40,6 +41,3 @@ public sealed record SqliteQueueOptions
     [Range(typeof(TimeSpan), "00:00:00.010", "00:01:00")]
     public TimeSpan RetryDelay { get; init; } = TimeSpan.FromSeconds(1);
 }
-
-[OptionsValidator]
-public sealed partial class SqliteQueueOptionsValidator : IValidateOptions<SqliteQueueOptions>;

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using Microsoft.Extensions.Options;
+using Millrace.Configuration;
 using Millrace.Core.Poison;
 using Millrace.Core.Tickets;
 
@@ -21,8 +21,7 @@ public static class SqliteQueueServices
         services.TryAddSingleton(TimeProvider.System);
         services.TryAddSingleton(new PoisonRules());
         services.TryAddSingleton<QueueMetrics>();
-        services.AddOptions<SqliteQueueOptions>().BindConfiguration("Queue:Sqlite").ValidateOnStart();
-        services.AddSingleton<IValidateOptions<SqliteQueueOptions>, SqliteQueueOptionsValidator>();
+        services.AddSettings<SqliteQueueOptions>();
         services.AddSingleton<SqliteJobQueue>();
         services.AddSingleton<SqlitePoisonLedger>();
         services.AddSingleton<IJobQueue>(provider => provider.GetRequiredService<SqliteJobQueue>());

@@ -1,11 +1,12 @@
 using System.ComponentModel.DataAnnotations;
-using Microsoft.Extensions.Options;
 
 namespace Millrace.Storage.Files;
 
 /// <summary>Settings for the local file-based object store. Configuration section: <c>Storage:Files</c>.</summary>
 public sealed record FileObjectStoreOptions
 {
+    public const string Section = "Storage:Files";
+
     /// <summary>
     /// Directory in which objects are stored, created if necessary. Multiple processes running as the same user can
     /// share it. Required; <c>serve</c> uses <c>DIR/objects</c>.
@@ -51,6 +52,3 @@ public sealed record FileObjectStoreOptions
     [Range(typeof(TimeSpan), "00:01:00", "1.00:00:00")]
     public TimeSpan SweepInterval { get; init; } = TimeSpan.FromHours(1);
 }
-
-[OptionsValidator]
-public sealed partial class FileObjectStoreOptionsValidator : IValidateOptions<FileObjectStoreOptions>;

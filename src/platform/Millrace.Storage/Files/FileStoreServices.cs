@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
+using Millrace.Configuration;
 using Millrace.Core.Objects;
 
 namespace Millrace.Storage.Files;
@@ -18,8 +19,7 @@ public static class FileStoreServices
     public static IServiceCollection AddFileObjectStore(this IServiceCollection services)
     {
         services.AddCommonStorageServices();
-        services.AddOptions<FileObjectStoreOptions>().BindConfiguration("Storage:Files").ValidateOnStart();
-        services.AddSingleton<IValidateOptions<FileObjectStoreOptions>, FileObjectStoreOptionsValidator>();
+        services.AddSettings<FileObjectStoreOptions>();
         services.AddSingleton(provider => new FileObjectStore(
             provider.GetRequiredService<IOptions<FileObjectStoreOptions>>(),
             provider.GetRequiredService<TimeProvider>(), NewId));

@@ -1,5 +1,4 @@
 using System.ComponentModel.DataAnnotations;
-using Microsoft.Extensions.Options;
 
 namespace Millrace.Storage.Originals;
 
@@ -9,6 +8,8 @@ namespace Millrace.Storage.Originals;
 /// </summary>
 public sealed record BucketOriginalsOptions
 {
+    public const string Section = "Pictures:Sources:S3";
+
     /// <summary>
     /// Buckets that <c>s3://BUCKET/KEY</c> source URLs may use, or <c>*</c> for all buckets that the credentials can
     /// access. At least one is required. Credentials come from the AWS SDK's default chain.
@@ -29,6 +30,3 @@ public sealed record BucketOriginalsOptions
     /// </summary>
     public bool PathStyle { get; init; } = true;
 }
-
-[OptionsValidator]
-internal sealed partial class BucketOriginalsOptionsValidator : IValidateOptions<BucketOriginalsOptions>;

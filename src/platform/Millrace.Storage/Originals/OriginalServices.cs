@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
+using Millrace.Configuration;
 using Millrace.Core.Objects;
 
 namespace Millrace.Storage.Originals;
@@ -19,8 +20,7 @@ public static class OriginalServices
     /// </summary>
     public static IServiceCollection AddS3OriginalStore(this IServiceCollection services)
     {
-        services.AddOptions<BucketOriginalsOptions>().BindConfiguration("Pictures:Sources:S3").ValidateOnStart();
-        services.AddSingleton<IValidateOptions<BucketOriginalsOptions>, BucketOriginalsOptionsValidator>();
+        services.AddSettings<BucketOriginalsOptions>();
         return services.AddSingleton<IOriginalStore>(provider =>
             new S3OriginalStore(provider.GetRequiredService<IOptions<BucketOriginalsOptions>>().Value));
     }

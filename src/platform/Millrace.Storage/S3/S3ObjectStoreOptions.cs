@@ -1,5 +1,4 @@
 using System.ComponentModel.DataAnnotations;
-using Microsoft.Extensions.Options;
 using Millrace.Core.Objects;
 
 namespace Millrace.Storage.S3;
@@ -11,6 +10,8 @@ namespace Millrace.Storage.S3;
 /// </summary>
 public sealed record S3ObjectStoreOptions : IValidatableObject
 {
+    public const string Section = "Storage:S3";
+
     /// <summary>
     /// URL of the S3 service, as <c>https://host:port</c>. With <c>http</c>, content is signed but not encrypted.
     /// Default: the Amazon S3 endpoint for <see cref="Region"/>.
@@ -109,6 +110,3 @@ public sealed record S3ObjectStoreOptions : IValidatableObject
             yield return new($"Prefix: '{Prefix}' must be empty or consist of path segments that each end in a slash.");
     }
 }
-
-[OptionsValidator]
-public sealed partial class S3ObjectStoreOptionsValidator : IValidateOptions<S3ObjectStoreOptions>;

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
+using Millrace.Configuration;
 using Millrace.Core.Objects;
 
 namespace Millrace.Storage.S3;
@@ -19,8 +20,7 @@ public static class S3StoreServices
     public static IServiceCollection AddS3ObjectStore(this IServiceCollection services)
     {
         services.AddCommonStorageServices();
-        services.AddOptions<S3ObjectStoreOptions>().BindConfiguration("Storage:S3").ValidateOnStart();
-        services.AddSingleton<IValidateOptions<S3ObjectStoreOptions>, S3ObjectStoreOptionsValidator>();
+        services.AddSettings<S3ObjectStoreOptions>();
         services.AddSingleton(provider => new S3ObjectStore(
             provider.GetRequiredService<IOptions<S3ObjectStoreOptions>>(),
             provider.GetRequiredService<StorageMetrics>(), provider.GetRequiredService<TimeProvider>(),

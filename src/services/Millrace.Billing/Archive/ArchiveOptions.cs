@@ -1,11 +1,12 @@
 using System.ComponentModel.DataAnnotations;
-using Microsoft.Extensions.Options;
 
 namespace Millrace.Billing.Archive;
 
 /// <summary>Settings for archiving raw usage to the cold store. Configuration section: <c>Archive</c>.</summary>
 public sealed record ArchiveOptions
 {
+    public const string Section = "Archive";
+
     /// <summary>
     /// Number of days after which a day's segments are archived, provided that the month has been billed. Range: 1 to
     /// 3,650. Default: 62, which is longer than the period in which late records are accepted.
@@ -30,6 +31,3 @@ public sealed record ArchiveOptions
     [Range(typeof(TimeSpan), "01:00:00", "400.00:00:00")]
     public TimeSpan RestoredFor { get; init; } = TimeSpan.FromDays(7);
 }
-
-[OptionsValidator]
-public sealed partial class ArchiveOptionsValidator : IValidateOptions<ArchiveOptions>;

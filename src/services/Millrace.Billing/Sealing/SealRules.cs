@@ -36,8 +36,8 @@ internal static class SealRules
         if (!epoch.HasEnded && epoch.Reaches < hour.AddHours(1))
         {
             return new(epoch.Id, BlockerKind.Behind, FormattableString.Invariant(
-                $"it has delivered up to "
-                    + $"{epoch.Reaches.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss}Z{DescribeLedgerOnlyRecords(epoch)}"));
+                $"it has delivered up to {epoch.Reaches.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss}Z")
+                + DescribeLedgerOnlyRecords(epoch));
         }
         return FindGap(epoch);
     }

@@ -1,11 +1,12 @@
 using System.ComponentModel.DataAnnotations;
-using Microsoft.Extensions.Options;
 
 namespace Millrace.Edge.Admission;
 
 /// <summary>Concurrency limits for one edge. Configuration section: <c>Edge:Admission</c>.</summary>
 public sealed record AdmissionOptions
 {
+    public const string Section = "Edge:Admission";
+
     /// <summary>
     /// Maximum number of concurrent requests, counted from admission until the end of the response. Range: 1 to
     /// 100,000. Default: 256, which is about 2 s of work for two cores.
@@ -30,6 +31,3 @@ public sealed record AdmissionOptions
     [Range(1, 10_000)]
     public int Lanes { get; init; } = Environment.ProcessorCount;
 }
-
-[OptionsValidator]
-internal sealed partial class AdmissionOptionsValidator : IValidateOptions<AdmissionOptions>;

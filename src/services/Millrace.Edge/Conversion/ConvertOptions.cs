@@ -1,12 +1,13 @@
 using System.ComponentModel.DataAnnotations;
 using System.Reflection;
-using Microsoft.Extensions.Options;
 
 namespace Millrace.Edge.Conversion;
 
 /// <summary>Settings for conversion requests. Configuration section: <c>Edge:Convert</c>.</summary>
 public sealed record ConvertOptions
 {
+    public const string Section = "Edge:Convert";
+
     /// <summary>Maximum time to receive the complete request body. Range: 100 ms to 10 min. Default: 30 s.</summary>
     [Range(typeof(TimeSpan), "00:00:00.100", "00:10:00")]
     public TimeSpan BodyTimeout { get; init; } = TimeSpan.FromSeconds(30);
@@ -26,6 +27,3 @@ public sealed record ConvertOptions
     public string Build { get; init; } = typeof(ConvertOptions).Assembly
         .GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion;
 }
-
-[OptionsValidator]
-internal sealed partial class ConvertOptionsValidator : IValidateOptions<ConvertOptions>;

@@ -8,6 +8,8 @@ namespace Millrace.Edge.Delivery;
 /// <summary>Settings for serving images by URL. Configuration section: <c>Pictures</c>.</summary>
 public sealed record ImageServingOptions
 {
+    public const string Section = "Pictures";
+
     /// <summary>
     /// Tenant for the server's own URLs, which are the URLs that select no tenant by host name or by <c>/t/TENANT/</c>.
     /// Default: <c>open</c>.
@@ -88,9 +90,6 @@ public sealed record SigningPairOptions
     private static bool IsHexadecimal(string text) =>
         text.Length > 0 && text.Length % 2 == 0 && text.All(char.IsAsciiHexDigit);
 }
-
-[OptionsValidator]
-internal sealed partial class PicturesOptionsValidator : IValidateOptions<ImageServingOptions>;
 
 /// <summary>Validates the signing pairs and allowed origins in <see cref="ImageServingOptions"/>.</summary>
 internal sealed class ImageServingListsValidator : IValidateOptions<ImageServingOptions>

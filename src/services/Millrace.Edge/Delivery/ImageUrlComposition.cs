@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
+using Millrace.Configuration;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Delivery.Sources;
@@ -13,21 +14,16 @@ namespace Millrace.Edge.Delivery;
 /// <summary>Adds pictures by URL to an edge.</summary>
 internal static class ImageUrlComposition
 {
-    private const string Section = "Pictures";
-
     /// <summary>
     /// Adds all that they need. Options come from the sections <c>Pictures</c> and <c>Pictures:Sources</c>; how URLs
     /// are read, from a <see cref="ImageUrlRules"/> that is registered beside it.
     /// </summary>
     public static IServiceCollection AddImageUrls(this IServiceCollection services)
     {
-        services.AddOptions<ImageServingOptions>().BindConfiguration(Section).ValidateOnStart();
-        services.AddSingleton<IValidateOptions<ImageServingOptions>, PicturesOptionsValidator>();
+        services.AddSettings<ImageServingOptions>();
         services.AddSingleton<IValidateOptions<ImageServingOptions>, ImageServingListsValidator>();
-        services.AddOptions<SourceOptions>().BindConfiguration(Section + ":Sources").ValidateOnStart();
-        services.AddSingleton<IValidateOptions<SourceOptions>, SourceOptionsValidator>();
-        services.AddOptions<ImageCacheOptions>().BindConfiguration(Section + ":Cache").ValidateOnStart();
-        services.AddSingleton<IValidateOptions<ImageCacheOptions>, PictureCacheOptionsValidator>();
+        services.AddSettings<SourceOptions>();
+        services.AddSettings<ImageCacheOptions>();
         services.AddSingleton<IValidateOptions<ImageCacheOptions>, SharedStoreValidator>();
         services.AddSingleton<SharedImageCache>();
         services.AddHostedService(provider => provider.GetRequiredService<SharedImageCache>());
@@ -39,7 +35,7 @@ internal static class ImageUrlComposition
         services.AddSingleton<WebSources>();
         services.AddSingleton<ImageSources>();
         services.AddSingleton<SingleFlight>();
-        services.AddOptions<WatermarkOptions>().BindConfiguration(WatermarkOptions.Section).ValidateOnStart();
+        services.AddSettings<WatermarkOptions>();
         services.AddSingleton<IValidateOptions<WatermarkOptions>, WatermarkOptionsValidator>();
         services.AddSingleton<WatermarkCache>();
         services.AddSingleton<ImageUrlOwners>();

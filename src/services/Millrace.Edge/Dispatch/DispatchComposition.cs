@@ -1,6 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using Microsoft.Extensions.Options;
+using Millrace.Configuration;
 using Millrace.Core.Objects;
 using Millrace.Core.Poison;
 using Millrace.Core.WorkerProtocol;
@@ -21,8 +21,7 @@ public static class DispatchComposition
     {
         services.AddMetrics();
         services.TryAddSingleton(TimeProvider.System);
-        services.AddOptions<DispatchOptions>().BindConfiguration("Edge:Dispatch").ValidateOnStart();
-        services.AddSingleton<IValidateOptions<DispatchOptions>, DispatchOptionsValidator>();
+        services.AddSettings<DispatchOptions>();
         services.AddSingleton<EdgeAddress>();
         services.AddSingleton<Fleet>();
         services.AddSingleton<IWorkerBuilds>(provider => provider.GetRequiredService<Fleet>());

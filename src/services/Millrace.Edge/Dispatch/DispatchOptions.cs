@@ -1,11 +1,12 @@
 using System.ComponentModel.DataAnnotations;
-using Microsoft.Extensions.Options;
 
 namespace Millrace.Edge.Dispatch;
 
 /// <summary>Settings for dispatching conversions to workers. Configuration section: <c>Edge:Dispatch</c>.</summary>
 public sealed record DispatchOptions
 {
+    public const string Section = "Edge:Dispatch";
+
     /// <summary>
     /// Display name of this edge, shown in strikes and at <c>/internal/v1/status</c>. The name does not have to be
     /// unique. Length: 1 to 64 characters. Default: the machine name.
@@ -75,6 +76,3 @@ public sealed record DispatchOptions
     [Range(typeof(TimeSpan), "00:00:01", "00:10:00")]
     public TimeSpan AftermathMax { get; init; } = TimeSpan.FromMinutes(1);
 }
-
-[OptionsValidator]
-internal sealed partial class DispatchOptionsValidator : IValidateOptions<DispatchOptions>;

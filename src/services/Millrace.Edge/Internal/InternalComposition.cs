@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
+using Millrace.Configuration;
 
 namespace Millrace.Edge.Internal;
 
@@ -13,8 +14,7 @@ public static class InternalComposition
     /// </summary>
     public static IServiceCollection AddEdgeInternal(this IServiceCollection services)
     {
-        services.AddOptions<InternalOptions>().BindConfiguration("Edge:Internal").ValidateOnStart();
-        services.AddSingleton<IValidateOptions<InternalOptions>, InternalOptionsValidator>();
+        services.AddSettings<InternalOptions>();
         services.AddSingleton<IValidateOptions<InternalOptions>, InternalFiles>();
         services.AddSingleton<SessionEndpoint>();
         services.AddSingleton<SourceEndpoint>();

@@ -1,5 +1,4 @@
 using System.ComponentModel.DataAnnotations;
-using Microsoft.Extensions.Options;
 
 namespace Millrace.Edge.Internal;
 
@@ -9,6 +8,8 @@ namespace Millrace.Edge.Internal;
 /// </summary>
 public sealed record InternalOptions
 {
+    public const string Section = "Edge:Internal";
+
     /// <summary>
     /// Semicolon-separated URLs to listen on, for example <c>http://10.0.0.5:9000</c>. HTTPS requires a certificate.
     /// Default: empty, which disables the listener and is suitable when the worker runs in the same process.
@@ -78,6 +79,3 @@ public sealed record InternalOptions
     [Range(1, 100_000)]
     public int ConnectionsMax { get; init; } = 5_000;
 }
-
-[OptionsValidator]
-internal sealed partial class InternalOptionsValidator : IValidateOptions<InternalOptions>;

@@ -6,6 +6,8 @@ namespace Millrace.Management.Callers;
 /// <summary>Authentication settings for the management API. Configuration section: <c>Management:Callers</c>.</summary>
 public sealed record CallerOptions
 {
+    public const string Section = "Management:Callers";
+
     /// <summary>
     /// Path of the file whose first line is the cluster secret (at least 16 characters), which grants access to the
     /// identity feed. During secret rotation, a second secret on the next line is also accepted. Default: empty (all
@@ -32,9 +34,6 @@ public sealed record CallerOptions
     [Range(1, 100_000)]
     public int WrongAtOnce { get; init; } = 20;
 }
-
-[OptionsValidator]
-internal sealed partial class CallerOptionsValidator : IValidateOptions<CallerOptions>;
 
 /// <summary>Validates the configured secret files at startup.</summary>
 internal sealed class CallerSecretFiles : IValidateOptions<CallerOptions>

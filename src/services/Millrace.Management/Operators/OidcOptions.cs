@@ -9,6 +9,8 @@ namespace Millrace.Management.Operators;
 /// </summary>
 public sealed record OidcOptions
 {
+    public const string Section = "Management:Oidc";
+
     /// <summary>
     /// Issuer URL, for example <c>https://login.example.org/realms/ops</c>. The discovery document is read from
     /// <c>/.well-known/openid-configuration</c> under this URL. Must use HTTPS, except on a loopback address. Default:
@@ -47,9 +49,6 @@ public sealed record OidcOptions
     [Range(typeof(TimeSpan), "00:00:00", "00:05:00")]
     public TimeSpan ClockSkew { get; init; } = TimeSpan.FromSeconds(30);
 }
-
-[OptionsValidator]
-internal sealed partial class OidcOptionsValidator : IValidateOptions<OidcOptions>;
 
 /// <summary>Validates the issuer URL and the audience at startup.</summary>
 internal sealed class OidcIssuerValidator : IValidateOptions<OidcOptions>

@@ -1,5 +1,4 @@
 using System.ComponentModel.DataAnnotations;
-using Microsoft.Extensions.Options;
 
 namespace Millrace.Management.Serving;
 
@@ -8,6 +7,8 @@ namespace Millrace.Management.Serving;
 /// </summary>
 public sealed record ServingOptions : IServerLimits
 {
+    public const string Section = "Management:Serving";
+
     /// <summary>
     /// Maximum number of open connections. Each edge uses two or three. Additional connections are closed immediately.
     /// Range: 1 to 100,000. Default: 2,000.
@@ -52,6 +53,3 @@ public sealed record ServingOptions : IServerLimits
     [Range(typeof(TimeSpan), "00:00:00", "00:05:00")]
     public TimeSpan StopTimeout { get; init; } = TimeSpan.FromSeconds(10);
 }
-
-[OptionsValidator]
-internal sealed partial class ServingOptionsValidator : IValidateOptions<ServingOptions>;

@@ -6,6 +6,8 @@ namespace Millrace.Management.Store;
 /// <summary>Settings for the management database. Configuration section: <c>Management:Store</c>.</summary>
 public sealed record StoreOptions
 {
+    public const string Section = "Management:Store";
+
     /// <summary>
     /// Path of the embedded SQLite database, for a single process. Set either this or <see cref="Postgres"/>, but not
     /// both.
@@ -83,9 +85,6 @@ public sealed record StoreOptions
     /// <summary>Describes the database without revealing the connection string.</summary>
     public override string ToString() => File.Length > 0 ? File : "PostgreSQL";
 }
-
-[OptionsValidator]
-internal sealed partial class StoreOptionsValidator : IValidateOptions<StoreOptions>;
 
 /// <summary>Validates that exactly one database is configured.</summary>
 internal sealed class StoreKindCheck : IValidateOptions<StoreOptions>

@@ -1,5 +1,4 @@
 using System.ComponentModel.DataAnnotations;
-using Microsoft.Extensions.Options;
 
 namespace Millrace.Worker.Edges;
 
@@ -8,6 +7,8 @@ namespace Millrace.Worker.Edges;
 /// </summary>
 public sealed record EdgeLinkOptions
 {
+    public const string Section = "Worker:Edges";
+
     /// <summary>
     /// Path of the file whose first line is the cluster secret. The secret must have at least 16 characters and be the
     /// same on every edge and worker. Required.
@@ -72,6 +73,3 @@ public sealed record EdgeLinkOptions
     [Range(typeof(TimeSpan), "00:00:01", "1.00:00:00")]
     public TimeSpan IdleTimeout { get; init; } = TimeSpan.FromMinutes(10);
 }
-
-[OptionsValidator]
-public sealed partial class EdgeLinkOptionsValidator : IValidateOptions<EdgeLinkOptions>;

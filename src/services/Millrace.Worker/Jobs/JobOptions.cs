@@ -1,11 +1,12 @@
 using System.ComponentModel.DataAnnotations;
-using Microsoft.Extensions.Options;
 
 namespace Millrace.Worker.Jobs;
 
 /// <summary>A worker's settings for durable jobs, from the configuration section <c>Worker:Jobs</c>.</summary>
 public sealed record JobOptions
 {
+    public const string Section = "Worker:Jobs";
+
     /// <summary>
     /// Maximum number of attempts before a job fails permanently. An attempt counts if the worker is lost while a
     /// kernel is converting the image, or if the job times out after using the CPU for most of
@@ -54,6 +55,3 @@ public sealed record JobOptions
     [Range(typeof(TimeSpan), "00:00:00.100", "00:01:00")]
     public TimeSpan EnqueueTimeout { get; init; } = TimeSpan.FromSeconds(10);
 }
-
-[OptionsValidator]
-public sealed partial class JobOptionsValidator : IValidateOptions<JobOptions>;

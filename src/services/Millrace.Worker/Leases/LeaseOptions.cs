@@ -1,11 +1,12 @@
 using System.ComponentModel.DataAnnotations;
-using Microsoft.Extensions.Options;
 
 namespace Millrace.Worker.Leases;
 
 /// <summary>A worker's settings for leased tickets, from the configuration section <c>Worker:Leases</c>.</summary>
 public sealed record LeaseOptions
 {
+    public const string Section = "Worker:Leases";
+
     /// <summary>Display name of the worker. Length: 1 to 64 characters. Default: the machine name.</summary>
     [Required, StringLength(64, MinimumLength = 1)] public string Name { get; init; } = Environment.MachineName;
 
@@ -64,6 +65,3 @@ public sealed record LeaseOptions
     [Range(typeof(TimeSpan), "00:00:01", "01:00:00")]
     public TimeSpan StallTimeout { get; init; } = TimeSpan.FromMinutes(1);
 }
-
-[OptionsValidator]
-public sealed partial class LeaseOptionsValidator : IValidateOptions<LeaseOptions>;

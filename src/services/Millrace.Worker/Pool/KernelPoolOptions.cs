@@ -1,5 +1,4 @@
 using System.ComponentModel.DataAnnotations;
-using Microsoft.Extensions.Options;
 using Millrace.Imaging.Formats;
 using Millrace.Worker.Kernels;
 
@@ -20,6 +19,8 @@ public enum SandboxRequirement
 /// </summary>
 public sealed record KernelPoolOptions
 {
+    public const string Section = "Worker:Pool";
+
     private const long MemoryBytesDefault = 1L << 30;
     private const long LargeMemoryBytesDefault = 3L << 30;
     private const int LargeTimeoutFactor = 4;
@@ -189,6 +190,3 @@ public sealed record KernelPoolOptions
             ? Math.Min(LargeMemoryBytesDefault, TotalMemoryBytesMax)
             : MemoryBytesMax));
 }
-
-[OptionsValidator]
-public sealed partial class KernelPoolOptionsValidator : IValidateOptions<KernelPoolOptions>;

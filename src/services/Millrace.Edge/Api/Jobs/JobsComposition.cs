@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
+using Millrace.Configuration;
 using Millrace.Core.Identity;
 using Millrace.Core.Jobs;
 using Millrace.Edge.Conversion;
@@ -24,8 +25,7 @@ public static class JobsComposition
     /// </summary>
     public static IServiceCollection AddEdgeJobs(this IServiceCollection services)
     {
-        services.AddOptions<JobsOptions>().BindConfiguration("Edge:Jobs").ValidateOnStart();
-        services.AddSingleton<IValidateOptions<JobsOptions>, JobsOptionsValidator>();
+        services.AddSettings<JobsOptions>();
         services.AddSingleton<IValidateOptions<JobsOptions>, UrlSourcesValidator>();
         services.AddWebhookDestinations();
         services.AddOutbound();

@@ -7,6 +7,8 @@ namespace Millrace.Edge.Api.Jobs;
 /// <summary>Settings for durable jobs. Configuration section: <c>Edge:Jobs</c>.</summary>
 public sealed record JobsOptions
 {
+    public const string Section = "Edge:Jobs";
+
     /// <summary>
     /// Retention period of a job's source image and results when the request does not specify one, measured from
     /// acceptance. Range: 1 min to 366 days. Default: 24 h.
@@ -106,9 +108,6 @@ public sealed record JobsOptions
     /// </summary>
     [Range(1, 256)] public int SweepCallsMax { get; init; } = 32;
 }
-
-[OptionsValidator]
-internal sealed partial class JobsOptionsValidator : IValidateOptions<JobsOptions>;
 
 /// <summary>An origin from which source images can be fetched.</summary>
 public sealed record UrlSource

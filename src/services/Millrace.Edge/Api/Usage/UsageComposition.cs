@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.OpenApi;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Options;
+using Millrace.Configuration;
 using Millrace.Core.Identity;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Serving;
@@ -19,8 +19,7 @@ public static class UsageComposition
     /// </summary>
     public static IServiceCollection AddEdgeUsage(this IServiceCollection services)
     {
-        services.AddOptions<UsageOptions>().BindConfiguration("Edge:Usage").ValidateOnStart();
-        services.AddSingleton<IValidateOptions<UsageOptions>, UsageOptionsValidator>();
+        services.AddSettings<UsageOptions>();
         services.AddSingleton<FreshnessCache>();
         services.AddSingleton<UsageTotals>();
         services.AddSingleton<UsageEndpoint>();

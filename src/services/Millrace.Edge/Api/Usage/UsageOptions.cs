@@ -1,11 +1,12 @@
 using System.ComponentModel.DataAnnotations;
-using Microsoft.Extensions.Options;
 
 namespace Millrace.Edge.Api.Usage;
 
 /// <summary>Settings for the usage endpoints. Configuration section: <c>Edge:Usage</c>.</summary>
 public sealed record UsageOptions
 {
+    public const string Section = "Edge:Usage";
+
     /// <summary>
     /// Maximum number of concurrent usage queries. Further queries are rejected. Range: 1 to 1,000. Default: 16.
     /// </summary>
@@ -21,6 +22,3 @@ public sealed record UsageOptions
     [Range(typeof(TimeSpan), "00:00:00", "00:05:00")]
     public TimeSpan FreshnessAge { get; init; } = TimeSpan.FromSeconds(5);
 }
-
-[OptionsValidator]
-internal sealed partial class UsageOptionsValidator : IValidateOptions<UsageOptions>;

@@ -8,6 +8,8 @@ namespace Millrace.Edge.Delivery.Cache;
 /// <summary>Settings for the cache of images served by URL. Configuration section: <c>Pictures:Cache</c>.</summary>
 public sealed record ImageCacheOptions
 {
+    public const string Section = "Pictures:Cache";
+
     /// <summary>
     /// Directory for the disk cache of converted images. Each edge needs its own directory. The contents can be deleted
     /// at any time. Default: empty, which disables the disk cache; <c>serve</c> defaults to a directory in its data
@@ -71,9 +73,6 @@ public sealed record ImageCacheOptions
 
     internal bool IsOn => Folder.Length > 0 && BytesMax > 0;
 }
-
-[OptionsValidator]
-internal sealed partial class PictureCacheOptionsValidator : IValidateOptions<ImageCacheOptions>;
 
 /// <summary>Validates the retention time of the shared cache and checks that an object store is configured.</summary>
 internal sealed class SharedStoreValidator(IServiceProviderIsService services) : IValidateOptions<ImageCacheOptions>

@@ -1,5 +1,4 @@
 using System.ComponentModel.DataAnnotations;
-using Microsoft.Extensions.Options;
 
 namespace Millrace.Edge.Delivery.Sources;
 
@@ -8,6 +7,8 @@ namespace Millrace.Edge.Delivery.Sources;
 /// </summary>
 public sealed record SourceOptions
 {
+    public const string Section = "Pictures:Sources";
+
     /// <summary>
     /// Root directory for <c>local:///</c> sources. Can also be set with <c>--images</c>. Store only images in this
     /// directory, because the <c>raw:1</c> option can return any file in it. Default: empty (local sources are
@@ -53,6 +54,3 @@ public sealed record SourceOptions
     [Range(typeof(TimeSpan), "00:00:00.010", "00:10:00")]
     public TimeSpan Rest { get; init; } = TimeSpan.FromSeconds(10);
 }
-
-[OptionsValidator]
-internal sealed partial class SourceOptionsValidator : IValidateOptions<SourceOptions>;

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
+using Millrace.Configuration;
 using Millrace.Core.Identity;
 using Millrace.Identity;
 
@@ -18,7 +19,7 @@ public static class IdentityComposition
     /// </summary>
     public static IServiceCollection AddEdgeOpen(this IServiceCollection services)
     {
-        services.AddOptions<OpenOptions>().BindConfiguration("Edge:Open");
+        services.AddSettings<OpenOptions>();
         services.AddSingleton<ICallerSource, OpenCallerSource>();
         services.AddSingleton<CallerGate>();
         return services;
@@ -36,8 +37,7 @@ public static class IdentityComposition
         this IServiceCollection services, int seed, IdentityRole role = IdentityRole.Edge)
     {
         services.AddIdentity(role, seed);
-        services.AddOptions<KeyOptions>().BindConfiguration("Edge:Keys").ValidateOnStart();
-        services.AddSingleton<IValidateOptions<KeyOptions>, KeyOptionsValidator>();
+        services.AddSettings<KeyOptions>();
         services.AddSingleton(provider =>
         {
             var keys = provider.GetRequiredService<IOptions<KeyOptions>>().Value;

@@ -21,6 +21,8 @@ internal sealed class OpenCallerSource(IOptions<OpenOptions> options) : ICallerS
 /// <summary>Settings for running without API keys. Configuration section: <c>Edge:Open</c>.</summary>
 public sealed record OpenOptions
 {
+    public const string Section = "Edge:Open";
+
     /// <summary>
     /// Whether the <c>Millrace-Tenant</c> header selects the tenant. If false, all requests belong to the tenant
     /// <c>open</c>. Default: true.

@@ -1,11 +1,12 @@
 using System.ComponentModel.DataAnnotations;
-using Microsoft.Extensions.Options;
 
 namespace Millrace.Edge.Http.Health;
 
 /// <summary>Settings for the readiness check. Configuration section: <c>Edge:Health</c>.</summary>
 public sealed record HealthOptions
 {
+    public const string Section = "Edge:Health";
+
     /// <summary>
     /// Maximum time that conversions can be in flight without any finishing before the edge reports that it is not
     /// ready. Range: 1 s to 10 min. Default: 15 s.
@@ -17,6 +18,3 @@ public sealed record HealthOptions
     [Range(typeof(TimeSpan), "00:00:00.010", "00:01:00")]
     public TimeSpan TrialTimeout { get; init; } = TimeSpan.FromSeconds(2);
 }
-
-[OptionsValidator]
-internal sealed partial class HealthOptionsValidator : IValidateOptions<HealthOptions>;

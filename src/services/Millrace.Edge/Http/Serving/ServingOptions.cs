@@ -1,11 +1,12 @@
 using System.ComponentModel.DataAnnotations;
-using Microsoft.Extensions.Options;
 
 namespace Millrace.Edge.Http.Serving;
 
 /// <summary>Settings for client connections. Configuration section: <c>Edge:Serving</c>.</summary>
 public sealed record ServingOptions : IServerLimits
 {
+    public const string Section = "Edge:Serving";
+
     /// <summary>
     /// Maximum number of open connections. Further connections are closed immediately. Range: 1 to 1,000,000. Default:
     /// 10,000.
@@ -57,6 +58,3 @@ public sealed record ServingOptions : IServerLimits
     [Range(typeof(TimeSpan), "00:00:00", "00:10:00")]
     public TimeSpan DrainTimeout { get; init; } = TimeSpan.FromSeconds(30);
 }
-
-[OptionsValidator]
-internal sealed partial class ServingOptionsValidator : IValidateOptions<ServingOptions>;

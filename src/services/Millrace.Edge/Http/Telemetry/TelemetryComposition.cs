@@ -3,9 +3,9 @@ using System.Reflection;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Millrace.Configuration;
 using OpenTelemetry;
 using OpenTelemetry.Logs;
 using OpenTelemetry.Metrics;
@@ -108,9 +108,7 @@ public static class TelemetryComposition
     /// <summary>Registers <see cref="TelemetryOptions"/>. Safe to call more than once.</summary>
     internal static void AddTelemetryOptions(this IServiceCollection services)
     {
-        services.AddOptions<TelemetryOptions>().BindConfiguration("Telemetry").ValidateOnStart();
-        services.TryAddEnumerable(
-            ServiceDescriptor.Singleton<IValidateOptions<TelemetryOptions>, TelemetryOptionsValidator>());
+        services.AddSettings<TelemetryOptions>();
     }
 
     private static string GetVersion(Assembly assembly) =>

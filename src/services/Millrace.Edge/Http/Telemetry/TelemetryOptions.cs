@@ -1,11 +1,12 @@
 using System.ComponentModel.DataAnnotations;
-using Microsoft.Extensions.Options;
 
 namespace Millrace.Edge.Http.Telemetry;
 
 /// <summary>Settings for metrics and request logging. Configuration section: <c>Telemetry</c>.</summary>
 public sealed record TelemetryOptions : IValidatableObject
 {
+    public const string Section = "Telemetry";
+
     /// <summary>
     /// Semicolon-separated URLs of a dedicated metrics listener, for example <c>http://10.0.0.5:9001</c>. If set,
     /// metrics are served only there. Can also be set with <c>--metrics-urls</c>. Default: empty, which serves
@@ -34,6 +35,3 @@ public sealed record TelemetryOptions : IValidatableObject
     internal IReadOnlyList<string> Addresses =>
         MetricsUrls.Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 }
-
-[OptionsValidator]
-internal sealed partial class TelemetryOptionsValidator : IValidateOptions<TelemetryOptions>;

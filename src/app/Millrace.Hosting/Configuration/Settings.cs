@@ -2,9 +2,10 @@ using Microsoft.Extensions.Configuration.EnvironmentVariables;
 using Microsoft.Extensions.FileProviders;
 using Microsoft.Extensions.FileProviders.Physical;
 using Microsoft.Extensions.Options;
+using Millrace.Configuration;
 using Millrace.Imaging.Formats;
 
-namespace Millrace.Hosting.Roles;
+namespace Millrace.Hosting.Configuration;
 
 /// <summary>Loads the settings and validates them before use, so that all errors are reported together.</summary>
 internal static class Settings
@@ -75,8 +76,7 @@ internal static class Settings
     /// <summary>Registers <see cref="ImageLimits"/> from the <c>Limits</c> section, with range validation.</summary>
     public static void AddLimits(IServiceCollection services)
     {
-        services.AddOptions<ImageLimits>().BindConfiguration("Limits").ValidateOnStart();
-        services.AddSingleton<IValidateOptions<ImageLimits>, ImageLimitsValidator>();
+        services.AddSettings<ImageLimits>();
         services.AddSingleton(provider => provider.GetRequiredService<IOptions<ImageLimits>>().Value);
     }
 
@@ -175,6 +175,3 @@ internal sealed class SettingsException(IReadOnlyList<string> failures) : IOExce
     /// <summary>One error message per invalid setting.</summary>
     public IReadOnlyList<string> Failures => failures;
 }
-
-[OptionsValidator]
-internal sealed partial class ImageLimitsValidator : IValidateOptions<ImageLimits>;

@@ -1,10 +1,11 @@
 using System.ComponentModel;
 using System.ComponentModel.DataAnnotations;
 using System.Text.RegularExpressions;
+using Millrace.Configuration;
 using Millrace.Imaging.Text;
 using Millrace.Queue.Rabbit;
 
-namespace Millrace.Hosting.Roles;
+namespace Millrace.Hosting.Configuration;
 
 /// <summary>
 /// Finds configured settings that are unknown, of the wrong type or out of range, regardless of which role reads them.
@@ -70,7 +71,7 @@ internal static partial class SettingsCheck
     /// <summary>Rewrites an options validation message to use the setting name instead of the class name.</summary>
     public static string FormatFailure(string failure, Type options)
     {
-        if (KnownSettings.GetSection(options) is not { } section) return failure;
+        if (SettingsRegistration.FindSection(options) is not { } section) return failure;
         var named = CreateMemberPattern(options).Replace(failure, match => $"{section}:{match.Groups["member"].Value}");
         if (named.IndexOf(section, StringComparison.Ordinal) is >= 0 and var at)
             return Member().IsMatch(named[..at]) ? named[at..] : named;

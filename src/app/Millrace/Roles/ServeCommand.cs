@@ -1,9 +1,8 @@
 using System.CommandLine;
 using Millrace.Hosting.Imgproxy;
 using Millrace.Hosting.SingleServer;
-using Millrace.Roles;
 
-namespace Millrace.Serve;
+namespace Millrace.Roles;
 
 /// <summary>The <c>millrace serve</c> command, which runs all components in one process.</summary>
 internal static class ServeCommand

@@ -1,13 +1,8 @@
 using System.CommandLine;
-using Millrace.Core.Availability;
-using Millrace.Edge.Http.Telemetry;
-using Millrace.Hosting;
+using Millrace.Hosting.Configuration;
 using Millrace.Hosting.Roles;
-using Millrace.Management;
-using Millrace.Management.Operators;
-using Millrace.Roles;
 
-namespace Millrace.Manage;
+namespace Millrace.Roles;
 
 /// <summary>
 /// The <c>millrace manage</c> command, which runs the control plane. Images are still served while it is down.
@@ -60,35 +55,13 @@ internal static class ManageCommand
             Urls, MetricsUrls, Database, PasswordFile, SealFile, SecretFile, ResetToken, SettingsFile, Log,
         };
         command.SetAction((parsed, cancellationToken) => RoleHost.GuardAsync(
-            () => RunAsync(parsed, cancellationToken)));
+            () => ManagementRole.RunAsync(ReadArguments(parsed), parsed.GetValue(ResetToken), cancellationToken)));
         return command;
     }
 
-    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
-    {
-        string[] settings = parsed.GetValue(SettingsFile) is { } file ? [file.FullName] : [];
-        var builder = ManagementHost.Compose(
-            parsed.GetRequiredValue(Urls), settings, FromCommandLine(parsed),
-            parsed.GetRequiredValue(Log) == "json");
-        if (parsed.GetValue(ResetToken)) return await ResetAsync(builder, cancellationToken);
-        ResponseCountStore.Add(builder, ServiceDefinition.Management);
-        var first = FirstToken.GetFile(builder.Configuration);
-        builder.Services.AddOwnerBootstrap();
-        builder.Services.AddSingleton(first).AddSingleton<FirstToken>();
-        builder.Services.AddHostedService(provider => provider.GetRequiredService<FirstToken>());
-        builder.Services.AddMillraceTelemetry(builder.Configuration, "manage");
-        return await RoleHost.RunAsync(builder, Map, GetReadyMessage, cancellationToken, first);
-    }
-
-    private static async Task<int> ResetAsync(WebApplicationBuilder builder, CancellationToken cancellationToken)
-    {
-        if (Settings.Validate(builder.Services) is { Count: > 0 } failures) return RoleHost.Fail([.. failures]);
-        await using var app = builder.Build();
-        await app.Services.OpenManagementStoreAsync(cancellationToken);
-        Console.Out.WriteLine(await app.Services.GetRequiredService<OperatorTokens>().ResetAsync(cancellationToken));
-        FirstToken.GetFile(builder.Configuration).Delete();
-        return ExitCode.Done;
-    }
+    private static RoleArguments ReadArguments(ParseResult parsed) => new(
+        parsed.GetRequiredValue(Urls), parsed.GetValue(SettingsFile), FromCommandLine(parsed),
+        parsed.GetRequiredValue(Log) == "json");
 
     private static Dictionary<string, string?> FromCommandLine(ParseResult parsed)
     {
@@ -111,19 +84,5 @@ internal static class ManageCommand
         if (parsed.GetValue(SealFile) is { } seal) settings["Management:Store:SealFile"] = seal.FullName;
         if (parsed.GetValue(SecretFile) is { } secret) settings["Management:Callers:SecretFile"] = secret.FullName;
         return settings;
-    }
-
-    private static void Map(WebApplication app)
-    {
-        app.MapManagement();
-        app.MapMillraceTelemetry();
-    }
-
-    private static string GetReadyMessage(WebApplication app, string address)
-    {
-        var ready = $"millrace manage is ready: {address} (more at {address}/docs)";
-        return app.Services.GetRequiredService<FirstToken>().GetStartupMessage() is { } token
-            ? $"{ready}\n{token}"
-            : ready;
     }
 }

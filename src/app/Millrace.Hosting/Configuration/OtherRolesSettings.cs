@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Options;
 
-namespace Millrace.Hosting.Roles;
+namespace Millrace.Hosting.Configuration;
 
 /// <summary>
 /// Handles settings that only other roles read. Roles can share one settings file, so an invalid value prevents startup

@@ -2,45 +2,12 @@ using System.Collections;
 using System.ComponentModel.DataAnnotations;
 using System.Globalization;
 using System.Reflection;
-using Millrace.Billing;
 using Millrace.Billing.Archive;
-using Millrace.Core.Webhooks;
-using Millrace.Edge.Admission;
-using Millrace.Edge.Api.Jobs;
-using Millrace.Edge.Api.Usage;
-using Millrace.Edge.Conversion;
-using Millrace.Edge.Delivery;
-using Millrace.Edge.Delivery.Cache;
-using Millrace.Edge.Delivery.Sources;
-using Millrace.Edge.Dispatch;
-using Millrace.Edge.Http.Callers;
-using Millrace.Edge.Http.Health;
-using Millrace.Edge.Http.Telemetry;
-using Millrace.Edge.Internal;
-using Millrace.Hosting.Imgproxy;
-using Millrace.Identity.Feed;
-using Millrace.Identity.Following;
-using Millrace.Imaging.Formats;
 using Millrace.Imaging.Text;
-using Millrace.Ledger.Dynamo;
-using Millrace.Ledger.Sqlite;
-using Millrace.Management.Callers;
-using Millrace.Management.Operators;
-using Millrace.Management.Store;
-using Millrace.Metering;
-using Millrace.Outbound;
-using Millrace.Queue.Rabbit;
-using Millrace.Queue.Sqlite;
 using Millrace.Storage.Files;
-using Millrace.Storage.Originals;
 using Millrace.Storage.S3;
-using Millrace.Webhooks;
-using Millrace.Worker.Edges;
-using Millrace.Worker.Jobs;
-using Millrace.Worker.Leases;
-using Millrace.Worker.Pool;
 
-namespace Millrace.Hosting.Roles;
+namespace Millrace.Hosting.Configuration;
 
 /// <summary>
 /// The catalog of all settings of all roles, derived from the options classes. Roles can share one settings file, so
@@ -51,29 +18,10 @@ internal static class KnownSettings
     /// <summary>The placeholder for a list index in a key.</summary>
     public const string IndexPlaceholder = "#";
 
+    // The archive's store is a second instance of the object store, so it reuses the same options records.
     private static readonly (string Section, Type Options)[] Sections =
     [
-        ("Limits", typeof(ImageLimits)), ("Service", typeof(ServiceOptions)),
-        ("Edge:Admission", typeof(AdmissionOptions)), ("Edge:Convert", typeof(ConvertOptions)),
-        ("Edge:Dispatch", typeof(DispatchOptions)), ("Edge:Health", typeof(HealthOptions)),
-        ("Edge:Internal", typeof(InternalOptions)), ("Edge:Jobs", typeof(JobsOptions)),
-        ("Edge:Keys", typeof(KeyOptions)), ("Edge:Open", typeof(OpenOptions)),
-        ("Edge:Serving", typeof(Edge.Http.Serving.ServingOptions)), ("Edge:Usage", typeof(UsageOptions)),
-        ("Identity", typeof(IdentityOptions)), ("Identity:Feed", typeof(HttpFeedOptions)),
-        ("Worker:Pool", typeof(KernelPoolOptions)), ("Worker:Leases", typeof(LeaseOptions)),
-        ("Worker:Jobs", typeof(JobOptions)), ("Worker:Edges", typeof(EdgeLinkOptions)),
-        ("Queue:Sqlite", typeof(SqliteQueueOptions)), ("Queue:Rabbit", typeof(RabbitQueueOptions)),
-        ("Storage:Files", typeof(FileObjectStoreOptions)), ("Storage:S3", typeof(S3ObjectStoreOptions)),
-        ("Ledger:Sqlite", typeof(SqliteLedgerOptions)), ("Ledger:Dynamo", typeof(DynamoLedgerOptions)),
-        ("Metering", typeof(MeteringOptions)), ("Outbound", typeof(OutboundOptions)),
-        ("Webhooks", typeof(WebhookSettings)), ("Webhooks:Sender", typeof(SenderOptions)),
-        ("Telemetry", typeof(TelemetryOptions)), ("Pictures", typeof(ImageServingOptions)),
-        ("Pictures:Sources", typeof(SourceOptions)), ("Pictures:Sources:S3", typeof(BucketOriginalsOptions)),
-        ("Pictures:Cache", typeof(ImageCacheOptions)), ("Pictures:Watermark", typeof(WatermarkOptions)),
-        ("Management:Store", typeof(StoreOptions)), ("Management:Callers", typeof(CallerOptions)),
-        ("Management:Oidc", typeof(OidcOptions)), ("Management:Serving", typeof(Management.Serving.ServingOptions)),
-        ("Billing", typeof(BillingOptions)), ("Archive", typeof(ArchiveOptions)),
-        ("Pictures:Url", typeof(UrlOptions)), ("Proxies", typeof(ProxyOptions)),
+        .. OptionsDiscovery.FindAll(),
         ("Archive:Store:Files", typeof(FileObjectStoreOptions)), ("Archive:Store:S3", typeof(S3ObjectStoreOptions)),
     ];
 
@@ -108,10 +56,6 @@ internal static class KnownSettings
         var begin = NormalizeKey(key) + ":";
         return ByKey.Keys.Any(known => known.StartsWith(begin, StringComparison.OrdinalIgnoreCase));
     }
-
-    /// <summary>Returns the section that an options class is bound to, or null if the class is unknown.</summary>
-    public static string? GetSection(Type options) =>
-        Sections.FirstOrDefault(section => section.Options == options).Section;
 
     /// <summary>Returns the known key that is most similar to a misspelled key, or null if none is similar.</summary>
     public static string? FindNearest(string wrong) =>

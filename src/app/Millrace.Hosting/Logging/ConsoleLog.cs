@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging.Console;
 
-namespace Millrace.Hosting;
+namespace Millrace.Hosting.Logging;
 
 /// <summary>Configures logging to stderr, which keeps stdout free for output that scripts parse.</summary>
 internal static class ConsoleLog
@@ -11,6 +11,7 @@ internal static class ConsoleLog
     public static void Use(ILoggingBuilder logging, bool asJson, LogLevel least)
     {
         logging.ClearProviders();
+        logging.Services.AddSingleton<LoggerFactory>().AddSingleton<ILoggerFactory, StableCategoryLoggerFactory>();
         logging.SetMinimumLevel(least);
         logging.AddFilter("Microsoft.AspNetCore", LogLevel.Warning);
         logging.AddFilter("Microsoft.Hosting", LogLevel.Warning);

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Configuration.EnvironmentVariables;
 using Microsoft.Extensions.Configuration.Json;
 using Millrace.Hosting.Imgproxy;
 
-namespace Millrace.Hosting.Roles;
+namespace Millrace.Hosting.Configuration;
 
 /// <summary>A configured setting and its origin.</summary>
 /// <param name="Key">The setting name, with sections separated by colons.</param>

@@ -1,4 +1,4 @@
-namespace Millrace.Hosting.Roles;
+namespace Millrace.Hosting.Configuration;
 
 /// <summary>
 /// Warns when an environment variable and the settings file specify different values. The variable takes precedence. In

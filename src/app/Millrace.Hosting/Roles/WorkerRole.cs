@@ -1,0 +1,58 @@
+using System.Security.Cryptography;
+using Millrace.Core.Availability;
+using Millrace.Core.Poison;
+using Millrace.Edge.Http.Health;
+using Millrace.Edge.Http.Telemetry;
+using Millrace.Hosting.Configuration;
+using Millrace.Imaging.KernelProtocol;
+using Millrace.Queue.Rabbit;
+using Millrace.Worker;
+using Millrace.Worker.Leases;
+using Millrace.Worker.Pool;
+
+namespace Millrace.Hosting.Roles;
+
+/// <summary>Composes a worker: a kernel pool that leases tickets from the queue.</summary>
+internal static class WorkerRole
+{
+    /// <summary>Runs the role until it is stopped, and returns an <see cref="ExitCode"/>.</summary>
+    public static Task<int> RunAsync(RoleArguments arguments, string? name, CancellationToken cancellationToken) =>
+        RoleHost.RunAsync(Compose(arguments, name), Map, GetReadyMessage, cancellationToken);
+
+    private static WebApplicationBuilder Compose(RoleArguments arguments, string? name)
+    {
+        var builder = arguments.CreateBuilder();
+        Settings.AddLimits(builder.Services);
+        builder.Services.AddRabbitQueue(RandomNumberGenerator.GetInt32(int.MaxValue));
+        builder.Services.AddKernelPool();
+        builder.Services.AddHttpEdgeLink();
+        Ledgers.Add(builder);
+        if (ObjectStores.IsConfigured(builder.Configuration))
+            UsageRecording.Add(builder, "worker", name);
+        ResponseCountStore.Add(builder, ServiceDefinition.Worker);
+        builder.Services.AddWorkerLeases();
+        DurableJobs.AddToWorker(builder);
+        builder.Services.AddMillraceTelemetry(builder.Configuration, "worker");
+        return builder;
+    }
+
+    private static void Map(WebApplication app)
+    {
+        app.MapMillraceTelemetry();
+        var pool = app.Services.GetRequiredService<KernelPool>();
+        app.MapService(ServiceDefinition.Worker, writer => KernelBuild.WriteFormats(writer, [pool.Build]));
+        app.MapGet("/health/live", () => Results.Text("ok\n"));
+        app.MapGet("/health/ready", (LeaseHealth health, IPoisonLedger ledger, IEnumerable<IReadinessCheck> parts) =>
+            GetUnreadyReason(health, ledger, parts) is { } reason
+                ? Results.Text(reason + "\n", statusCode: StatusCodes.Status503ServiceUnavailable)
+                : Results.Text("ok\n"));
+    }
+
+    private static string? GetUnreadyReason(
+        LeaseHealth health, IPoisonLedger ledger, IEnumerable<IReadinessCheck> parts) =>
+        health.NotReadyReason ?? ledger.LagReason
+        ?? parts.Select(part => part.NotReadyReason).FirstOrDefault(reason => reason is not null);
+
+    private static string GetReadyMessage(WebApplication app, string address) =>
+        $"millrace worker is ready: health and metrics at {address}";
+}
