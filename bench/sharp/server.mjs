@@ -1,11 +1,11 @@
-// The same job as the other contestants', as sharp's documentation has it: two processes behind one port.
+// Runs the benchmark's conversion with sharp, set up as its documentation describes. The processes share one port.
 import cluster from 'node:cluster';
 import http from 'node:http';
 import sharp from 'sharp';
 
 const [port, optimise, processes = '2', threads = '1', fast = 'true'] = process.argv.slice(2);
 
-const answer = async (request, response) => {
+const handleRequest = async (request, response) => {
   try {
     const query = new URL(request.url, 'http://localhost').searchParams;
     const [width, quality] = [Number(query.get('width') ?? 300), Number(query.get('quality') ?? 80)];
@@ -30,5 +30,5 @@ if (cluster.isPrimary) {
 } else {
   sharp.cache(false);
   sharp.concurrency(Number(threads));
-  http.createServer(answer).listen(Number(port), '127.0.0.1');
+  http.createServer(handleRequest).listen(Number(port), '127.0.0.1');
 }

@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
-"""Stands in for systemd on machines that follow the documents: starts and stops services by their units.
+"""Replaces systemctl on the machines of drills/machines/run. Starts and stops services from their unit files.
 
 systemctl start|stop|restart|try-restart|enable|disable|is-active|daemon-reload [--now] UNIT...
 
-Of a unit it reads what starts a service: User, Environment, StateDirectory, UMask, ExecStart; it is ready when it says
-so. What a service prints goes through a socket, as into the journal, and stands in /var/log/journal.UNIT.
+Supports User, Environment, EnvironmentFile, WorkingDirectory, StateDirectory, UMask and ExecStart. Startup waits for
+the service to send READY=1. Output goes through a socket, as it does with journald, to /var/log/journal.UNIT.
 """
 import fnmatch
 import glob
@@ -20,12 +20,12 @@ import time
 from typing import Dict, List
 
 DEFAULTS = "/etc/systemd/default.environment"
-FOLDERS = ["/etc/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system"]
+UNIT_DIRS = ["/etc/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system"]
 START_SECONDS = 600
 
 
-def read(unit: str) -> Dict[str, List[str]]:
-    for folder in FOLDERS:
+def read_unit(unit: str) -> Dict[str, List[str]]:
+    for folder in UNIT_DIRS:
         path = pathlib.Path(folder, unit + ".service")
         if path.exists():
             found: Dict[str, List[str]] = {}
@@ -35,8 +35,8 @@ def read(unit: str) -> Dict[str, List[str]]:
     sys.exit(f"Failed to start {unit}.service: Unit {unit}.service not found.")
 
 
-def environment(files: List[str]) -> Dict[str, str]:
-    """As systemd reads them: a line for each variable, which may go on behind a backslash."""
+def read_environment(files: List[str]) -> Dict[str, str]:
+    """Parses environment files: one variable per line, with backslash line continuation."""
     found: Dict[str, str] = {}
     for file in files:
         text = pathlib.Path(file).read_text().replace("\\\n", "")
@@ -52,7 +52,7 @@ def command(unit: Dict[str, List[str]], variables: Dict[str, str]) -> List[str]:
     return words
 
 
-def process_of(name: str) -> int:
+def pid_of(name: str) -> int:
     try:
         process = int(pathlib.Path(f"/run/{name}.unit").read_text())
         state = pathlib.Path(f"/proc/{process}/stat").read_text().rsplit(")", 1)[1].split()[0]
@@ -61,8 +61,8 @@ def process_of(name: str) -> int:
         return 0
 
 
-def keep_log(name: str, source: socket.socket) -> None:
-    """In a process of its own, until nobody writes any more."""
+def forward_log(name: str, source: socket.socket) -> None:
+    """Forks a process that copies the socket to the log file until all writers have closed it."""
     if os.fork():
         return
     os.setsid()
@@ -75,11 +75,11 @@ def keep_log(name: str, source: socket.socket) -> None:
 
 
 def start(name: str) -> None:
-    if process_of(name):
+    if pid_of(name):
         return
-    unit = read(name)
+    unit = read_unit(name)
     variables = dict(pair.split("=", 1) for line in unit.get("Environment", []) for pair in shlex.split(line))
-    variables |= environment([DEFAULTS, *(file for file in unit.get("EnvironmentFile", []) if file[0] != "-")])
+    variables |= read_environment([DEFAULTS, *(file for file in unit.get("EnvironmentFile", []) if file[0] != "-")])
     user = unit.get("User", ["root"])[0]
     for folder in unit.get("StateDirectory", []):
         subprocess.run(["install", "-d", "-o", user, "-g", user, "-m", "750", f"/var/lib/{folder}"], check=True)
@@ -89,13 +89,13 @@ def start(name: str) -> None:
     ready.bind(notify)
     os.chmod(notify, 0o777)
     source, journal = socket.socketpair()
-    keep_log(name, source)
+    forward_log(name, source)
     source.close()
-    seen = os.fstat(journal.fileno())
+    journal_stat = os.fstat(journal.fileno())
     process = subprocess.Popen(
         ["setpriv", f"--reuid={user}", f"--regid={user}", "--init-groups", "--", *command(unit, variables)],
         env={"PATH": os.environ["PATH"], "LANG": "C.UTF-8", "USER": user, "HOME": os.path.expanduser(f"~{user}"),
-             "NOTIFY_SOCKET": notify, "JOURNAL_STREAM": f"{seen.st_dev}:{seen.st_ino}", **variables},
+             "NOTIFY_SOCKET": notify, "JOURNAL_STREAM": f"{journal_stat.st_dev}:{journal_stat.st_ino}", **variables},
         cwd=unit.get("WorkingDirectory", ["/"])[0], umask=int(unit.get("UMask", ["0022"])[0], 8),
         stdin=subprocess.DEVNULL, stdout=journal.fileno(), stderr=journal.fileno(), start_new_session=True)
     journal.close()
@@ -118,16 +118,16 @@ def await_ready(name: str, process: "subprocess.Popen[bytes]", ready: socket.soc
 
 
 def stop(name: str) -> None:
-    process = process_of(name)
+    process = pid_of(name)
     if not process:
         return
     os.kill(process, signal.SIGTERM)
-    while process_of(name):
+    while pid_of(name):
         time.sleep(0.1)
 
 
 def postgres(verb: str) -> None:
-    """Its unit stands for one service a cluster, which Debian's own program runs."""
+    """Applies the verb to every cluster with pg_ctlcluster, as Debian's postgresql unit does."""
     for cluster in glob.glob("/etc/postgresql/*/*"):
         version, name = cluster.split("/")[-2:]
         run = subprocess.run(["pg_ctlcluster", "--skip-systemctl-redirect", version, name, verb], check=False)
@@ -135,7 +135,7 @@ def postgres(verb: str) -> None:
             sys.exit(run.returncode)
 
 
-def act(verb: str, name: str) -> None:
+def apply(verb: str, name: str) -> None:
     if name == "postgresql":
         postgres(verb)
         return
@@ -155,20 +155,20 @@ def main() -> None:
             return
         verb = "start" if verb == "enable" else "stop"
     if verb == "is-active":
-        live = all(process_of(name) for name in names)
+        live = all(pid_of(name) for name in names)
         print("active" if live else "inactive")
         sys.exit(0 if live else 3)
     if verb == "try-restart":
-        verb, names = "restart", [each for name in names for each in running(name)]
+        verb, names = "restart", [each for name in names for each in running_units(name)]
     if verb not in ("start", "stop", "restart"):
-        sys.exit(f"systemctl: {verb} is not known here")
+        sys.exit(f"systemctl: {verb} is not supported by this stub")
     for name in names:
-        act(verb, name)
+        apply(verb, name)
 
 
-def running(pattern: str) -> List[str]:
+def running_units(pattern: str) -> List[str]:
     known = [pathlib.Path(path).stem for path in glob.glob("/run/*.unit")]
-    return [name for name in fnmatch.filter(known, pattern) if process_of(name)]
+    return [name for name in fnmatch.filter(known, pattern) if pid_of(name)]
 
 
 main()

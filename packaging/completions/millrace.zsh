@@ -1,8 +1,8 @@
 #compdef millrace
-# Completion of millrace for zsh: the program itself says what fits.
+# zsh completion for millrace. The program supplies the suggestions.
 _millrace() {
-  local -a words_that_fit
-  words_that_fit=("${(@f)$(millrace "[suggest:$CURSOR]" "$BUFFER" 2>/dev/null)}")
-  [[ -n $words_that_fit ]] && compadd -a words_that_fit || _files
+  local -a suggestions
+  suggestions=("${(@f)$(millrace "[suggest:$CURSOR]" "$BUFFER" 2>/dev/null)}")
+  [[ -n $suggestions ]] && compadd -a suggestions || _files
 }
 _millrace "$@"

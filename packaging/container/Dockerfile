@@ -1,4 +1,4 @@
-# The image of ./dev container: the deb of ./dev package on a small Debian. Build it from the repository's folder:
+# Installs the Debian package's files on a minimal Debian. Run ./dev container, or build from the repository root:
 #   ./dev package --only deb && docker build -f packaging/container/Dockerfile -t millrace .
 ARG BASE=debian:12-slim
 FROM ${BASE} AS package
@@ -18,7 +18,7 @@ RUN ln -s ../lib/millrace/millrace /usr/bin/millrace
 USER 10001:10001
 EXPOSE 8080
 VOLUME /data
-# A read-only root is enough: /data is all that is written to.
+# Only /data is written to, so the root file system can be read-only.
 ENV DOTNET_EnableDiagnostics=0
 HEALTHCHECK --interval=10s --timeout=5s --start-period=60s CMD ["millrace", "health"]
 ENTRYPOINT ["millrace"]

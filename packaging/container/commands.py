@@ -1,9 +1,11 @@
 #!/usr/bin/env python3
-"""Runs each command line of the compose files and manifests once, with its environment, in an empty folder.
+"""Checks that millrace accepts every command line in the Compose files and Kubernetes manifests.
 
-commands.py MILLRACE. No engine can be reached: a process that begins to look for them has understood its command line
-and its settings. One that ends with status 2 has not, and says why. Wants root, docker-compose, kubectl and
-python3-yaml.
+Usage: commands.py MILLRACE
+
+Each command runs with its environment in a temporary directory, without network access. Exit status 2 means that
+the arguments or settings were rejected. Any other result passes, including a timeout while connecting to external
+services. Requires root, docker-compose, kubectl and python3-yaml.
 """
 
 import importlib
@@ -19,16 +21,16 @@ from typing import Any
 
 yaml: Any = importlib.import_module("yaml")
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-SECONDS = 6
-MISUNDERSTOOD = 2
-FOLDERS = ("/data", "/run/secrets", "/etc/millrace", "/tmp", "/manage")
+TIMEOUT_SECONDS = 6
+USAGE_EXIT_CODE = 2
+DIRECTORIES = ("/data", "/run/secrets", "/etc/millrace", "/tmp", "/manage")
 IMAGE_COMMAND = re.compile(r"^CMD (\[.*\])$", re.MULTILINE)
 
 Command = tuple[str, list[str], dict[str, str], dict[str, str]]
 
 
-def composed(name: str) -> Iterator[Command]:
-    """Services of a compose file: name, arguments, environment and files."""
+def compose_commands(name: str) -> Iterator[Command]:
+    """Yields the name, arguments, environment and files of each millrace service in a Compose file."""
     file = ROOT / "packaging/container" / name
     text = subprocess.run(
         ["docker-compose", "--project-directory", str(ROOT), "-f", str(file), "config"],
@@ -37,16 +39,17 @@ def composed(name: str) -> Iterator[Command]:
         text=True,
     ).stdout
     dockerfile = (ROOT / "packaging/container/Dockerfile").read_text()
-    usual = json.loads(IMAGE_COMMAND.findall(dockerfile)[-1])
-    for service, one in yaml.safe_load(text)["services"].items():
-        if one["image"] != "millrace":
+    default_command = json.loads(IMAGE_COMMAND.findall(dockerfile)[-1])
+    for service, spec in yaml.safe_load(text)["services"].items():
+        if spec["image"] != "millrace":
             continue
-        environment = {key: str(value) for key, value in one.get("environment", {}).items()}
-        yield f"{name}, {service}", [str(word) for word in one.get("command") or usual], environment, {}
+        environment = {key: str(value) for key, value in spec.get("environment", {}).items()}
+        arguments = [str(word) for word in spec.get("command") or default_command]
+        yield f"{name}, {service}", arguments, environment, {}
 
 
-def manifested(overlay: str) -> Iterator[Command]:
-    """Containers of manifests: name, arguments, environment and files."""
+def manifest_commands(overlay: str) -> Iterator[Command]:
+    """Yields the name, arguments, environment and files of each millrace container in an overlay."""
     text = subprocess.run(
         ["kubectl", "kustomize", str(ROOT / "packaging/kubernetes/overlays" / overlay)],
         check=True,
@@ -77,7 +80,7 @@ def manifested(overlay: str) -> Iterator[Command]:
 
 
 def environment_of(container: dict[str, Any], maps: dict[str, dict[str, str]]) -> dict[str, str]:
-    """The variables of a container; secrets have a value of their own, addresses this machine's."""
+    """Returns a container's environment, with a placeholder for secrets and loopback for the pod address."""
     environment: dict[str, str] = {}
     for source in container.get("envFrom", []):
         environment.update(maps[source["configMapRef"]["name"]])
@@ -93,47 +96,47 @@ def environment_of(container: dict[str, Any], maps: dict[str, dict[str, str]]) -
 
 
 def run(program: str, command: Command) -> str | None:
-    """What a process says that does not understand its command line or settings; None for one that does."""
+    """Returns the output if the process rejects its arguments or settings, otherwise None."""
     _, arguments, environment, files = command
     with tempfile.TemporaryDirectory(prefix="millrace-") as folder:
 
-        def inside(text: str) -> str:
-            return re.sub(rf"(?<![\w.])({'|'.join(FOLDERS)})(?=/|$)", lambda found: folder + found[1], text)
+        def relocate(text: str) -> str:
+            return re.sub(rf"(?<![\w.])({'|'.join(DIRECTORIES)})(?=/|$)", lambda found: folder + found[1], text)
 
-        for name in FOLDERS:
+        for name in DIRECTORIES:
             pathlib.Path(folder + name).mkdir(parents=True)
         for name, content in files.items():
-            pathlib.Path(folder + name).write_text(inside(content))
+            pathlib.Path(folder + name).write_text(relocate(content))
         words = " ".join([*arguments, *environment.values(), *files.values()])
-        for named in re.findall(r"/run/secrets/[\w.-]+", words):
-            secret = pathlib.Path(folder + named)
+        for secret_path in re.findall(r"/run/secrets/[\w.-]+", words):
+            secret = pathlib.Path(folder + secret_path)
             secret.write_text("0123456789abcdef" * 4)
             secret.chmod(0o600)
         script = 'ip link set lo up && exec timeout "$@"'
         found = subprocess.run(
-            ["unshare", "--net", "sh", "-c", script, "sh", str(SECONDS), program, *map(inside, arguments)],
-            env={"PATH": os.environ["PATH"], **{key: inside(value) for key, value in environment.items()}},
+            ["unshare", "--net", "sh", "-c", script, "sh", str(TIMEOUT_SECONDS), program, *map(relocate, arguments)],
+            env={"PATH": os.environ["PATH"], **{key: relocate(value) for key, value in environment.items()}},
             cwd=folder,
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
             text=True,
             check=False,
         )
-        return found.stdout[-1500:] if found.returncode == MISUNDERSTOOD else None
+        return found.stdout[-1500:] if found.returncode == USAGE_EXIT_CODE else None
 
 
 def main() -> None:
-    """Runs them all, and ends with how many have failed."""
+    """Runs every command and exits with an error if any was rejected."""
     program = str(pathlib.Path(sys.argv[1]).resolve())
-    commands = [*composed("compose.yaml"), *composed("region.yaml"), *manifested("small")]
+    commands = [*compose_commands("compose.yaml"), *compose_commands("region.yaml"), *manifest_commands("small")]
     failed = 0
     for command in commands:
-        said = run(program, command)
-        print(f"{'ok    ' if said is None else 'failed'} {command[0]}: millrace {' '.join(command[1])}"[:160])
-        if said is not None:
+        error = run(program, command)
+        print(f"{'ok    ' if error is None else 'failed'} {command[0]}: millrace {' '.join(command[1])}"[:160])
+        if error is not None:
             failed += 1
-            print(said)
-    sys.exit(f"{failed} of {len(commands)} command lines are not understood" if failed else 0)
+            print(error)
+    sys.exit(f"{failed} of {len(commands)} command lines were rejected" if failed else 0)
 
 
 main()

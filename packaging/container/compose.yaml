@@ -1,5 +1,5 @@
-# Millrace on one machine: docker compose -f packaging/container/compose.yaml up
-# The first start writes an API key into the volume, once:
+# Runs a single server: docker compose -f packaging/container/compose.yaml up
+# The first startup writes an API key to the volume. To read it:
 #   docker compose -f packaging/container/compose.yaml exec millrace cat /data/first.key
 services:
   millrace:
@@ -10,9 +10,9 @@ services:
     ports: ["127.0.0.1:8080:8080"]
     volumes:
       - data:/data
-      # Pictures behind local:///, for signed URLs (docs/imgproxy.md):
-      # - ./pictures:/pictures:ro
-    # environment: { IMGPROXY_KEY: …, IMGPROXY_SALT: …, IMGPROXY_LOCAL_FILESYSTEM_ROOT: /pictures }
+      # To serve local:/// sources through signed URLs, uncomment the next two lines (see docs/guides/sources.md).
+      # - ./images:/images:ro
+    # environment: { IMGPROXY_KEY: …, IMGPROXY_SALT: …, IMGPROXY_LOCAL_FILESYSTEM_ROOT: /images }
     read_only: true
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]

@@ -1,8 +1,9 @@
-# A region on one machine, as it would be on many: two edges behind a proxy, two workers, a sender of webhooks, management,
-# billing, and the engines that they stand on. From the repository's folder:
+# Runs a complete region on one machine: two edges behind a proxy, two workers, a webhook sender, management, billing
+# and the external services that they need. From the repository root:
 #   mkdir -p secrets && openssl rand -hex 32 >secrets/region && openssl rand -hex 16 >secrets/postgres && chmod 644 secrets/*
 #   docker compose --project-directory . -f packaging/container/region.yaml up
-# The first owner's token, once: … exec manage cat /data/first-owner.token. Then docs/operations.md: a plan, a tenant, a key.
+# To read the first owner's token: docker compose … exec manage cat /data/first-owner.token
+# Then create a plan, a tenant and a key (see docs/operate/tenants-and-keys.md).
 x-millrace: &millrace
   image: millrace
   build: { context: ., dockerfile: packaging/container/Dockerfile }

@@ -1,4 +1,4 @@
-# Seals hours of usage. Months are billed by hand: kubectl exec deploy/millrace-bill -- millrace bill --period 2026-11 …
+# Seals hourly usage. Run monthly billing manually: kubectl exec deploy/millrace-bill -- millrace bill --period 2026-11 …
 apiVersion: apps/v1
 kind: Deployment
 metadata: { name: millrace-bill, labels: { app: millrace-bill } }
@@ -10,7 +10,7 @@ spec:
       labels: { app: millrace-bill }
       annotations: { prometheus.io/scrape: "true", prometheus.io/port: "9400" }
     spec:
-      # What is in flight is answered first.
+      # Allows in-flight work to finish before the pod is killed.
       terminationGracePeriodSeconds: 60
       automountServiceAccountToken: false
       securityContext: { runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001, fsGroup: 10001, seccompProfile: { type: RuntimeDefault } }

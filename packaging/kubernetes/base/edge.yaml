@@ -1,4 +1,4 @@
-# Edges have a disk each: usage that is not shipped yet is on it.
+# Each edge has a persistent volume for usage records that have not been shipped yet.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata: { name: millrace-edge, labels: { app: millrace-edge } }
@@ -12,7 +12,7 @@ spec:
       labels: { app: millrace-edge }
       annotations: { prometheus.io/scrape: "true", prometheus.io/port: "8080" }
     spec:
-      # What is in flight is answered first.
+      # Allows in-flight work to finish before the pod is killed.
       terminationGracePeriodSeconds: 120
       automountServiceAccountToken: false
       securityContext: { runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001, fsGroup: 10001, seccompProfile: { type: RuntimeDefault } }

@@ -1,5 +1,6 @@
-# Edges, workers, senders, management and billing of a region. RabbitMQ, PostgreSQL, the object store and the usage ledger are the
-# cluster's own (operators or services): name them in settings.json and in the secret `millrace`.
+# Deploys a region's edges, workers, webhook senders, management and billing. Provide RabbitMQ, PostgreSQL, the object
+# store and the usage ledger separately. Set their addresses below and in settings.json, and put their credentials in
+# the secret `millrace`:
 #   kubectl create secret generic millrace --from-literal=region=$(openssl rand -hex 32) --from-literal=seal=$(openssl rand -hex 32) --from-literal=rabbit-user=… \
 #     --from-literal=rabbit-password=… --from-literal=postgres-password=… --from-literal=store-key=… --from-literal=store-secret=…
 #   kubectl apply -k packaging/kubernetes/overlays/small

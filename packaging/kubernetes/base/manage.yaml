@@ -1,4 +1,5 @@
-# The seal is the same for all replicas: make it once (openssl rand -hex 32) and keep a copy apart from the database's.
+# All replicas share one seal (encryption key). Generate it once with `openssl rand -hex 32`, and back it up separately
+# from the database.
 apiVersion: apps/v1
 kind: Deployment
 metadata: { name: millrace-manage, labels: { app: millrace-manage } }
@@ -10,7 +11,7 @@ spec:
       labels: { app: millrace-manage }
       annotations: { prometheus.io/scrape: "true", prometheus.io/port: "9300" }
     spec:
-      # What is in flight is answered first.
+      # Allows in-flight work to finish before the pod is killed.
       terminationGracePeriodSeconds: 60
       automountServiceAccountToken: false
       securityContext: { runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001, fsGroup: 10001, seccompProfile: { type: RuntimeDefault } }

@@ -1,4 +1,5 @@
-# Clients reach edges' port 8080 alone; the internal port is for workers and for management's operators.
+# Clients can reach only port 8080 of the edges. Only workers can reach the edges' internal port, and only edges and
+# webhook senders can reach management.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: { name: millrace-edge }

@@ -9,7 +9,7 @@ spec:
       labels: { app: millrace-webhooks }
       annotations: { prometheus.io/scrape: "true", prometheus.io/port: "9200" }
     spec:
-      # What is in flight is answered first.
+      # Allows in-flight work to finish before the pod is killed.
       terminationGracePeriodSeconds: 60
       automountServiceAccountToken: false
       securityContext: { runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001, fsGroup: 10001, seccompProfile: { type: RuntimeDefault } }

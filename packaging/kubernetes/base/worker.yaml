@@ -1,4 +1,4 @@
-# Workers scale by processor time; with KEDA better by millrace_queue_oldest_age_seconds.
+# Workers autoscale on CPU utilization. If you use KEDA, millrace_queue_oldest_age_seconds is a better signal.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata: { name: millrace-worker, labels: { app: millrace-worker } }
@@ -12,7 +12,7 @@ spec:
       labels: { app: millrace-worker }
       annotations: { prometheus.io/scrape: "true", prometheus.io/port: "9100" }
     spec:
-      # What is in flight is answered first.
+      # Allows in-flight work to finish before the pod is killed.
       terminationGracePeriodSeconds: 60
       automountServiceAccountToken: false
       securityContext: { runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001, fsGroup: 10001, seccompProfile: { type: RuntimeDefault } }
