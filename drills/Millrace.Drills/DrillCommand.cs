@@ -32,7 +32,7 @@ internal static class DrillCommand
 
     private static readonly Option<bool> Writes = new("--guarantees")
     {
-        Description = "Writes that table into docs/guarantees.md, and keeps its runs beside it; runs nothing.",
+        Description = "Write the latest result of each drill to docs/internals/guarantees.md. Runs no drills.",
     };
 
     private static readonly Option<bool> Lists = new("--list") { Description = "Lists the drills." };
@@ -85,8 +85,9 @@ internal static class DrillCommand
         var table = new RunTable(Path.Combine(root, "drills/runs.jsonl"), Path.Combine(drills, "runs.jsonl"));
         if (parsed.GetValue(Writes))
         {
-            Guarantees.Write(Path.Combine(root, "docs/guarantees.md"), Report.Markdown(AllDrills.List, table.Runs));
-            table.Keep();
+            var page = Path.Combine(root, "docs/internals/guarantees.md");
+            Guarantees.Write(page, Report.Markdown(AllDrills.List, table.Runs));
+            table.Save();
             return 0;
         }
         if (parsed.GetValue(Reports))

@@ -1,14 +1,13 @@
 using System.Globalization;
-using System.Text;
 using Millrace.Drills.Judging;
 using Millrace.Drills.Running;
 
 namespace Millrace.Drills.Reporting;
 
-/// <summary>Verdicts in print, and the table of runs: each promise beside its drill, figures and dates.</summary>
+/// <summary>Formats drill results for the console and for the manual.</summary>
 internal static class Report
 {
-    /// <summary>Prints a verdict, its figures, and of one that did not pass the command that repeats it.</summary>
+    /// <summary>Prints the result of a run and, unless it passed, the command that reproduces it.</summary>
     public static void Print(DrillVerdict verdict, string folder)
     {
         foreach (var ruling in verdict.Rulings)
@@ -22,47 +21,26 @@ internal static class Report
         if (!verdict.Passed) Console.Out.WriteLine($"  again: {verdict.Again}");
     }
 
-    /// <summary>
-    /// Promises and their drills in Markdown, and below them the figures of all runs; a drill of which no run says
-    /// anything is "not shown".
-    /// </summary>
-    public static string Markdown(IReadOnlyList<Drill> drills, IReadOnlyList<DrillVerdict> runs)
+    /// <summary>Returns a Markdown table with each drill's guarantee and latest result.</summary>
+    /// <param name="drills">The drills, in the order of the rows.</param>
+    /// <param name="latestRuns">At most one run per drill.</param>
+    public static string Markdown(IReadOnlyList<Drill> drills, IReadOnlyList<DrillVerdict> latestRuns)
     {
-        var (promises, figures) = (new StringBuilder(), new StringBuilder());
-        promises.AppendLine("| promise | shown by `./dev drill …` |").AppendLine("|---|---|");
-        figures.AppendLine("| drill | broken in | fault events, seeds | conversions failed | longest gap "
-            + "| p99 before, during | last run |").AppendLine("|---|---|---|---|---|---|---|");
-        foreach (var drill in drills)
-        {
-            List<DrillVerdict> mine =
-                [.. runs.Where(run => run.Name == drill.Name && run.State is not RulingState.Unknown)];
-            promises.AppendLine($"| {drill.Promise} | {(mine.Count == 0 ? "not shown" : drill.Name)} |");
-            if (mine.Count > 0) figures.AppendLine(Row(drill, mine));
-        }
-        return $"{promises}\n**Figures of these runs**\n\n{figures}";
+        var runs = latestRuns.ToDictionary(run => run.Name);
+        var rows = drills.Select(drill =>
+            $"| `{drill.Name}` | {drill.Promise} | {FormatResult(runs.GetValueOrDefault(drill.Name))} |\n");
+        return "| Drill | Guarantee | Latest result | Failed conversions | Longest gap |\n|---|---|---|---|---|\n"
+            + string.Concat(rows);
     }
 
-    // Of a share of nothing in n events no more can be said than that it is below 3/n, with 95 % confidence.
-    private static string Row(Drill drill, List<DrillVerdict> runs)
+    private static string FormatResult(DrillVerdict? run)
     {
-        var (broken, seeds) = (runs.Count(run => !run.Passed), runs.Select(run => run.Seed).Distinct().Count());
-        var events = runs.Sum(run => run.FaultEvents);
-        var bound = broken > 0 || events == 0
-            ? "" : string.Create(CultureInfo.InvariantCulture, $" (bound {Math.Min(1, 3.0 / events):0.##})");
-        var phases = runs.SelectMany(run => run.Phases).ToList();
-        var gap = runs.Max(run => run.LongestGapSeconds);
-        var (before, during) = (Median(runs, 0), Median(runs, 1));
-        return string.Create(
-            CultureInfo.InvariantCulture,
-            $"| {drill.Name} | {broken} of {runs.Count} runs | {events}{bound}, {seeds} "
-            + $"| {phases.Sum(phase => phase.Failed)} of {phases.Sum(phase => phase.Begun)} | {gap:0.0} s "
-            + $"| {before:0}, {during:0} ms | {runs[^1].EndedAt:yyyy-MM-dd} |");
-    }
-
-    private static double Median(List<DrillVerdict> runs, int phase)
-    {
-        List<double> sorted = [.. runs.Select(run => run.Phases[phase].P99Ms).Order()];
-        return sorted[sorted.Count / 2];
+        if (run is null) return "Not verified | - | -";
+        var result = run.Passed ? "Passed" : "**Failed**";
+        var failed = run.Phases.Sum(phase => phase.Failed);
+        var total = run.Phases.Sum(phase => phase.Begun);
+        var gap = run.LongestGapSeconds?.ToString("0.0 's'", CultureInfo.InvariantCulture) ?? "-";
+        return string.Create(CultureInfo.InvariantCulture, $"{result} | {failed} of {total} | {gap}");
     }
 
     private static string Line(Phase phase) => string.Create(

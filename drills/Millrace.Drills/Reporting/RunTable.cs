@@ -1,41 +1,40 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Millrace.Drills.Judging;
 using Millrace.Drills.Running;
 
 namespace Millrace.Drills.Reporting;
 
-/// <summary>
-/// What is known of runs, a line each, in their order: those that stand behind docs/guarantees.md are kept with it, and
-/// those of this machine since then lie beside the runs' folders.
-/// </summary>
-/// <param name="keptPath">Of those that are kept.</param>
-/// <param name="freshPath">Of those since.</param>
-internal sealed class RunTable(string keptPath, string freshPath)
+/// <summary>Stores the results of drill runs, one JSON object per line.</summary>
+/// <param name="savedPath">The committed file with the results that docs/internals/guarantees.md shows.</param>
+/// <param name="localPath">The file with this machine's results since the last <see cref="Save"/>.</param>
+internal sealed class RunTable(string savedPath, string localPath)
 {
-    /// <summary>How runs are written.</summary>
+    /// <summary>The serializer options for results.</summary>
     public static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
     {
         Converters = { new JsonStringEnumConverter(JsonNamingPolicy.CamelCase) },
     };
 
-    /// <summary>All of them; each run once.</summary>
+    /// <summary>
+    /// The latest run of each drill, ordered by name. Inconclusive runs are ignored, so they cannot hide a failure.
+    /// </summary>
     public IReadOnlyList<DrillVerdict> Runs =>
     [
-        .. Read(keptPath).Concat(Read(freshPath)).DistinctBy(run => (run.Name, run.Seed, run.EndedAt))
-            .OrderBy(run => run.EndedAt),
+        .. Read(savedPath).Concat(Read(localPath)).Where(run => run.State is not RulingState.Unknown)
+            .OrderByDescending(run => run.EndedAt).DistinctBy(run => run.Name)
+            .OrderBy(run => run.Name, StringComparer.Ordinal),
     ];
 
-    /// <summary>Adds a run of this machine.</summary>
-    public void Append(DrillVerdict run) => File.AppendAllText(freshPath, Line(run));
+    /// <summary>Appends a run to the local file.</summary>
+    public void Append(DrillVerdict run) => File.AppendAllText(localPath, Line(run));
 
-    /// <summary>
-    /// Keeps all of them, with their figures alone. Whoever takes a run away, as what it showed was repaired, does so
-    /// in the file of those that are kept.
-    /// </summary>
-    public void Keep()
+    /// <summary>Writes a summary of the latest runs to the committed file and deletes the local file.</summary>
+    public void Save()
     {
-        File.WriteAllText(keptPath, string.Concat(Runs.Select(run => Line(run with { Rulings = [], Promise = "" }))));
-        File.Delete(freshPath);
+        File.WriteAllText(savedPath, string.Concat(Runs.Select(run => Line(run with { Rulings = [], Promise = "" }))));
+        // File.Delete throws if the directory does not exist, as in a checkout where no drill has run.
+        if (File.Exists(localPath)) File.Delete(localPath);
     }
 
     private static string Line(DrillVerdict run) => JsonSerializer.Serialize(run, Json) + "\n";

@@ -10,36 +10,36 @@ namespace Millrace.Drills.Tests.Reporting;
 public sealed class ReportTests
 {
     [Fact]
-    public void Markdown_WhenADrillNeverRan_SaysNotShown()
+    public void Markdown_WhenADrillNeverRan_ShowsNotVerified()
     {
         var table = Report.Markdown(AllDrills.List, []);
 
-        Assert.Equal(AllDrills.List.Count, table.Split("not shown").Length - 1);
+        Assert.Equal(AllDrills.List.Count, table.Split("Not verified").Length - 1);
     }
 
     [Fact]
-    public void Markdown_WhenADrillRan_HasTheBoundOfItsFaultEvents()
+    public void Markdown_WhenADrillPassed_HasOneRowWithItsGuaranteeAndResult()
     {
         var drill = AllDrills.Named("leader-kill")!;
 
-        var table = Report.Markdown([drill], [Verdict(1, RulingState.Holds), Verdict(2, RulingState.Holds)]);
+        var table = Report.Markdown([drill], [Verdict(RulingState.Holds)]);
 
-        Assert.Contains(
-            "| leader-kill | 0 of 2 runs | 8 (bound 0.38), 2 | 0 of 6 | 1.5 s |", table, StringComparison.Ordinal);
+        var row = Assert.Single(table.TrimEnd().Split('\n').Skip(2));
+        Assert.Equal($"| `leader-kill` | {drill.Promise} | Passed | 0 of 3 | 1.5 s |", row);
     }
 
     [Fact]
-    public void Markdown_WhenADrillWasBroken_SaysSoAndHasNoBound()
+    public void Markdown_WhenADrillFailed_ShowsTheFailure()
     {
         var drill = AllDrills.Named("leader-kill")!;
 
-        var table = Report.Markdown([drill], [Verdict(1, RulingState.Holds), Verdict(1, RulingState.Broken)]);
+        var table = Report.Markdown([drill], [Verdict(RulingState.Broken) with { LongestGapSeconds = null }]);
 
-        Assert.Contains("| leader-kill | 1 of 2 runs | 8, 1 |", table, StringComparison.Ordinal);
+        Assert.Contains("| **Failed** | 0 of 3 | - |", table, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void Replaced_ChangesWhatIsBetweenTheLines_AndNothingElse()
+    public void Replaced_ChangesOnlyTheTextBetweenTheMarkers()
     {
         var text = $"before\n{Guarantees.Begin}\n\nold\n{Guarantees.End}\nbehind\n";
 
@@ -54,23 +54,13 @@ public sealed class ReportTests
     [InlineData(Guarantees.Begin)]
     [InlineData(Guarantees.End + Guarantees.Begin)]
     [InlineData(Guarantees.Begin + Guarantees.Begin + Guarantees.End)]
-    public void Replaced_WithoutTheLines_IsRefused(string text)
+    public void Replaced_WithInvalidMarkers_Throws(string text)
     {
         Assert.Throws<InvalidOperationException>(() => Guarantees.Replaced(text, "new"));
     }
 
     [Fact]
-    public void Markdown_WhenARunWasUnknown_DoesNotCountIt()
-    {
-        var drill = AllDrills.Named("leader-kill")!;
-
-        var table = Report.Markdown([drill], [Verdict(1, RulingState.Unknown)]);
-
-        Assert.Contains("not shown", table, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void Draw_HasADotForEachConversion_AndTheFault()
+    public void Draw_ShowsEachConversionAndTheFault()
     {
         var svg = Picture.Draw("leader-kill <1>", new Facts(Doctored.Sound()));
 
@@ -80,18 +70,17 @@ public sealed class ReportTests
     }
 
     [Fact]
-    public void Of_TellsBeforeDuringAndAfterApart()
+    public void Of_GroupsRequestsIntoBeforeDuringAndAfterTheFault()
     {
         var phases = Phase.Of(new Facts(Doctored.Sound()), Operation.Convert);
 
         Assert.Equal([("before", 1), ("during", 0), ("after", 2)], phases.Select(phase => (phase.Name, phase.Begun)));
     }
 
-    private static DrillVerdict Verdict(int seed, RulingState state) => new(
-        "leader-kill", "", seed, DateTimeOffset.UnixEpoch, state, [],
+    private static DrillVerdict Verdict(RulingState state) => new(
+        "leader-kill", "", 1, DateTimeOffset.UnixEpoch, state, [],
         Phase.Of(new Facts(Doctored.Sound()), Operation.Convert))
     {
-        FaultEvents = 4,
         LongestGapSeconds = 1.5,
     };
 }

@@ -11,41 +11,62 @@ public sealed class RunTableTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public void Runs_OfAnEmptyFolder_AreNone() => Assert.Empty(Table().Runs);
+    public void Runs_WithoutFiles_IsEmpty() => Assert.Empty(Table().Runs);
 
     [Fact]
-    public void Keep_KeepsThoseOfBeforeAndSince_EachOnceInTheOrderOfTheirEnds()
+    public void Runs_WhenAFailureIsFollowedByAnInconclusiveRun_ReturnsTheFailure()
     {
-        Table().Append(Run(seed: 1, minute: 2));
-        Table().Keep();
-        Table().Append(Run(seed: 1, minute: 2));
-        Table().Append(Run(seed: 2, minute: 1));
+        Table().Append(Run(seed: 1, minute: 1));
+        Table().Append(Run(seed: 2, minute: 2) with { State = RulingState.Broken });
+        Table().Append(Run(seed: 3, minute: 3) with { State = RulingState.Unknown });
 
-        Table().Keep();
-
-        Assert.Equal([2, 1], Table().Runs.Select(run => run.Seed));
-        Assert.Equal(["kept.jsonl"], Directory.GetFiles(_folder).Select(Path.GetFileName));
+        Assert.Equal(RulingState.Broken, Assert.Single(Table().Runs).State);
     }
 
     [Fact]
-    public void Keep_LeavesOutWhatTheTableOfPromisesDoesNotTell()
+    public void Save_RetainsOnlyTheLatestRunOfEachDrill()
+    {
+        Table().Append(Run(seed: 1, minute: 1) with { Name = "worker-kill" });
+        Table().Append(Run(seed: 2, minute: 2));
+        Table().Save();
+        Table().Append(Run(seed: 3, minute: 4));
+        Table().Append(Run(seed: 4, minute: 3));
+
+        Table().Save();
+
+        Assert.Equal([3, 1], Table().Runs.Select(run => run.Seed));
+        Assert.Equal(2, File.ReadAllLines(Assert.Single(Directory.GetFiles(_folder))).Length);
+    }
+
+    [Fact]
+    public void Save_WhenTheLocalDirectoryIsMissing_Succeeds()
+    {
+        var saved = Path.Combine(_folder, "saved.jsonl");
+
+        new RunTable(saved, Path.Combine(_folder, "missing", "local.jsonl")).Save();
+
+        Assert.True(File.Exists(saved));
+    }
+
+    [Fact]
+    public void Save_RetainsTheMeasurementsAndOmitsTheDetails()
     {
         var run = Run(seed: 1, minute: 1);
         Table().Append(run);
 
-        Table().Keep();
+        Table().Save();
 
-        var kept = Assert.Single(Table().Runs);
-        Assert.Empty(kept.Rulings);
+        var saved = Assert.Single(Table().Runs);
+        Assert.Empty(saved.Rulings);
         Assert.Equal((run.State, run.FaultEvents, run.LongestGapSeconds, run.EndedAt),
-            (kept.State, kept.FaultEvents, kept.LongestGapSeconds, kept.EndedAt));
-        Assert.Equal(run.Phases, kept.Phases);
+            (saved.State, saved.FaultEvents, saved.LongestGapSeconds, saved.EndedAt));
+        Assert.Equal(run.Phases, saved.Phases);
     }
 
-    private RunTable Table() => new(Path.Combine(_folder, "kept.jsonl"), Path.Combine(_folder, "fresh.jsonl"));
+    private RunTable Table() => new(Path.Combine(_folder, "saved.jsonl"), Path.Combine(_folder, "local.jsonl"));
 
     private static DrillVerdict Run(int seed, int minute) => new(
-        "leader-kill", "a promise", seed, DateTimeOffset.UnixEpoch.AddMinutes(minute), RulingState.Holds,
+        "leader-kill", "a guarantee", seed, DateTimeOffset.UnixEpoch.AddMinutes(minute), RulingState.Holds,
         [new Ruling("J1", RulingState.Holds, "all", [])], [new Phase("before", 3, 1, 1.5, 2.5, 3.5)])
     {
         FaultEvents = 4,
