@@ -39,7 +39,7 @@ static async Task<bool> PassesAsync(Action<byte[]> run, string file)
         await Task.Run(() => run(bytes)).WaitAsync(TimeSpan.FromSeconds(10));
         return true;
     }
-#pragma warning disable CA1031 // whatever a parser throws, or that it never ends, is what a replay looks for
+#pragma warning disable CA1031 // A replay reports every exception and timeout as a failed input.
     catch (Exception thrown)
 #pragma warning restore CA1031
     {
@@ -50,6 +50,6 @@ static async Task<bool> PassesAsync(Action<byte[]> run, string file)
 
 static int Usage()
 {
-    Console.Error.WriteLine($"Millrace.Fuzz {string.Join('|', Targets.All.Keys)} [--replay FOLDER]");
+    Console.Error.WriteLine($"Usage: Millrace.Fuzz {string.Join('|', Targets.All.Keys)} [--replay DIRECTORY]");
     return 2;
 }

@@ -8,10 +8,13 @@ using Millrace.Urls.Signing;
 
 namespace Millrace.Fuzz;
 
-/// <summary>One action for each parser of untrusted input; throws when the parser does, or breaks a promise.</summary>
+/// <summary>
+/// The fuzz targets, one for each parser of untrusted input. A target throws if the parser throws or violates an
+/// invariant.
+/// </summary>
 internal static class Targets
 {
-    /// <summary>By the name that the command line takes.</summary>
+    /// <summary>The targets, keyed by their command-line names.</summary>
     public static IReadOnlyDictionary<string, Action<byte[]>> All { get; } = new Dictionary<string, Action<byte[]>>
     {
         ["jpeg"] = Jpeg,
@@ -20,7 +23,7 @@ internal static class Targets
         ["transform"] = Transform,
     };
 
-    // Made by the first run: instrumented code crashes before the fuzzer has given it memory to write to.
+    // Created lazily, because instrumented code crashes if it runs before the fuzzer has set up the coverage memory.
     private static readonly Lazy<ImageUrlRules> Rules = new(() => new()
     {
         Presets = new Dictionary<string, string> { ["a"] = "w:300/pr:b:a", ["b"] = "width=200&fit=cover&height=100" },
@@ -34,9 +37,9 @@ internal static class Targets
         Resize(bytes);
         if (SequentialTranscoder.Rewrite(bytes) is not { } rewritten) return;
         var (before, after) = (HeaderProbe.Read(bytes).Header, HeaderProbe.Read(rewritten).Header);
-        Hold(before is { Progressive: true }, "rewrote what is not progressive");
-        Hold(after == before! with { Progressive = false, Scans = 1 }, "another header than before");
-        Hold(SequentialTranscoder.Rewrite(rewritten) is null, "rewrote what it wrote");
+        Require(before is { Progressive: true }, "a non-progressive JPEG was transcoded");
+        Require(after == before! with { Progressive = false, Scans = 1 }, "transcoding changed the header");
+        Require(SequentialTranscoder.Rewrite(rewritten) is null, "the transcoded JPEG was transcoded again");
         Resize(rewritten);
     }
 
@@ -47,25 +50,27 @@ internal static class Targets
         if (JpegResizer.Open(bytes) is not { } picture) return;
         var plan = Geometry.PlanScale(new Transform { Width = 9, Enlarge = true }, picture.Width, picture.Height);
         if (picture.ToJpeg(plan, (0, 0), quality: 80, optimised: true) is not { } resized) return;
-        Hold(HeaderProbe.Read(resized).Header is { Width: 9, Progressive: false }, "no JPEG of 9 pixels");
-        Hold(JpegResizer.Open(resized) is not null, "cannot read what it wrote");
+        Require(
+            HeaderProbe.Read(resized).Header is { Width: 9, Progressive: false },
+            "the output is not a sequential JPEG that is 9 pixels wide");
+        Require(JpegResizer.Open(resized) is not null, "the resizer cannot read its own output");
     }
 
     private static void PictureUrl(byte[] bytes)
     {
         var target = Encoding.UTF8.GetString(bytes);
         var reading = ImageUrlReader.Read(target, Rules.Value);
-        Hold(reading.Url is null != reading.Refusal is null, "not exactly one of URL and refusal");
+        Require(reading.Url is null != reading.Refusal is null, "expected either a URL or an error");
         if (SignedPath.Read(target) is { } path)
         {
             var info = InfoUrlReader.Read(path, Rules.Value);
-            Hold(info.Url is null != info.Refusal is null, "not exactly one of info URL and refusal");
+            Require(info.Url is null != info.Refusal is null, "expected either an info URL or an error");
         }
         if (reading.Url is not { } url) return;
         var text = url.Transform.ToString();
-        Hold(TransformParser.Parse(text).Transform == url.Transform, $"'{text}' is no transform of the API");
+        Require(TransformParser.Parse(text).Transform == url.Transform, $"'{text}' is not a valid API transform");
         var mended = SignedPath.Read(target, Rules.Value.PathPrefix)!.Value.Path;
-        Hold(SignedPath.Read("/s" + mended)?.Path == mended, "a mended path is mended again");
+        Require(SignedPath.Read("/s" + mended)?.Path == mended, "path normalization is not idempotent");
     }
 
     private static void Probe(byte[] bytes)
@@ -73,30 +78,32 @@ internal static class Targets
         var outcome = HeaderProbe.Read(bytes);
         if (outcome.Header is { } header)
         {
-            Hold(outcome is { Failure: null, Reason: "" }, "a header and a failure");
-            Hold(header.Width > 0 && header.Height > 0, "sides below 1");
-            Hold(header.Frames is > 0 and <= HeaderProbe.FramesCap, "frames out of range");
-            Hold(header.Scans is > 0 and <= HeaderProbe.ScansCap, "scans out of range");
+            Require(outcome is { Failure: null, Reason: "" }, "the probe returned both a header and a failure");
+            Require(header.Width > 0 && header.Height > 0, "the width or height is less than 1");
+            Require(header.Frames is > 0 and <= HeaderProbe.FramesCap, "the frame count is out of range");
+            Require(header.Scans is > 0 and <= HeaderProbe.ScansCap, "the scan count is out of range");
         }
         else
         {
-            Hold(outcome.Failure is not null && outcome.Reason.EndsWith('.'), "neither header nor failure");
+            Require(
+                outcome.Failure is not null && outcome.Reason.EndsWith('.'),
+                "the probe returned neither a header nor a failure with a reason");
         }
     }
 
     private static void Transform(byte[] bytes)
     {
         var parsing = TransformParser.Parse(Encoding.UTF8.GetString(bytes));
-        Hold(parsing.Transform is null != parsing.Refusal is null, "not exactly one of transform and refusal");
+        Require(parsing.Transform is null != parsing.Refusal is null, "expected either a transform or an error");
         if (parsing.Transform is not { } transform) return;
         var text = transform.ToString();
         var again = TransformParser.Parse(text).Transform;
-        Hold(again == transform, $"'{text}' does not parse back to what it was written from");
-        Hold(again?.ToString() == text, $"'{text}' is not the text of what it parses to");
+        Require(again == transform, $"'{text}' does not parse back to the same transform");
+        Require(again?.ToString() == text, $"'{text}' is not in canonical form");
     }
 
-    private static void Hold(bool promise, string broken)
+    private static void Require(bool condition, string violation)
     {
-        if (!promise) throw new InvalidOperationException($"Broken promise: {broken}.");
+        if (!condition) throw new InvalidOperationException($"Invariant violated: {violation}.");
     }
 }

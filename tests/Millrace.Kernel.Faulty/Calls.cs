@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Millrace.Kernel.Faulty;
 
-/// <summary>System call numbers of x86-64 and of arm64.</summary>
+/// <summary>System call numbers for x86-64 and arm64.</summary>
 internal static class Calls
 {
     private static readonly bool IsArm = RuntimeInformation.ProcessArchitecture == Architecture.Arm64;

@@ -3,9 +3,9 @@ using System.Runtime.InteropServices;
 namespace Millrace.Kernel.Faulty;
 
 /// <summary>
-/// Tries one way out of the sandbox, as code that has taken over a decoder would: by the C library and by bare system
-/// calls, on a thread that ran before the sandbox closed or on a new one. Ends the process with <see cref="Denied"/> or
-/// <see cref="Escaped"/> and one line on stderr.
+/// Attempts one operation that the sandbox must block, as a compromised decoder might. The attempt uses the C library
+/// or a raw system call, on a thread created either before or after the sandbox was applied. The process then writes
+/// one line to stderr and exits with <see cref="Denied"/> or <see cref="Escaped"/>.
 /// </summary>
 internal static unsafe partial class EscapeProbe
 {

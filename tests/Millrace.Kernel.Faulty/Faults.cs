@@ -4,9 +4,9 @@ using System.Text;
 namespace Millrace.Kernel.Faulty;
 
 /// <summary>
-/// Does what a hostile image might make a decoder do, when the image ends with <c>MILLRACE-FAULT:name</c> and the fault
-/// switch is set. Decoders stop before such a tail, so the image itself is a good one. A name that begins with
-/// <c>next-</c> strikes from the second result on that one request asks for.
+/// Simulates decoder failures that a malicious image could cause. A fault is injected if fault injection is enabled and
+/// the image ends with <c>MILLRACE-FAULT:name</c>. Decoders ignore this suffix, so the image remains valid. A fault
+/// whose name starts with <c>next-</c> applies only to the second and later results of a request.
 /// </summary>
 internal static unsafe partial class Faults
 {

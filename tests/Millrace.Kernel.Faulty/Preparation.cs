@@ -6,8 +6,8 @@ using System.Runtime.InteropServices;
 namespace Millrace.Kernel.Faulty;
 
 /// <summary>
-/// Compiles and links the faults while files can still be opened: an attacker's code would not need to, and a probe
-/// that fails for want of an assembly proves nothing. Native AOT has nothing to prepare.
+/// Compiles and links the fault code before the sandbox blocks file access. Otherwise a probe could fail because an
+/// assembly cannot be loaded, which would prove nothing about the sandbox. Native AOT builds do not need this step.
 /// </summary>
 internal static class Preparation
 {
@@ -15,8 +15,8 @@ internal static class Preparation
         BindingFlags.Static | BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic
         | BindingFlags.DeclaredOnly;
 
-    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "Runs only where nothing was trimmed.")]
-    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "Runs only where nothing was trimmed.")]
+    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "Runs only in untrimmed builds.")]
+    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "Runs only in untrimmed builds.")]
     public static void Run()
     {
         new Thread(() => { }).Start();

@@ -7,21 +7,21 @@ using Millrace.Kernel.Conversion;
 namespace Millrace.Kernel.Faulty;
 
 /// <summary>
-/// Converts one file again and again, without a worker and without the sandbox: for whoever counts what a conversion
-/// takes, with tools that a sandboxed process could not run under.
+/// Converts one file repeatedly, without a worker or a sandbox, so that profiling tools that cannot run a sandboxed
+/// process can measure the cost of a conversion.
 /// </summary>
 internal static class Repetition
 {
-    /// <summary>Runs it; a conversion that fails ends it with an exception.</summary>
-    /// <param name="times">How often, as text.</param>
-    /// <param name="path">The source.</param>
-    /// <param name="text">The transform.</param>
+    /// <summary>Runs the conversions. Throws if a conversion fails.</summary>
+    /// <param name="times">Number of conversions.</param>
+    /// <param name="path">Path of the source image.</param>
+    /// <param name="text">The transform, as a query string.</param>
     public static int Run(string times, string path, string text)
     {
         var limits = new ImageLimits();
         var converter = new Converter(limits, new JpegFastPath(limits).Convert);
         var transform = TransformSerializer.Read(text).Transform
-            ?? throw new ArgumentException($"'{text}' is no transform.");
+            ?? throw new ArgumentException($"'{text}' is not a valid transform.");
         var source = File.ReadAllBytes(path);
         for (var left = int.Parse(times, CultureInfo.InvariantCulture); left > 0; left--)
         {

@@ -9,7 +9,7 @@ using Millrace.Worker.Pool;
 
 namespace Millrace.Kernel.Tests;
 
-/// <summary>The kernels that ship, in a pool, for all tests of pixels.</summary>
+/// <summary>A pool of production kernels that all image tests share.</summary>
 public sealed class Kernels : IAsyncLifetime
 {
     private RunningPool _running = null!;
@@ -24,7 +24,7 @@ public sealed class Kernels : IAsyncLifetime
 
     public async ValueTask DisposeAsync() => await _running.DisposeAsync();
 
-    /// <summary>Converts, and must succeed.</summary>
+    /// <summary>Converts an image and asserts that the conversion succeeds.</summary>
     internal async Task<Result> ConvertAsync(byte[] source, string transform, byte[]? watermark = null)
     {
         var outcome = await TryAsync(source, transform, watermark);
@@ -33,7 +33,7 @@ public sealed class Kernels : IAsyncLifetime
         return new Result(image.Bytes.ToArray(), image.Format, image.Width, image.Height, image.Frames);
     }
 
-    /// <summary>Converts, and looks at the only frame.</summary>
+    /// <summary>Converts an image and decodes the first frame of the result.</summary>
     internal async Task<Raster> RasterAsync(byte[] source, string transform, byte[]? watermark = null)
     {
         var result = await ConvertAsync(source, transform, watermark);
@@ -42,7 +42,7 @@ public sealed class Kernels : IAsyncLifetime
         return raster;
     }
 
-    /// <summary>Tells of an image instead.</summary>
+    /// <summary>Requests information about an image instead of converting it.</summary>
     internal Task<ConversionOutcome> ToldAsync(byte[] source, string what) => _running.Pool.ConvertAsync(
         new ConversionRequest(source, Transform.ForInfo(what)), TestContext.Current.CancellationToken);
 
@@ -51,5 +51,5 @@ public sealed class Kernels : IAsyncLifetime
             TestKernel.Request(source, transform, watermark), TestContext.Current.CancellationToken);
 }
 
-/// <summary>What a kernel gave, and said about it.</summary>
+/// <summary>The output of a conversion and the properties that the kernel reported for it.</summary>
 internal sealed record Result(byte[] Bytes, ImageFormat Format, int Width, int Height, int Frames);

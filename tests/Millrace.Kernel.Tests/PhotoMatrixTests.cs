@@ -6,7 +6,7 @@ using Millrace.Testing;
 namespace Millrace.Kernel.Tests;
 
 /// <summary>
-/// Every photograph to every format with every fit, held against what an independent decoder and scaler makes.
+/// Converts every photograph to every format with every fit mode and compares the result with ImageMagick.
 /// </summary>
 public sealed class PhotoMatrixTests(Kernels kernels)
 {
@@ -14,7 +14,8 @@ public sealed class PhotoMatrixTests(Kernels kernels)
     private const int BoxHeight = 90;
     private const uint LookSide = 16;
 
-    // Encoders, scalers and shrinking while decoding differ by this much; turned or mirrored photographs by far more.
+    // Allows for differences between encoders, scalers and shrink-on-load. A rotated or flipped photograph differs by
+    // much more.
     private const double ErrorMax = 8;
 
     private static readonly string[] Fits = ["inside", "cover", "contain", "fill", "scale-down"];
@@ -22,11 +23,11 @@ public sealed class PhotoMatrixTests(Kernels kernels)
     public static TheoryData<string> Photos() => [.. TestFiles.Photos];
 
     [Fact]
-    public void Photos_AreTwentyFour() => Assert.Equal(24, TestFiles.Photos.Count);
+    public void Photos_ContainsTwentyFourFiles() => Assert.Equal(24, TestFiles.Photos.Count);
 
     [Theory]
     [MemberData(nameof(Photos))]
-    public async Task Convert_ToEveryFormatWithEveryFit_GivesSizeAndOrientation(string photo)
+    public async Task Convert_ToEveryFormatWithEveryFit_HasCorrectSizeAndOrientation(string photo)
     {
         var source = TestFiles.Photo(photo);
         using var upright = new MagickImage(source);
@@ -56,7 +57,9 @@ public sealed class PhotoMatrixTests(Kernels kernels)
     {
         var errors = turned.Select(found.Error).ToArray();
         Assert.True(errors[0] < ErrorMax, $"{what}: error {errors[0]:0.0}");
-        Assert.True(errors.Skip(1).All(error => error > errors[0]), $"{what}: turned: {string.Join(' ', errors)}");
+        Assert.True(
+            errors.Skip(1).All(error => error > errors[0]),
+            $"{what}: another orientation matches better (errors: {string.Join(' ', errors)})");
     }
 
     private static MagickImage Reference(MagickImage upright, string fit)
@@ -73,7 +76,7 @@ public sealed class PhotoMatrixTests(Kernels kernels)
         return image;
     }
 
-    // 0 is the image itself, the others its turns and mirrors.
+    // Returns one of the eight rotations and flips of the image. Index 0 is the unchanged image.
     private static MagickImage Turned(MagickImage image, int turn)
     {
         var turned = (MagickImage)image.Clone();

@@ -8,18 +8,18 @@ using Microsoft.Extensions.Options;
 
 namespace Millrace.Outbound.Tests;
 
-/// <summary>The ways to a receiver: one of several addresses, or a proxy.</summary>
+/// <summary>Tests connections to hosts with several addresses and connections through a proxy.</summary>
 public sealed class ConnectionTests
 {
     private static readonly OutboundOptions Local = new() { AllowHttp = true, AllowedNetworks = ["127.0.0.0/8"] };
 
     [Fact]
-    public async Task Send_WhenTheFirstAddressIsSilent_ReachesTheSecond()
+    public async Task Send_WhenFirstAddressDoesNotRespond_UsesSecondAddress()
     {
         await using var receiver = await Receiver.StartAsync(_ => Task.CompletedTask);
         var first = new IPEndPoint(IPAddress.Parse("127.0.0.2"), receiver.Port);
 
-        // One connection that nobody takes fills its queue: from then on the system answers nothing.
+        // One unaccepted connection fills the listen backlog, so later connection attempts get no response.
         using var silent = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         silent.Bind(first);
         silent.Listen(0);
@@ -33,7 +33,7 @@ public sealed class ConnectionTests
     }
 
     [Fact]
-    public async Task Send_WhenTheFirstAddressRefuses_ReachesTheSecond()
+    public async Task Send_WhenFirstAddressRefusesConnection_UsesSecondAddress()
     {
         await using var receiver = await Receiver.StartAsync(_ => Task.CompletedTask);
         using var client = Client(Local, (_, _) => Task.FromResult<IPAddress[]>(
@@ -45,7 +45,7 @@ public sealed class ConnectionTests
     }
 
     [Fact]
-    public async Task Send_ThroughAProxy_GivesItTheNameAndDialsNothingElse()
+    public async Task Send_ThroughProxy_PassesHostNameWithoutResolving()
     {
         var asked = new List<string>();
         await using var proxy = await Receiver.StartAsync(context =>
@@ -69,7 +69,7 @@ public sealed class ConnectionTests
     [InlineData("http://proxy.internal:3128", "64:ff9b::/96", 0)]
     [InlineData("proxy.internal:3128", "64:ff9b::/95", 2)]
     [InlineData("http://user:secret@proxy.internal:3128", "10.0.0.0/8", 2)]
-    public void Settings_OfProxyAndPrefix_AreChecked(string proxy, string prefix, int failures)
+    public void Settings_ProxyAndNat64Prefix_AreValidated(string proxy, string prefix, int failures)
     {
         var settings = new ConfigurationBuilder()
             .AddInMemoryCollection([new("Outbound:Proxy", proxy), new("Outbound:Nat64Prefixes:0", prefix)]).Build();

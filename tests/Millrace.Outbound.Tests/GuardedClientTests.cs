@@ -14,12 +14,12 @@ public sealed class GuardedClientTests
     private static readonly OutboundOptions Local = new() { AllowHttp = true, AllowedNetworks = ["127.0.0.0/8"] };
     private static readonly OutboundOptions Public = new() { AllowHttp = true };
 
-    // Whatever a test finds broken, nothing beyond this machine is dialled.
+    // These options allow only loopback networks, so even a failing test cannot connect to another machine.
     private static readonly OutboundOptions First = new() { AllowHttp = true, AllowedNetworks = ["127.0.0.1/32"] };
     private static readonly OutboundOptions Second = new() { AllowHttp = true, AllowedNetworks = ["127.0.0.2/32"] };
 
     [Fact]
-    public async Task Send_ToAnAllowedAddress_GivesStatusHeadersAndBody()
+    public async Task Send_ToAllowedAddress_ReturnsResponse()
     {
         await using var receiver = await Receiver.StartAsync(context =>
         {
@@ -38,7 +38,7 @@ public sealed class GuardedClientTests
     [InlineData("127.0.0.1")]
     [InlineData("::ffff:127.0.0.1")]
     [InlineData("::1")]
-    public async Task Send_WhenANameHasAForbiddenAddress_DialsNothing(string address)
+    public async Task Send_WhenHostResolvesToForbiddenAddress_DoesNotConnect(string address)
     {
         await using var receiver = await Receiver.StartAsync(_ => Task.CompletedTask);
         using var client = Client(Public, (_, _) => Task.FromResult<IPAddress[]>([IPAddress.Parse(address)]));
@@ -50,11 +50,11 @@ public sealed class GuardedClientTests
     }
 
     [Fact]
-    public async Task Send_WhenANameChangesBetweenTwoResolutions_DialsWhatWasCheckedOrNothing()
+    public async Task Send_WithDnsRebinding_NeverConnectsToUncheckedAddress()
     {
         await using var receiver = await Receiver.StartAsync(_ => Task.CompletedTask);
         var resolutions = 0;
-        // Allowed at the first question, forbidden at every later one: who asks twice is caught.
+        // Only the first lookup returns an allowed address, which exposes a client that resolves the name twice.
         using var client = Client(Second, (_, _) => Task.FromResult<IPAddress[]>(
             [++resolutions == 1 ? IPAddress.Parse("127.0.0.2") : IPAddress.Loopback]));
 
@@ -68,7 +68,7 @@ public sealed class GuardedClientTests
     }
 
     [Fact]
-    public async Task Send_EachConnection_ResolvesOnceAndDialsThatAddress()
+    public async Task Send_ResolvesOncePerConnection()
     {
         await using var receiver = await Receiver.StartAsync(_ => Task.CompletedTask);
         var resolutions = 0;
@@ -82,7 +82,7 @@ public sealed class GuardedClientTests
     }
 
     [Fact]
-    public async Task Send_WhenANameHasBothKindsOfAddresses_DialsTheAllowedOnly()
+    public async Task Send_WithAllowedAndForbiddenAddresses_UsesAllowedAddress()
     {
         await using var receiver = await Receiver.StartAsync(_ => Task.CompletedTask);
         using var client = Client(First, (_, _) => Task.FromResult<IPAddress[]>(
@@ -98,7 +98,7 @@ public sealed class GuardedClientTests
     [InlineData("http://2130706433:{0}/")]
     [InlineData("http://[::ffff:127.0.0.1]:{0}/")]
     [InlineData("http://user@127.0.0.1:{0}/")]
-    public async Task Send_ToAForbiddenAddressInTheUrl_DialsNothing(string form)
+    public async Task Send_WithForbiddenAddressInUrl_DoesNotConnect(string form)
     {
         await using var receiver = await Receiver.StartAsync(_ => Task.CompletedTask);
         using var client = Client(Public);
@@ -110,7 +110,7 @@ public sealed class GuardedClientTests
     }
 
     [Fact]
-    public async Task Send_WithoutRedirects_GivesTheRedirectAsTheAnswer()
+    public async Task Send_WithRedirectsDisabled_ReturnsRedirect()
     {
         await using var inner = await Receiver.StartAsync(_ => Task.CompletedTask);
         var location = inner.Address.AbsoluteUri;
@@ -124,7 +124,7 @@ public sealed class GuardedClientTests
     }
 
     [Fact]
-    public async Task Send_WithRedirects_FollowsThreeAndNotAFourth()
+    public async Task Send_WithRedirects_EnforcesLimit()
     {
         await using var receiver = await Receiver.StartAsync(context =>
         {
@@ -146,7 +146,7 @@ public sealed class GuardedClientTests
     [InlineData("file:///etc/passwd")]
     [InlineData("http://2130706433/")]
     [InlineData("http://inner.example:9999/")]
-    public async Task Send_WhenARedirectLeadsInside_IsRefused(string location)
+    public async Task Send_WhenRedirectTargetIsForbidden_IsRejected(string location)
     {
         await using var receiver = await Receiver.StartAsync(context => RedirectAsync(context, location));
         using var client = Client(First, (host, _) => Task.FromResult<IPAddress[]>(
@@ -158,7 +158,7 @@ public sealed class GuardedClientTests
     }
 
     [Fact]
-    public async Task Read_ABodyThatIsTooLong_BreaksAtTheLimitWhateverWasDeclared()
+    public async Task Read_WhenBodyExceedsLimit_Throws()
     {
         await using var receiver = await Receiver.StartAsync(async context =>
         {
@@ -177,7 +177,7 @@ public sealed class GuardedClientTests
     }
 
     [Fact]
-    public async Task Read_ABodyThatSaysItIsPacked_IsNotUnpacked()
+    public async Task Read_WithContentEncoding_DoesNotDecompress()
     {
         await using var receiver = await Receiver.StartAsync(context =>
         {
@@ -224,7 +224,7 @@ public sealed class GuardedClientTests
     [InlineData("")]
     [InlineData("HTTP/1.1 200 OK\r\nContent-Le")]
     [InlineData("SSH-2.0-OpenSSH_9\r\n")]
-    public async Task Send_WhenTheConnectionEndsOrIsNoHttp_SaysBroken(string said)
+    public async Task Send_WithTruncatedOrNonHttpResponse_ReportsBroken(string said)
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
@@ -240,7 +240,7 @@ public sealed class GuardedClientTests
     }
 
     [Fact]
-    public async Task Send_WhenTheHeadDripsWithoutEnd_TimesOut()
+    public async Task Send_WhenHeadersArriveSlowlyForever_TimesOut()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
@@ -257,7 +257,7 @@ public sealed class GuardedClientTests
     }
 
     [Fact]
-    public async Task Send_WhenTheHeadIsTooLong_SaysBroken()
+    public async Task Send_WhenHeadersAreTooLong_ReportsBroken()
     {
         await using var receiver = await Receiver.StartAsync(context =>
         {
@@ -272,7 +272,7 @@ public sealed class GuardedClientTests
     }
 
     [Fact]
-    public async Task Send_WhenNobodyListens_SaysUnreachable()
+    public async Task Send_WhenPortIsClosed_ReportsUnreachable()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
@@ -286,17 +286,18 @@ public sealed class GuardedClientTests
     }
 
     [Fact]
-    public async Task Send_WhenTheNameIsUnknown_SaysUnreachable()
+    public async Task Send_WhenHostIsUnknown_ReportsUnreachable()
     {
         using var client = Client(Local, (_, _) => throw new SocketException((int)SocketError.HostNotFound));
 
         using var answer = await SendAsync(client, "https://nowhere.example/");
 
-        Assert.Equal(new OutboundFault(OutboundFaultKind.Unreachable, "Its name is unknown."), answer.Fault);
+        Assert.Equal(
+            new OutboundFault(OutboundFaultKind.Unreachable, "The host name could not be resolved."), answer.Fault);
     }
 
     [Fact]
-    public async Task Send_HttpsToAServerWithoutTls_SaysSo()
+    public async Task Send_WithHttpsToPlainHttpServer_ReportsTlsFault()
     {
         await using var receiver = await Receiver.StartAsync(_ => Task.CompletedTask);
         using var client = Client(Local);
@@ -344,7 +345,8 @@ public sealed class GuardedClientTests
         await end.Task;
     }
 
-    // Again and again: the framework asks once more where nothing at all was answered to a request without a body.
+    // Accepts connections in a loop, because HttpClient retries a request without a body if it receives no response
+    // bytes.
     private static async Task AnswerAndCloseAsync(TcpListener listener, string said, CancellationToken stop)
     {
         try
@@ -359,7 +361,7 @@ public sealed class GuardedClientTests
         }
         catch (Exception exception) when (exception is IOException or OperationCanceledException)
         {
-            // The test is over.
+            // The test has finished.
         }
     }
 
@@ -378,7 +380,7 @@ public sealed class GuardedClientTests
         }
         catch (Exception exception) when (exception is IOException or OperationCanceledException)
         {
-            // The client has had enough.
+            // The client closed the connection, or the test has finished.
         }
     }
 }

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Millrace.Outbound.Tests;
 
-/// <summary>A server of somebody else's on a free loopback port.</summary>
+/// <summary>An HTTP server on a free loopback port that stands in for a third-party server.</summary>
 internal sealed class Receiver : IAsyncDisposable
 {
     private readonly WebApplication _app;
@@ -18,10 +18,10 @@ internal sealed class Receiver : IAsyncDisposable
 
     public int Port => Address.Port;
 
-    /// <summary>Requests that came.</summary>
+    /// <summary>Number of requests received.</summary>
     public int Calls => Volatile.Read(ref _calls);
 
-    /// <summary>Connections that came: a guard that works lets none come.</summary>
+    /// <summary>Number of connections accepted. Stays 0 if the client blocks the address.</summary>
     public int Connections { get; private set; }
 
     public static async Task<Receiver> StartAsync(RequestDelegate answer)

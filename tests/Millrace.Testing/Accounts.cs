@@ -22,7 +22,7 @@ internal static class Accounts
 
     public static PlanEntry Plan { get; } = new() { Revision = 1, Plan = "free", Limits = Limits };
 
-    /// <summary>The text of a key, another for each number.</summary>
+    /// <summary>Returns a distinct, well-formed API key for each number.</summary>
     public static string KeyText(int number)
     {
         var digits = number.ToString(CultureInfo.InvariantCulture);

@@ -3,16 +3,18 @@ using System.Text;
 
 namespace Millrace.Testing;
 
-/// <summary>Images that must be refused, or that make a test kernel fail.</summary>
+/// <summary>Images that must be rejected or that trigger a fault in the test kernel.</summary>
 internal static class BadImage
 {
     private const string FaultMarker = "MILLRACE-FAULT:";
 
-    /// <summary>A good photograph that makes a test kernel do what is named.</summary>
+    /// <summary>Returns a valid photograph that triggers the named fault in the test kernel.</summary>
     public static byte[] Faulty(string fault) =>
         [.. TestFiles.Photo("p16-fossa.jpg"), .. Encoding.ASCII.GetBytes(FaultMarker + fault)];
 
-    /// <summary>The same with other bytes, so that nothing is known of it.</summary>
+    /// <summary>
+    /// Returns a faulty photograph with a different hash for each variant, so that earlier strikes do not apply.
+    /// </summary>
     public static byte[] Faulty(string fault, byte variant) =>
         [.. TestFiles.Photo("p16-fossa.jpg"), variant, .. Encoding.ASCII.GetBytes(FaultMarker + fault)];
 
@@ -29,7 +31,7 @@ internal static class BadImage
         _ => throw new ArgumentOutOfRangeException(nameof(name), name, null),
     };
 
-    /// <summary>A PNG whose header claims sides that its pixels do not have.</summary>
+    /// <summary>Returns a PNG whose header declares dimensions that do not match its pixel data.</summary>
     public static byte[] WidePng(int width, int height)
     {
         var png = TestFiles.Photo("other/kodak23.png");

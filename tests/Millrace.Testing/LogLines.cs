@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Millrace.Testing;
 
-/// <summary>Keeps what was logged, for tests that look at it.</summary>
+/// <summary>Captures log entries so that tests can inspect them.</summary>
 internal sealed class LogLines : ILoggerProvider
 {
     public ConcurrentQueue<(LogLevel Level, string Text)> All { get; } = new();

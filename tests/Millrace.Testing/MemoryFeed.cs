@@ -3,7 +3,10 @@ using Millrace.Core.Identity;
 
 namespace Millrace.Testing;
 
-/// <summary>Management in memory: keeps entries, counts what is asked, and can be away or break off.</summary>
+/// <summary>
+/// An in-memory identity feed that stands in for management. It counts calls and can simulate outages and interrupted
+/// snapshots.
+/// </summary>
 internal sealed class MemoryFeed : IIdentityFeed
 {
     private readonly Lock _lock = new();
@@ -15,33 +18,33 @@ internal sealed class MemoryFeed : IIdentityFeed
     private int _changes;
     private int _waiting;
 
-    /// <summary>Whether nobody answers.</summary>
+    /// <summary>Whether all calls fail as if management were unreachable.</summary>
     public bool IsDown { get; set; }
 
-    /// <summary>What every call ends with, as no feed should; null: it does not.</summary>
+    /// <summary>If set, every call throws this exception, which simulates a bug in the feed.</summary>
     public Exception? Bug { get; set; }
 
-    /// <summary>After how many pages a snapshot breaks off; null: never.</summary>
+    /// <summary>If set, a snapshot fails after this many pages.</summary>
     public int? BreaksAfter { get; set; }
 
-    /// <summary>Is called with the number, from 0, of each page of a snapshot that was read.</summary>
+    /// <summary>Called with the zero-based page number after each snapshot page is read.</summary>
     public Action<int>? AfterPage { get; set; }
 
-    /// <summary>Entries of a page.</summary>
+    /// <summary>Maximum number of entries per page.</summary>
     public int PageEntries { get; set; } = 1_000;
 
-    /// <summary>Whether changes come at all; without them only asking helps.</summary>
+    /// <summary>Whether the feed delivers changes. If false, readers find new keys only through lookups.</summary>
     public bool TellsChanges { get; set; } = true;
 
-    /// <summary>Below this revision changes are no longer known.</summary>
+    /// <summary>A reader whose revision is below this value must read a new snapshot.</summary>
     public long ForgottenBelow { get; set; }
 
-    /// <summary>What an asking for a key waits for; null: nothing.</summary>
+    /// <summary>If set, each key lookup waits for this task.</summary>
     public Task? FindGate { get; set; }
 
     public int LiveEdges { get; set; } = 1;
 
-    /// <summary>Ids of readers that have said that they end, and did not ask for anything else meanwhile.</summary>
+    /// <summary>IDs of readers that announced their shutdown while no long poll was in flight.</summary>
     public IReadOnlyList<string> Left { get; private set; } = [];
 
     public int Snapshots => Volatile.Read(ref _snapshots);
@@ -52,7 +55,7 @@ internal sealed class MemoryFeed : IIdentityFeed
 
     public long Revision => Volatile.Read(ref _revision);
 
-    /// <summary>Gives each entry the next revision and takes it in.</summary>
+    /// <summary>Stores each entry with the next revision.</summary>
     public void Put(params IEnumerable<IdentityEntry> entries)
     {
         lock (_lock)
@@ -63,16 +66,16 @@ internal sealed class MemoryFeed : IIdentityFeed
         }
     }
 
-    /// <summary>Changes what stands, with the same revision, as no management should.</summary>
+    /// <summary>Replaces an entry without a new revision, which simulates corruption.</summary>
     public void Corrupt(IdentityEntry entry)
     {
         lock (_lock) _entries[NameOf(entry)] = entry with { Revision = 1 };
     }
 
-    /// <summary>What every page tells as its history; null: it tells none.</summary>
+    /// <summary>The history marker that every page reports, or null for none.</summary>
     public string? History { get; set; }
 
-    /// <summary>Goes back to nothing, as a management does whose disk was lost.</summary>
+    /// <summary>Resets the feed to an empty state, as if management had lost its database.</summary>
     public void Lose()
     {
         lock (_lock) (_revision, _) = (0, _entries.Remove(""));
@@ -88,9 +91,9 @@ internal sealed class MemoryFeed : IIdentityFeed
         var pages = entries.Chunk(PageEntries).DefaultIfEmpty([]).ToList();
         foreach (var (index, page) in pages.Index())
         {
-            if (index == BreaksAfter) throw new IdentityFeedException("It broke off.");
+            if (index == BreaksAfter) throw new IdentityFeedException("The snapshot was interrupted.");
             var isLast = index == pages.Count - 1;
-            // As management has it: each page knows of what changed since the one before.
+            // As in management, each page reports the head revision at the time the page is read.
             yield return PageOf(page, isLast ? Revision : page[^1].Revision, Revision) with { IsLast = isLast };
             AfterPage?.Invoke(index);
             await Task.Yield();
@@ -114,7 +117,7 @@ internal sealed class MemoryFeed : IIdentityFeed
         }
         catch (TimeoutException)
         {
-            // Nothing has changed.
+            // No change arrived before the timeout.
         }
         finally
         {
@@ -184,7 +187,7 @@ internal sealed class MemoryFeed : IIdentityFeed
     private void ThrowIfDown()
     {
         if (Bug is { } bug) throw bug;
-        if (IsDown) throw new IdentityFeedException("It is down.");
+        if (IsDown) throw new IdentityFeedException("The feed is unavailable.");
     }
 
     private static string NameOf(IdentityEntry entry) => entry switch

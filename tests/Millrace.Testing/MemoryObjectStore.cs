@@ -4,8 +4,8 @@ using Millrace.Core.Objects;
 namespace Millrace.Testing;
 
 /// <summary>
-/// An object store in memory that can fail at a step: the calls that change something are counted, and from one of them
-/// on it throws, with or without having done that one first.
+/// An in-memory object store with fault injection. Puts and deletes are numbered as steps, and <see cref="Failure"/>
+/// selects the step that fails.
 /// </summary>
 internal sealed class MemoryObjectStore(TimeProvider? time = null) : IObjectStore
 {
@@ -15,16 +15,16 @@ internal sealed class MemoryObjectStore(TimeProvider? time = null) : IObjectStor
     private int _steps;
     private int _gets;
 
-    /// <summary>Puts and deletes so far.</summary>
+    /// <summary>Number of puts and deletes so far.</summary>
     public int Steps => Volatile.Read(ref _steps);
 
-    /// <summary>Objects whose bytes were asked for so far.</summary>
+    /// <summary>Number of gets so far.</summary>
     public int Gets => Volatile.Read(ref _gets);
 
-    /// <summary>When it fails; null: never.</summary>
+    /// <summary>The failure to inject, or null for none.</summary>
     public StoreFailure? Failure { get; set; }
 
-    /// <summary>What each put waits for before it is done.</summary>
+    /// <summary>If set, each put awaits this callback before it stores the object.</summary>
     public Func<ObjectKey, Task>? OnPut { get; set; }
 
     public IReadOnlyList<string> Keys
@@ -45,7 +45,7 @@ internal sealed class MemoryObjectStore(TimeProvider? time = null) : IObjectStor
         lock (_lock) _objects[key.ToString()] = (bytes, _time.GetUtcNow());
     }
 
-    /// <summary>It works again, and counts from the beginning.</summary>
+    /// <summary>Clears the failure and resets the step counter.</summary>
     public void Heal() => (Failure, _steps) = (null, 0);
 
     public async Task<PutOutcome> PutAsync(
@@ -140,13 +140,13 @@ internal sealed class MemoryObjectStore(TimeProvider? time = null) : IObjectStor
         if (Failure is { Lasts: true } failure && Steps >= failure.Step) throw Away(failure);
     }
 
-    private static ObjectStoreException Away(StoreFailure failure) => new(failure.Fault, "The store is away.");
+    private static ObjectStoreException Away(StoreFailure failure) => new(failure.Fault, "The store is unavailable.");
 }
 
-/// <summary>When a store in memory fails.</summary>
-/// <param name="Step">The number of the put or delete, from 1.</param>
-/// <param name="Happens">Whether that is done all the same: only its answer is lost.</param>
-/// <param name="Lasts">Whether all that follows fails too, reads included: who asks is as good as dead.</param>
-/// <param name="Fault">What it says.</param>
+/// <summary>Describes a failure to inject into an in-memory store.</summary>
+/// <param name="Step">The one-based number of the put or delete that fails.</param>
+/// <param name="Happens">Whether the operation takes effect anyway, as if only the response were lost.</param>
+/// <param name="Lasts">Whether all later calls fail too, including reads, as if the caller had crashed.</param>
+/// <param name="Fault">The fault that the exception reports.</param>
 internal sealed record StoreFailure(
     int Step, bool Happens, bool Lasts, ObjectStoreFault Fault = ObjectStoreFault.Unavailable);

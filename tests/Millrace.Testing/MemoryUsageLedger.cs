@@ -4,7 +4,8 @@ using Millrace.Core.Usage;
 namespace Millrace.Testing;
 
 /// <summary>
-/// A ledger in memory that can fail at a step: from one of its puts on it throws, with or without having done that one.
+/// An in-memory usage ledger with fault injection. Puts are numbered as steps, and <see cref="Failure"/> selects the
+/// step that fails.
 /// </summary>
 internal sealed class MemoryUsageLedger : IUsageLedger
 {
@@ -13,13 +14,13 @@ internal sealed class MemoryUsageLedger : IUsageLedger
     private readonly Dictionary<(string Recorder, long Epoch), UsageEpoch> _epochs = [];
     private int _steps;
 
-    /// <summary>Puts so far.</summary>
+    /// <summary>Number of puts so far.</summary>
     public int Steps => _steps;
 
-    /// <summary>When it fails; null: never. Its fault is of no meaning here.</summary>
+    /// <summary>The failure to inject, or null for none. Its fault code is ignored.</summary>
     public StoreFailure? Failure { get; set; }
 
-    /// <summary>Every batch that was put, once.</summary>
+    /// <summary>All stored batches, without duplicates.</summary>
     public IReadOnlyList<UsageBatch> Batches
     {
         get
@@ -36,7 +37,7 @@ internal sealed class MemoryUsageLedger : IUsageLedger
         }
     }
 
-    /// <summary>It works again.</summary>
+    /// <summary>Clears the failure and resets the step counter.</summary>
     public void Heal() => (Failure, _steps) = (null, 0);
 
     public Task PutAsync(UsageBatch batch, CancellationToken cancellationToken)
@@ -81,7 +82,7 @@ internal sealed class MemoryUsageLedger : IUsageLedger
         foreach (var epoch in Epochs) yield return epoch;
     }
 
-    /// <summary>Everything, summed by tenant, minute, lane and class; a job counts once.</summary>
+    /// <summary>Returns all usage, summed by tenant, minute, lane and class. Each job is counted once.</summary>
     public IReadOnlyList<UsageSum> Sums()
     {
         var jobs = Batches.SelectMany(batch => batch.Jobs).DistinctBy(job => job.Id)
@@ -95,7 +96,7 @@ internal sealed class MemoryUsageLedger : IUsageLedger
         ];
     }
 
-    /// <summary>A record as a sum of one.</summary>
+    /// <summary>Converts one record to a sum.</summary>
     public static UsageSum SumOf(UsageRecord record) => new()
     {
         Tenant = record.Tenant,
@@ -109,7 +110,7 @@ internal sealed class MemoryUsageLedger : IUsageLedger
         Pixels = record.Pixels,
     };
 
-    /// <summary>Two sums of the same.</summary>
+    /// <summary>Adds two sums that have the same tenant, minute, lane and class.</summary>
     public static UsageSum Add(UsageSum one, UsageSum other) => one with
     {
         Answers = one.Answers + other.Answers,
@@ -127,7 +128,8 @@ internal sealed class MemoryUsageLedger : IUsageLedger
             if (Failure is { } failure && _steps >= failure.Step)
             {
                 if (_steps == failure.Step && failure.Happens) act();
-                if (_steps == failure.Step || failure.Lasts) throw new UsageLedgerException("The ledger is away.");
+                if (_steps == failure.Step || failure.Lasts)
+                    throw new UsageLedgerException("The ledger is unavailable.");
             }
             act();
         }

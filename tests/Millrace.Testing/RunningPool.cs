@@ -8,7 +8,7 @@ using Millrace.Worker.Pool;
 
 namespace Millrace.Testing;
 
-/// <summary>A started pool of real kernels.</summary>
+/// <summary>A running pool of real kernel processes.</summary>
 internal sealed class RunningPool : IAsyncDisposable
 {
     private readonly ServiceProvider _services = new ServiceCollection().AddMetrics().BuildServiceProvider();

@@ -1,6 +1,6 @@
 namespace Millrace.Testing;
 
-/// <summary>The system's time with a calendar that a test may turn on; timers go by the system's own.</summary>
+/// <summary>The system clock with an adjustable wall-clock offset. The offset does not affect timers.</summary>
 internal sealed class ShiftedTime : TimeProvider
 {
     private long _shiftTicks;

@@ -1,32 +1,32 @@
 namespace Millrace.Testing;
 
-/// <summary>The photographs and the programs that tests use, wherever the repository lies.</summary>
+/// <summary>Locates the photographs and executables that tests use.</summary>
 internal static class TestFiles
 {
-    /// <summary>The repository.</summary>
+    /// <summary>The root directory of the repository.</summary>
     public static string Root { get; } = FindRoot();
 
-    // ./dev test has the kernels made as they are published, as native code: they start with a third of the work.
+    // ./dev test builds the kernels as native code, as for a release. Native kernels need a third of the work to start.
     private static bool IsNative { get; } = Environment.GetEnvironmentVariable("TEST_NATIVE") == "1";
 
-    /// <summary>The test build of the kernel.</summary>
+    /// <summary>The test build of the kernel, which supports fault injection.</summary>
     public static string FaultyKernel => IsNative ? NativeFaultyKernel : ManagedFaultyKernel;
 
-    /// <summary>The same as an ordinary .NET process.</summary>
+    /// <summary>The test kernel as a managed .NET assembly.</summary>
     public static string ManagedFaultyKernel => Built("Millrace.Kernel.Faulty", "Millrace.Kernel.Faulty.dll");
 
-    /// <summary>The same as native code.</summary>
+    /// <summary>The test kernel as native code.</summary>
     public static string NativeFaultyKernel => Native("publish/Millrace.Kernel.Faulty/release/Millrace.Kernel.Faulty");
 
-    /// <summary>The kernel that ships, which knows no faults.</summary>
+    /// <summary>The production kernel, which has no fault injection.</summary>
     public static string ProductionKernel => IsNative
         ? Native("publish/Millrace.Kernel/release/Millrace.Kernel")
         : Built("Millrace.Kernel", "Millrace.Kernel.dll");
 
-    /// <summary>The service's executable, with kernels of that kind beside it.</summary>
+    /// <summary>The millrace executable, with matching native or managed kernels next to it.</summary>
     public static string Executable => IsNative ? Native("millrace/millrace") : Built("Millrace", "millrace");
 
-    /// <summary>Names of the 24 photographs, in ordinal order.</summary>
+    /// <summary>The file names of the 24 photographs, in ordinal order.</summary>
     public static IReadOnlyList<string> Photos { get; } =
         [.. new DirectoryInfo(Corpus).EnumerateFiles("*.jpg").Select(file => file.Name).Order(StringComparer.Ordinal)];
 
@@ -38,15 +38,17 @@ internal static class TestFiles
 
     private static string Corpus => Path.Combine(Root, "tests", "corpus");
 
-    /// <summary>Where a photograph lies.</summary>
     public static string PhotoPath(string name) => Path.Combine(Corpus, name);
 
-    /// <summary>What the first release left behind, and the programs that hold a build against it.</summary>
+    /// <summary>
+    /// Returns a path in tests/Released, which holds data from the first release and the compatibility checks that use
+    /// it.
+    /// </summary>
     public static string Released(string name) => Path.Combine(Root, "tests", "Released", name);
 
     public static byte[] Photo(string name) => File.ReadAllBytes(PhotoPath(name));
 
-    /// <summary>Leaves a line for whoever ran the tests, in a file of artifacts.</summary>
+    /// <summary>Writes a one-line report to a file in the artifacts directory.</summary>
     public static void Report(string name, string line)
     {
         var path = Path.Combine(Root, "artifacts", name);
@@ -61,13 +63,13 @@ internal static class TestFiles
 
     private static string Existing(string path, string command) => File.Exists(path)
         ? path
-        : throw new FileNotFoundException($"'{path}' is missing; make it with: {command} (./dev test does).", path);
+        : throw new FileNotFoundException($"'{path}' does not exist. Run '{command}' or './dev test'.", path);
 
     private static string FindRoot()
     {
         var folder = new DirectoryInfo(AppContext.BaseDirectory);
         while (folder is not null && !File.Exists(Path.Combine(folder.FullName, "Millrace.slnx")))
             folder = folder.Parent;
-        return folder?.FullName ?? throw new InvalidOperationException("The tests do not run inside the repository.");
+        return folder?.FullName ?? throw new InvalidOperationException("The tests must run inside the repository.");
     }
 }

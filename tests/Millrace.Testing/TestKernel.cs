@@ -7,13 +7,13 @@ using Millrace.Worker.Pool;
 
 namespace Millrace.Testing;
 
-/// <summary>Kernels as the pool starts them, and requests to give them.</summary>
+/// <summary>Starts individual kernels and builds conversion requests for tests.</summary>
 internal static class TestKernel
 {
     public static Transform Transform(string text) =>
         TransformParser.Parse(text) is { Transform: { } transform }
             ? transform
-            : throw new ArgumentException($"'{text}' is no transform.", nameof(text));
+            : throw new ArgumentException($"'{text}' is not a valid transform.", nameof(text));
 
     public static ConversionRequest Request(byte[] source, string transform = "width=100", byte[]? watermark = null) =>
         new(source, Transform(transform), watermark);
@@ -28,7 +28,7 @@ internal static class TestKernel
         QueueTimeout = TimeSpan.FromSeconds(60),
     };
 
-    /// <summary>One kernel, started as the pool starts it.</summary>
+    /// <summary>Starts one kernel in the same way as the pool does.</summary>
     public static Task<KernelProcess> StartAsync(
         string kernelPath, CancellationToken cancellationToken, ImageLimits? limits = null, string? faults = "1") =>
         KernelProcess.StartAsync(

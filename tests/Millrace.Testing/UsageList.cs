@@ -3,18 +3,18 @@ using Millrace.Core.Usage;
 
 namespace Millrace.Testing;
 
-/// <summary>A recorder that keeps what it is told in memory, and takes nothing when a test says so.</summary>
+/// <summary>An in-memory usage recorder that a test can configure to reject records.</summary>
 internal sealed class UsageList : IUsageRecorder
 {
     private readonly ConcurrentQueue<UsageRecord> _records = [];
 
-    /// <summary>What was recorded, in order.</summary>
+    /// <summary>The accepted records, in order.</summary>
     public IReadOnlyList<UsageRecord> Records => [.. _records];
 
     /// <inheritdoc/>
     public string? RejectionReason { get; set; }
 
-    /// <summary>Whether records are taken.</summary>
+    /// <summary>Whether new records are accepted.</summary>
     public bool IsTaking { get; set; } = true;
 
     /// <inheritdoc/>

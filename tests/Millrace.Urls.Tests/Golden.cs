@@ -3,21 +3,21 @@ using System.Runtime.CompilerServices;
 namespace Millrace.Urls.Tests;
 
 /// <summary>
-/// Text that is checked in and must be what the code makes. With <c>MILLRACE_GOLDEN=write</c> in the environment it is
-/// written instead, to be looked at as a difference.
+/// Compares generated text with checked-in golden files. Set <c>MILLRACE_GOLDEN=write</c> to update the files instead,
+/// and then review the diff.
 /// </summary>
 internal static class Golden
 {
     private static readonly string Root = Path.GetFullPath(Path.Combine(SourceFolder(), "..", ".."));
 
-    /// <summary>Reads a file of the repository.</summary>
+    /// <summary>Reads a file, given its path relative to the repository root.</summary>
     public static string Read(string path) => File.ReadAllText(Path.Combine(Root, path));
 
-    /// <summary>Holds a file, or the part of it between two marks, equal to a text.</summary>
-    /// <param name="path">Relative to the repository.</param>
-    /// <param name="text">Ends with a line break.</param>
-    /// <param name="begin">The line before the text; null: the file is all of it.</param>
-    /// <param name="end">The line behind it.</param>
+    /// <summary>Asserts that a file, or the part between two marker lines, equals the given text.</summary>
+    /// <param name="path">The path, relative to the repository root.</param>
+    /// <param name="text">The generated text, which must end with a line break.</param>
+    /// <param name="begin">The marker line before the text, or null to compare the whole file.</param>
+    /// <param name="end">The marker line after the text.</param>
     public static void Check(string path, string text, string? begin = null, string? end = null)
     {
         var now = File.Exists(Path.Combine(Root, path)) ? Read(path) : "";
@@ -32,7 +32,7 @@ internal static class Golden
     {
         var start = text.IndexOf(begin, StringComparison.Ordinal);
         var stop = text.IndexOf(end, StringComparison.Ordinal);
-        Assert.True(start >= 0 && stop > start, $"The lines {begin}and {end}must stand there in this order.");
+        Assert.True(start >= 0 && stop > start, $"The file must contain these marker lines in order:\n{begin}{end}");
         return (start + begin.Length, stop);
     }
 

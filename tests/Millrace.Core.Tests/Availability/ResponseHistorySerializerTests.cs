@@ -10,7 +10,7 @@ public sealed class ResponseHistorySerializerTests
         Since, [(Since.AddHours(1), new(12, 3, 4, 5)), (Since.AddHours(2), new(long.MaxValue, 0, 0, 0))]);
 
     [Fact]
-    public void Read_OfWhatWasWritten_GivesIt()
+    public void Read_AfterWrite_RoundTrips()
     {
         var read = ResponseHistorySerializer.Read(ResponseHistorySerializer.Write(Sample))!;
 
@@ -19,7 +19,7 @@ public sealed class ResponseHistorySerializerTests
     }
 
     [Fact]
-    public void Read_CutAtAnyByte_GivesNothing()
+    public void Read_WhenTruncatedAtAnyByte_ReturnsNull()
     {
         var text = ResponseHistorySerializer.Write(Sample);
 
@@ -28,7 +28,7 @@ public sealed class ResponseHistorySerializerTests
     }
 
     [Fact]
-    public void Read_WithAnyBitFlipped_GivesNothing()
+    public void Read_WithAnyBitFlipped_ReturnsNull()
     {
         var text = ResponseHistorySerializer.Write(Sample);
 
@@ -41,6 +41,6 @@ public sealed class ResponseHistorySerializerTests
     }
 
     [Fact]
-    public void Read_OfAnything_NeverThrows() =>
+    public void Read_WithArbitraryBytes_NeverThrows() =>
         Gen.Byte.Array[0, 400].Sample(bytes => Assert.Null(ResponseHistorySerializer.Read(bytes)));
 }

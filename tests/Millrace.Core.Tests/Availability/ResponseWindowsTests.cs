@@ -3,7 +3,7 @@ using Millrace.Core.Availability;
 
 namespace Millrace.Core.Tests.Availability;
 
-/// <summary>Any history, held against a plain list of all answers.</summary>
+/// <summary>Compares the windows with a simple list of all responses, for random response histories.</summary>
 public sealed class ResponseWindowsTests
 {
     private static readonly DateTimeOffset Begun = new(2026, 11, 30, 14, 47, 12, 345, TimeSpan.Zero);
@@ -16,7 +16,7 @@ public sealed class ResponseWindowsTests
         (after, kind) => (TimeSpan.FromMilliseconds(after), kind)).Array[0, 200];
 
     [Fact]
-    public void AnyHistory_InEachWindow_CountsWhatAListOfItHas() => Histories.Sample(history =>
+    public void Read_WithAnyHistory_MatchesReferenceCounts() => Histories.Sample(history =>
     {
         var (windows, all, now) =
             (new ResponseWindows(Begun), new List<(DateTimeOffset At, ResponseKind Kind)>(), Begun);
@@ -30,7 +30,7 @@ public sealed class ResponseWindowsTests
     });
 
     [Fact]
-    public void AnyHistory_CutByRestarts_CountsByTheHourAsIfThereWereNone() => Gen.Select(Histories, Gen.Int[1, 20])
+    public void Read_AfterRestarts_KeepsHourlyCounts() => Gen.Select(Histories, Gen.Int[1, 20])
         .Sample((history, life) =>
         {
             var (whole, lives, now) = (new ResponseWindows(Begun), new ResponseWindows(Begun), Begun);
@@ -45,7 +45,7 @@ public sealed class ResponseWindowsTests
         });
 
     [Fact]
-    public void Read_BeforeTheWindowIsFull_SaysSinceWhen()
+    public void Read_BeforeWindowIsFull_ReturnsStartTime()
     {
         var windows = new ResponseWindows(Begun);
 
@@ -57,7 +57,7 @@ public sealed class ResponseWindowsTests
     }
 
     [Fact]
-    public void Restore_OfWhatBeganLater_IsRefused()
+    public void Restore_WhenHistoryStartsInFuture_IsRejected()
     {
         var windows = new ResponseWindows(Begun);
 
@@ -68,7 +68,7 @@ public sealed class ResponseWindowsTests
     }
 
     [Fact]
-    public void Restore_WithHoursThatLieAhead_DropsThose()
+    public void Restore_WithFutureHours_DropsThem()
     {
         var windows = new ResponseWindows(Begun);
 
@@ -79,14 +79,14 @@ public sealed class ResponseWindowsTests
     }
 
     [Fact]
-    public void BudgetLeft_WhenAsMuchFailedAsMay_IsNothingAndLessBeyond()
+    public void GetRemainingBudget_AsFailuresIncrease_ReachesZeroThenGoesNegative()
     {
         Assert.Equal(1, new ResponseCounts(1000, 0, 7, 7).GetRemainingBudget(0.999));
         Assert.Equal(0, new ResponseCounts(999, 1, 7, 7).GetRemainingBudget(0.999)!.Value, 9);
         Assert.Equal(-1, new ResponseCounts(998, 2, 7, 7).GetRemainingBudget(0.999)!.Value, 9);
     }
 
-    // As the window says: the minute or hour that has begun, and as many whole ones before it.
+    // A window covers the current partial minute or hour, plus the window's length in whole minutes or hours.
     private static void Check(
         ResponseWindows windows, List<(DateTimeOffset At, ResponseKind Kind)> all, TimeSpan window, DateTimeOffset now)
     {

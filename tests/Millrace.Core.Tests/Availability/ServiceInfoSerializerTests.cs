@@ -9,7 +9,7 @@ public sealed class ServiceInfoSerializerTests
     private readonly FakeTimeProvider _time = new(new DateTimeOffset(2026, 11, 30, 14, 47, 30, TimeSpan.Zero));
 
     [Fact]
-    public void Of_AServiceThatHasJustBegun_TellsNoFigureAndSinceWhen()
+    public void Serialize_AfterStartup_ReportsStartTimeWithoutAvailability()
     {
         var windows = Windows(new ResponseCounters(_time), ServiceDefinition.Edge);
 
@@ -24,7 +24,7 @@ public sealed class ServiceInfoSerializerTests
     }
 
     [Fact]
-    public void Of_AServiceWithAnswers_TellsTheFiguresOfEachWindow()
+    public void Serialize_WithResponses_ReportsEachWindow()
     {
         var answers = new ResponseCounters(_time);
         for (var answer = 0; answer < 1998; answer++)
@@ -46,7 +46,7 @@ public sealed class ServiceInfoSerializerTests
     }
 
     [Fact]
-    public void Of_OneFailureInMillions_NeverTellsThatNothingFailed()
+    public void Serialize_WithOneFailureInMillions_DoesNotRoundUpToOne()
     {
         var windows = new ResponseWindows(_time.GetUtcNow());
         var answers = new ResponseCounters(_time);
@@ -59,7 +59,7 @@ public sealed class ServiceInfoSerializerTests
     }
 
     [Fact]
-    public void Of_AServiceWithoutAnObjective_TellsNoBudget()
+    public void Serialize_WithoutObjective_OmitsBudget()
     {
         var answers = new ResponseCounters(_time);
         answers.GetCounter(ServiceDefinition.Worker).Count(ResponseKind.Good);
@@ -71,7 +71,7 @@ public sealed class ServiceInfoSerializerTests
     }
 
     [Fact]
-    public void Of_TheWallClockSetBack_CountsOn()
+    public void Serialize_AfterClockIsSetBack_KeepsCounting()
     {
         var time = new TurnedBackTime();
         var answers = new ResponseCounters(time);

@@ -11,7 +11,7 @@ public sealed class CellSelectorTests
     [InlineData(2)]
     [InlineData(4)]
     [InlineData(7)]
-    public void Of_AHundredThousandTenants_AreBalancedWithinFivePercent(int cells)
+    public void GetCells_WithManyTenants_IsBalancedWithinFivePercent(int cells)
     {
         var pairs = AllPairs(cells);
 
@@ -23,7 +23,7 @@ public sealed class CellSelectorTests
     [InlineData(1)]
     [InlineData(4)]
     [InlineData(15)]
-    public void Of_WhenACellIsAdded_OnlyItsOwnTenantsMove(int cells)
+    public void GetCells_WhenCellIsAdded_MovesTenantsOnlyToNewCell(int cells)
     {
         var before = AllPairs(cells);
         var after = AllPairs(cells + 1);
@@ -34,7 +34,7 @@ public sealed class CellSelectorTests
     }
 
     [Fact]
-    public void Of_AnyTenant_IsTwoDifferentCells() => Gen.Select(Gen.String[0, 64], Gen.Int[2, 32])
+    public void GetCells_ForAnyTenant_ReturnsTwoDifferentCells() => Gen.Select(Gen.String[0, 64], Gen.Int[2, 32])
         .Sample((tenant, cells) =>
         {
             var pair = CellSelector.GetCells(tenant, cells);
@@ -46,14 +46,14 @@ public sealed class CellSelectorTests
         });
 
     [Fact]
-    public void Of_OneCell_IsThatCell() => Assert.Equal(new CellPair(0, 0), CellSelector.GetCells("a", 1));
+    public void GetCells_WithOneCell_ReturnsIt() => Assert.Equal(new CellPair(0, 0), CellSelector.GetCells("a", 1));
 
     [Theory]
     [InlineData(true, true, 1)]
     [InlineData(false, true, 2)]
     [InlineData(true, false, 1)]
     [InlineData(false, false, 1)]
-    public void For_TheSecondaryIsTakenOnlyWhereItHelps(bool primary, bool secondary, int expected) =>
+    public void SelectCell_WhenOnlySecondaryIsHealthy_UsesSecondary(bool primary, bool secondary, int expected) =>
         Assert.Equal(expected, CellSelector.SelectCell(new CellPair(1, 2), cell => cell == 1 ? primary : secondary));
 
     private static void AssertBalanced(IEnumerable<int> chosen, int cells)

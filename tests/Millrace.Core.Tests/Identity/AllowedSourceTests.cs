@@ -20,6 +20,6 @@ public sealed class AllowedSourceTests
     [InlineData("https", ".example.org", null, "https://example.org/a.jpg", false)]
     [InlineData("https", ".example.org", null, "https://evilexample.org/a.jpg", false)]
     [InlineData("https", ".example.org", null, "https://example.org.evil.net/a.jpg", false)]
-    public void Covers_OneUrl_GoesBySchemeHostAndPort(string scheme, string host, int? port, string url, bool covers) =>
+    public void Matches_ChecksSchemeHostAndPort(string scheme, string host, int? port, string url, bool covers) =>
         Assert.Equal(covers, new AllowedSource(scheme, host, port).Matches(new Uri(url)));
 }

@@ -9,7 +9,7 @@ public sealed class ApiKeyCheckTests
         Gen.Char[ApiKeyFormat.Alphabet].Array[ApiKeyFormat.RandomLength].Select(letters => new string(letters));
 
     [Fact]
-    public void Of_AnyLetters_EndsWithTheirCrc32() => Random.Sample(random =>
+    public void Create_WithAnyCharacters_AppendsCrc32() => Random.Sample(random =>
     {
         var key = ApiKeyFormat.Create(random);
 
@@ -19,7 +19,7 @@ public sealed class ApiKeyCheckTests
     }, iter: 300);
 
     [Fact]
-    public void IsWellFormed_WithOneLetterMistyped_IsFalse() =>
+    public void IsWellFormed_WithOneMistypedCharacter_ReturnsFalse() =>
         Gen.Select(Random, Gen.Int[0, ApiKeyFormat.Length - 1], Gen.Char).Sample((random, at, letter) =>
         {
             var key = ApiKeyFormat.Create(random);
@@ -29,7 +29,7 @@ public sealed class ApiKeyCheckTests
             Assert.Equal(mistyped == key, ApiKeyFormat.IsWellFormed(mistyped));
         }, iter: 1_000);
 
-    // As the standard has it, bit by bit; its check value is 0xCBF43926 for "123456789".
+    // Bitwise reference implementation of CRC-32. The standard check value for "123456789" is 0xCBF43926.
     private static uint Crc32(string text)
     {
         var crc = uint.MaxValue;

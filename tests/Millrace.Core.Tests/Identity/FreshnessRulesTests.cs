@@ -14,7 +14,7 @@ public sealed class FreshnessRulesTests
     [InlineData(60, 60, IdentityFreshness.TooOld)]
     [InlineData(10, 10, IdentityFreshness.TooOld)]
     [InlineData(null, 60, IdentityFreshness.Unknown)]
-    public void Judge_AnAge_IsByTheRules(int? ageSeconds, int? maxSeconds, IdentityFreshness expected)
+    public void Classify_WithAge_AppliesThresholds(int? ageSeconds, int? maxSeconds, IdentityFreshness expected)
     {
         TimeSpan? most = maxSeconds is { } seconds ? TimeSpan.FromSeconds(seconds) : null;
         var rules = new FreshnessRules(TimeSpan.FromSeconds(30), most);

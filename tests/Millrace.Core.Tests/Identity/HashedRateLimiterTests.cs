@@ -6,7 +6,7 @@ namespace Millrace.Core.Tests.Identity;
 public sealed class HashedRateLimiterTests
 {
     [Fact]
-    public void Take_AfterTheBurst_TellsWhenThereIsOneAgain()
+    public void Take_AfterBurst_ReturnsRetryDelay()
     {
         var budget = new HashedRateLimiter(places: 1, perSecond: 2, burst: 3, seed: 0);
 
@@ -19,7 +19,7 @@ public sealed class HashedRateLimiterTests
     }
 
     [Fact]
-    public void Take_OfManyNames_LetsMostOfThemBe()
+    public void Take_WhenOneKeyIsExhausted_RarelyAffectsOtherKeys()
     {
         var budget = new HashedRateLimiter(places: 8192, perSecond: 1, burst: 1, seed: 5);
         for (var i = 0; i < 100; i++) budget.Take(1, TimeSpan.Zero);
@@ -31,7 +31,7 @@ public sealed class HashedRateLimiterTests
     }
 
     [Fact]
-    public void Take_InAnyHistory_GivesNoMoreThanBurstAndRate() =>
+    public void Take_WithAnyHistory_NeverExceedsBurstAndRate() =>
         Gen.Select(Gen.Int[1, 5], Gen.Int[1, 10], Gen.Int[0, 400].Array[1, 100]).Sample((burst, rate, steps) =>
         {
             var budget = new HashedRateLimiter(1, rate, burst, 0);

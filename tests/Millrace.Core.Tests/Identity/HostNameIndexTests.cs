@@ -2,13 +2,13 @@ using Millrace.Core.Identity;
 
 namespace Millrace.Core.Tests.Identity;
 
-/// <summary>Tenants found by the names of their hosts, and by their own.</summary>
+/// <summary>Tests tenant lookup by host name and by tenant name.</summary>
 public sealed class HostNameIndexTests
 {
     private const string Host = "img.example.org";
 
     [Fact]
-    public void FindHost_ThatMovesBetweenTenants_IsTheLatestOwnersInWhateverOrderItIsTold()
+    public void FindHost_WhenHostMovesBetweenTenants_ReturnsLatestOwnerInAnyOrder()
     {
         IdentityEntry[] history =
         [
@@ -34,7 +34,7 @@ public sealed class HostNameIndexTests
     [InlineData(TenantState.Suspended, false, KeyStatus.Suspended)]
     [InlineData(TenantState.Deleted, false, KeyStatus.Void)]
     [InlineData(TenantState.Active, true, KeyStatus.Void)]
-    public void FindTenant_OfAnyState_OpensConversionsAtMost(TenantState state, bool isRemoved, KeyStatus standing)
+    public void FindTenant_InAnyState_GrantsAtMostConvertScope(TenantState state, bool isRemoved, KeyStatus standing)
     {
         var table = new IdentityTable();
         table.Apply(

@@ -6,12 +6,12 @@ using Millrace.Imaging.Signing;
 
 namespace Millrace.Core.Tests.Identity;
 
-/// <summary>What management could tell.</summary>
+/// <summary>Generates random identity feed entries and pages.</summary>
 internal static class IdentityGen
 {
     private static readonly Gen<string> Letters = Gen.Char["abcxyz0129-"].Array[1, 8].Select(text => new string(text));
 
-    /// <summary>Limits of no special kind.</summary>
+    /// <summary>Arbitrary valid limits.</summary>
     public static TenantLimits Some { get; } = new()
     {
         RequestsPerSecond = 10,

@@ -6,11 +6,11 @@ namespace Millrace.Core.Tests.Identity;
 public sealed class IdentityPagesTests
 {
     [Fact]
-    public void Cut_WhenItIsShort_IsThePageItself() => IdentityGen.Page.Sample(page =>
+    public void Split_WhenPageIsSmall_ReturnsSamePage() => IdentityGen.Page.Sample(page =>
         Assert.Same(page, Assert.Single(IdentityPages.Split(page))), iter: 100);
 
     [Fact]
-    public void Cut_WhenThereAreManyEntries_EachPieceSaysHowFarItIsWhole()
+    public void Split_WithManyEntries_ReportsCompleteRevisionOfEachPart()
     {
         var page = PageOf([.. Enumerable.Range(1, 2_500).Select(revision => Tenant(revision, extras: null))]);
 
@@ -23,7 +23,7 @@ public sealed class IdentityPagesTests
     }
 
     [Fact]
-    public void Cut_WhenOneRevisionIsOnBothSides_ReachesOnlyBelowIt()
+    public void Split_WhenRevisionSpansTwoParts_FirstPartReachesPreviousRevision()
     {
         var page = PageOf([.. Enumerable.Repeat(Tenant(5, extras: null), 1_200)]);
 
@@ -33,7 +33,7 @@ public sealed class IdentityPagesTests
     }
 
     [Fact]
-    public void Cut_WhenEntriesAreLong_EachPieceCanBeRead()
+    public void Split_WithLargeEntries_KeepsEachPartReadable()
     {
         var presets = Enumerable.Range(0, 100).ToDictionary(index => "p" + index, _ => new string('\u0001', 10_000));
         var extras = new TenantExtras { Presets = presets };

@@ -7,7 +7,7 @@ public sealed class IdentityProtocolTests
     [Theory]
     [InlineData("edge-1", "edge", IdentityRole.Edge)]
     [InlineData("s", "sender", IdentityRole.Sender)]
-    public void ReadReader_WhatAQuerySays_IsTheReader(string id, string role, IdentityRole expected)
+    public void ParseReader_WithValidQuery_ReturnsReader(string id, string role, IdentityRole expected)
     {
         var reader = IdentityProtocol.ParseReader(id, role);
 
@@ -22,11 +22,11 @@ public sealed class IdentityProtocolTests
     [InlineData("a&b", "edge")]
     [InlineData("a", "admin")]
     [InlineData("a", null)]
-    public void ReadReader_WhenItNamesNobody_IsNull(string? id, string? role) =>
+    public void ParseReader_WithInvalidIdOrRole_ReturnsNull(string? id, string? role) =>
         Assert.Null(IdentityProtocol.ParseReader(id, role));
 
     [Fact]
-    public void ChangesOf_AReaderThatWasToldOfAHistory_NamesIt()
+    public void BuildChangesUrl_WithHistory_IncludesHistory()
     {
         var position = new FeedPosition(12, "11-0a1b");
 
@@ -37,7 +37,7 @@ public sealed class IdentityProtocolTests
     }
 
     [Fact]
-    public void ChangesOf_ItsNumbers_CanBeReadAgain()
+    public void BuildChangesUrl_WithRevisionAndWait_RoundTrips()
     {
         var address = IdentityProtocol.BuildChangesUrl(new("e", IdentityRole.Edge), 12, TimeSpan.FromSeconds(20));
 

@@ -9,7 +9,7 @@ public sealed class IdentitySerializerTests
     private const string Hash = "00112233445566778899aabbccddeeff00112233445566778899aabbccddeeff";
 
     [Fact]
-    public void ReadPage_WhateverWasWritten_IsTheSameAgain() => IdentityGen.Page.Sample(page =>
+    public void ReadPage_AfterWrite_RoundTrips() => IdentityGen.Page.Sample(page =>
     {
         var text = IdentitySerializer.Write(page);
 
@@ -26,7 +26,7 @@ public sealed class IdentitySerializerTests
     }, iter: 300);
 
     [Fact]
-    public void ReadEntries_WhateverWasWritten_IsTheSameAgain() => IdentityGen.Entry.Array[0, 3].Sample(entries =>
+    public void ReadEntries_AfterWrite_RoundTrips() => IdentityGen.Entry.Array[0, 3].Sample(entries =>
     {
         var text = IdentitySerializer.Write(entries);
 
@@ -37,16 +37,16 @@ public sealed class IdentitySerializerTests
     }, iter: 300);
 
     [Fact]
-    public void ReadDigest_WhateverWasWritten_IsEqual() =>
+    public void ReadDigest_AfterWrite_RoundTrips() =>
         Gen.Select(Gen.Long, Gen.Long, Gen.ULong, (a, b, c) => new IdentityDigest(a, b, c)).Sample(digest =>
             Assert.Equal(digest, IdentitySerializer.ReadDigest(IdentitySerializer.Write(digest)).Value), iter: 300);
 
     [Fact]
-    public void ReadPage_WhateverTheBytes_NeverThrows() => Gen.Byte.Array.Sample(bytes =>
+    public void ReadPage_WithArbitraryBytes_NeverThrows() => Gen.Byte.Array.Sample(bytes =>
         Assert.False(IdentitySerializer.ReadPage(bytes).IsSuccess), iter: 500);
 
     [Fact]
-    public void ReadPage_WhenAByteIsCutOrFlipped_NeverThrows() =>
+    public void ReadPage_WhenTruncatedOrCorrupted_NeverThrows() =>
         Gen.Select(IdentityGen.Page, Gen.Int[0, 5000], Gen.Byte[1, 255]).Sample((page, at, flip) =>
         {
             var text = IdentitySerializer.Write(page);
@@ -57,7 +57,7 @@ public sealed class IdentitySerializerTests
         }, iter: 300);
 
     [Fact]
-    public void ReadPage_WhenANewerBuildAddsFields_PassesThemOver()
+    public void ReadPage_WithUnknownFields_IgnoresThem()
     {
         var text = $$$"""
             {"v":1,"reaches":7,"head":9,"at":"2026-11-25T00:00:00+00:00","liveEdges":2,"region":"eu","entries":[
@@ -72,7 +72,7 @@ public sealed class IdentitySerializerTests
     }
 
     [Fact]
-    public void ReadPage_OfAReleaseThatWasSetBack_IsReadAndWantsASnapshot()
+    public void ReadPage_WhenHeadIsBehindReader_RequestsSnapshot()
     {
         var text = """
             {"v":1,"reaches":9,"head":4,"at":"2026-11-25T00:00:00Z","liveEdges":1,"needsSnapshot":true,"entries":[]}
@@ -93,7 +93,7 @@ public sealed class IdentitySerializerTests
     [InlineData("""{"v":1,"reaches":1,"head":1,"at":"2026-11-25T00:00:00Z","liveEdges":1,"entries":[null]}""")]
     [InlineData("""{"v":1,"reaches":1,"head":1,"at":"2026-11-25T00:00Z","liveEdges":1,"history":"&","entries":[]}""")]
     [InlineData("null")]
-    public void ReadPage_WhenItIsNone_IsRefused(string text) =>
+    public void ReadPage_WhenInvalid_IsRejected(string text) =>
         Assert.False(IdentitySerializer.ReadPage(Encoding.UTF8.GetBytes(text)).IsSuccess);
 
     [Theory]
@@ -106,7 +106,7 @@ public sealed class IdentitySerializerTests
     [InlineData("""{"kind":"tenant","revision":1,"tenant":"t","plan":"p","state":0,"extras":{"hosts":[null]}}""")]
     [InlineData("""{"kind":"plan","revision":1,"plan":"p"}""")]
     [InlineData("""{"kind":"key","revision":1,"hash":"00","id":"key_1","tenant":"t","scopes":1}""")]
-    public void ReadEntries_WhenOneCannotBeRead_AllAreRefused(string entry)
+    public void ReadEntries_WhenOneEntryIsInvalid_RejectsAll(string entry)
     {
         var text = $$"""{"v":1,"entries":[{{entry}}]}""";
 

@@ -7,7 +7,7 @@ public sealed class IdentityTableTests
 {
     private static readonly DateTimeOffset Now = DateTimeOffset.FromUnixTimeSeconds(1_790_000_000);
 
-    /// <summary>Histories: every change has a revision of its own, and names repeat.</summary>
+    /// <summary>Random change histories in which each change has a unique revision and names repeat.</summary>
     private static readonly Gen<IdentityEntry[]> History =
         from names in IdentityGen.Entry.Array[1, 6]
         from turns in Gen.Select(Gen.Int[0, 5], Gen.Bool).Array[1, 40]
@@ -15,7 +15,7 @@ public sealed class IdentityTableTests
             names[turn.Item1 % names.Length] with { Revision = index + 1, IsRemoved = turn.Item2 }).ToArray();
 
     [Fact]
-    public void Apply_InAnyOrderTwiceAndCut_IsTheSameTable() =>
+    public void Apply_WithShuffledDuplicatedBatches_ProducesSameTable() =>
         Gen.Select(History, Gen.Int[0, 1 << 20], Gen.Int[1, 7]).Sample((history, seed, length) =>
         {
             var inOrder = new IdentityTable();
@@ -33,7 +33,7 @@ public sealed class IdentityTableTests
         }, iter: 300);
 
     [Fact]
-    public void Digest_AfterAnyHistory_IsThatOfWhatIsLeft() => History.Sample(history =>
+    public void Digest_AfterAnyHistory_MatchesRemainingEntries() => History.Sample(history =>
     {
         var table = new IdentityTable();
 
@@ -49,7 +49,7 @@ public sealed class IdentityTableTests
     }, iter: 300);
 
     [Fact]
-    public void Entries_IntoAnotherTable_AreTheSame() => History.Sample(history =>
+    public void GetEntries_AppliedToAnotherTable_ProducesSameDigest() => History.Sample(history =>
     {
         var table = new IdentityTable();
         table.Apply(history, history.Length);
@@ -62,7 +62,7 @@ public sealed class IdentityTableTests
     }, iter: 200);
 
     [Fact]
-    public void Find_InWhateverOrderItWasTold_IsTheCaller()
+    public void Find_WithEntriesInAnyOrder_ReturnsCaller()
     {
         IdentityEntry[] entries = [Key(3), Tenant(2), Plan(1)];
         foreach (var order in new int[][] { [0, 1, 2], [0, 2, 1], [1, 0, 2], [1, 2, 0], [2, 0, 1], [2, 1, 0] })
@@ -84,7 +84,7 @@ public sealed class IdentityTableTests
     }
 
     [Fact]
-    public void Find_AsThingsChange_TellsTheStanding()
+    public void Find_AfterTenantOrKeyChanges_ReturnsCurrentStatus()
     {
         var table = Table();
 
@@ -104,7 +104,7 @@ public sealed class IdentityTableTests
     }
 
     [Fact]
-    public void Find_OfAKeyWithAnEnd_IsVoidFromThenOn()
+    public void Find_WhenKeyHasExpired_ReturnsVoid()
     {
         var table = Table();
         table.Apply([Key(4) with { ExpiresAt = Now }], 4);
@@ -114,7 +114,7 @@ public sealed class IdentityTableTests
     }
 
     [Fact]
-    public void Find_WhenThePlanChanges_HasItsNewLimits()
+    public void Find_WhenPlanChanges_ReturnsNewLimits()
     {
         var table = Table();
 
@@ -125,7 +125,7 @@ public sealed class IdentityTableTests
     }
 
     [Fact]
-    public void Learn_OfAKeyThatIsNewer_IsFoundAndTheDigestWaits()
+    public void ApplyLookupResult_WithNewerKey_AddsKeyAndDefersDigest()
     {
         var table = Table();
 
@@ -138,7 +138,7 @@ public sealed class IdentityTableTests
     }
 
     [Fact]
-    public void Learn_OfAKeyThatWasRemovedBeforeTheSnapshot_IsPassedOver()
+    public void ApplyLookupResult_WithKeyRemovedBeforeSnapshot_IgnoresKey()
     {
         var table = Table();
         table.Apply([], 10);
@@ -149,7 +149,7 @@ public sealed class IdentityTableTests
     }
 
     [Fact]
-    public void Find_Always_AllocatesNothing()
+    public void Find_DoesNotAllocate()
     {
         var table = Table();
         var hash = Hash(1);
@@ -162,7 +162,7 @@ public sealed class IdentityTableTests
     }
 
     [Fact]
-    public async Task Find_WhileAnotherThreadTells_IsAlwaysOneOfTheTwo()
+    public async Task Find_DuringConcurrentUpdates_ReturnsConsistentResult()
     {
         var table = Table();
         var isOver = false;

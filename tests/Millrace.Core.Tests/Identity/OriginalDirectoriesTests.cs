@@ -20,7 +20,7 @@ public sealed class OriginalDirectoriesTests
     [InlineData("https://example.com/", false)]
     [InlineData("", false)]
     [InlineData(null, false)]
-    public void IsOne_WhatCanBeGiven(string? text, bool isOne) =>
+    public void IsValid_AcceptsOnlyLocalAndS3Directories(string? text, bool isOne) =>
         Assert.Equal(isOne, OriginalDirectories.IsValid(text));
 
     [Theory]
@@ -33,6 +33,6 @@ public sealed class OriginalDirectoriesTests
     [InlineData("local:///anna/..\\bert/photo.jpg", null)]
     [InlineData("local:///anna//photo.jpg", null)]
     [InlineData("s3://bucket/bert/photo.jpg", null)]
-    public void Find_TheFolderOfASource(string source, string? folder) =>
+    public void Find_WithSource_ReturnsContainingDirectory(string source, string? folder) =>
         Assert.Equal(folder, OriginalDirectories.Find(["local:///anna/", "s3://bucket/anna/"], source));
 }

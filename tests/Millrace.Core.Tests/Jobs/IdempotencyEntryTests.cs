@@ -16,7 +16,7 @@ public sealed class IdempotencyEntryTests
     [InlineData(IdempotencyStage.Accepted, 86_399, IdempotencyVerdict.Same)]
     [InlineData(IdempotencyStage.Accepted, 86_400, IdempotencyVerdict.Lapsed)]
     [InlineData(IdempotencyStage.Accepting, 86_400, IdempotencyVerdict.Lapsed)]
-    public void Judge_TheSamePayload_GoesByStageAndAge(IdempotencyStage stage, int seconds, IdempotencyVerdict verdict)
+    public void Evaluate_WithSamePayload_UsesStageAndAge(IdempotencyStage stage, int seconds, IdempotencyVerdict verdict)
     {
         var entry = new IdempotencyEntry(default, Payload, Began, stage);
 
@@ -24,12 +24,12 @@ public sealed class IdempotencyEntryTests
     }
 
     [Fact]
-    public void Judge_AnotherPayloadWithinADay_IsAMismatch() => Gen.Select(
+    public void Evaluate_WithDifferentPayloadWithinOneDay_ReturnsMismatch() => Gen.Select(
         JobGen.Entries, Gen.Int[0, 86_399]).Sample((entry, seconds) => Assert.Equal(
             IdempotencyVerdict.Mismatch, entry.Evaluate("other", entry.At.AddSeconds(seconds))));
 
     [Fact]
-    public void Hash_OfTwoPayloads_IsEqualOnlyWhenTheyAre()
+    public void Hash_IsEqualOnlyForEqualPayloads()
     {
         var keep = TimeSpan.FromHours(1);
         JobTransform[] one = [new("a", "width=1"), new("b", "")];

@@ -6,7 +6,7 @@ using Millrace.Imaging.Tests.Transforms;
 
 namespace Millrace.Core.Tests.Jobs;
 
-/// <summary>Random jobs.</summary>
+/// <summary>Generates random job records, outcomes and claims.</summary>
 internal static class JobGen
 {
     public static readonly Gen<string> Hash = Gen.Byte.Array[32].Select(Convert.ToHexStringLower);
@@ -81,6 +81,6 @@ internal static class JobGen
         Gen.Guid, Tenant, Text, Gen.Int[0, 9], Time,
         (id, tenant, reason, attempts, at) => new DeadJob(id, tenant, reason, attempts, at));
 
-    // Lone surrogates are no text: UTF-8 has no form for them.
+    // Excludes surrogates, because UTF-8 cannot encode an unpaired surrogate.
     private static bool IsText(string text) => !text.Any(char.IsSurrogate);
 }

@@ -7,7 +7,7 @@ namespace Millrace.Core.Tests.Jobs;
 public sealed class JobKeysTests
 {
     [Fact]
-    public void Tenant_WhateverTheName_IsASegmentOfItsOwn() => Gen.Select(JobGen.Tenant, JobGen.Tenant).Sample(
+    public void EncodeTenant_WithAnyName_ReturnsUniqueValidSegment() => Gen.Select(JobGen.Tenant, JobGen.Tenant).Sample(
         (one, other) =>
         {
             Assert.True(ObjectKey.TryParse(JobKeys.GetJobsPrefix(one) + "x", out _));
@@ -20,11 +20,11 @@ public sealed class JobKeysTests
     [InlineData("A", "=41")]
     [InlineData("../x", "=2e=2e=2fx")]
     [InlineData("ü", "=c3=bc")]
-    public void Tenant_OfAName_IsReadable(string tenant, string segment) =>
+    public void EncodeTenant_EscapesOnlyUnsafeCharacters(string tenant, string segment) =>
         Assert.Equal(segment, JobKeys.EncodeTenant(tenant));
 
     [Fact]
-    public void Id_OfTwo_SortsTheNewerBeforeTheOlder() => Gen.Select(JobGen.Time, JobGen.Time).Sample((one, other) =>
+    public void EncodeId_SortsNewestFirst() => Gen.Select(JobGen.Time, JobGen.Time).Sample((one, other) =>
     {
         if (one == other) return;
         var (first, second) = (Guid.CreateVersion7(one), Guid.CreateVersion7(other));
@@ -35,17 +35,17 @@ public sealed class JobKeysTests
     });
 
     [Fact]
-    public void ReadId_OfAnId_GivesItBack() =>
+    public void ParseId_AfterEncodeId_RoundTrips() =>
         Gen.Guid.Sample(id => Assert.Equal(id, JobKeys.ParseId(JobKeys.EncodeId(id))));
 
     [Theory]
     [InlineData("")]
     [InlineData("0000000000000000000000000000000G")]
     [InlineData("00000000000000000000000000000000f")]
-    public void ReadId_OfSomethingElse_IsNull(string segment) => Assert.Null(JobKeys.ParseId(segment));
+    public void ParseId_WithInvalidSegment_ReturnsNull(string segment) => Assert.Null(JobKeys.ParseId(segment));
 
     [Fact]
-    public void IdAt_OfATime_DividesTheNewerFromTheOlder() => Gen.Select(JobGen.Time, JobGen.Time).Sample((at, made) =>
+    public void GetIdBoundary_SeparatesNewerFromOlderIds() => Gen.Select(JobGen.Time, JobGen.Time).Sample((at, made) =>
     {
         var order = string.CompareOrdinal(JobKeys.EncodeId(Guid.CreateVersion7(made)), JobKeys.GetIdBoundary(at));
 
@@ -53,7 +53,7 @@ public sealed class JobKeysTests
     });
 
     [Fact]
-    public void Read_OfAJobsKeys_TellsWhatTheyAre() => Gen.Select(JobGen.Tenant, Gen.Guid).Sample((tenant, id) =>
+    public void Parse_WithJobKey_IdentifiesPart() => Gen.Select(JobGen.Tenant, Gen.Guid).Sample((tenant, id) =>
     {
         (ObjectKey Key, JobPart Part)[] parts =
         [
@@ -74,5 +74,5 @@ public sealed class JobKeysTests
     [InlineData("jobs/t/00000000000000000000000000000000/other")]
     [InlineData("jobs/t/00000000000000000000000000000000/job/more")]
     [InlineData("uploads/t/00000000000000000000000000000000/job")]
-    public void Read_OfAnotherKey_IsNull(string key) => Assert.Null(JobObject.Parse(ObjectKey.Parse(key)));
+    public void Parse_WithUnrelatedKey_ReturnsNull(string key) => Assert.Null(JobObject.Parse(ObjectKey.Parse(key)));
 }

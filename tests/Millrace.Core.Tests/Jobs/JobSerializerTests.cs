@@ -9,7 +9,7 @@ namespace Millrace.Core.Tests.Jobs;
 public sealed class JobSerializerTests
 {
     [Fact]
-    public void ReadRecord_WhatWasWritten_IsEqual() => JobGen.Records.Sample(record =>
+    public void ReadRecord_AfterWrite_RoundTrips() => JobGen.Records.Sample(record =>
     {
         var read = JobSerializer.ReadRecord(JobSerializer.Write(record)).Value!;
 
@@ -18,7 +18,7 @@ public sealed class JobSerializerTests
     });
 
     [Fact]
-    public void ReadOutcome_WhatWasWritten_IsEqual() => JobGen.Outcomes.Sample(outcome =>
+    public void ReadOutcome_AfterWrite_RoundTrips() => JobGen.Outcomes.Sample(outcome =>
     {
         var read = JobSerializer.ReadOutcome(JobSerializer.Write(outcome)).Value!;
 
@@ -27,19 +27,19 @@ public sealed class JobSerializerTests
     });
 
     [Fact]
-    public void ReadClaim_WhatWasWritten_IsEqual() => JobGen.Claims.Sample(claim =>
+    public void ReadClaim_AfterWrite_RoundTrips() => JobGen.Claims.Sample(claim =>
         Assert.Equal(claim, JobSerializer.ReadClaim(JobSerializer.Write(claim)).Value));
 
     [Fact]
-    public void ReadIdempotency_WhatWasWritten_IsEqual() => JobGen.Entries.Sample(entry =>
+    public void ReadIdempotency_AfterWrite_RoundTrips() => JobGen.Entries.Sample(entry =>
         Assert.Equal(entry, JobSerializer.ReadIdempotency(JobSerializer.Write(entry)).Value));
 
     [Fact]
-    public void ReadDead_WhatWasWritten_IsEqual() => JobGen.Dead.Sample(dead =>
+    public void ReadDead_AfterWrite_RoundTrips() => JobGen.Dead.Sample(dead =>
         Assert.Equal(dead, JobSerializer.ReadDead(JobSerializer.Write(dead)).Value));
 
     [Fact]
-    public void Read_WhateverTheBytes_NeverThrows() => Gen.Byte.Array[0, 300].Sample(bytes =>
+    public void Read_WithArbitraryBytes_NeverThrows() => Gen.Byte.Array[0, 300].Sample(bytes =>
     {
         Assert.Null(JobSerializer.ReadRecord(bytes).Value);
         Assert.Null(JobSerializer.ReadOutcome(bytes).Value);
@@ -49,7 +49,7 @@ public sealed class JobSerializerTests
     });
 
     [Fact]
-    public void ReadRecord_WhenAFieldIsNewer_PassesOverIt()
+    public void ReadRecord_WithUnknownField_IgnoresField()
     {
         var text = Changed(JobSerializer.Write(JobGen.Records.Single()), form => form["colour"] = "of tomorrow");
 
@@ -57,19 +57,21 @@ public sealed class JobSerializerTests
     }
 
     [Theory]
-    [InlineData("v", "2", "Its version is 2")]
-    [InlineData("id", null, "It lacks an id")]
-    [InlineData("tenant", "\"\"", "It lacks an id or a tenant")]
-    [InlineData("expiresAt", null, "It lacks its times")]
-    [InlineData("source", null, "Its source cannot be read")]
-    [InlineData("source", "{\"key\":\"../x\"}", "Its source cannot be read")]
-    [InlineData("watermark", "{}", "Its watermark cannot be read")]
-    [InlineData("transforms", "[]", "Its transforms cannot be read")]
-    [InlineData("transforms", "[null]", "Its transforms cannot be read")]
-    [InlineData("transforms", "[{\"name\":\"A\",\"transform\":\"\"}]", "Its transforms cannot be read")]
-    [InlineData("transforms", "[{\"name\":\"a\",\"transform\":\"\"},{\"name\":\"a\",\"transform\":\"\"}]", "Its")]
-    [InlineData("acceptedAt", "\"yesterday\"", "It cannot be read")]
-    public void ReadRecord_WhenAFieldIsWrong_SaysWhich(string field, string? value, string reason)
+    [InlineData("v", "2", "The format version is 2")]
+    [InlineData("id", null, "has no ID")]
+    [InlineData("tenant", "\"\"", "has no ID or tenant")]
+    [InlineData("expiresAt", null, "expiration time")]
+    [InlineData("source", null, "invalid source")]
+    [InlineData("source", "{\"key\":\"../x\"}", "invalid source")]
+    [InlineData("watermark", "{}", "invalid watermark")]
+    [InlineData("transforms", "[]", "invalid transforms")]
+    [InlineData("transforms", "[null]", "invalid transforms")]
+    [InlineData("transforms", "[{\"name\":\"A\",\"transform\":\"\"}]", "invalid transforms")]
+    [InlineData(
+        "transforms", "[{\"name\":\"a\",\"transform\":\"\"},{\"name\":\"a\",\"transform\":\"\"}]",
+        "invalid transforms")]
+    [InlineData("acceptedAt", "\"yesterday\"", "The JSON is invalid")]
+    public void ReadRecord_WithInvalidField_ReportsField(string field, string? value, string reason)
     {
         var text = Changed(
             JobSerializer.Write(JobGen.Records.Single()),
@@ -78,16 +80,16 @@ public sealed class JobSerializerTests
         var reading = JobSerializer.ReadRecord(text);
 
         Assert.Null(reading.Value);
-        Assert.StartsWith(reason, reading.Reason, StringComparison.Ordinal);
+        Assert.Contains(reason, reading.Reason, StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData("attempt", null, "It lacks an id, a tenant or an attempt")]
-    [InlineData("finishedAt", null, "It lacks its time")]
-    [InlineData("cancelled", "true", "It is neither cancelled")]
-    [InlineData("transforms", "[]", "It is neither cancelled")]
-    [InlineData("transforms", "[{\"name\":\"a\"}]", "One of its transforms")]
-    public void ReadOutcome_WhenAFieldIsWrong_SaysWhich(string field, string? value, string reason)
+    [InlineData("attempt", null, "attempt ID")]
+    [InlineData("finishedAt", null, "no finish time")]
+    [InlineData("cancelled", "true", "either be canceled or contain transforms")]
+    [InlineData("transforms", "[]", "either be canceled or contain transforms")]
+    [InlineData("transforms", "[{\"name\":\"a\"}]", "invalid transform")]
+    public void ReadOutcome_WithInvalidField_ReportsField(string field, string? value, string reason)
     {
         var outcome = JobGen.Outcomes.Where(outcome => !outcome.IsCancelled).Single();
         var text = Changed(
@@ -96,16 +98,16 @@ public sealed class JobSerializerTests
         var reading = JobSerializer.ReadOutcome(text);
 
         Assert.Null(reading.Value);
-        Assert.StartsWith(reason, reading.Reason, StringComparison.Ordinal);
+        Assert.Contains(reason, reading.Reason, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void ReadOutcome_WhenAFailureIsOfANewerBuild_KeepsItsNumber()
+    public void ReadOutcome_WithUnknownFailureCode_PreservesCode()
     {
         var outcome = JobGen.Outcomes.Single() with
         {
             IsCancelled = false,
-            Transforms = [new("a", null, new JobFailure((ConversionFailure)999, "It is too blue."))],
+            Transforms = [new("a", null, new JobFailure((ConversionFailure)999, "A failure from a newer build."))],
         };
 
         var read = JobSerializer.ReadOutcome(JobSerializer.Write(outcome)).Value!;

@@ -14,37 +14,37 @@ public sealed class JobStateTests
 
     private static readonly DateTimeOffset Early = Record.AcceptedAt.AddHours(1);
 
-    private static readonly JobFailure Damaged = new(ConversionFailure.Damaged, "It is damaged.");
+    private static readonly JobFailure Damaged = new(ConversionFailure.Damaged, "The image is damaged.");
 
     [Fact]
-    public void Of_WhenThereIsNothingElse_IsAccepted() =>
+    public void From_WithoutClaimOrOutcome_ReturnsAccepted() =>
         Assert.Equal(JobState.Accepted, JobStates.From(Record, null, null, Early));
 
     [Theory]
     [InlineData(JobClaimant.Worker, JobState.Working)]
     [InlineData(JobClaimant.Caller, JobState.Cancelled)]
-    public void Of_WhenItIsClaimed_FollowsTheClaimant(JobClaimant by, JobState state) => Assert.Equal(
+    public void From_WithClaim_DependsOnClaimant(JobClaimant by, JobState state) => Assert.Equal(
         state, JobStates.From(Record, new JobClaim(Record.Id, by, "w", Early, 1), null, Early));
 
     [Theory]
     [InlineData(2, 0, JobState.Succeeded)]
     [InlineData(1, 1, JobState.Partial)]
     [InlineData(0, 2, JobState.Failed)]
-    public void Of_WhenThereIsAnOutcome_CountsItsResults(int results, int failures, JobState state) =>
+    public void From_WithOutcome_DependsOnResultCount(int results, int failures, JobState state) =>
         Assert.Equal(state, JobStates.From(Record, null, Outcome(results, failures), Early));
 
     [Theory]
     [InlineData(1, 0, JobState.Expired)]
     [InlineData(1, 1, JobState.Expired)]
     [InlineData(0, 1, JobState.Failed)]
-    public void Of_WhenItsTimeIsOver_ExpiresWhatHadResults(int results, int failures, JobState state) =>
+    public void From_AfterExpiration_ExpiresJobsWithResults(int results, int failures, JobState state) =>
         Assert.Equal(state, JobStates.From(Record, null, Outcome(results, failures), Record.ExpiresAt));
 
     [Theory]
     [InlineData(ConversionFailure.NotWorkedOn, 0, JobState.Expired)]
     [InlineData(ConversionFailure.NotWorkedOn, -1, JobState.Failed)]
     [InlineData(ConversionFailure.Damaged, 0, JobState.Failed)]
-    public void Of_WhenNobodyWorkedOnIt_HasExpiredIfItsTimeWasOver(
+    public void From_WhenNeverProcessed_ReturnsExpiredOnlyAfterExpiration(
         ConversionFailure failure, int secondsLate, JobState state)
     {
         var ended = Record.ExpiresAt.AddSeconds(secondsLate);
@@ -55,12 +55,12 @@ public sealed class JobStateTests
     }
 
     [Fact]
-    public void Of_WithAnOutcome_NeverDependsOnTheClaim() => Gen.Select(JobGen.Outcomes, JobGen.Claims.Null()).Sample(
+    public void From_WithOutcome_IgnoresClaim() => Gen.Select(JobGen.Outcomes, JobGen.Claims.Null()).Sample(
         (outcome, claim) => Assert.Equal(
             JobStates.From(Record, null, outcome, Early), JobStates.From(Record, claim, outcome, Early)));
 
     [Fact]
-    public void Of_WhateverItIs_HasANameOfItsOwn() => Assert.Equal(
+    public void Name_IsUniqueForEachState() => Assert.Equal(
         Enum.GetValues<JobState>().Length, Enum.GetValues<JobState>().Select(state => state.Name()).Distinct().Count());
 
     private static JobOutcome Outcome(int results, int failures)

@@ -17,39 +17,39 @@ public sealed class JobSweepPolicyTests
     };
 
     [Fact]
-    public void MadeAt_OfAnId_IsItsTime() => JobGen.Time.Sample(time =>
+    public void GetCreationTime_WithVersion7Id_ReturnsTimestamp() => JobGen.Time.Sample(time =>
         Assert.Equal(time, JobSweepPolicy.GetCreationTime(Guid.CreateVersion7(time))));
 
     [Fact]
-    public void MadeAt_OfAnyId_DoesNotThrow() => Gen.Guid.Sample(id => { JobSweepPolicy.GetCreationTime(id); });
+    public void GetCreationTime_NeverThrows() => Gen.Guid.Sample(id => { JobSweepPolicy.GetCreationTime(id); });
 
     [Theory]
     [InlineData(23, SweepStep.Keep)]
     [InlineData(24, SweepStep.Forget)]
-    public void Decide_WithoutARecord_ForgetsAfterADay(int hours, SweepStep step) =>
+    public void Decide_WithoutRecord_DeletesAfterOneDay(int hours, SweepStep step) =>
         Assert.Equal(step, Decide(hours, Record, JobPart.Source, JobPart.Claim));
 
     [Theory]
     [InlineData(23, SweepStep.Keep)]
     [InlineData(24, SweepStep.GiveUp)]
-    public void Decide_WithoutAnOutcome_GivesUpAfterADay(int hours, SweepStep step) =>
+    public void Decide_WithoutOutcome_GivesUpAfterOneDay(int hours, SweepStep step) =>
         Assert.Equal(step, Decide(hours, Record, JobPart.Record, JobPart.Source));
 
     [Theory]
     [InlineData(29, SweepStep.Keep)]
     [InlineData(30, SweepStep.Expire)]
     [InlineData(30 + (7 * 24), SweepStep.Forget)]
-    public void Decide_WithAnOutcome_ExpiresAndThenForgets(int hours, SweepStep step) =>
+    public void Decide_WithOutcome_ExpiresThenDeletes(int hours, SweepStep step) =>
         Assert.Equal(step, Decide(hours, Record, JobPart.Record, JobPart.Outcome, JobPart.Result));
 
     [Theory]
     [InlineData(31, SweepStep.Keep)]
     [InlineData(30 + (7 * 24), SweepStep.Forget)]
-    public void Decide_WhenItsBytesAreGone_OnlyWaits(int hours, SweepStep step) =>
+    public void Decide_WhenResultsAreDeleted_KeepsRecordUntilRetentionEnds(int hours, SweepStep step) =>
         Assert.Equal(step, Decide(hours, Record, JobPart.Record, JobPart.Outcome, JobPart.Claim));
 
     [Fact]
-    public void Decide_WhateverThereIs_NeverDeletesBytesBeforeAnOutcome() => Gen.Select(
+    public void Decide_WithAnyParts_NeverDeletesDataBeforeOutcome() => Gen.Select(
         Gen.Enum<JobPart>().Array[1, 6], Gen.Int[0, 2_000]).Sample((parts, hours) =>
         {
             var step = Decide(hours, Record, parts);
@@ -60,7 +60,7 @@ public sealed class JobSweepPolicyTests
         });
 
     [Fact]
-    public void Decide_WithoutReadingTheRecord_IsNeverMoreThanWithIt() => Gen.Select(
+    public void Decide_WithoutReadingRecord_RequestsReadOrReturnsSameStep() => Gen.Select(
         Gen.Enum<JobPart>().Array[1, 6], Gen.Int[0, 2_000]).Sample((parts, hours) =>
         {
             var (blind, seeing) = (Decide(hours, null, parts), Decide(hours, Record, parts));
@@ -69,7 +69,7 @@ public sealed class JobSweepPolicyTests
         });
 
     [Fact]
-    public void QuietUntil_WhateverThereIs_PassesOverNothingThatIsDue() => Gen.Select(
+    public void GetNextCheckTime_WithAnyParts_NeverSkipsDueWork() => Gen.Select(
         Gen.Enum<JobPart>().Array[1, 6], Gen.Int[0, 2_000], Gen.Bool).Sample((parts, hours, isRead) =>
         {
             var record = isRead ? Record : null;
@@ -83,7 +83,7 @@ public sealed class JobSweepPolicyTests
     [InlineData(24, JobPart.Record, JobPart.Source)]
     [InlineData(30, JobPart.Record, JobPart.Outcome, JobPart.Result)]
     [InlineData(30 + (7 * 24), JobPart.Record, JobPart.Outcome, JobPart.Claim)]
-    public void QuietUntil_WithTheRecord_IsWhenThereIsSomethingToDo(int hours, params JobPart[] parts) =>
+    public void GetNextCheckTime_WithRecord_ReturnsTimeOfNextStep(int hours, params JobPart[] parts) =>
         Assert.Equal(Made.AddHours(hours), JobSweepPolicy.GetNextCheckTime(Id, parts.ToHashSet(), Record, Rules));
 
     private static SweepStep Decide(int hours, JobRecord? record, params JobPart[] parts) =>

@@ -7,7 +7,7 @@ namespace Millrace.Core.Tests.Jobs;
 public sealed class JobTicketsTests
 {
     [Fact]
-    public void Bulk_OfAnyRecord_CanBeWrittenAndRead() => Gen.Select(JobGen.Records, JobGen.Time).Sample(
+    public void CreateBulk_WithAnyRecord_RoundTrips() => Gen.Select(JobGen.Records, JobGen.Time).Sample(
         (record, now) =>
         {
             var ticket = JobTickets.CreateBulk(record, 2, now);
@@ -18,7 +18,7 @@ public sealed class JobTicketsTests
         });
 
     [Fact]
-    public void Webhook_OfAnyRecord_CanBeWrittenAndRead() => Gen.Select(JobGen.Records, JobGen.Time).Sample(
+    public void CreateWebhook_WithAnyRecord_RoundTrips() => Gen.Select(JobGen.Records, JobGen.Time).Sample(
         (record, now) =>
         {
             var ticket = JobTickets.CreateWebhook(record, 2, now);
@@ -28,7 +28,7 @@ public sealed class JobTicketsTests
         });
 
     [Fact]
-    public void CellOf_WhenTheFirstIsNotHealthy_IsTheSecond()
+    public void SelectCell_WhenPrimaryIsUnhealthy_ReturnsSecondary()
     {
         CellHealth[] healthy = [new(0, true, "", []), new(1, true, "", [])];
         var first = JobTickets.SelectCell("tenant", healthy);

@@ -12,7 +12,7 @@ public sealed class ObjectKeyTests
     [InlineData("jobs/0198f3a2-7c1e-7d4b-9c55-1a2b3c4d5e6f/outcome")]
     [InlineData("a/b/c/d/e/f/g/h/i/j/k/l/m/n/o/p")]
     [InlineData("A.b_c-d~e=f/-/~/=/a./a..")]
-    public void TryParse_OfAKey_KeepsItsText(string text)
+    public void TryParse_WithValidKey_PreservesText(string text)
     {
         Assert.True(ObjectKey.TryParse(text, out var key));
         Assert.Equal(text, key.ToString());
@@ -38,7 +38,7 @@ public sealed class ObjectKeyTests
     [InlineData("a\n")]
     [InlineData("\u00e4")]
     [InlineData("a/b/c/d/e/f/g/h/i/j/k/l/m/n/o/p/q")]
-    public void TryParse_OfWhatIsNoKey_IsFalse(string? text)
+    public void TryParse_WithInvalidKey_ReturnsFalse(string? text)
     {
         Assert.False(ObjectKey.TryParse(text, out var key));
         Assert.Equal("", key.ToString());
@@ -48,13 +48,13 @@ public sealed class ObjectKeyTests
     [Theory]
     [InlineData(128, true)]
     [InlineData(129, false)]
-    public void TryParse_OfALongSegment_HasALimit(int length, bool expected) =>
+    public void TryParse_EnforcesSegmentLengthLimit(int length, bool expected) =>
         Assert.Equal(expected, ObjectKey.TryParse("a/" + new string('b', length), out _));
 
     [Theory]
     [InlineData(ObjectKey.LengthMax, true)]
     [InlineData(ObjectKey.LengthMax + 1, false)]
-    public void TryParse_OfALongKey_HasALimit(int length, bool expected)
+    public void TryParse_EnforcesKeyLengthLimit(int length, bool expected)
     {
         var segment = new string('a', 100) + "/";
         var text = string.Concat(Enumerable.Repeat(segment, 6))[..(length - 1)] + "z";
@@ -70,11 +70,11 @@ public sealed class ObjectKeyTests
     [InlineData("/", false)]
     [InlineData("a//", false)]
     [InlineData("../", false)]
-    public void IsPrefix_OfAText_IsWhetherItEndsASegment(string text, bool expected) =>
+    public void IsPrefix_RequiresSegmentBoundary(string text, bool expected) =>
         Assert.Equal(expected, ObjectKey.IsPrefix(text));
 
     [Fact]
-    public void Keys_OfAnyAllowedSegments_AreReadOrderedAndHarmlessAsPaths()
+    public void Parse_WithAnyValidSegments_PreservesOrderAndIsSafeAsPath()
     {
         var segment = Gen.String[Gen.Char[Allowed], 1, 20].Where(text => text[0] != '.');
         var text = segment.Array[1, 16].Select(segments => string.Join('/', segments));
@@ -92,7 +92,7 @@ public sealed class ObjectKeyTests
     }
 
     [Fact]
-    public void TryParse_OfAnyText_NeverThrowsAndTakesOnlyWhatStaysInItsFolder() => Gen.String.Sample(text =>
+    public void TryParse_WithAnyText_NeverThrowsOrAllowsPathTraversal() => Gen.String.Sample(text =>
     {
         if (ObjectKey.TryParse(text, out var key)) Assert.Equal("/root/" + key, Path.GetFullPath(text, "/root"));
     });

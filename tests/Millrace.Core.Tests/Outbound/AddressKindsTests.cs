@@ -10,7 +10,7 @@ public sealed class AddressKindsTests
     private static readonly uint[] Firsts = [0, 10, 100, 127, 168, 169, 172, 192, 198, 203, 224, 240, 255];
     private static readonly Gen<IPAddress> Four = Gen.UInt.Select(Of);
 
-    // Half of them in the blocks that matter, which chance alone would hardly hit.
+    // Generates addresses in the special-purpose blocks, which uniformly random addresses would rarely hit.
     private static readonly Gen<IPAddress> Special = Gen.Select(
         Gen.Int[0, Firsts.Length - 1], Gen.UInt,
         (first, rest) => Of((Firsts[first] << 24) | (rest & 0xFFFFFF)));
@@ -74,16 +74,16 @@ public sealed class AddressKindsTests
     [InlineData("fec0::1", AddressKind.Private)]
     [InlineData("ff02::1", AddressKind.Multicast)]
     [InlineData("2606:4700::1111%1", AddressKind.LinkLocal)]
-    public void Of_ByTheRegistries_TellsTheKind(string address, AddressKind kind) =>
+    public void Classify_FollowsIanaRegistries(string address, AddressKind kind) =>
         Assert.Equal(kind, AddressKinds.Classify(IPAddress.Parse(address)));
 
     [Fact]
-    public void Of_EveryIpv4_AgreesWithTheBoundsInNumbers() =>
+    public void Classify_WithAnyIpv4_MatchesReferenceRanges() =>
         Gen.OneOf(Four, Special).Sample(
             address => IsPublic(address) == (AddressKinds.Classify(address) == AddressKind.Public));
 
     [Fact]
-    public void Of_AnIpv4WithinAnIpv6_IsNeverPublic() => Gen.OneOf(Four, Special).Sample(address =>
+    public void Classify_WithIpv4EmbeddedInIpv6_IsNeverPublic() => Gen.OneOf(Four, Special).Sample(address =>
     {
         var four = address.GetAddressBytes();
         byte[][] forms =
@@ -99,11 +99,11 @@ public sealed class AddressKindsTests
     });
 
     [Fact]
-    public void Of_AnIpv6OutsideTheAssignedEighth_IsNeverPublic() =>
+    public void Classify_WithIpv6OutsideGlobalUnicast_IsNeverPublic() =>
         Gen.Byte.Array[16].Where(bytes => bytes[0] >> 5 != 1)
             .Sample(bytes => AddressKinds.Classify(new IPAddress(bytes)) != AddressKind.Public);
 
-    // Written apart from the code: a second opinion.
+    // Reference implementation that is independent of the product code.
     private static bool IsPublic(IPAddress address)
     {
         var (a, b, c, d) = address.GetAddressBytes() switch { var x => (x[0], x[1], x[2], x[3]) };

@@ -13,10 +13,10 @@ public sealed class OutboundRulesTests
     [InlineData("64:ff9b:1::8.8.8.8", false)]
     [InlineData("::ffff:8.8.8.8", false)]
     [InlineData("2606:4700::1111", true)]
-    public void Allows_AnAddressOfDns64_WhenTheOneWithinIsPublic(string address, bool expected) =>
+    public void Allows_WithDns64Address_RequiresPublicEmbeddedAddress(string address, bool expected) =>
         Assert.Equal(expected, new OutboundRules().Allows(IPAddress.Parse(address)));
 
-    // The examples of RFC 6052, section 2.4: all hold 192.0.2.33.
+    // The examples from RFC 6052, section 2.4. Each address embeds 192.0.2.33.
     [Theory]
     [InlineData("2001:db8::/32", "2001:db8:c000:221::")]
     [InlineData("2001:db8:100::/40", "2001:db8:1c0:2:21::")]
@@ -24,7 +24,7 @@ public sealed class OutboundRulesTests
     [InlineData("2001:db8:122:300::/56", "2001:db8:122:3c0:0:221::")]
     [InlineData("2001:db8:122:344::/64", "2001:db8:122:344:c0:2:2100::")]
     [InlineData("2001:db8:122:344::/96", "2001:db8:122:344::192.0.2.33")]
-    public void Allows_BehindANetworksOwnPrefix_WhatIsAllowedWithin(string prefix, string address)
+    public void Allows_WithCustomNat64Prefix_ChecksEmbeddedAddress(string prefix, string address)
     {
         var rules = new OutboundRules { Nat64Prefixes = [IPNetwork.Parse(prefix)] };
         var within = rules with { Networks = [IPNetwork.Parse("192.0.2.33/32")] };
@@ -34,7 +34,7 @@ public sealed class OutboundRulesTests
     }
 
     [Fact]
-    public void Allows_BehindAPrefixThatLooksPublic_NoPrivateAddress()
+    public void Allows_WithPublicNat64Prefix_RejectsPrivateEmbeddedAddress()
     {
         var rules = new OutboundRules { Nat64Prefixes = [IPNetwork.Parse("2a00:1:2:3::/96")] };
 

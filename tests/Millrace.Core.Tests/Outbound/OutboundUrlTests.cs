@@ -19,7 +19,7 @@ public sealed class OutboundUrlTests
     [InlineData("https://8.8.8.8/")]
     [InlineData("https://[2606:4700::1111]:443/x")]
     [InlineData("https://a_b.example.com/%20")]
-    public void Check_APlainUrl_IsAllowed(string text) =>
+    public void Check_WithValidUrl_IsAllowed(string text) =>
         Assert.NotNull(OutboundUrl.Check(text, Strict).Url);
 
     [Theory]
@@ -72,7 +72,7 @@ public sealed class OutboundUrlTests
     [InlineData("https://example.com:65536/", OutboundUrlError.NotAUrl)]
     [InlineData("https://example.com:/", OutboundUrlError.NotAUrl)]
     [InlineData("https://example.com:443:80/", OutboundUrlError.NotAUrl)]
-    public void Check_WhateverIsAmissOrOdd_IsRefused(string? text, OutboundUrlError refusal) =>
+    public void Check_WithInvalidOrAmbiguousUrl_IsRejected(string? text, OutboundUrlError refusal) =>
         Assert.Equal(refusal, OutboundUrl.Check(text, Strict).Refusal);
 
     [Theory]
@@ -83,15 +83,15 @@ public sealed class OutboundUrlTests
     [InlineData("http://example.com.evil.org/", OutboundUrlError.HostNotListed)]
     [InlineData("http://1.8.8.8.8/", OutboundUrlError.OddAddress)]
     [InlineData("http://8.8.4.4/", OutboundUrlError.HostNotListed)]
-    public void Check_WithAListOfHosts_TakesThemAndThoseBelow(string text, OutboundUrlError? refusal) =>
+    public void Check_WithAllowedHosts_AcceptsHostsAndSubdomains(string text, OutboundUrlError? refusal) =>
         Assert.Equal(refusal, OutboundUrl.Check(text, Listed).Refusal);
 
     [Fact]
-    public void Check_TooLong_IsRefused() => Assert.Equal(
+    public void Check_WhenTooLong_IsRejected() => Assert.Equal(
         OutboundUrlError.TooLong, OutboundUrl.Check("https://example.com/" + new string('a', 2048), Strict).Refusal);
 
     [Fact]
-    public void Check_AnAllowedNetwork_TakesItsAddressesInTheirPlainFormOnly()
+    public void Check_WithAllowedNetwork_AcceptsOnlyCanonicalAddresses()
     {
         Assert.NotNull(OutboundUrl.Check("http://127.0.0.1:5000/", Local).Url);
         Assert.Equal(OutboundUrlError.OddAddress, OutboundUrl.Check("http://2130706433:5000/", Local).Refusal);
@@ -101,7 +101,7 @@ public sealed class OutboundUrlTests
     }
 
     [Fact]
-    public void Check_WithListedPorts_TakesNoOthers()
+    public void Check_WithAllowedPorts_RejectsOtherPorts()
     {
         var rules = Strict with { Ports = [8443] };
 
@@ -110,7 +110,7 @@ public sealed class OutboundUrlTests
     }
 
     [Fact]
-    public void Check_AnyText_NeverThrowsAndPassesNoForbiddenAddress()
+    public void Check_WithAnyText_NeverThrowsOrAllowsForbiddenAddress()
     {
         string[] parts =
         [

@@ -4,7 +4,7 @@ using static Millrace.Core.Tests.Poison.PoisonGen;
 
 namespace Millrace.Core.Tests.Poison;
 
-/// <summary>What a success alone lifts, and what it does not.</summary>
+/// <summary>Tests which strikes are lifted when a request later succeeds in a quarantine kernel.</summary>
 public sealed class AcquittalTests
 {
     private static readonly PoisonRules Rules = new();
@@ -12,7 +12,7 @@ public sealed class AcquittalTests
     private static readonly TimeSpan Day = TimeSpan.FromHours(24);
 
     [Fact]
-    public void Acquittal_OfALoss_ClearsTheImage()
+    public void Acquittal_AfterWorkerLoss_ClearsImage()
     {
         var state = Fold([Loss(1, image: 1, request: 1, Minute)]);
         Assert.Equal(PoisonVerdict.Suspect, Judge(state, 1, Minute * 2));
@@ -25,7 +25,7 @@ public sealed class AcquittalTests
     }
 
     [Fact]
-    public void Losses_OfAnotherRequest_AreNotThisOnes()
+    public void Acquittal_ForDifferentRequest_KeepsStrike()
     {
         var state = Fold([Loss(1, image: 1, request: 1, Minute)]);
 
@@ -35,7 +35,7 @@ public sealed class AcquittalTests
     }
 
     [Fact]
-    public void Losses_OfAKernelsOwnDeathOrAWatermarkedRequest_AreNone()
+    public void GetLiftableStrikes_ForKernelCrashOrWatermarkedRequest_ReturnsNone()
     {
         var state = Fold([Strike(1, 1, 1, Minute), Loss(2, image: 2, request: 0, Minute)]);
 
@@ -44,7 +44,7 @@ public sealed class AcquittalTests
     }
 
     [Fact]
-    public void Acquittal_OfALossBesideAKernelsDeath_LeavesTheDeath()
+    public void Acquittal_WithWorkerLossAndKernelCrash_KeepsCrashStrike()
     {
         var state = Fold([Loss(1, 1, 1, Minute), Strike(2, 1, 9, Minute * 2), Acquit(200, 1, 1, 1, Minute * 3)]);
 
@@ -53,12 +53,12 @@ public sealed class AcquittalTests
     }
 
     [Fact]
-    public void Acquittal_OfATry_LeavesWhatWasStruckAfterItBegan()
+    public void Acquittal_KeepsStrikesRecordedAfterAttemptStarted()
     {
         var state = Fold([Loss(1, 1, 1, Minute)]);
         var known = state.GetLiftableStrikes(Image(1), Request(1, 1)!.Value, Start + Minute * 2);
 
-        // By a clock that is behind: the later one has the earlier time.
+        // The second strike comes from a clock that is behind, so it has the earlier timestamp.
         state = state.Apply(Loss(2, 1, 1, TimeSpan.Zero));
         foreach (var loss in known)
         {
@@ -75,7 +75,7 @@ public sealed class AcquittalTests
     [InlineData(0, 2)]
     [InlineData(2, 4)]
     [InlineData(5, 7)]
-    public void Pill_ThatTakesItsWorkerEverySecondTime_IsQuarantinedAllTheSame(int acquittalsMax, int losses)
+    public void PoisonImage_ThatCrashesEverySecondWorker_IsEventuallyQuarantined(int acquittalsMax, int losses)
     {
         var state = new PoisonState(Rules with { AcquittalsMax = acquittalsMax });
         var lost = 0;
@@ -91,7 +91,7 @@ public sealed class AcquittalTests
     }
 
     [Fact]
-    public void Acquittals_OnceTheirLossesHaveLapsed_AreThereAgain()
+    public void Acquittals_AfterLossesExpire_AreAvailableAgain()
     {
         var log = new List<PoisonEvent>();
         for (var loss = 0; loss < Rules.AcquittalsMax; loss++)
@@ -104,7 +104,7 @@ public sealed class AcquittalTests
     }
 
     [Fact]
-    public void Acquittal_ByTwoWitnesses_IsOneEvent()
+    public void Acquittal_FromTwoWorkers_IsOneEvent()
     {
         var loss = ((PoisonEvent.Struck)Loss(1, 1, 1, Minute)).Strike;
 
@@ -117,16 +117,16 @@ public sealed class AcquittalTests
     }
 
     [Fact]
-    public void Acquittal_ByAClockThatIsBehind_IsNotDatedBeforeItsStrike()
+    public void Acquittal_WhenClockIsBehind_IsNotDatedBeforeStrike()
     {
         var loss = ((PoisonEvent.Struck)Loss(1, 1, 1, Minute)).Strike;
 
         Assert.Equal(loss.At, PoisonEvent.Acquitted.Create(loss, "worker", Start).At);
     }
 
-    // A tenant's budget of deaths goes by the order of the log, as it always did; what is held against images does not.
+    // Strikes against images do not depend on the order of the log, although a tenant's crash budget does.
     [Fact]
-    public void Strikes_AndAcquittalsInAnyOrderAndRepeated_ComeToTheSame() =>
+    public void StrikesAndAcquittals_ShuffledAndDuplicated_ProduceSameState() =>
         Gen.Select(Unreleased.Array[0, 60], Gen.Int[0, 1_000_000], Times).Sample((log, seed, now) =>
         {
             var told = log.DistinctBy(happened => happened.EventId).ToArray();
@@ -137,7 +137,7 @@ public sealed class AcquittalTests
         });
 
     [Fact]
-    public void Acquittals_WhereverTheyStandToARelease_ComeToTheSame() =>
+    public void Acquittals_BeforeOrAfterRelease_ProduceSameState() =>
         Gen.Select(Logs, Times).Sample((log, now) =>
         {
             var told = log.DistinctBy(happened => happened.EventId).ToArray();
@@ -149,7 +149,7 @@ public sealed class AcquittalTests
         });
 
     [Fact]
-    public void Acquittals_WhateverTheyAre_LiftNoKernelsDeathAndNoMoreThanTheyMay() =>
+    public void Acquittals_NeverLiftKernelCrashesOrExceedLimit() =>
         Gen.Select(Events.Array[0, PoisonRules.StrikesCountedMax], Gen.Int[0, 4], Times).Sample((log, image, now) =>
         {
             var told = log.DistinctBy(happened => happened.EventId).ToArray();

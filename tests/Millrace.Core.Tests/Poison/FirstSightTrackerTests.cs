@@ -9,7 +9,7 @@ public sealed class FirstSightTrackerTests
     private static readonly string Pill = Hash(1);
 
     [Fact]
-    public void Arrive_WithAnUnseenImage_LetsOneOutAndItsEqualsWait()
+    public void Enter_WithUnseenImage_AdmitsFirstAndQueuesDuplicates()
     {
         var gate = new FirstSightTracker(100, 10);
 
@@ -19,7 +19,7 @@ public sealed class FirstSightTrackerTests
     }
 
     [Fact]
-    public void Ended_WithoutHarm_FreesAllAndWhoComesAfter()
+    public void RecordOutcome_WhenHarmless_AdmitsWaitingAndLaterRequests()
     {
         var gate = Waiting(3);
 
@@ -31,7 +31,7 @@ public sealed class FirstSightTrackerTests
     [Theory]
     [InlineData(FirstSightOutcome.Death)]
     [InlineData(FirstSightOutcome.Unknown)]
-    public void Ended_WithADeathOrNothing_MakesOneTheNextFirst(FirstSightOutcome end)
+    public void RecordOutcome_WhenCrashedOrUnknown_AdmitsOneWaitingRequest(FirstSightOutcome end)
     {
         var gate = Waiting(3);
 
@@ -42,7 +42,7 @@ public sealed class FirstSightTrackerTests
     }
 
     [Fact]
-    public void Arrive_WhenTooManyWait_IsFull()
+    public void Enter_WhenTooManyAreWaiting_ReturnsFull()
     {
         var gate = new FirstSightTracker(100, 1);
         gate.Enter(Pill, Id(1));
@@ -52,7 +52,7 @@ public sealed class FirstSightTrackerTests
     }
 
     [Fact]
-    public void Leave_WhoWaits_IsNeverReleased()
+    public void Leave_WhileWaiting_RemovesRequest()
     {
         var gate = Waiting(3);
 
@@ -62,7 +62,7 @@ public sealed class FirstSightTrackerTests
     }
 
     [Fact]
-    public void Died_OfWhatWasHarmless_ClosesTheGateAgain()
+    public void RecordCrash_ForHarmlessImage_TreatsImageAsUnseen()
     {
         var gate = Waiting(1);
         gate.RecordOutcome(Pill, FirstSightOutcome.Harmless);
@@ -73,7 +73,7 @@ public sealed class FirstSightTrackerTests
     }
 
     [Fact]
-    public void Memory_WhateverComes_IsBoundedAndKeepsWhatIsAskedFor()
+    public void SeenImageSet_IsBoundedAndKeepsRecentlyUsedEntries()
     {
         var memory = new SeenImageSet(100);
         memory.Add(Hash(0));
@@ -87,7 +87,7 @@ public sealed class FirstSightTrackerTests
     }
 
     [Fact]
-    public void Any_History_HasOneFirstAnImageAndForgetsNobody() =>
+    public void Tracker_WithAnyHistory_AdmitsOneRequestPerImageAndLosesNone() =>
         Gen.Select(Gen.Int[0, 2], Gen.Int[0, 2], Gen.Enum<FirstSightOutcome>()).Array[0, 200].Sample(events =>
         {
             var gate = new FirstSightTracker(4, 1000);

@@ -8,12 +8,12 @@ namespace Millrace.Core.Tests.Poison;
 public sealed class PoisonEventSerializerTests
 {
     [Fact]
-    public void Read_WhatWasWritten_IsEqual() => PoisonGen.Events.Sample(happened =>
+    public void Read_AfterWrite_RoundTrips() => PoisonGen.Events.Sample(happened =>
         Assert.Equal(new PoisonEventReadResult(happened, ""),
             PoisonEventSerializer.Read(PoisonEventSerializer.Write(happened))));
 
     [Fact]
-    public void Read_WhenAFieldIsNewer_PassesItOver()
+    public void Read_WithUnknownField_IgnoresField()
     {
         var text = Changed(form => form["colour"] = new JsonObject { ["of"] = "tomorrow" });
 
@@ -21,7 +21,7 @@ public sealed class PoisonEventSerializerTests
     }
 
     [Fact]
-    public void Read_WhenTheCauseIsNewer_IsADeathAllTheSame()
+    public void Read_WithUnknownCause_TreatsCauseAsSignal()
     {
         var read = PoisonEventSerializer.Read(Changed(form => form["cause"] = 77)).Event;
 
@@ -29,42 +29,42 @@ public sealed class PoisonEventSerializerTests
     }
 
     [Theory]
-    [InlineData("v", "2", "Its version is 2")]
-    [InlineData("v", null, "Its version is missing")]
-    [InlineData("id", null, "It lacks an id")]
-    [InlineData("id", "\"x\"", "It is no event")]
-    [InlineData("by", null, "It lacks an id, a kind or who")]
-    [InlineData("kind", "\"praise\"", "Its kind 'praise' is unknown")]
-    [InlineData("tenant", "\"\"", "It lacks a tenant")]
-    [InlineData("cause", null, "It lacks a tenant or a cause")]
-    [InlineData("fingerprint", "\"abc\"", "Its fingerprint")]
-    [InlineData("atMs", "-1", "Its time is no time")]
-    [InlineData("atMs", "9223372036854775807", "Its time is no time")]
-    public void Read_WhenAFieldIsWrong_SaysWhich(string field, string? value, string reason)
+    [InlineData("v", "2", "version is 2")]
+    [InlineData("v", null, "version is missing")]
+    [InlineData("id", null, "'id'")]
+    [InlineData("id", "\"x\"", "not a valid event")]
+    [InlineData("by", null, "'by'")]
+    [InlineData("kind", "\"praise\"", "kind 'praise' is unknown")]
+    [InlineData("tenant", "\"\"", "no tenant")]
+    [InlineData("cause", null, "no cause")]
+    [InlineData("fingerprint", "\"abc\"", "event's fingerprint")]
+    [InlineData("atMs", "-1", "timestamp")]
+    [InlineData("atMs", "9223372036854775807", "timestamp")]
+    public void Read_WithInvalidField_ReportsField(string field, string? value, string reason)
     {
         var reading = PoisonEventSerializer.Read(
             Changed(form => form[field] = value is null ? null : JsonNode.Parse(value)));
 
         Assert.Null(reading.Event);
-        Assert.StartsWith(reason, reading.Reason, StringComparison.Ordinal);
+        Assert.Contains(reason, reading.Reason, StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData("request", null, "It lacks the strike or the request")]
-    [InlineData("request", "\"abc\"", "It lacks the strike or the request")]
-    [InlineData("strike", null, "It lacks the strike or the request")]
-    public void Read_WhenAnAcquittalLacksAField_SaysWhich(string field, string? value, string reason)
+    [InlineData("request", null, "no valid request fingerprint")]
+    [InlineData("request", "\"abc\"", "no valid request fingerprint")]
+    [InlineData("strike", null, "no strike ID")]
+    public void Read_WhenAcquittalLacksField_ReportsField(string field, string? value, string reason)
     {
         var acquittal = PoisonGen.Acquit(200, 1, 2, 1, TimeSpan.FromMinutes(5));
         var reading = PoisonEventSerializer.Read(
             Changed(acquittal, form => form[field] = value is null ? null : JsonNode.Parse(value)));
 
         Assert.Null(reading.Event);
-        Assert.StartsWith(reason, reading.Reason, StringComparison.Ordinal);
+        Assert.Contains(reason, reading.Reason, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void Read_WhenAStrikesRequestIsNone_IsADeathThatNothingDisproves()
+    public void Read_WhenStrikeHasInvalidRequest_KeepsStrikeWithoutRequest()
     {
         var text = Changed(
             PoisonGen.Loss(1, 2, 1, TimeSpan.FromMinutes(4)), form => form["request"] = JsonNode.Parse("\"abc\""));
@@ -74,10 +74,10 @@ public sealed class PoisonEventSerializerTests
         Assert.Equal((CrashCause.Worker, null), (strike.Cause, strike.Request));
     }
 
-    // What builds before acquittals read and write: a strike has no request, and an acquittal is a kind that they pass
-    // over, as this one passes over those that it does not know (Read_WhenAFieldIsWrong_SaysWhich, kind).
+    // Builds without acquittal support write strikes without a request, and skip acquittals as an unknown event kind
+    // (see the "kind" case of Read_WithInvalidField_ReportsField).
     [Fact]
-    public void Write_OfALossAndItsAcquittal_IsWhatOlderBuildsCanTake()
+    public void Write_WithLossAndAcquittal_IsCompatibleWithOlderBuilds()
     {
         var (hash, build) = (2.ToString("x64", null), PoisonGen.Image(2).Text[65..]);
         var request = PoisonGen.Request(2, 1)!.Value.Text;
@@ -95,9 +95,9 @@ public sealed class PoisonEventSerializerTests
             "request", Encoding.UTF8.GetString(PoisonEventSerializer.Write(Strike)), StringComparison.Ordinal);
     }
 
-    // The same bytes as before, and a field that older builds pass over as this one does (Read_WhenAFieldIsNewer).
+    // The work kind only adds a field, which older builds ignore (see Read_WithUnknownField_IgnoresField).
     [Fact]
-    public void Write_OfAStrikeWithItsKindOfWork_IsWhatOlderBuildsCanTake()
+    public void Write_WithWorkKind_IsCompatibleWithOlderBuilds()
     {
         var (hash, build) = (2.ToString("x64", null), PoisonGen.Image(2).Text[65..]);
         var before = "{'v':1,'kind':'strike','id':'00000001-0000-0000-0000-000000000000',"
@@ -112,7 +112,7 @@ public sealed class PoisonEventSerializerTests
     [Theory]
     [InlineData(null)]
     [InlineData("a kind that is far too long to be one of ours")]
-    public void Read_WhenTheKindOfWorkIsMissingOrNone_IsAsAnOlderBuildToldIt(string? work)
+    public void Read_WithMissingOrInvalidWorkKind_OmitsWorkKind(string? work)
     {
         var read = PoisonEventSerializer.Read(Changed(form => form["work"] = work)).Event;
 
@@ -120,11 +120,11 @@ public sealed class PoisonEventSerializerTests
     }
 
     [Fact]
-    public void Read_WhateverTheBytes_NeverThrows() => Gen.Byte.Array[0, 300].Sample(bytes =>
+    public void Read_WithArbitraryBytes_NeverThrows() => Gen.Byte.Array[0, 300].Sample(bytes =>
         Assert.True(PoisonEventSerializer.Read(bytes) is { Event: null, Reason.Length: > 0 }));
 
     [Fact]
-    public void Write_WhenAWitnessHasALongName_Refuses()
+    public void Write_WhenEventExceedsSizeLimit_Throws()
     {
         var strike = ((PoisonEvent.Struck)Strike)
             .Strike with

@@ -3,7 +3,10 @@ using Millrace.Core.Poison;
 
 namespace Millrace.Core.Tests.Poison;
 
-/// <summary>Random logs of deaths: few fingerprints and tenants, so that strikes meet.</summary>
+/// <summary>
+/// Generates random poison ledger events. Uses few fingerprints and tenants, so that strikes often affect the same
+/// image or tenant.
+/// </summary>
 internal static class PoisonGen
 {
     public static DateTimeOffset Start { get; } = new(2026, 11, 24, 0, 0, 0, TimeSpan.Zero);
@@ -12,7 +15,7 @@ internal static class PoisonGen
 
     public static WorkKind Avifs { get; } = new("jpeg/avif");
 
-    /// <summary>Times within three days, most of them close together.</summary>
+    /// <summary>Times within a three-day period, mostly in the first hour.</summary>
     public static Gen<DateTimeOffset> Times { get; } = Gen.Frequency(
         (3, Gen.Int[0, 3_600_000]), (1, Gen.Int[0, 3 * 86_400_000])).Select(ms => Start.AddMilliseconds(ms));
 
@@ -28,7 +31,9 @@ internal static class PoisonGen
     private static Gen<PoisonEvent> Acquittals { get; } =
         Gen.Select(Gen.Int[200, 300], Gen.Int[0, 40], Gen.Int[0, 4], Gen.Int[1, 2], Times, Acquitted);
 
-    /// <summary>Without releases, which cut a log in two.</summary>
+    /// <summary>
+    /// Strikes and acquittals only. Releases are excluded because they make the order of events significant.
+    /// </summary>
     public static Gen<PoisonEvent> Unreleased { get; } = Gen.Frequency((2, Strikes), (3, Losses), (4, Acquittals));
 
     public static Gen<PoisonEvent> Events { get; } = Gen.Frequency(
@@ -36,7 +41,7 @@ internal static class PoisonGen
 
     public static Gen<PoisonEvent[]> Logs { get; } = Events.Array[0, 60];
 
-    /// <summary>What is asked of an image, from 1; 0 is none.</summary>
+    /// <summary>Returns the fingerprint of a numbered request for an image, or null if the number is 0.</summary>
     public static Fingerprint? Request(int image, int number) =>
         number == 0 ? null : Fingerprint.ForRequest(Hash(image), "kernel 1", $"width={number}");
 
@@ -49,7 +54,7 @@ internal static class PoisonGen
     public static PoisonEvent Strike(int id, int image, int tenant, TimeSpan after) =>
         Struck(id, image, tenant, CrashCause.Signal, 0, Start + after);
 
-    /// <summary>The same, told by a build that knows what kind of work it was.</summary>
+    /// <summary>Returns a copy of the strike with the given work kind.</summary>
     public static PoisonEvent By(PoisonEvent strike, WorkKind? work) =>
         new PoisonEvent.Struck(((PoisonEvent.Struck)strike).Strike with { Work = work });
 

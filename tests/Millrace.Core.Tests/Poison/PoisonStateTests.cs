@@ -15,7 +15,7 @@ public sealed class PoisonStateTests
     [InlineData(1, PoisonVerdict.Suspect)]
     [InlineData(2, PoisonVerdict.Quarantined)]
     [InlineData(3, PoisonVerdict.Quarantined)]
-    public void Judge_AfterStrikes_IsHarsher(int strikes, PoisonVerdict verdict)
+    public void GetVerdict_WithMoreStrikes_Escalates(int strikes, PoisonVerdict verdict)
     {
         var state = Fold(Enumerable.Range(0, strikes).Select(id => Strike(id, image: 1, tenant: id, Minute * id)));
 
@@ -24,7 +24,7 @@ public sealed class PoisonStateTests
     }
 
     [Fact]
-    public void Judge_OfTwoFingerprints_IsTheWorse()
+    public void GetVerdict_WithTwoFingerprints_ReturnsWorseVerdict()
     {
         var state = Fold([Strike(1, 1, 1, Minute), Strike(2, 1, 2, Minute), Strike(3, 2, 3, Minute)]);
 
@@ -34,7 +34,7 @@ public sealed class PoisonStateTests
     }
 
     [Fact]
-    public void Judge_WhenAStrikeIsOld_DoesNotCountIt()
+    public void GetVerdict_WhenStrikeHasExpired_IgnoresStrike()
     {
         var state = Fold([Strike(1, 1, 1, TimeSpan.Zero), Strike(2, 1, 1, Minute)]);
 
@@ -44,7 +44,7 @@ public sealed class PoisonStateTests
     }
 
     [Fact]
-    public void Judge_WhenATenantSpendsItsBudget_SuspectsAllItsWorkUntilItIsQuiet()
+    public void GetVerdict_WhenTenantExceedsBudget_SuspectsAllWorkUntilCrashesStop()
     {
         var deaths = Enumerable.Range(0, 6).Select(id => Strike(id, image: id, tenant: 1, Minute * id)).ToList();
 
@@ -55,7 +55,7 @@ public sealed class PoisonStateTests
     }
 
     [Fact]
-    public void Judge_WhenOneKindOfWorkSpendsATenantsBudget_SuspectsThatKindAlone()
+    public void GetVerdict_WhenOneWorkKindExceedsBudget_SuspectsOnlyThatKind()
     {
         var deaths = Enumerable.Range(0, 6)
             .Select(id => By(Strike(id, image: id, tenant: 1, Minute), id == 5 ? Thumbnails : Avifs)).ToList();
@@ -67,7 +67,7 @@ public sealed class PoisonStateTests
     }
 
     [Fact]
-    public void Judge_AfterDeathsThatNoWorkIsToBlameFor_LeavesTheTenantItsBudget()
+    public void GetVerdict_AfterCrashesWithoutWorkKind_DoesNotChargeTenant()
     {
         var deaths = Enumerable.Range(0, 20)
             .Select(id => By(Strike(id, image: id, tenant: 1, Minute), WorkKind.None)).ToList();
@@ -77,7 +77,7 @@ public sealed class PoisonStateTests
     }
 
     [Fact]
-    public void Judge_WhenATenantPastItsBudgetGoesOn_SuspectsItStill()
+    public void GetVerdict_WhenCrashesContinueAfterBudget_StaysSuspect()
     {
         var burst = Enumerable.Range(0, 6).Select(id => Strike(id, image: id, tenant: 1, TimeSpan.Zero));
         var slow = Enumerable.Range(1, 20).Select(n => Strike(100 + n, image: 100 + n, tenant: 1, Minute * 9 * n));
@@ -86,7 +86,7 @@ public sealed class PoisonStateTests
     }
 
     [Fact]
-    public void Judge_WhenDeathsAreApart_LeavesTheTenantItsBudget()
+    public void GetVerdict_WhenCrashesAreInfrequent_StaysWithinBudget()
     {
         var deaths = Enumerable.Range(0, 50).Select(id => Strike(id, image: id, tenant: 1, Minute * 3 * id));
 
@@ -94,7 +94,7 @@ public sealed class PoisonStateTests
     }
 
     [Fact]
-    public void Apply_WhenTheSameEventComesAgain_CountsItOnce()
+    public void Apply_WithDuplicateEvent_CountsEventOnce()
     {
         var once = Fold([Strike(1, 1, 1, Minute)]);
 
@@ -103,7 +103,7 @@ public sealed class PoisonStateTests
     }
 
     [Fact]
-    public void Apply_WhenReleased_ForgetsTheStrikesAndNotTheTenantsBudget()
+    public void Apply_WithRelease_ClearsStrikesButNotTenantBudget()
     {
         var deaths = Enumerable.Range(0, 6).Select(id => Strike(id, image: 1, tenant: 1, Minute));
         var state = Fold([.. deaths, Release(100, image: 1, Minute * 2)]);
@@ -114,7 +114,7 @@ public sealed class PoisonStateTests
     }
 
     [Fact]
-    public void Apply_WhenAStrikeFollowsItsRelease_CountsFromAnew()
+    public void Apply_WithStrikeAfterRelease_RestartsCount()
     {
         var state = Fold(
             [Strike(1, 1, 1, Minute), Strike(2, 1, 1, Minute), Release(100, 1, Minute), Strike(3, 1, 1, Minute)]);
@@ -123,7 +123,7 @@ public sealed class PoisonStateTests
     }
 
     [Fact]
-    public void Apply_WhenMoreAreStruckThanAreRemembered_ForgetsTheOldest()
+    public void Apply_WhenCapacityIsExceeded_EvictsOldest()
     {
         var rules = Rules with { FingerprintsMax = 3, TenantsMax = 2, EventsMax = 4, TenantDeaths = 0 };
         var state = new PoisonState(rules);
@@ -139,7 +139,7 @@ public sealed class PoisonStateTests
     }
 
     [Fact]
-    public void Apply_WhenAFingerprintIsStruckAgain_IsTheLastToBeForgotten()
+    public void Apply_WithRepeatedStrike_EvictsFingerprintLast()
     {
         var state = new PoisonState(Rules with { FingerprintsMax = 2 });
 
@@ -150,7 +150,7 @@ public sealed class PoisonStateTests
     }
 
     [Fact]
-    public void List_OfAllThatCounts_IsLatestFirstWithItsLatestStrike()
+    public void List_ReturnsNewestFirstWithLatestStrike()
     {
         var state = Fold([Strike(1, 1, 1, Minute * 2), Strike(2, 1, 2, Minute), Strike(3, 2, 3, Minute * 3)]);
 
@@ -164,7 +164,7 @@ public sealed class PoisonStateTests
     }
 
     [Fact]
-    public void StrikesOf_WhateverTheLog_AreThoseSinceTheReleaseThatCountAndAreNotLifted() =>
+    public void CountStrikes_WithAnyLog_ExcludesReleasedExpiredAndLiftedStrikes() =>
         Gen.Select(Logs, Gen.Int[0, 4], Times).Sample((log, image, now) =>
         {
             var told = log.DistinctBy(happened => happened.EventId).ToList();
@@ -183,9 +183,9 @@ public sealed class PoisonStateTests
         });
 
     [Fact]
-    public void Fold_WhereverItIsCutAndRead_IsEqual() => Gen.Select(Logs, Times).Sample((log, now) =>
+    public void Apply_WithReplayedEvents_ProducesSameState() => Gen.Select(Logs, Times).Sample((log, now) =>
     {
-        // Another machine has read some events twice, and judges in between, which changes nothing.
+        // Simulates another machine that reads each event twice and queries verdicts in between.
         var other = new PoisonState(Rules);
         foreach (var happened in log)
         {
@@ -199,9 +199,9 @@ public sealed class PoisonStateTests
     });
 
     [Fact]
-    public void Fold_WithoutWhatNoLongerCounts_JudgesTheSame() => Gen.Select(Logs, Times).Sample((log, now) =>
+    public void Apply_WithoutExpiredEvents_ProducesSameState() => Gen.Select(Logs, Times).Sample((log, now) =>
     {
-        // A release stays while it has strikes to undo that count: witnesses' clocks differ.
+        // Clocks differ between machines, so an expired release is kept while it cancels unexpired strikes.
         var told = Dated(log.DistinctBy(happened => happened.EventId)).ToArray();
         var kept = told.Where((item, i) => item.Time > now - Rules.EventLifetime
             || (item is PoisonEvent.Released && told.Take(i).Any(before =>
@@ -212,7 +212,7 @@ public sealed class PoisonStateTests
         Assert.Equal(all.List(now), pruned.List(now));
     });
 
-    // As acquittals are made: not before what they lift.
+    // Moves each acquittal to no earlier than the strike it lifts, as the product does.
     private static IEnumerable<PoisonEvent> Dated(IEnumerable<PoisonEvent> log)
     {
         var times = log.OfType<PoisonEvent.Struck>().ToDictionary(struck => struck.EventId, struck => struck.Time);

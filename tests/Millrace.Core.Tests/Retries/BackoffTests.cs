@@ -8,7 +8,7 @@ public sealed class BackoffTests
     private static readonly TimeSpan Longest = TimeSpan.FromSeconds(1);
 
     [Fact]
-    public void Next_AfterEachFailure_IsTwiceAsLongUpToTheLongest()
+    public void Next_AfterEachFailure_DoublesUpToMaximum()
     {
         var backoff = new Backoff(First, Longest);
 
@@ -23,15 +23,15 @@ public sealed class BackoffTests
     [InlineData(0, 100)]
     [InlineData(3, 400)]
     [InlineData(int.MaxValue, 1000)]
-    public void After_AnyNumberOfFailures_IsWithinBoth(int failures, int milliseconds) =>
+    public void ComputeDelay_WithAnyFailureCount_StaysWithinBounds(int failures, int milliseconds) =>
         Assert.Equal(TimeSpan.FromMilliseconds(milliseconds), Backoff.ComputeDelay(First, failures, Longest));
 
     [Fact]
-    public void After_WithNoLongest_DoesNotOverflow() =>
+    public void ComputeDelay_WithoutMaximum_DoesNotOverflow() =>
         Assert.Equal(TimeSpan.MaxValue, Backoff.ComputeDelay(TimeSpan.FromDays(1), int.MaxValue, TimeSpan.MaxValue));
 
     [Fact]
-    public void Jitter_OfManyWaits_StaysWithinItsRangeAndUsesIt()
+    public void Jitter_WithManySamples_CoversRangeWithoutExceedingIt()
     {
         var jitter = new Jitter(new Random(1));
 

@@ -9,7 +9,7 @@ public sealed class StoreRetryPolicyTests
     private int _retried;
 
     [Fact]
-    public async Task Run_AfterPassingFailures_GivesTheAnswerOfTheLastTry()
+    public async Task RunAsync_AfterTransientFailures_ReturnsResultOfLastAttempt()
     {
         var answer = await Retries().RunAsync(
             "ask", (number, _) => number < TriesMax ? throw new TimeoutException() : Task.FromResult(number),
@@ -21,16 +21,16 @@ public sealed class StoreRetryPolicyTests
     [Theory]
     [InlineData(int.MaxValue, TriesMax)]
     [InlineData(1, 1)]
-    public async Task Run_ThatFailsEachTime_EndsWithTheJudgedFailure(int triesMax, int tries)
+    public async Task RunAsync_WhenAllAttemptsFail_ThrowsClassifiedException(int triesMax, int tries)
     {
         var failure = await Assert.ThrowsAsync<IOException>(() => Retries().RunAsync<int>(
             "ask", (_, _) => throw new TimeoutException(), triesMax, TestContext.Current.CancellationToken));
 
-        Assert.Equal(("It cannot ask.", tries - 1), (failure.Message, _retried));
+        Assert.Equal(("Operation 'ask' failed.", tries - 1), (failure.Message, _retried));
     }
 
     [Fact]
-    public async Task Run_ThatIsRefused_IsNotTriedAgain()
+    public async Task RunAsync_WithPermanentFailure_DoesNotRetry()
     {
         await Assert.ThrowsAsync<IOException>(() => Retries().RunAsync<int>(
             "ask", _ => throw new UnauthorizedAccessException(), TestContext.Current.CancellationToken));
@@ -39,7 +39,7 @@ public sealed class StoreRetryPolicyTests
     }
 
     [Fact]
-    public async Task Run_WithABug_ThrowsItAsItIs()
+    public async Task RunAsync_WithUnexpectedException_RethrowsUnchanged()
     {
         await Assert.ThrowsAsync<InvalidOperationException>(() => Retries().RunAsync<int>(
             "ask", _ => throw new InvalidOperationException(), TestContext.Current.CancellationToken));
@@ -48,7 +48,7 @@ public sealed class StoreRetryPolicyTests
     }
 
     [Fact]
-    public async Task Run_ThatGetsOnBitByBit_IsTriedMoreOftenThanOneThatDoesNot()
+    public async Task RunAsync_WhileMakingProgress_ContinuesPastAttemptLimit()
     {
         var left = 2 * TriesMax;
 
@@ -62,7 +62,7 @@ public sealed class StoreRetryPolicyTests
     }
 
     [Fact]
-    public async Task Run_InSilence_EndsEachTry()
+    public async Task RunAsync_WhenIdleTimeoutElapses_CancelsEachAttempt()
     {
         await Assert.ThrowsAsync<IOException>(() => Retries(TimeSpan.FromMilliseconds(1)).RunAsync<int>(
             "ask",
@@ -77,7 +77,7 @@ public sealed class StoreRetryPolicyTests
     }
 
     [Fact]
-    public async Task Run_ThatItsCallerAbandons_IsCancelled()
+    public async Task RunAsync_WhenCallerCancels_DoesNotRetry()
     {
         using var caller = new CancellationTokenSource();
 
@@ -100,5 +100,6 @@ public sealed class StoreRetryPolicyTests
 
     private static AttemptFailure? Judge(string what, Exception exception) => exception is InvalidOperationException
         ? null
-        : new AttemptFailure(new IOException($"It cannot {what}."), exception is not UnauthorizedAccessException);
+        : new AttemptFailure(
+            new IOException($"Operation '{what}' failed."), exception is not UnauthorizedAccessException);
 }

@@ -8,7 +8,7 @@ public sealed class LaneSchedulerTests
     private static readonly bool[] All = [true, true, true];
 
     [Fact]
-    public void Choose_WhenAllWait_GivesEachItsShare()
+    public void Choose_WhenAllLanesAreWaiting_FollowsWeights()
     {
         var counts = Count(All, turns: 1600);
 
@@ -16,16 +16,16 @@ public sealed class LaneSchedulerTests
     }
 
     [Fact]
-    public void Choose_WhenOnlySlowWorkWaits_TakesBoth() =>
+    public void Choose_WhenOnlySlowLanesAreWaiting_ServesBoth() =>
         Assert.Equal([0, 300, 100], Count([false, true, true], 400));
 
     [Fact]
-    public void Choose_WhenWebhooksAreTakenAlone_KeepsNoPlaceFromThem() =>
+    public void Choose_WhenOnlyWebhooksAreWaiting_ReservesNoSlot() =>
         Assert.Equal(
             Lane.Webhook, new LaneScheduler().Choose([false, false, false, true], slowHeld: 1, places: 2).Lane);
 
     [Fact]
-    public void Choose_WhenALaneWasIdle_GetsNoMoreThanItsShareAfterwards()
+    public void Choose_AfterLaneWasIdle_DoesNotExceedItsWeight()
     {
         var turns = new LaneScheduler();
         for (var i = 0; i < 1000; i++) turns = turns.Choose([true, false, false], 0, 4).Next;
@@ -46,11 +46,11 @@ public sealed class LaneSchedulerTests
     [InlineData(2, 1, false)]
     [InlineData(3, 1, true)]
     [InlineData(3, 2, false)]
-    public void Choose_SlowWork_LeavesAPlaceForQuickWork(int places, int slowHeld, bool taken) =>
+    public void Choose_WithSlowWork_ReservesSlotForInteractiveWork(int places, int slowHeld, bool taken) =>
         Assert.Equal(taken, new LaneScheduler().Choose([false, true, true], slowHeld, places).Lane is not null);
 
     [Fact]
-    public void Choose_WhateverWaits_TakesAWaitingLaneAndStarvesNone() =>
+    public void Choose_WithAnyHistory_PicksWaitingLaneAndStarvesNone() =>
         Gen.Bool.Array[4].Array[1, 200].Sample(history =>
         {
             var turns = new LaneScheduler();

@@ -16,7 +16,7 @@ public sealed class LaneSelectorTests
     [InlineData(ImageFormat.Gif, 400, 300, 2, "width=300", Lane.Heavy)]
     [InlineData(ImageFormat.Gif, 400, 300, 2, "width=300&frames=1", Lane.Interactive)]
     [InlineData(ImageFormat.Gif, 400, 300, 2, "width=300&format=png", Lane.Interactive)]
-    public void Of_AnImage_IsTheLaneOfItsWork(
+    public void SelectLane_DependsOnConversionCost(
         ImageFormat format, int width, int height, int frames, string query, Lane lane)
     {
         var transform = TransformParser.Parse(query).Transform!;
@@ -34,7 +34,7 @@ public sealed class LaneSelectorTests
     [InlineData(ImageFormat.Jpeg, 400, 300, 1, "width=300&format=avif", false)]
     [InlineData(ImageFormat.Gif, 400, 300, 2, "width=300", false)]
     [InlineData(ImageFormat.Gif, 400, 300, 2, "width=300&frames=1", true)]
-    public void IsBrief_OfAnImage_IsWhatItsPixelsAndItsResultsSay(
+    public void IsBrief_DependsOnSourceAndOutputSize(
         ImageFormat format, int width, int height, int frames, string query, bool isBrief)
     {
         var transform = TransformParser.Parse(query).Transform!;
@@ -45,7 +45,7 @@ public sealed class LaneSelectorTests
     [Theory]
     [InlineData(4000, 300)]
     [InlineData(300, 4000)]
-    public void IsBrief_OfASideWithoutTheOther_CountsTheImageTurnedToo(int width, int height)
+    public void IsBrief_WithOnlyWidth_ConsidersBothOrientations(int width, int height)
     {
         var transform = TransformParser.Parse("width=1000&enlarge=true").Transform!;
 

@@ -8,7 +8,7 @@ public sealed class LeaseCreditTests
     [InlineData(5, 5)]
     [InlineData(0, 1)]
     [InlineData(-3, 1)]
-    public void Tickets_WhateverIsSet_AreAtLeastOne(int set, int tickets)
+    public void Tickets_WithAnyValue_IsAtLeastOne(int set, int tickets)
     {
         var credit = new LeaseCredit(set);
         var changed = new LeaseCredit(9) { Tickets = set };
@@ -17,7 +17,7 @@ public sealed class LeaseCreditTests
     }
 
     [Fact]
-    public void Watch_UntilDisposed_IsToldOfEachChange()
+    public void Watch_UntilDisposed_ReportsEachChange()
     {
         var credit = new LeaseCredit(1);
         var seen = new List<int>();

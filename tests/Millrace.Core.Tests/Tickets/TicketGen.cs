@@ -3,7 +3,7 @@ using Millrace.Core.Tickets;
 
 namespace Millrace.Core.Tests.Tickets;
 
-/// <summary>Random tickets.</summary>
+/// <summary>Generates random tickets.</summary>
 internal static class TicketGen
 {
     private static readonly Gen<string> Hash = Gen.Byte.Array[32].Select(Convert.ToHexStringLower);

@@ -8,7 +8,7 @@ namespace Millrace.Core.Tests.Tickets;
 public sealed class TicketSerializerTests
 {
     [Fact]
-    public void Read_WhatWasWritten_IsEqual() => TicketGen.Tickets.Sample(ticket =>
+    public void Read_AfterWrite_RoundTrips() => TicketGen.Tickets.Sample(ticket =>
     {
         var reading = TicketSerializer.Read(TicketSerializer.Write(ticket));
 
@@ -17,21 +17,21 @@ public sealed class TicketSerializerTests
     });
 
     [Fact]
-    public void Write_AnOrdinaryTicket_IsAtMostAKilobyte() => TicketGen.Tickets.Sample(ticket =>
+    public void Write_WithTypicalTicket_FitsInOneKilobyte() => TicketGen.Tickets.Sample(ticket =>
         Assert.InRange(TicketSerializer.Write(ticket).Length, 1, 1024));
 
     [Fact]
-    public void Write_WhenNobodyCouldWorkOnIt_Throws()
+    public void Write_WithInvalidTicket_Throws()
     {
         var ticket = TicketGen.Tickets.Single() with { Deadline = default };
 
         var refused = Assert.Throws<ArgumentException>(() => TicketSerializer.Write(ticket));
 
-        Assert.Equal("Its deadline is no time.", refused.Message);
+        Assert.Contains("deadline is out of range", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void Read_WhenAFieldIsNewer_CarriesIt()
+    public void Read_WithUnknownField_PreservesField()
     {
         var text = Changed(form => form["colour"] = new JsonObject { ["of"] = "tomorrow" });
 
@@ -41,39 +41,39 @@ public sealed class TicketSerializerTests
     }
 
     [Theory]
-    [InlineData("v", "2", "Its version is 2")]
-    [InlineData("v", null, "Its version is missing")]
-    [InlineData("id", null, "It lacks an id")]
-    [InlineData("id", "\"x\"", "It is no ticket")]
-    [InlineData("tenant", "\"\"", "It lacks an id, a tenant")]
-    [InlineData("transform", null, "It lacks an id, a tenant, a transform")]
-    [InlineData("source", null, "It lacks an id, a tenant, a transform or a source")]
-    [InlineData("lane", "9", "Its lane 9 is unknown")]
-    [InlineData("cell", "-1", "Its cell is missing or negative")]
-    [InlineData("sha256", "\"ABC\"", "Its sha256 is not")]
-    [InlineData("attempt", "0", "A count in it is negative")]
-    [InlineData("deadlineMs", "9223372036854775807", "Its deadline is no time")]
-    [InlineData("remainingMs", "-5", "Its deadline is no time")]
-    public void Read_WhenAFieldIsWrong_SaysWhich(string field, string? value, string reason)
+    [InlineData("v", "2", "version is 2")]
+    [InlineData("v", null, "version is missing")]
+    [InlineData("id", null, "'id'")]
+    [InlineData("id", "\"x\"", "not a valid ticket")]
+    [InlineData("tenant", "\"\"", "'tenant'")]
+    [InlineData("transform", null, "'transform'")]
+    [InlineData("source", null, "'source'")]
+    [InlineData("lane", "9", "lane '9' is unknown")]
+    [InlineData("cell", "-1", "cell is missing or negative")]
+    [InlineData("sha256", "\"ABC\"", "'sha256'")]
+    [InlineData("attempt", "0", "'attempt'")]
+    [InlineData("deadlineMs", "9223372036854775807", "deadline is out of range")]
+    [InlineData("remainingMs", "-5", "deadline is out of range")]
+    public void Read_WithInvalidField_ReportsField(string field, string? value, string reason)
     {
         var text = Changed(form => form[field] = value is null ? null : JsonNode.Parse(value));
 
         var reading = TicketSerializer.Read(text);
 
         Assert.Null(reading.Ticket);
-        Assert.StartsWith(reason, reading.Reason, StringComparison.Ordinal);
+        Assert.Contains(reason, reading.Reason, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void Read_WhateverTheBytes_NeverThrows() => Gen.Byte.Array[0, 300].Sample(bytes =>
+    public void Read_WithArbitraryBytes_NeverThrows() => Gen.Byte.Array[0, 300].Sample(bytes =>
         Assert.True(TicketSerializer.Read(bytes) is { Ticket: null, Reason.Length: > 0 }));
 
     [Fact]
-    public void Read_WhenItIsTooLong_IsRefused()
+    public void Read_WhenTooLong_IsRejected()
     {
         var text = Changed(form => form["x"] = new string('x', TicketSerializer.BytesMax));
 
-        Assert.Contains("at most", TicketSerializer.Read(text).Reason, StringComparison.Ordinal);
+        Assert.Contains("the limit is", TicketSerializer.Read(text).Reason, StringComparison.Ordinal);
     }
 
     private static byte[] Changed(Action<JsonNode> change)

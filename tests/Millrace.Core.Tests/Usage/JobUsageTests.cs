@@ -14,7 +14,7 @@ public sealed class JobUsageTests
     private static readonly string Hash = new('0', 64);
 
     [Fact]
-    public void Of_AJobWithResults_SumsThemAndIsBillable()
+    public void CreateRecord_WithResults_SumsResultsAndIsBillable()
     {
         var job = Job(new(ImageFormat.Jpeg, 400, 300), "width=10&format=webp", "width=20&format=avif");
 
@@ -29,7 +29,7 @@ public sealed class JobUsageTests
     }
 
     [Fact]
-    public void Of_AJobOfOneAvifAndThreeJpegs_CountsEachResultAsWhatItIs()
+    public void CreateRecord_WithMixedFormats_CountsEachResultInItsClass()
     {
         var job = Job(
             new(ImageFormat.Jpeg, 400, 300), "width=10&format=avif", "width=10&format=jpeg", "width=20&format=jpeg",
@@ -46,7 +46,7 @@ public sealed class JobUsageTests
     }
 
     [Fact]
-    public void Of_AJobOfOneClass_IsTheRecordThatEarlierBuildsWrite()
+    public void CreateRecord_WithOneClass_MatchesRecordOfOlderBuilds()
     {
         var job = Job(new(ImageFormat.Jpeg, 400, 300), "width=10&format=avif", "width=20&format=avif");
 
@@ -58,7 +58,7 @@ public sealed class JobUsageTests
     }
 
     [Fact]
-    public void Of_AJobThatExpired_IsNotBillable()
+    public void CreateRecord_WhenJobExpired_IsNotBillable()
     {
         var job = Job(new(ImageFormat.Jpeg, 4, 3), "width=2");
         var failure = new JobFailure(ConversionFailure.NotWorkedOn, "");
@@ -71,7 +71,7 @@ public sealed class JobUsageTests
     }
 
     [Fact]
-    public void Of_AJobWhoseAvifFailed_CountsOnlyWhatWasMade()
+    public void CreateRecord_WhenOneTransformFailed_CountsOnlyResults()
     {
         var job = Job(new(ImageFormat.Jpeg, 400, 300), "width=10&format=webp", "width=20&format=avif");
 
@@ -81,7 +81,7 @@ public sealed class JobUsageTests
     }
 
     [Fact]
-    public void Of_AnAnimation_CountsAllFramesThatWereUsed()
+    public void CreateRecord_WithAnimation_CountsAllUsedFrames()
     {
         var job = Job(new(ImageFormat.Gif, 10, 10, Frames: 7), "width=5&format=gif", "width=5&format=jpeg");
 
@@ -92,7 +92,7 @@ public sealed class JobUsageTests
     }
 
     [Fact]
-    public void Of_AJobThatFailed_IsNotBillable()
+    public void CreateRecord_WhenJobFailed_IsNotBillable()
     {
         var usage = JobUsage.CreateRecord(Job(new(ImageFormat.Jpeg, 4, 3), "width=2"), Ended(Failed("t0")));
 
@@ -100,7 +100,7 @@ public sealed class JobUsageTests
     }
 
     [Fact]
-    public void Of_ACancelledJob_IsNotBillable()
+    public void CreateRecord_WhenJobWasCanceled_IsNotBillable()
     {
         var job = Job(new(ImageFormat.Jpeg, 4, 3), "width=2");
 
@@ -110,7 +110,7 @@ public sealed class JobUsageTests
     }
 
     [Fact]
-    public void Of_TheSameTwice_IsTheSameRecordInWholeMilliseconds()
+    public void CreateRecord_IsDeterministicAndTruncatesToMilliseconds()
     {
         var job = Job(new(ImageFormat.Jpeg, 4, 3), "width=2");
         var outcome = Ended(Made("t0", ImageFormat.Jpeg, 9)) with { FinishedAt = Noon.AddTicks(12_345) };

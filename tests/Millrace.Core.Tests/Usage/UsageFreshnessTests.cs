@@ -7,7 +7,7 @@ public sealed class UsageFreshnessTests
     private static readonly DateTimeOffset Now = new(2026, 11, 25, 12, 0, 0, TimeSpan.Zero);
 
     [Fact]
-    public void Of_NoEpochs_KnowsNothing()
+    public void Compute_WithoutEpochs_ReturnsNoTime()
     {
         var freshness = UsageFreshness.Compute([], Now);
 
@@ -16,7 +16,7 @@ public sealed class UsageFreshnessTests
     }
 
     [Fact]
-    public void Of_SeveralRecorders_IsCompleteUntilTheFurthestBehind()
+    public void Compute_WithSeveralRecorders_UsesSlowestRecorder()
     {
         var freshness = UsageFreshness.Compute(
             [Epoch("a", 1, -10), Epoch("b", 1, -30), Epoch("c", 1, -300, hasEnded: true)], Now);
@@ -26,7 +26,7 @@ public sealed class UsageFreshnessTests
     }
 
     [Fact]
-    public void Of_ARecorderWithTwoEpochs_GoesByTheOneThatIsBehind()
+    public void Compute_WithTwoEpochsOfOneRecorder_UsesSlowerEpoch()
     {
         var freshness = UsageFreshness.Compute([Epoch("a", 2, -10), Epoch("a", 1, -600), Epoch("b", 1, -900)], Now);
 
@@ -37,7 +37,7 @@ public sealed class UsageFreshnessTests
     }
 
     [Fact]
-    public void Of_EndedEpochsAlone_IsCompleteUntilTheLastOfThem()
+    public void Compute_WithOnlyEndedEpochs_UsesLatestEpoch()
     {
         var freshness = UsageFreshness.Compute(
             [Epoch("a", 1, -90, hasEnded: true), Epoch("a", 2, -60, hasEnded: true)], Now);
@@ -46,7 +46,7 @@ public sealed class UsageFreshnessTests
     }
 
     [Fact]
-    public void Of_VeryManyBehind_NamesSome()
+    public void Compute_WithManyLaggingRecorders_LimitsList()
     {
         var freshness = UsageFreshness.Compute(Enumerable.Range(1, 300).Select(i => Epoch($"e{i}", 1, -60 - i)), Now);
 

@@ -13,7 +13,7 @@ public sealed class UsagePeriodsTests
     [InlineData("2026-11-25T12:34:56+02:00", UsageGranularity.Hour, "2026-11-25T10:00Z", "2026-11-25T11:00Z")]
     [InlineData("2024-02-28T23:59:59Z", UsageGranularity.Day, "2024-02-28T00:00Z", "2024-02-29T00:00Z")]
     [InlineData("2026-12-31T00:00:00Z", UsageGranularity.Day, "2026-12-31T00:00Z", "2026-12-31T00:00Z")]
-    public void FloorAndCeiling_OfATime_AreTheEndsOfItsPeriod(
+    public void FloorAndCeiling_ReturnPeriodBoundaries(
         string at, UsageGranularity granularity, string floor, string ceiling)
     {
         Assert.Equal(Time(floor), UsagePeriods.Floor(Time(at), granularity.Length()));
@@ -21,7 +21,7 @@ public sealed class UsagePeriodsTests
     }
 
     [Fact]
-    public Task Fold_OfAnyMinutes_KeepsTheirSumAndTheirOrder() => Gen
+    public Task AggregateAsync_WithAnyMinutes_PreservesTotalsAndOrder() => Gen
         .Select(Gen.Int[0, 3_000], Gen.Int[0, 2], Gen.Int[0, 2], Gen.Long[0, 1_000_000])
         .Array[0, 60].SampleAsync(async minutes =>
         {
@@ -39,7 +39,7 @@ public sealed class UsagePeriodsTests
         }, iter: 200);
 
     [Fact]
-    public void Add_OfMoreThanCanBeTold_IsNotTold() => Assert.Throws<OverflowException>(() => UsagePeriods.Add(
+    public void Add_OnOverflow_Throws() => Assert.Throws<OverflowException>(() => UsagePeriods.Add(
         Sum(0, Lane.Bulk, UsageClass.Avif, long.MaxValue), Sum(0, Lane.Bulk, UsageClass.Avif, 1)));
 
     private static DateTimeOffset Time(string text) =>

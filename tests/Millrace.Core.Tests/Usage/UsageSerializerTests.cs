@@ -24,11 +24,11 @@ public sealed class UsageSerializerTests
     };
 
     [Fact]
-    public void ReadManifest_WhatWasWritten_IsEqual() =>
+    public void ReadManifest_AfterWrite_RoundTrips() =>
         Assert.Equal(Manifest, UsageSerializer.ReadManifest(UsageSerializer.Write(Manifest)).Value);
 
     [Fact]
-    public void ReadEpoch_WhatWasWritten_IsEqual()
+    public void ReadEpoch_AfterWrite_RoundTrips()
     {
         var epoch = new UsageEpoch("edge-1", 17, Noon, 900, Noon.AddHours(1), HasEnded: true)
         {
@@ -39,7 +39,7 @@ public sealed class UsageSerializerTests
     }
 
     [Fact]
-    public void Read_WhateverTheBytes_NeverThrows() => Gen.Byte.Array[0, 300].Sample(bytes =>
+    public void Read_WithArbitraryBytes_NeverThrows() => Gen.Byte.Array[0, 300].Sample(bytes =>
     {
         Assert.Null(UsageSerializer.ReadManifest(bytes).Value);
         Assert.NotEmpty(UsageSerializer.ReadEpoch(bytes).Reason);
@@ -49,7 +49,7 @@ public sealed class UsageSerializerTests
     [InlineData("""{"v":1}""")]
     [InlineData("""{"v":2,"manifest":null}""")]
     [InlineData("null")]
-    public void ReadManifest_WhenItIsNone_SaysWhy(string text)
+    public void ReadManifest_WhenInvalid_ReturnsReason(string text)
     {
         var (manifest, reason) = UsageSerializer.ReadManifest(Encoding.UTF8.GetBytes(text));
 
@@ -58,6 +58,6 @@ public sealed class UsageSerializerTests
     }
 
     [Fact]
-    public void ReadManifest_WhenItsRangeIsTurned_IsRefused() =>
+    public void ReadManifest_WithReversedRange_IsRejected() =>
         Assert.Null(UsageSerializer.ReadManifest(UsageSerializer.Write(Manifest with { First = 901 })).Value);
 }

@@ -29,7 +29,7 @@ public sealed class WebhookDirectoryTests
     [InlineData("https://hooks.acme.example/millrace/a?b=c", "main", "https://hooks.acme.example/millrace/a?b=c")]
     [InlineData("https://hooks.acme.example/millrace/deep/x", "deep", "https://hooks.acme.example/millrace/deep/x")]
     [InlineData("https://hooks.acme.example/q?key=1", "query", "https://hooks.acme.example/q?key=1")]
-    public void Find_AnEndpointOrWhatLiesBelowIt_GivesIt(string webhook, string name, string url)
+    public void Find_WithEndpointNameOrUrlUnderEndpoint_ReturnsEndpoint(string webhook, string name, string url)
     {
         var choice = Directory.Find("acme", webhook, Rules);
 
@@ -50,7 +50,7 @@ public sealed class WebhookDirectoryTests
     [InlineData("https://hooks.acme.example.evil.example/millrace")]
     [InlineData("https://u@hooks.acme.example/millrace")]
     [InlineData("http://hooks.acme.example/millrace")]
-    public void Find_AnythingElse_IsRefusedWithASentence(string webhook)
+    public void Find_WithUnknownNameOrUrl_ReturnsError(string webhook)
     {
         var choice = Directory.Find("acme", webhook, Rules);
 
@@ -59,7 +59,7 @@ public sealed class WebhookDirectoryTests
     }
 
     [Fact]
-    public void Find_InWhatManagementTells_GivesItWithItsEvents()
+    public void Find_WithEndpointFromManagement_ReturnsSubscribedEvents()
     {
         var directory = WebhookDirectory.Create(
             "acme", [new TenantEndpoint("main", "https://hooks.acme.example/", ["job.failed"], [])], Rules);
@@ -71,7 +71,7 @@ public sealed class WebhookDirectoryTests
     }
 
     [Fact]
-    public void Find_AnEndpointOfManagementThatMayNotBeDialled_SaysSo()
+    public void Find_WhenEndpointUrlIsForbidden_ReturnsError()
     {
         var directory = WebhookDirectory.Create(
             "acme", [new TenantEndpoint("main", "https://10.0.0.1/", [], [])], Rules);
@@ -80,11 +80,11 @@ public sealed class WebhookDirectoryTests
 
         Assert.Null(choice.Endpoint);
         Assert.StartsWith(
-            "The URL of the webhook endpoint 'main' is refused.", choice.Refusal, StringComparison.Ordinal);
+            "The URL of the webhook endpoint 'main' is not allowed.", choice.Refusal, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void Failures_OfWhatIsWrong_NamePlaceAndFieldAndNoSecret()
+    public void Validate_WithInvalidSettings_NamesSettingsWithoutLeakingSecrets()
     {
         var settings = new WebhookSettings
         {

@@ -24,7 +24,7 @@ public sealed class WebhookRulesTests
     [InlineData(410, WebhookResult.Gone)]
     [InlineData(429, WebhookResult.Failed)]
     [InlineData(500, WebhookResult.Failed)]
-    public void Verdict_OfAStatus_IsAsStandardWebhooksHasIt(int status, WebhookResult result) =>
+    public void FromResponse_WithStatus_FollowsStandardWebhooks(int status, WebhookResult result) =>
         Assert.Equal(new WebhookVerdict(result, null), WebhookVerdict.FromResponse(status, null));
 
     [Theory]
@@ -33,11 +33,11 @@ public sealed class WebhookRulesTests
     [InlineData(503, 90_000, 3600)]
     [InlineData(503, -5, null)]
     [InlineData(500, 60, null)]
-    public void Verdict_WithRetryAfter_HearsItWithinBounds(int status, int seconds, int? wait) => Assert.Equal(
+    public void FromResponse_WithRetryAfter_ClampsDelay(int status, int seconds, int? wait) => Assert.Equal(
         wait, (int?)WebhookVerdict.FromResponse(status, TimeSpan.FromSeconds(seconds)).Wait?.TotalSeconds);
 
     [Fact]
-    public void Retries_WithoutChance_AreTheSchedule()
+    public void GetDelay_WithoutJitter_FollowsSchedule()
     {
         var tries = Enumerable.Range(1, WebhookRetries.AttemptsMax);
 
@@ -52,7 +52,7 @@ public sealed class WebhookRulesTests
     }
 
     [Fact]
-    public void Retries_WhateverTheChance_AreNoEarlierAndAtMostAFifthLater() =>
+    public void GetDelay_WithJitter_AddsAtMostTwentyPercent() =>
         Gen.Select(Gen.Int[1, 9], Gen.Double[0, 1]).Sample((tries, chance) =>
         {
             var least = WebhookRetries.GetDelay(tries, Failed, 0)!.Value;
@@ -61,7 +61,7 @@ public sealed class WebhookRulesTests
         });
 
     [Fact]
-    public void Retries_WhenTheReceiverAsksForMore_WaitThatLong()
+    public void GetDelay_WithLongerRetryAfter_UsesRetryAfter()
     {
         var busy = WebhookVerdict.FromResponse(503, TimeSpan.FromMinutes(2));
 
@@ -70,7 +70,7 @@ public sealed class WebhookRulesTests
     }
 
     [Fact]
-    public void Endpoint_AfterGone_IsOffUntilASuccess()
+    public void Endpoint_AfterGone_IsDisabledUntilSuccess()
     {
         var off = EndpointState.Create("u").WithResult(WebhookResult.Gone, Now, OffAfter);
 
@@ -80,7 +80,7 @@ public sealed class WebhookRulesTests
     }
 
     [Fact]
-    public void Endpoint_WhateverHappens_IsOffOnlyAfterGoneOrDaysOfFailure() =>
+    public void Endpoint_IsDisabledOnlyAfterGoneOrDaysOfFailures() =>
         Gen.Select(Gen.Int[0, 2], Gen.Int[0, 50]).Array[0, 40].Sample(history =>
         {
             var (state, now, failingSince) = (EndpointState.Create("u"), Now, (DateTimeOffset?)null);
@@ -99,7 +99,7 @@ public sealed class WebhookRulesTests
         });
 
     [Fact]
-    public void Circuit_AfterFiveFailures_OpensAndLetsOneProbeThrough()
+    public void Circuit_AfterFiveFailures_OpensAndAllowsOneProbe()
     {
         var circuit = default(EndpointCircuit);
         for (var i = 0; i < EndpointCircuit.FailuresMax; i++) circuit = circuit.WithResult(false, Now);
@@ -115,7 +115,7 @@ public sealed class WebhookRulesTests
     }
 
     [Fact]
-    public void Circuit_WhenOthersFailThatBeganBefore_OpensNoLonger()
+    public void Circuit_WhenInFlightAttemptsFail_DoesNotExtendOpenTime()
     {
         var circuit = default(EndpointCircuit);
         for (var i = 0; i < 20; i++) circuit = circuit.WithResult(false, Now);
@@ -124,7 +124,7 @@ public sealed class WebhookRulesTests
     }
 
     [Fact]
-    public void Circuit_WhateverHappens_IsNeverOpenForLongerThanItsBound() =>
+    public void Circuit_WithAnyHistory_NeverExceedsMaximumOpenTime() =>
         Gen.Select(Gen.Bool, Gen.Int[0, 1_000]).Array[0, 60].Sample(history =>
         {
             var (circuit, now) = (default(EndpointCircuit), Now);
@@ -143,7 +143,7 @@ public sealed class WebhookRulesTests
     [InlineData(24, true)]
     [InlineData(64, true)]
     [InlineData(65, false)]
-    public void Secret_OfSoManyBytes_IsReadOrNot(int bytes, bool isSecret) =>
+    public void Secret_Parse_EnforcesLengthLimits(int bytes, bool isSecret) =>
         Assert.Equal(isSecret, WebhookSecret.Parse("whsec_" + Convert.ToBase64String(new byte[bytes])) is not null);
 
     [Theory]
@@ -153,10 +153,10 @@ public sealed class WebhookRulesTests
     [InlineData("MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw")]
     [InlineData("WHSEC_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw")]
     [InlineData("whsec_not base64 at all, not at all!")]
-    public void Secret_OfAnotherForm_IsNone(string? text) => Assert.Null(WebhookSecret.Parse(text));
+    public void Secret_WithInvalidFormat_IsRejected(string? text) => Assert.Null(WebhookSecret.Parse(text));
 
     [Fact]
-    public void Secret_AsText_IsNotTheSecret()
+    public void Secret_ToString_DoesNotRevealSecret()
     {
         const string text = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw";
 
@@ -166,9 +166,9 @@ public sealed class WebhookRulesTests
             StringComparison.Ordinal);
     }
 
-    // The example of the Standard Webhooks specification's reference libraries.
+    // The example from the reference libraries of the Standard Webhooks specification.
     [Fact]
-    public void Signature_OfTheSpecificationsExample_IsTheirs()
+    public void Signature_MatchesSpecificationExample()
     {
         var secret = WebhookSecret.Parse("whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw")!;
         var at = DateTimeOffset.FromUnixTimeSeconds(1614265330);
@@ -182,7 +182,7 @@ public sealed class WebhookRulesTests
     }
 
     [Fact]
-    public void MessageId_OfAJobAndItsEvent_HasNoFullStopAndIsTheirsAlone()
+    public void MessageId_IsUniquePerEventAndContainsNoPeriod()
     {
         var id = Guid.Parse("0192d3b0-6d3f-7c55-a1f4-3c9f4f0a7b11");
 
@@ -195,7 +195,7 @@ public sealed class WebhookRulesTests
     }
 
     [Fact]
-    public void Body_OfAnyJob_IsTheSameEachTimeAndIsJson() =>
+    public void Body_ForAnyJob_IsDeterministicJson() =>
         Gen.Select(JobGen.Records, JobGen.Outcomes).Sample((record, outcome) =>
         {
             var body = WebhookBody.Write(record, outcome);
@@ -206,7 +206,7 @@ public sealed class WebhookRulesTests
         });
 
     [Fact]
-    public void Body_OfAJobThatExpired_SaysSoBesideTheTypeThatReceiversKnow() =>
+    public void Body_ForExpiredJob_HasFailedTypeAndExpiredState() =>
         Gen.Select(JobGen.Records, JobGen.Outcomes).Sample((record, any) =>
         {
             var outcome = JobOutcome.Failed(
@@ -217,7 +217,7 @@ public sealed class WebhookRulesTests
         });
 
     [Fact]
-    public void Body_TellsOfResultsWhoseSourceWasDamaged() =>
+    public void Body_WithDamagedSource_FlagsResults() =>
         Gen.Select(JobGen.Records, JobGen.Outcomes).Sample((record, outcome) =>
         {
             using var json = System.Text.Json.JsonDocument.Parse(WebhookBody.Write(record, outcome));
@@ -228,7 +228,7 @@ public sealed class WebhookRulesTests
         });
 
     [Fact]
-    public void Text_OfWhatIsStored_IsReadAsItWas() =>
+    public void Serializer_RoundTripsStoredObjects() =>
         Gen.Select(Gen.Guid, JobGen.Tenant, JobGen.Time, Gen.Bool, Gen.Int[0, 9]).Sample((id, tenant, at, flag, n) =>
         {
             var due = new WebhookDue(tenant, id, at, flag);
@@ -256,7 +256,7 @@ public sealed class WebhookRulesTests
         });
 
     [Fact]
-    public void Text_OfAnythingElse_IsNotReadAndNeverThrows() => Gen.String.Sample(text =>
+    public void Serializer_WithArbitraryText_ReturnsNull() => Gen.String.Sample(text =>
     {
         var bytes = Encoding.UTF8.GetBytes(text);
         return WebhookSerializer.ReadDue(bytes) is null && WebhookSerializer.ReadDelivery(bytes) is null
@@ -270,7 +270,7 @@ public sealed class WebhookRulesTests
     [InlineData("""{"v":1,"value":{"job":ID,"at":"2026-01-01T00:00:00Z","isReplay":true}}""")]
     [InlineData("""{"v":1,"value":{"tenant":"t","job":ID,"isReplay":true}}""")]
     [InlineData("""{"v":1,"value":{"tenant":null}}""")]
-    public void Text_OfADueThatLacksSomething_IsNotRead(string text) =>
+    public void ReadDue_WithMissingField_ReturnsNull(string text) =>
         Assert.Null(WebhookSerializer.ReadDue(Encoding.UTF8.GetBytes(
             text.Replace("ID", "\"0192d3b0-6d3f-7c55-a1f4-3c9f4f0a7b11\"", StringComparison.Ordinal))));
 
@@ -283,7 +283,7 @@ public sealed class WebhookRulesTests
     });
 
     [Fact]
-    public void Log_WhateverItsLength_KeepsTheLatest()
+    public void WithAttempt_WhenLogIsFull_KeepsLatestAttempts()
     {
         var delivery = new WebhookDelivery
         {

@@ -8,7 +8,7 @@ public sealed class SessionMessagesTests
     private static readonly string[] Kinds = ["", "hello\n", "welcome\n", "pace\n", "started\n"];
 
     [Fact]
-    public void ReadHello_WhatWasWritten_IsEqual()
+    public void ParseHello_AfterFormat_RoundTrips()
     {
         var worker = new WorkerIdentity("w1", new Guid(7, 0, 0, new byte[8]), "kernel 1; libvips 8", 3);
 
@@ -16,7 +16,7 @@ public sealed class SessionMessagesTests
     }
 
     [Fact]
-    public void Hello_WhenTheNameHasLines_IsStillOneMessage()
+    public void FormatHello_WithLineBreaks_ReplacesThemWithSpaces()
     {
         var worker = new WorkerIdentity("w\n1", Guid.Empty, "b\r\nc", 3);
 
@@ -25,7 +25,7 @@ public sealed class SessionMessagesTests
     }
 
     [Fact]
-    public void Read_EachMessage_IsWhatWasWritten()
+    public void Parse_EachMessageType_RoundTrips()
     {
         var now = DateTimeOffset.FromUnixTimeMilliseconds(1_790_000_000_123);
 
@@ -36,7 +36,7 @@ public sealed class SessionMessagesTests
     }
 
     [Fact]
-    public void Read_WhateverTheText_NeverThrows() => Gen.String.Sample(text =>
+    public void Parse_WithArbitraryText_NeverThrows() => Gen.String.Sample(text =>
     {
         foreach (var message in Kinds.Select(kind => kind + text))
         {

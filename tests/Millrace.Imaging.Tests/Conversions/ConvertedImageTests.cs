@@ -6,7 +6,7 @@ namespace Millrace.Imaging.Tests.Conversions;
 public sealed class ConvertedImageTests
 {
     [Fact]
-    public void Dispose_WhenShared_GivesTheBytesBackWithTheLast()
+    public void Dispose_WhenShared_ReleasesBufferWithLastReference()
     {
         var released = 0;
         var image = new ConvertedImage(

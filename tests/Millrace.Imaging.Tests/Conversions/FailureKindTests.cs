@@ -11,10 +11,10 @@ public sealed class FailureKindTests
     [InlineData(ConversionFailure.Quarantined, FailureKind.Quarantine)]
     [InlineData(ConversionFailure.QueueFull, FailureKind.Service)]
     [InlineData(ConversionFailure.NotWorkedOn, FailureKind.Service)]
-    public void Kind_OfAFailure_IsWhoseMatterItIs(ConversionFailure failure, FailureKind kind) =>
+    public void Kind_ClassifiesFailure(ConversionFailure failure, FailureKind kind) =>
         Assert.Equal(kind, failure.Kind());
 
     [Fact]
-    public void Kind_OfEveryFailure_IsDeclared() =>
+    public void Kind_IsDefinedForEveryFailure() =>
         Assert.All(Enum.GetValues<ConversionFailure>(), failure => Assert.True(Enum.IsDefined(failure.Kind())));
 }

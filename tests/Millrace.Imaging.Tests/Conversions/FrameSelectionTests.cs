@@ -4,7 +4,7 @@ using Millrace.Imaging.Transforms;
 
 namespace Millrace.Imaging.Tests.Conversions;
 
-/// <summary>What a transform comes to for a source of a known format.</summary>
+/// <summary>Tests which frames and pages a transform selects for each source format.</summary>
 public sealed class FrameSelectionTests
 {
     [Theory]
@@ -24,7 +24,7 @@ public sealed class FrameSelectionTests
     [InlineData("animation=first&page=7", ImageFormat.Gif, 8)]
     [InlineData("page=7&pages=3", ImageFormat.Gif, int.MaxValue)]
     [InlineData("page=7&pages=3", ImageFormat.Jpeg, 1)]
-    public void FramesUsedMax_FollowsTheResultsFormat(string query, ImageFormat source, int expected) =>
+    public void GetMaxDecodedFrames_DependsOnOutputFormat(string query, ImageFormat source, int expected) =>
         Assert.Equal(expected, TransformParser.Parse(query).Transform!.GetMaxDecodedFrames(source));
 
     [Theory]
@@ -33,7 +33,7 @@ public sealed class FrameSelectionTests
     [InlineData("page=2", ImageFormat.Gif, -1, 0)]
     [InlineData("page=2", ImageFormat.Png, -1, 0)]
     [InlineData("format=png", ImageFormat.Gif, -1, 0)]
-    public void PagesUsed_OfFive_AreThoseThatAreThere(string query, ImageFormat format, int first, int count)
+    public void GetPageRange_WithFivePages_ClampsRange(string query, ImageFormat format, int first, int count)
     {
         var pages = TransformParser.Parse(query).Transform!.GetPageRange(new ImageHeader(format, 10, 10, Frames: 5));
 
@@ -41,6 +41,6 @@ public sealed class FrameSelectionTests
     }
 
     [Fact]
-    public void ResultFormat_WhenAutoWasNotResolved_Throws() => Assert.Throws<ArgumentException>(
+    public void GetOutputFormat_WhenAutoIsUnresolved_Throws() => Assert.Throws<ArgumentException>(
         () => TransformParser.Parse("format=auto").Transform!.GetOutputFormat(ImageFormat.Png));
 }

@@ -22,7 +22,7 @@ public sealed class SourceCheckTests
     }
 
     [Fact]
-    public void Check_WhenTooManyBytes_DoesNotLookAtThem()
+    public void Check_WhenTooManyBytes_RejectsWithoutProbing()
     {
         var verdict = SourceCheck.Check(new byte[1001], 1, Limits with { BytesMax = 1000 });
 
@@ -37,12 +37,12 @@ public sealed class SourceCheckTests
     }
 
     [Fact]
-    public void Check_WhenTypeIsNotRead_IsUnsupported()
+    public void Check_WhenFormatIsUnsupported_ReturnsUnsupported()
     {
         var verdict = SourceCheck.Check("<feed/>"u8, 1, Limits);
 
         Assert.Equal(new(null, ConversionFailure.UnsupportedFormat,
-            $"XML is not read; {ImageFormats.Titles} are."), verdict);
+            $"XML is not supported. The supported formats are {ImageFormats.Titles}."), verdict);
     }
 
     [Fact]
@@ -52,13 +52,14 @@ public sealed class SourceCheckTests
     }
 
     [Fact]
-    public void Check_WhenTooManyPixels_NamesBothFigures()
+    public void Check_WhenTooManyPixels_ReportsSizeAndLimit()
     {
         var verdict = SourceCheck.Check(HandMade.Jpeg(20_000, 20_000), 1, Limits);
 
         Assert.Equal(ConversionFailure.TooManyPixels, verdict.Failure);
         Assert.Equal(20_000, verdict.Header?.Width);
-        Assert.Equal("20000 × 20000 is 400.0 million pixels; at most 50.0 million are allowed.", verdict.Reason);
+        Assert.Equal(
+            "The image has 400.0 million pixels (20000 × 20000); at most 50.0 million are allowed.", verdict.Reason);
     }
 
     [Theory]
@@ -67,17 +68,18 @@ public sealed class SourceCheckTests
     [InlineData(65_536, 762, null)]
     [InlineData(65_536, 763, ConversionFailure.TooManyPixels)]
     [InlineData(int.MaxValue, int.MaxValue, ConversionFailure.TooManyPixels)]
-    public void Check_WhenPixelsReachTheLimit_CutsThere(int width, int height, ConversionFailure? failure)
+    public void Check_AtPixelLimit_RejectsOnlyLargerImages(int width, int height, ConversionFailure? failure)
     {
         Assert.Equal(failure, SourceCheck.Check(HandMade.Png(width, height), 1, Limits).Failure);
     }
 
     [Fact]
-    public void Check_WhenAvifClaims144Megapixels_RefusesItFromItsHeader()
+    public void Check_WhenAvifDeclares144Megapixels_RejectsFromHeader()
     {
         var verdict = SourceCheck.Check(HandMade.Avif(HandMade.Sides(12_000, 12_000), 1), 1, Limits);
 
-        Assert.Equal("12000 × 12000 is 144.0 million pixels; at most 50.0 million are allowed.", verdict.Reason);
+        Assert.Equal(
+            "The image has 144.0 million pixels (12000 × 12000); at most 50.0 million are allowed.", verdict.Reason);
     }
 
     [Theory]
@@ -85,7 +87,7 @@ public sealed class SourceCheckTests
     [InlineData(501, ConversionFailure.TooManyFrames)]
     [InlineData(500, null)]
     [InlineData(1, null)]
-    public void Check_WhenFramesAreMany_CountsOnlyThoseThatAreUsed(int used, ConversionFailure? failure)
+    public void Check_WithManyFrames_CountsOnlyUsedFrames(int used, ConversionFailure? failure)
     {
         var file = HandMade.GifScreen(9, 9).Repeat(4000, HandMade.GifFrame(0, 0, 9, 9));
 
@@ -96,7 +98,7 @@ public sealed class SourceCheckTests
     }
 
     [Fact]
-    public void Check_WhenTooManyFrames_NamesBothFigures()
+    public void Check_WhenTooManyFrames_ReportsCountAndLimit()
     {
         var file = HandMade.GifScreen(9, 9).Repeat(4000, HandMade.GifFrame(0, 0, 9, 9));
 
@@ -105,7 +107,7 @@ public sealed class SourceCheckTests
     }
 
     [Fact]
-    public void Check_WhenAllFramesTogetherHaveTooManyPixels_NamesThem()
+    public void Check_WhenTotalPixelsExceedLimit_ReportsTotalAndLimit()
     {
         var file = HandMade.GifScreen(1000, 1000).Repeat(201, HandMade.GifFrame(0, 0, 9, 9));
 
@@ -113,7 +115,8 @@ public sealed class SourceCheckTests
         var fewer = SourceCheck.Check(file, 200, Limits);
 
         Assert.Equal(ConversionFailure.TooManyPixels, all.Failure);
-        Assert.Equal("201 × 1000 × 1000 is 201.0 million pixels; at most 200.0 million are allowed.", all.Reason);
+        Assert.Equal(
+            "The image has 201.0 million pixels (201 × 1000 × 1000); at most 200.0 million are allowed.", all.Reason);
         Assert.Null(fewer.Failure);
     }
 
@@ -121,13 +124,13 @@ public sealed class SourceCheckTests
     [InlineData(100, null)]
     [InlineData(101, ConversionFailure.TooManyScans)]
     [InlineData(1_000_000, ConversionFailure.TooManyScans)]
-    public void Check_WhenScansAreEndless_CutsAtTheLimit(int scans, ConversionFailure? failure)
+    public void Check_WithManyScans_EnforcesLimit(int scans, ConversionFailure? failure)
     {
         Assert.Equal(failure, SourceCheck.Check(HandMade.Jpeg(10, 10, 0xC2, scans), 1, Limits).Failure);
     }
 
     [Fact]
-    public void Check_WhenFramesUsedIsNone_Throws()
+    public void Check_WhenFrameLimitIsZero_Throws()
     {
         Assert.Throws<ArgumentOutOfRangeException>(() => SourceCheck.Check("x"u8, 0, Limits));
     }

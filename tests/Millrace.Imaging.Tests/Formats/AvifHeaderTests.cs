@@ -5,7 +5,7 @@ namespace Millrace.Imaging.Tests.Formats;
 public sealed class AvifHeaderTests
 {
     [Fact]
-    public void Read_When144MegapixelsInTwoHundredBytes_TellsThem()
+    public void Read_WhenTinyFileDeclares144Megapixels_ReportsDeclaredSize()
     {
         byte[] file = HandMade.Avif(HandMade.Sides(12_000, 12_000), 1);
 
@@ -14,7 +14,7 @@ public sealed class AvifHeaderTests
     }
 
     [Fact]
-    public void Read_WhenTilesAndThumbnailsHaveSides_TellsThoseOfThePrimaryItem()
+    public void Read_WithTilesAndThumbnails_ReportsPrimaryItemDimensions()
     {
         var properties = new Draft().Raw(HandMade.Sides(9000, 9000)).Raw(HandMade.Box("pixi", 0, 0, 0, 0, 1, 8))
             .Raw(HandMade.Sides(640, 480)).Raw(HandMade.Sides(320, 240));
@@ -25,7 +25,7 @@ public sealed class AvifHeaderTests
     }
 
     [Fact]
-    public void Read_WhenPrimaryItemHasNoSides_TellsTheLargest()
+    public void Read_WhenPrimaryItemHasNoDimensions_ReportsLargest()
     {
         var properties = new Draft().Raw(HandMade.Sides(320, 240)).Raw(HandMade.Sides(640, 480))
             .Raw(HandMade.Sides(100, 100));
@@ -36,7 +36,7 @@ public sealed class AvifHeaderTests
     }
 
     [Fact]
-    public void Read_WhenItemAndPropertyNumbersAreWide_FindsThem()
+    public void Read_WithWideItemAndPropertyIndexes_FindsDimensions()
     {
         var primary = HandMade.Box("pitm", new Draft().Raw(1, 0, 0, 0).U32(70_000));
         var association = HandMade.Box("ipma", new Draft().Raw(1, 0, 0, 1).U32(2)
@@ -52,7 +52,7 @@ public sealed class AvifHeaderTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Read_WhenMetaSizeIsLongOrOpen_FindsIt(bool isLong)
+    public void Read_WithExtendedOrUnboundedMetaSize_FindsDimensions(bool isLong)
     {
         var meta = HandMade.AvifMeta(HandMade.Sides(8, 6), [1]).AsSpan(8);
         var file = new Draft().Raw(HandMade.FileType("avif", "avif")).U32(isLong ? 1 : 0).Text("meta");
@@ -65,7 +65,7 @@ public sealed class AvifHeaderTests
     [Theory]
     [InlineData(0UL)]
     [InlineData(ulong.MaxValue)]
-    public void Read_WhenABoxSizeIsALie_IsDamaged(ulong size)
+    public void Read_WithInvalidBoxSize_IsDamaged(ulong size)
     {
         var file = new Draft().Raw(HandMade.FileType("avif", "avif")).U32(1).Text("free").U64(size)
             .Raw(HandMade.AvifMeta(HandMade.Sides(8, 6), [1]));
@@ -74,7 +74,7 @@ public sealed class AvifHeaderTests
     }
 
     [Fact]
-    public void Read_WhenBoxesAreEndless_IsDamaged()
+    public void Read_WithTooManyBoxes_IsDamaged()
     {
         var file = new Draft().Raw(HandMade.FileType("avif", "avif")).Repeat(5000, HandMade.Box("free"))
             .Raw(HandMade.AvifMeta(HandMade.Sides(8, 6), [1]));
@@ -83,7 +83,7 @@ public sealed class AvifHeaderTests
     }
 
     [Fact]
-    public void Read_WhenSequenceHasAStill_CountsOneFrame()
+    public void Read_WhenSequenceHasStillImage_CountsOneFrame()
     {
         var file = new Draft().Raw(HandMade.FileType("avis", "avifavis"))
             .Raw(HandMade.AvifMeta(HandMade.Sides(8, 6), [1])).Raw(HandMade.Box("moov"));
@@ -92,14 +92,14 @@ public sealed class AvifHeaderTests
     }
 
     [Fact]
-    public void Read_WhenSequenceHasNoStill_IsUnsupported()
+    public void Read_WhenSequenceHasNoStillImage_IsUnsupported()
     {
         var file = new Draft().Raw(HandMade.FileType("avis", "avis")).Raw(HandMade.Box("moov"));
 
         var outcome = HeaderProbe.Read(file);
 
         Assert.Equal(ProbeFailure.UnsupportedFormat, outcome.Failure);
-        Assert.Contains("sequence without a still image is not read", outcome.Reason, StringComparison.Ordinal);
+        Assert.Contains("without a still image is not supported", outcome.Reason, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -107,7 +107,7 @@ public sealed class AvifHeaderTests
     [InlineData(9, 0)]
     [InlineData(0, 0)]
     [InlineData(0xFFFFFFFF, 1)]
-    public void Read_WhenASideCannotBe_IsDamaged(long width, long height)
+    public void Read_WithInvalidDimension_IsDamaged(long width, long height)
     {
         Assert.Equal(ProbeFailure.Damaged, HeaderProbe.Read(HandMade.Avif(HandMade.Sides(width, height), 1)).Failure);
     }

@@ -9,19 +9,19 @@ public sealed class ContentHeuristicsTests
     [InlineData("other/kodak23.png")]
     [InlineData("other/sunset.webp")]
     [InlineData("other/seeding.avif")]
-    public void IsOpaquePhotograph_WhenItIsOne_IsSo(string name)
+    public void IsOpaquePhotograph_WithPhotograph_ReturnsTrue(string name)
     {
         var bytes = Corpus.Read(name);
 
         Assert.True(ContentHeuristics.IsOpaquePhotograph(bytes, HeaderProbe.Read(bytes).Header!));
     }
 
-    // 256 × 256. What follows its sides: all as usual, or 8 bits a channel and so many channels beside the colours.
+    // A 256 × 256 header, followed by either default metadata or 8 bits per channel and a number of extra channels.
     [Theory]
     [InlineData(true, 0, true)]
     [InlineData(false, 0, true)]
     [InlineData(false, 1, false)]
-    public void IsOpaquePhotograph_OfAJpegXl_HasNoMoreThanColors(bool isUsual, int moreChannels, bool expected)
+    public void IsOpaquePhotograph_WithJpegXl_RequiresNoExtraChannels(bool isUsual, int moreChannels, bool expected)
     {
         var bits = 1 | (31 << 1) | (1 << 6) | ((isUsual ? 1 : 0) << 9) | (moreChannels << 15);
         byte[] image = [0xFF, 0x0A, (byte)bits, (byte)(bits >> 8), (byte)(bits >> 16), 0];
@@ -30,7 +30,7 @@ public sealed class ContentHeuristicsTests
     }
 
     [Fact]
-    public void IsOpaquePhotograph_WhenFewBytesMakeManyPixels_IsNot()
+    public void IsOpaquePhotograph_WhenHighlyCompressed_ReturnsFalse()
     {
         var drawing = HandMade.Png(1000, 1000);
 
@@ -38,10 +38,10 @@ public sealed class ContentHeuristicsTests
     }
 
     [Fact]
-    public void IsOpaquePhotograph_WhenItMayBeTransparent_IsNot()
+    public void IsOpaquePhotograph_WithAlphaChannel_ReturnsFalse()
     {
         var bytes = Corpus.Read("other/kodak23.png");
-        // Colour type 6: red, green, blue and alpha.
+        // PNG color type 6 is RGBA.
         bytes[25] = 6;
 
         Assert.False(ContentHeuristics.IsOpaquePhotograph(bytes, HeaderProbe.Read(bytes).Header!));

@@ -4,8 +4,8 @@ using System.Text;
 
 namespace Millrace.Imaging.Tests.Formats;
 
-/// <summary>Bytes written one after another, for headers made by hand.</summary>
-/// <param name="littleEndian">Byte order of numbers; default big-endian.</param>
+/// <summary>Builds a byte sequence for a synthetic image header.</summary>
+/// <param name="littleEndian">Whether to write numbers in little-endian order. The default is big-endian.</param>
 internal sealed class Draft(bool littleEndian = false)
 {
     private readonly ArrayBufferWriter<byte> _bytes = new();

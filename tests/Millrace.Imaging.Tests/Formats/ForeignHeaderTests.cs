@@ -3,7 +3,7 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Imaging.Tests.Formats;
 
-/// <summary>The headers of formats that are read and not written.</summary>
+/// <summary>Tests the header probe for HEIC, JPEG XL, BMP, ICO, PSD, SVG, PDF and BigTIFF.</summary>
 public sealed class ForeignHeaderTests
 {
     private static readonly byte[] PngInIcon = HandMade.Png(300, 200);
@@ -34,7 +34,7 @@ public sealed class ForeignHeaderTests
 
     [Theory]
     [MemberData(nameof(Samples))]
-    public void Read_TellsFormatAndSides(string name, byte[] bytes, ImageFormat format, int width, int height)
+    public void Read_ReportsFormatAndDimensions(string name, byte[] bytes, ImageFormat format, int width, int height)
     {
         var outcome = HeaderProbe.Read(bytes);
 
@@ -51,7 +51,7 @@ public sealed class ForeignHeaderTests
     [InlineData(
         "\n<?xml version='1.0'?>\n<!-- <a> --><!DOCTYPE svg [<!ENTITY a 'b'>]>\n<s:svg height='7' width='9'>", 9, 7)]
     [InlineData("\uFEFF<SVG width='1e3' height='.5'>", 1000, 1)]
-    public void Read_OfAnSvg_TellsItsSize(string text, int width, int height)
+    public void Read_WithSvg_ReportsDimensions(string text, int width, int height)
     {
         Encoding[] encodings = [Encoding.UTF8, new UnicodeEncoding(false, true), new UnicodeEncoding(true, true)];
         foreach (var encoding in encodings)
@@ -67,12 +67,12 @@ public sealed class ForeignHeaderTests
     [InlineData("<!-- <svg")]
     [InlineData("see <svg>")]
     [InlineData("BMW is a car")]
-    public void Read_OfTextThatOnlyLooksLikeIt_IsUnsupported(string text) =>
+    public void Read_WithTextThatResemblesImage_IsUnsupported(string text) =>
         Assert.Equal(ProbeFailure.UnsupportedFormat, HeaderProbe.Read(Encoding.UTF8.GetBytes(text)).Failure);
 
     [Theory]
     [MemberData(nameof(Samples))]
-    public void Read_WhenCutAnywhere_IsSound(string name, byte[] bytes, ImageFormat format, int width, int height)
+    public void Read_WhenTruncated_NeverThrows(string name, byte[] bytes, ImageFormat format, int width, int height)
     {
         Assert.NotEmpty(name + format + width + height);
         for (var length = 0; length < bytes.Length; length++)
@@ -80,10 +80,10 @@ public sealed class ForeignHeaderTests
     }
 
     [Fact]
-    public void Read_OfABigTiff_CountsPages() => Assert.Equal(3, HeaderProbe.Read(BigTiff(true, 3)).Header?.Frames);
+    public void Read_WithBigTiff_CountsPages() => Assert.Equal(3, HeaderProbe.Read(BigTiff(true, 3)).Header?.Frames);
 
     [Fact]
-    public void Read_OfBombs_TellsWhatTheyClaim()
+    public void Read_WithDecompressionBomb_ReportsDeclaredSize()
     {
         Assert.Equal(900_000_000, HeaderProbe.Read(Bmp(40, 30_000, 30_000)).Header?.PixelsPerFrame);
         Assert.Equal(90_000_000_000, HeaderProbe.Read(Psd(2, 300_000, 300_000)).Header?.PixelsPerFrame);
@@ -91,14 +91,14 @@ public sealed class ForeignHeaderTests
     }
 
     [Fact]
-    public void Read_OfAHeic_BelievesTheCodedPictureToo()
+    public void Read_WithHeic_ChecksEncodedDimensions()
     {
         var photo = HeaderProbe.Read(Corpus.FuzzSeed("probe", "photo.heic"));
         Assert.Equal(new(ImageFormat.Heic, 2000, 1125), photo.Header);
 
-        // 12,000 × 12,000 pixels that claim to be 8 × 8.
+        // This file contains 12,000 × 12,000 pixels but declares 8 × 8.
         var outcome = HeaderProbe.Read(Corpus.FuzzSeed("probe", "lying.heic"));
-        Assert.Equal("The HEIC header claims fewer pixels than are coded.", outcome.Reason);
+        Assert.Equal("The HEIC header declares fewer pixels than the encoded image contains.", outcome.Reason);
     }
 
     private static byte[] Latin(string text) => Encoding.Latin1.GetBytes(text);

@@ -5,7 +5,7 @@ namespace Millrace.Imaging.Tests.Formats;
 public sealed class GifHeaderTests
 {
     [Fact]
-    public void Read_WhenFramesFitTheScreen_TellsTheScreen()
+    public void Read_WhenFramesFitScreen_ReportsScreenSize()
     {
         var file = HandMade.GifScreen(300, 200).Raw(0x21, 0xF9, 4, 0, 0, 0, 0, 0)
             .Raw(HandMade.GifFrame(0, 0, 300, 200)).Raw(HandMade.GifFrame(9, 9, 10, 10, 0x40)).Raw(0x3B);
@@ -14,7 +14,7 @@ public sealed class GifHeaderTests
     }
 
     [Fact]
-    public void Read_WhenAFrameReachesPastTheScreen_TellsWhatADecoderMayNeed()
+    public void Read_WhenFrameExceedsScreen_ReportsBoundingSize()
     {
         var file = HandMade.GifScreen(10, 10)
             .Raw(HandMade.GifFrame(0, 0, 10, 10)).Raw(HandMade.GifFrame(65_535, 5, 65_535, 20)).Raw(0x3B);
@@ -25,7 +25,7 @@ public sealed class GifHeaderTests
     [Theory]
     [InlineData(4000, 4000)]
     [InlineData(HeaderProbe.FramesCap + 3, HeaderProbe.FramesCap)]
-    public void Read_WhenFramesAreMany_CountsThemUpToTheCap(int frames, int told)
+    public void Read_WithManyFrames_CountsUpToCap(int frames, int told)
     {
         var file = HandMade.GifScreen(1, 1).Repeat(frames, HandMade.GifFrame(0, 0, 1, 1)).Raw(0x3B);
 
@@ -33,7 +33,7 @@ public sealed class GifHeaderTests
     }
 
     [Fact]
-    public void Read_WhenPalettesAndInterlacing_SkipsThemAndTellsIt()
+    public void Read_WithPalettesAndInterlacing_SkipsPalettesAndReportsInterlacing()
     {
         var file = new Draft(littleEndian: true).Text("GIF87a").U16(7).U16(5).Raw(0x87, 0, 0).Raw(new byte[768])
             .Raw(HandMade.GifFrame(0, 0, 7, 5, 0xC2)).Raw(HandMade.GifFrame(0, 0, 7, 5)).Raw(0x3B);
@@ -42,7 +42,7 @@ public sealed class GifHeaderTests
     }
 
     [Fact]
-    public void Read_WhenFramesFollowTheTrailer_DoesNotCountThem()
+    public void Read_WithFramesAfterTrailer_IgnoresThem()
     {
         var file = HandMade.GifScreen(7, 5).Raw(HandMade.GifFrame(0, 0, 7, 5)).Raw(0x3B)
             .Raw(HandMade.GifFrame(0, 0, 7, 5));
@@ -59,10 +59,10 @@ public sealed class GifHeaderTests
     }
 
     [Fact]
-    public void Read_WhenThereIsNoFrame_IsDamaged()
+    public void Read_WithoutFrames_IsDamaged()
     {
         var outcome = HeaderProbe.Read(HandMade.GifScreen(9, 9).Raw(0x3B));
 
-        Assert.Equal(new(null, ProbeFailure.Damaged, "The GIF data holds no frame."), outcome);
+        Assert.Equal(new(null, ProbeFailure.Damaged, "The GIF file contains no frames."), outcome);
     }
 }

@@ -1,9 +1,11 @@
 namespace Millrace.Imaging.Tests.Formats;
 
-/// <summary>The smallest files that a probe takes for an image of each format, and lies of every size.</summary>
+/// <summary>
+/// Builds minimal files of each format that the header probe accepts, with arbitrary declared dimensions.
+/// </summary>
 internal static class HandMade
 {
-    /// <summary>A JPEG with a frame header and as many empty scans.</summary>
+    /// <summary>Builds a JPEG with a frame header and the given number of placeholder scans.</summary>
     public static Draft Jpeg(int width, int height, byte frame = 0xC0, int scans = 1) =>
         new Draft().Raw(0xFF, 0xD8).Raw(JpegFrame(width, height, frame)).Repeat(scans, JpegScan).Raw(0xFF, 0xD9);
 
@@ -16,7 +18,7 @@ internal static class HandMade
         new Draft().Raw(0x89).Text("PNG\r\n\u001a\n").U32(13).Text("IHDR").U32(width).U32(height)
             .Raw(8, 2, 0, 0, interlace).U32(0);
 
-    /// <summary>A WebP of these chunks.</summary>
+    /// <summary>Builds a WebP file from the given chunks.</summary>
     public static Draft Webp(params ReadOnlySpan<byte[]> chunks)
     {
         var file = new Draft(littleEndian: true).Text("RIFF").U32(0).Text("WEBP");
@@ -40,7 +42,7 @@ internal static class HandMade
         Chunk("VP8X", new Draft(littleEndian: true).Raw(flags, 0, 0, 0)
             .U16(width - 1).Raw((byte)((width - 1) >> 16)).U16(height - 1).Raw((byte)((height - 1) >> 16)));
 
-    /// <summary>The screen of a GIF, without a palette.</summary>
+    /// <summary>Builds a GIF header and logical screen descriptor without a palette.</summary>
     public static Draft GifScreen(int width, int height) =>
         new Draft(littleEndian: true).Text("GIF89a").U16(width).U16(height).Raw(0, 0, 0);
 
@@ -48,7 +50,9 @@ internal static class HandMade
         new Draft(littleEndian: true).Raw(0x2C).U16(left).U16(top).U16(width).U16(height).Raw(flags)
             .Raw(new byte[(flags & 0x80) == 0 ? 0 : 3 << ((flags & 7) + 1)]).Raw(2, 2, 0x4C, 0x01, 0);
 
-    /// <summary>A TIFF of these pages, one after another; the last one's successor is given.</summary>
+    /// <summary>
+    /// Builds a TIFF with consecutive pages. <paramref name="last"/> is the next-page offset of the last page.
+    /// </summary>
     public static Draft Tiff(bool littleEndian, int pages, long width, long height, bool wide, long last = 0)
     {
         const int pageSize = 2 + (2 * 12) + 4;
@@ -76,7 +80,8 @@ internal static class HandMade
     public static byte[] Sides(long width, long height) => Box("ispe", new Draft().U32(0).U32(width).U32(height));
 
     /// <summary>
-    /// An AVIF whose item 1 is the primary one, with these properties; item 1 has those of the numbers.
+    /// Builds an AVIF with the given properties. The primary item is associated with the property indexes in
+    /// <paramref name="numbers"/>.
     /// </summary>
     public static Draft Avif(ReadOnlySpan<byte> properties, params ReadOnlySpan<byte> numbers) =>
         new Draft().Raw(FileType("avif", "mif1avif")).Raw(AvifMeta(properties, numbers));

@@ -4,7 +4,7 @@ namespace Millrace.Imaging.Tests.Formats;
 
 public sealed class HeaderProbeCorpusTests
 {
-    /// <summary>What file(1) and the files' own encoder said, not this probe.</summary>
+    /// <summary>Expected headers, obtained from file(1) and the encoder, independently of the probe.</summary>
     private static readonly Dictionary<string, ImageHeader> Expected = new(StringComparer.Ordinal)
     {
         ["exif3-seeding.jpg"] = new(ImageFormat.Jpeg, 2000, 1125),
@@ -43,17 +43,17 @@ public sealed class HeaderProbeCorpusTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void Read_WhenPhotograph_TellsItsHeader(string name)
+    public void Read_WithPhotograph_ReturnsExpectedHeader(string name)
     {
         var outcome = HeaderProbe.Read(Corpus.Read(name));
 
         Assert.Equal(new ProbeOutcome(Expected[name], null, ""), outcome);
     }
 
-    /// <summary>A header that a cut has left whole is told; one that it has not is refused; nothing throws.</summary>
+    /// <summary>A truncated file returns its header if the header is complete, and is rejected otherwise.</summary>
     [Theory]
     [MemberData(nameof(Names))]
-    public void Read_WhenCutAnywhereInFirst4096Bytes_TellsTheHeaderOrRefuses(string name)
+    public void Read_WhenTruncatedInFirst4096Bytes_ReturnsHeaderOrFailure(string name)
     {
         var head = Corpus.Head(name, 4096);
 

@@ -3,7 +3,9 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Imaging.Tests.Formats;
 
-/// <summary>Real and hand-made headers, broken at random from a seed: whatever comes, an outcome comes back.</summary>
+/// <summary>
+/// Mutates real and synthetic headers at random and checks that the probe always returns a valid outcome.
+/// </summary>
 public sealed class HeaderProbeFuzzTests
 {
     private const int Mutations = 200_000;
@@ -24,7 +26,7 @@ public sealed class HeaderProbeFuzzTests
     ];
 
     [Fact(Timeout = 10_000)]
-    public async Task Read_WhenFuzzingStartedFromOrFoundIt_IsSound()
+    public async Task Read_WithFuzzSeeds_ReturnsValidOutcome()
     {
         var seeds = Corpus.FuzzSeeds("probe");
 
@@ -36,18 +38,18 @@ public sealed class HeaderProbeFuzzTests
     }
 
     [Fact(Timeout = 60_000)]
-    public async Task Read_WhenHeadersAreMutated_IsAlwaysSound()
+    public async Task Read_WithMutatedHeaders_ReturnsValidOutcome()
     {
         var random = new Random(20_261_122);
 
         var refused = await Task.Run(() => CountRefused(random), TestContext.Current.CancellationToken);
 
-        // Both ends are met: mutations that no reader notices would show nothing.
+        // Both accepted and rejected inputs must be common, or the mutations would not exercise the parsers.
         Assert.InRange(refused, Mutations / 10, Mutations * 9 / 10);
     }
 
     [Fact]
-    public void Read_WhenBytesAreArbitraryAfterTheMagic_IsAlwaysSound() =>
+    public void Read_WithArbitraryBytesAfterSignature_ReturnsValidOutcome() =>
         Gen.Select(Gen.Int[0, Seeds.Length - 1], Gen.Int[2, 40], Gen.Byte.Array[0, 300])
             .Sample(
                 (seed, kept, rest) => Probing.AssertSound(HeaderProbe.Read([.. Seeds[seed].Take(kept), .. rest])),
@@ -67,7 +69,7 @@ public sealed class HeaderProbeFuzzTests
         return refused;
     }
 
-    /// <summary>What is done with an image that the probe let in; none of it may throw.</summary>
+    /// <summary>Runs the later parsing steps on an image that the probe accepted. No step may throw.</summary>
     private static void ReadOn(byte[] bytes, ImageHeader header)
     {
         HeaderProbe.ReadColor(bytes, header.Format);
@@ -79,13 +81,13 @@ public sealed class HeaderProbeFuzzTests
             ImageFormat.Webp => WebpRepair.Apply(bytes),
             _ => bytes,
         };
-        // What is repaired stays what it was, and needs no more mending.
+        // A repair preserves the format and dimensions, and a repaired JPEG needs no further repair.
         var again = HeaderProbe.Read(repaired).Header;
         Assert.Equal((header.Format, header.Width, header.Height), (again?.Format, again?.Width, again?.Height));
         if (header.Format == ImageFormat.Jpeg) Assert.Same(repaired, JpegRepair.Apply(repaired));
     }
 
-    /// <summary>One to eight flips, overwritten numbers, cuts or splices.</summary>
+    /// <summary>Applies one to eight bit flips, overwrites, truncations or splices.</summary>
     private static byte[] Mutate(Random random, byte[] seed)
     {
         var bytes = seed.ToArray();
@@ -114,7 +116,7 @@ public sealed class HeaderProbeFuzzTests
         byte[] extremes = [0, 1, 0x7F, 0x80, 0xFE, 0xFF];
         var number = bytes.AsSpan(at, Math.Min(random.Next(1, 9), bytes.Length - at));
         number.Fill(extremes[random.Next(extremes.Length)]);
-        // Near the extreme in either byte order: where arithmetic wraps.
+        // Values near an extreme, in either byte order, are the most likely to cause an overflow.
         number[random.Next(2) == 0 ? 0 : ^1] -= (byte)random.Next(16);
         return bytes;
     }

@@ -5,7 +5,7 @@ namespace Millrace.Imaging.Tests.Formats;
 public sealed class ImageHeaderTests
 {
     [Fact]
-    public void PixelsOf_WhenFramesAreFew_MultipliesThem()
+    public void GetPixelCount_MultipliesByFrameCount()
     {
         var header = new ImageHeader(ImageFormat.Gif, 100_000, 100_000, 7);
 
@@ -14,7 +14,7 @@ public sealed class ImageHeaderTests
     }
 
     [Fact]
-    public void PixelsTotal_WhenItDoesNotFitInALong_Saturates()
+    public void PixelsTotal_OnOverflow_Saturates()
     {
         var header = new ImageHeader(ImageFormat.Gif, int.MaxValue, int.MaxValue, 3);
 

@@ -11,7 +11,7 @@ public sealed class JpegHeaderTests
     [InlineData(0xC3, false)]
     [InlineData(0xC9, false)]
     [InlineData(0xCA, true)]
-    public void Read_WhenFrameIsDecodable_TellsWhetherItIsProgressive(int frame, bool progressive)
+    public void Read_WithSupportedFrameType_ReportsWhetherProgressive(int frame, bool progressive)
     {
         var outcome = HeaderProbe.Read(HandMade.Jpeg(20_000, 20_000, (byte)frame, scans: 3));
 
@@ -23,7 +23,7 @@ public sealed class JpegHeaderTests
     [InlineData(0xC5)]
     [InlineData(0xCB)]
     [InlineData(0xCF)]
-    public void Read_WhenFrameIsOfNoDecodedKind_IsUnsupported(int frame)
+    public void Read_WithUnsupportedFrameType_IsUnsupported(int frame)
     {
         var outcome = HeaderProbe.Read(HandMade.Jpeg(10, 10, (byte)frame));
 
@@ -31,7 +31,7 @@ public sealed class JpegHeaderTests
     }
 
     [Fact]
-    public void Read_WhenScansAreEndless_StopsAtTheCap()
+    public void Read_WithManyScans_CountsUpToCap()
     {
         var outcome = HeaderProbe.Read(HandMade.Jpeg(10, 10, 0xC2, HeaderProbe.ScansCap + 5));
 
@@ -39,7 +39,7 @@ public sealed class JpegHeaderTests
     }
 
     [Fact]
-    public void Read_WhenThumbnailStandsInExifData_TellsTheImage()
+    public void Read_WithExifThumbnail_ReportsMainImage()
     {
         byte[] thumbnail = HandMade.Jpeg(160, 120, 0xC2, scans: 9);
         var exif = new Draft().Raw(0xFF, 0xE1).U16(2 + 6 + thumbnail.Length).Text("Exif\0\0").Raw(thumbnail);
@@ -51,7 +51,7 @@ public sealed class JpegHeaderTests
     }
 
     [Fact]
-    public void Read_WhenAnotherImageFollowsTheEnd_CountsOnlyTheFirstOnesScans()
+    public void Read_WithSecondImageAfterEnd_CountsOnlyScansOfFirst()
     {
         var outcome = HeaderProbe.Read(HandMade.Jpeg(40, 30, scans: 2).Raw(HandMade.Jpeg(400, 300, scans: 5)));
 
@@ -59,7 +59,7 @@ public sealed class JpegHeaderTests
     }
 
     [Fact]
-    public void Read_WhenFillBytesAndRestartMarkersStandBetween_WalksOn()
+    public void Read_WithFillBytesAndRestartMarkers_SkipsThem()
     {
         var image = new Draft().Raw(0xFF, 0xD8).Raw(0xFF, 0xFF).Raw(HandMade.JpegFrame(40, 30))
             .Raw(HandMade.JpegScan).Raw(0xFF, 0xD0, 0x55, 0xFF, 0xD7, 0x55)
@@ -71,7 +71,7 @@ public sealed class JpegHeaderTests
     }
 
     [Fact]
-    public void Read_WhenScanMarkersStandInASegment_DoesNotCountThem()
+    public void Read_WithScanMarkersInsideSegment_IgnoresThem()
     {
         var image = new Draft().Raw(0xFF, 0xD8).Raw(HandMade.JpegFrame(40, 30)).Raw(HandMade.JpegScan)
             .Raw(0xFF, 0xFE).U16(2 + HandMade.JpegScan.Length).Raw(HandMade.JpegScan).Raw(0xFF, 0xD9);
@@ -84,41 +84,41 @@ public sealed class JpegHeaderTests
     [Theory]
     [InlineData(0, 10)]
     [InlineData(10, 0)]
-    public void Read_WhenASideIsZero_IsDamaged(int width, int height)
+    public void Read_WithZeroDimension_IsDamaged(int width, int height)
     {
         var outcome = HeaderProbe.Read(HandMade.Jpeg(width, height));
 
         Assert.Equal(ProbeFailure.Damaged, outcome.Failure);
-        Assert.Equal($"The JPEG header claims {width} × {height} pixels, which no image has.", outcome.Reason);
+        Assert.Equal($"The JPEG header declares invalid dimensions of {width} × {height} pixels.", outcome.Reason);
     }
 
     [Fact]
-    public void Read_WhenNoScanFollows_IsDamaged()
+    public void Read_WithoutScan_IsDamaged()
     {
         var outcome = HeaderProbe.Read(HandMade.Jpeg(10, 10, scans: 0));
 
-        Assert.Equal(new(null, ProbeFailure.Damaged, "The JPEG data ends before its first scan."), outcome);
+        Assert.Equal(new(null, ProbeFailure.Damaged, "The JPEG file ends before its first scan."), outcome);
     }
 
     [Fact]
-    public void Read_WhenScanStandsBeforeTheFrame_IsDamaged()
+    public void Read_WithScanBeforeFrameHeader_IsDamaged()
     {
         var image = new Draft().Raw(0xFF, 0xD8).Raw(HandMade.JpegScan).Raw(HandMade.JpegFrame(10, 10));
 
         var outcome = HeaderProbe.Read(image);
 
-        Assert.Equal("The JPEG data has no frame header before its first scan.", outcome.Reason);
+        Assert.Equal("The JPEG file has no frame header before its first scan.", outcome.Reason);
     }
 
     [Theory]
     [InlineData(3)]
     [InlineData(8)]
-    public void Read_WhenCutBeforeItsSidesAreKnown_SaysSo(int length)
+    public void Read_WhenTruncatedBeforeDimensions_ReportsTruncation(int length)
     {
         byte[] image = HandMade.Jpeg(10, 10);
 
         var outcome = HeaderProbe.Read(image.AsSpan(0, length));
 
-        Assert.Equal(new(null, ProbeFailure.Damaged, "The JPEG data ends within its header."), outcome);
+        Assert.Equal(new(null, ProbeFailure.Damaged, "The JPEG header is truncated."), outcome);
     }
 }

@@ -8,7 +8,7 @@ public sealed class PngHeaderTests
     [InlineData(65_536, 1, 0)]
     [InlineData(1, 1, 1)]
     [InlineData(int.MaxValue, int.MaxValue, 0)]
-    public void Read_WhenHeaderIsWhole_TellsWhatItClaims(int width, int height, byte interlace)
+    public void Read_WithCompleteHeader_ReportsDeclaredValues(int width, int height, byte interlace)
     {
         var outcome = HeaderProbe.Read(HandMade.Png(width, height, interlace));
 
@@ -28,7 +28,7 @@ public sealed class PngHeaderTests
     [InlineData(1, 0)]
     [InlineData(0x80000000, 1)]
     [InlineData(1, 0xFFFFFFFF)]
-    public void Read_WhenASideCannotBe_IsDamaged(long width, long height)
+    public void Read_WithInvalidDimension_IsDamaged(long width, long height)
     {
         Assert.Equal(ProbeFailure.Damaged, HeaderProbe.Read(HandMade.Png(width, height)).Failure);
     }
@@ -40,22 +40,22 @@ public sealed class PngHeaderTests
     }
 
     [Fact]
-    public void Read_WhenFirstChunkIsAnother_IsDamaged()
+    public void Read_WhenFirstChunkIsNotIhdr_IsDamaged()
     {
         var image = new Draft().Raw(0x89).Text("PNG\r\n\u001a\n").U32(4).Text("CgBI").Raw(new byte[32]);
 
         var outcome = HeaderProbe.Read(image);
 
-        Assert.Equal("The PNG data does not begin with an IHDR chunk.", outcome.Reason);
+        Assert.Equal("The PNG file does not begin with an IHDR chunk.", outcome.Reason);
     }
 
     [Fact]
-    public void Read_WhenCutWithinItsHeader_SaysSo()
+    public void Read_WithTruncatedHeader_ReportsTruncation()
     {
         byte[] image = HandMade.Png(10, 10);
 
         var outcome = HeaderProbe.Read(image.AsSpan(0, 32));
 
-        Assert.Equal(new(null, ProbeFailure.Damaged, "The PNG data ends within its header."), outcome);
+        Assert.Equal(new(null, ProbeFailure.Damaged, "The PNG header is truncated."), outcome);
     }
 }

@@ -2,10 +2,10 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Imaging.Tests.Formats;
 
-/// <summary>What holds of every outcome, whatever the bytes are.</summary>
+/// <summary>Asserts the invariants that every probe outcome must satisfy, for any input.</summary>
 internal static class Probing
 {
-    /// <summary>Exactly one of header and failure; a reason with a failure only; numbers within their ranges.</summary>
+    /// <summary>Asserts that the outcome has either a header with values in range or a failure with a reason.</summary>
     public static void AssertSound(ProbeOutcome outcome)
     {
         if (outcome.Header is not { } header)

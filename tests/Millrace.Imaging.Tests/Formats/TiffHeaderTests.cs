@@ -9,7 +9,7 @@ public sealed class TiffHeaderTests
     [InlineData(true, false)]
     [InlineData(false, true)]
     [InlineData(false, false)]
-    public void Read_WhenSidesAreShortOrLongInEitherOrder_TellsThem(bool littleEndian, bool wide)
+    public void Read_WithShortOrLongFieldsInEitherByteOrder_ReportsDimensions(bool littleEndian, bool wide)
     {
         var outcome = HeaderProbe.Read(HandMade.Tiff(littleEndian, 3, 4000, 300, wide));
 
@@ -21,17 +21,17 @@ public sealed class TiffHeaderTests
     [InlineData(2)]
     [InlineData(5)]
     [InlineData(1000)]
-    public void Read_WhenLastPageLeadsBackToAnyEarlierOne_IsDamaged(int pages)
+    public void Read_WhenPagesFormLoop_IsDamaged(int pages)
     {
         var first = HeaderProbe.Read(HandMade.Tiff(true, pages, 9, 9, false, last: 8));
         var itself = HeaderProbe.Read(HandMade.Tiff(true, pages, 9, 9, false, last: 8 + ((pages - 1) * 30)));
 
-        Assert.Equal(new(null, ProbeFailure.Damaged, "The pages of the TIFF data form a loop."), first);
+        Assert.Equal(new(null, ProbeFailure.Damaged, "The page directories of the TIFF file form a loop."), first);
         Assert.Equal(first, itself);
     }
 
     [Fact]
-    public void Read_WhenPagesAreMany_CountsThemUpToTheCap()
+    public void Read_WithManyPages_CountsUpToCap()
     {
         var outcome = HeaderProbe.Read(HandMade.Tiff(true, HeaderProbe.FramesCap + 7, 9, 9, false));
 
@@ -39,7 +39,7 @@ public sealed class TiffHeaderTests
     }
 
     [Fact]
-    public void Read_WhenNextPageStandsPastTheEnd_CountsThoseBefore()
+    public void Read_WhenNextPageIsPastEnd_CountsEarlierPages()
     {
         var outcome = HeaderProbe.Read(HandMade.Tiff(false, 2, 9, 9, false, last: 0xFFFFFFF0));
 
@@ -50,27 +50,27 @@ public sealed class TiffHeaderTests
     [InlineData(0, 9)]
     [InlineData(9, 0)]
     [InlineData(0xFFFFFFFF, 9)]
-    public void Read_WhenASideCannotBe_IsDamaged(long width, long height)
+    public void Read_WithInvalidDimension_IsDamaged(long width, long height)
     {
         Assert.Equal(ProbeFailure.Damaged, HeaderProbe.Read(HandMade.Tiff(true, 1, width, height, true)).Failure);
     }
 
     [Fact]
-    public void Read_WhenASideIsMissing_SaysWhich()
+    public void Read_WithMissingDimension_NamesDimension()
     {
         var file = new Draft(littleEndian: true).Text("II").U16(42).U32(8).U16(1)
             .Raw(HandMade.TiffEntry(true, 256, 20, false)).U32(0);
 
-        Assert.Equal("The first page of the TIFF data states no height.", HeaderProbe.Read(file).Reason);
+        Assert.Equal("The first page of the TIFF file does not specify a height.", HeaderProbe.Read(file).Reason);
     }
 
     [Fact]
-    public void Read_WhenDirectoryIsCut_SaysSo()
+    public void Read_WithTruncatedDirectory_ReportsTruncation()
     {
         byte[] file = HandMade.Tiff(true, 1, 20, 20, false);
 
         var outcome = HeaderProbe.Read(file.AsSpan(0, file.Length - 6));
 
-        Assert.Equal(new(null, ProbeFailure.Damaged, "The TIFF data ends within its header."), outcome);
+        Assert.Equal(new(null, ProbeFailure.Damaged, "The TIFF header is truncated."), outcome);
     }
 }

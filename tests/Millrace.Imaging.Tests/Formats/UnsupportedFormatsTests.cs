@@ -25,18 +25,18 @@ public sealed class UnsupportedFormatsTests
 
     [Theory]
     [MemberData(nameof(Samples))]
-    public void Read_WhenFormatIsNotRead_NamesItAndThoseThatAre(string latin1, string name)
+    public void Read_WithUnsupportedFormat_NamesItAndListsSupportedFormats(string latin1, string name)
     {
         var outcome = HeaderProbe.Read(Encoding.Latin1.GetBytes(latin1));
 
-        var reason = $"{name} is not read; JPEG, PNG, WebP, AVIF, GIF, TIFF, HEIC, JPEG XL, BMP, ICO, SVG, PSD and PDF "
-            + "are.";
+        var reason = $"{name} is not supported. The supported formats are "
+            + "JPEG, PNG, WebP, AVIF, GIF, TIFF, HEIC, JPEG XL, BMP, ICO, SVG, PSD and PDF.";
         Assert.Equal(new(null, ProbeFailure.UnsupportedFormat, reason), outcome);
     }
 
     [Fact]
-    public void Read_WhenThereAreNoBytes_IsEmpty()
+    public void Read_WithNoBytes_IsEmpty()
     {
-        Assert.Equal(new(null, ProbeFailure.Empty, "The image has no bytes."), HeaderProbe.Read([]));
+        Assert.Equal(new(null, ProbeFailure.Empty, "The image is empty."), HeaderProbe.Read([]));
     }
 }

@@ -7,7 +7,7 @@ public sealed class WebpHeaderTests
     [Theory]
     [InlineData(1, 1)]
     [InlineData(16_383, 3)]
-    public void Read_WhenLossy_TellsSides(int width, int height)
+    public void Read_WhenLossy_ReportsDimensions(int width, int height)
     {
         var outcome = HeaderProbe.Read(HandMade.Webp(HandMade.WebpLossy(width, height)));
 
@@ -18,7 +18,7 @@ public sealed class WebpHeaderTests
     [InlineData(1, 1)]
     [InlineData(16_384, 3)]
     [InlineData(5, 16_384)]
-    public void Read_WhenLossless_TellsSides(int width, int height)
+    public void Read_WhenLossless_ReportsDimensions(int width, int height)
     {
         var outcome = HeaderProbe.Read(HandMade.Webp(HandMade.WebpLossless(width, height)));
 
@@ -26,7 +26,7 @@ public sealed class WebpHeaderTests
     }
 
     [Fact]
-    public void Read_WhenCanvasIsAsLargeAsCanBe_TellsIt()
+    public void Read_WithLargestCanvas_ReportsDimensions()
     {
         var outcome = HeaderProbe.Read(HandMade.Webp(HandMade.WebpCanvas(1 << 24, 1 << 24, 0)));
 
@@ -45,18 +45,20 @@ public sealed class WebpHeaderTests
     }
 
     [Fact]
-    public void Read_WhenCanvasIsStill_CountsNoFrames()
+    public void Read_WithoutAnimationFlag_IgnoresFrameChunks()
     {
         var file = HandMade.Webp(HandMade.WebpCanvas(20, 10, 0x10)).Repeat(3, HandMade.Chunk("ANMF", [1, 2]));
 
         Assert.Equal(1, HeaderProbe.Read(file).Header?.Frames);
     }
 
-    /// <summary>Found by fuzzing: a chunk size that wraps around 32 bits led back to the same chunk for ever.</summary>
+    /// <summary>
+    /// Regression test from fuzzing: a chunk size that overflows 32 bits must not cause an infinite loop.
+    /// </summary>
     [Theory]
     [InlineData(0xFFFFFFF8)]
     [InlineData(0xFFFFFFFF)]
-    public void Read_WhenAChunkSizeReachesTheEndOf32Bits_Ends(uint size)
+    public void Read_WhenChunkSizeOverflows_Terminates(uint size)
     {
         var file = HandMade.Webp(HandMade.WebpCanvas(20, 10, 0x02)).Text("ANIM").U32(size).Raw(new byte[20]);
 
@@ -64,13 +66,13 @@ public sealed class WebpHeaderTests
     }
 
     [Fact]
-    public void Read_WhenLossySideIsZero_IsDamaged()
+    public void Read_WhenLossyDimensionIsZero_IsDamaged()
     {
         Assert.Equal(ProbeFailure.Damaged, HeaderProbe.Read(HandMade.Webp(HandMade.WebpLossy(0, 9))).Failure);
     }
 
     [Fact]
-    public void Read_WhenFirstFrameIsNoKeyFrame_IsDamaged()
+    public void Read_WhenFirstFrameIsNotKeyFrame_IsDamaged()
     {
         var outcome = HeaderProbe.Read(HandMade.Webp(HandMade.WebpLossy(9, 9, tag: 1)));
 
@@ -82,15 +84,15 @@ public sealed class WebpHeaderTests
     [InlineData("VP8L")]
     [InlineData("VP8X")]
     [InlineData("")]
-    public void Read_WhenCutWithinItsHeader_SaysSo(string kind)
+    public void Read_WithTruncatedHeader_ReportsTruncation(string kind)
     {
         var outcome = HeaderProbe.Read(HandMade.Webp().Text(kind).Raw(1, 0, 0));
 
-        Assert.Equal(new(null, ProbeFailure.Damaged, "The WebP data ends within its header."), outcome);
+        Assert.Equal(new(null, ProbeFailure.Damaged, "The WebP header is truncated."), outcome);
     }
 
     [Fact]
-    public void Read_WhenFirstChunkIsNoImage_IsDamaged()
+    public void Read_WhenFirstChunkIsNotImage_IsDamaged()
     {
         Assert.Equal(ProbeFailure.Damaged, HeaderProbe.Read(HandMade.Webp(HandMade.Chunk("EXIF", [1]))).Failure);
     }

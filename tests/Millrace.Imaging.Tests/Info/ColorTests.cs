@@ -9,7 +9,7 @@ public sealed class ColorTests
     private static readonly InfoColor Clear = new(9, 9, 9, 0);
 
     [Fact]
-    public void Palette_OfFewColors_IsThese()
+    public void Palette_WithFewColors_ReturnsThoseColors()
     {
         var pixels = Of((Red, 6), (Grey, 3), (Clear, 1));
 
@@ -19,7 +19,7 @@ public sealed class ColorTests
     }
 
     [Fact]
-    public void Palette_OfManyColors_HasNoMoreThanAskedFor()
+    public void Palette_WithManyColors_ReturnsRequestedCount()
     {
         var bytes = new byte[4 * 5_000];
         new Random(1).NextBytes(bytes);
@@ -33,7 +33,7 @@ public sealed class ColorTests
     }
 
     [Fact]
-    public void Average_WithTransparentPixels_CountsThemOnlyWhereTold()
+    public void Average_WithTransparentPixels_IgnoresThemOnRequest()
     {
         var pixels = Of((Red, 5), (Clear, 5));
 
@@ -43,7 +43,7 @@ public sealed class ColorTests
     }
 
     [Fact]
-    public void DominantColors_OfAPicture_AreThoseItHasAndTheOthersOnDemand()
+    public void DominantColors_DerivesMissingColorsOnlyOnRequest()
     {
         var pixels = Of((Red, 5), (Grey, 5));
 
@@ -53,7 +53,7 @@ public sealed class ColorTests
         Assert.Equal(["muted", "vibrant"], found.Keys.Order(StringComparer.Ordinal));
         Assert.Equal((Red, Grey), (found["vibrant"], found["muted"]));
         Assert.Equal(6, all.Count);
-        Assert.True(all["dark_vibrant"].R > 2 * all["dark_vibrant"].G, "A dark red is red.");
+        Assert.True(all["dark_vibrant"].R > 2 * all["dark_vibrant"].G, "The derived dark color should be red.");
         Assert.Empty(DominantColors.Compute(Of((Clear, 1)), areAllMade: true));
     }
 

@@ -24,7 +24,7 @@ public sealed class MetadataTests
     ];
 
     [Fact]
-    public void Write_AllThatIsKnown_IsInImgproxysNames()
+    public void Write_WithAllMetadata_UsesImgproxyFieldNames()
     {
         var found = new ImageMetadata
         {
@@ -58,7 +58,7 @@ public sealed class MetadataTests
     }
 
     [Fact]
-    public void Read_WhateverAFileHolds_NeverThrows()
+    public void Read_WithArbitraryBytes_NeverThrows()
     {
         Gen.Byte.Array[0, 60].Sample(bytes =>
         {
@@ -78,10 +78,10 @@ public sealed class MetadataTests
     [InlineData("<!DOCTYPE a [<!ENTITY e SYSTEM \"file:///etc/hostname\">]><a>&e;</a>")]
     [InlineData("")]
     [InlineData("<a>")]
-    public void Xmp_ThatIsNone_IsEmpty(string xml) => Assert.Empty(XmpFields.Read(Encoding.UTF8.GetBytes(xml)));
+    public void Xmp_WhenInvalid_IsEmpty(string xml) => Assert.Empty(XmpFields.Read(Encoding.UTF8.GetBytes(xml)));
 
     [Fact]
-    public void Xmp_ThatIsDeep_IsEmptyAndEndsNoProcess()
+    public void Xmp_WhenDeeplyNested_IsEmptyWithoutStackOverflow()
     {
         const int levels = 100_000;
         var deep = string.Concat(Enumerable.Repeat("<a>", levels)) + string.Concat(Enumerable.Repeat("</a>", levels));
@@ -90,7 +90,7 @@ public sealed class MetadataTests
     }
 
     [Fact]
-    public void Wish_Written_IsReadBack()
+    public void InfoRequest_RoundTripsAndRejectsInvalidText()
     {
         var requested = new InfoRequest(InfoParts.Exif | InfoParts.Thumbhash, 5, 4, 3);
 

@@ -4,7 +4,7 @@ using Millrace.Imaging.KernelProtocol;
 
 namespace Millrace.Imaging.Tests.KernelProtocol;
 
-/// <summary>Headers of frames: what is written is read, what cannot be is refused, whatever the bytes.</summary>
+/// <summary>Tests that frame headers round-trip and that invalid headers are rejected.</summary>
 public sealed class KernelFramesTests
 {
     private const long BodyMax = 1_000_000;
@@ -21,7 +21,7 @@ public sealed class KernelFramesTests
             new KernelReplyHeader(sequence, 0, 0, bytes, format, width, height, 1, source));
 
     [Fact]
-    public void Request_WhenSound_ReadsAsWritten() => Gen.Select(
+    public void Request_WhenValid_RoundTrips() => Gen.Select(
         Gen.ULong, Gen.Int[0, KernelFrames.TextBytesMax], Gen.Int[0, (int)BodyMax], Gen.Int[0, (int)BodyMax],
         (sequence, text, source, mark) => new KernelRequestHeader(sequence, text, source, mark)).Sample(header =>
         {
@@ -31,11 +31,11 @@ public sealed class KernelFramesTests
         });
 
     [Fact]
-    public void Reply_WhenSound_ReadsAsWritten() => Images.Sample(header =>
+    public void Reply_WhenValid_RoundTrips() => Images.Sample(header =>
         Assert.Equal(header, KernelReplyHeader.Read(Written(header), BodyMax)));
 
     [Fact]
-    public void Read_WhateverTheBytes_NeverThrowsAndHoldsItsBounds() => Gen.Byte.Array[KernelFrames.ReplyHeaderBytes]
+    public void Read_WithArbitraryBytes_NeverThrowsAndEnforcesLimits() => Gen.Byte.Array[KernelFrames.ReplyHeaderBytes]
         .Sample(bytes =>
         {
             new byte[] { 0x4D, 0x52, 0x4B, 0x31 }.CopyTo(bytes, 0);
@@ -51,7 +51,7 @@ public sealed class KernelFramesTests
             }
         });
 
-    public static TheoryData<KernelReplyHeader> Lies()
+    public static TheoryData<KernelReplyHeader> InvalidReplies()
     {
         var good = new KernelReplyHeader(
             7, 0, 0, 100, ImageFormat.Png, 10, 10, 1, new ImageHeader(ImageFormat.Jpeg, 20, 20));
@@ -72,12 +72,12 @@ public sealed class KernelFramesTests
     }
 
     [Theory]
-    [MemberData(nameof(Lies))]
-    public void Reply_WhenItCannotBe_IsRefused(KernelReplyHeader lie) =>
-        Assert.Null(KernelReplyHeader.Read(Written(lie), BodyMax));
+    [MemberData(nameof(InvalidReplies))]
+    public void Reply_WhenInvalid_IsRejected(KernelReplyHeader header) =>
+        Assert.Null(KernelReplyHeader.Read(Written(header), BodyMax));
 
     [Fact]
-    public void Read_WhenTheMagicIsAnother_IsRefused()
+    public void Read_WithWrongMagicNumber_IsRejected()
     {
         Assert.Null(KernelReplyHeader.Read(new byte[KernelFrames.ReplyHeaderBytes], BodyMax));
         Assert.Null(KernelRequestHeader.Read(new byte[KernelFrames.RequestHeaderBytes], BodyMax));

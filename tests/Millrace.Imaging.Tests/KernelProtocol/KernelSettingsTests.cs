@@ -4,11 +4,11 @@ using Millrace.Imaging.KernelProtocol;
 
 namespace Millrace.Imaging.Tests.KernelProtocol;
 
-/// <summary>A kernel's command line and its hello.</summary>
+/// <summary>Tests the kernel's command-line arguments and its hello message.</summary>
 public sealed class KernelSettingsTests
 {
     [Fact]
-    public void Parse_WhatWasWritten_GivesTheSame() => Gen.Select(Gen.Int[1, int.MaxValue], Gen.Long[1, long.MaxValue])
+    public void Parse_AfterToArguments_RoundTrips() => Gen.Select(Gen.Int[1, int.MaxValue], Gen.Long[1, long.MaxValue])
         .Sample((number, large) =>
         {
             var settings = new KernelSettings
@@ -37,11 +37,11 @@ public sealed class KernelSettingsTests
     [InlineData("1 2 3 4 5 6 7 8 9 -9")]
     [InlineData("1 2 3 4 5 6 7 8 9 x")]
     [InlineData("1 2 3 4 5 6 7 8 9 10 11")]
-    public void Parse_WhenItIsNoKernelsCommandLine_GivesNothing(string arguments) =>
+    public void Parse_WithInvalidArguments_ReturnsNull(string arguments) =>
         Assert.Null(KernelSettings.Parse(arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries)));
 
     [Fact]
-    public void Hello_ReadsAsWritten()
+    public void Hello_RoundTrips()
     {
         var hello = new KernelHello("kernel 1; libvips 8", ["seccomp is off", "root was kept"]);
 

@@ -4,26 +4,26 @@ using Millrace.Imaging.Transforms;
 
 namespace Millrace.Imaging.Tests.KernelProtocol;
 
-/// <summary>Which results of a job are made of one decode.</summary>
+/// <summary>Tests which transforms of a job can share one decode.</summary>
 public sealed class SharedDecodeTests
 {
     private static readonly ImageHeader Photo = new(ImageFormat.Jpeg, 4000, 3000, 1);
 
     public static TheoryData<string, string[], int[]> Jobs() => new()
     {
-        { "one size for whichever browser", ["width=400&format=webp", "width=400", "width=400&format=avif"], [1, 2] },
-        { "sizes of a page need three decodes", ["width=200", "width=800", "width=2000"], [] },
-        { "near ones need one, others between them not", ["width=300", "width=1500", "width=400"], [2] },
-        { "no more than one kernel is to be held for", [.. Enumerable.Repeat("width=100", 9)], [1, 2, 3] },
-        { "a crop is found in the whole image", ["width=100", "width=100&crop=9,9,500,500"], [] },
-        { "a watermark is another image", ["width=100", "width=100&watermark=upload"], [] },
-        { "a large result is not kept", ["width=3000", "width=3000"], [] },
-        { "what cannot be read is made by nobody", ["width=100", "width=none", "width=100"], [2] },
+        { "same size in several formats", ["width=400&format=webp", "width=400", "width=400&format=avif"], [1, 2] },
+        { "very different sizes need separate decodes", ["width=200", "width=800", "width=2000"], [] },
+        { "only similar sizes share a decode", ["width=300", "width=1500", "width=400"], [2] },
+        { "the number of results per decode is limited", [.. Enumerable.Repeat("width=100", 9)], [1, 2, 3] },
+        { "a crop needs the full-size image", ["width=100", "width=100&crop=9,9,500,500"], [] },
+        { "a watermark needs a second image", ["width=100", "width=100&watermark=upload"], [] },
+        { "a large image is not kept in memory", ["width=3000", "width=3000"], [] },
+        { "an invalid transform is skipped", ["width=100", "width=none", "width=100"], [2] },
     };
 
     [Theory]
     [MemberData(nameof(Jobs))]
-    public void With_OfAPhotograph_AreThoseOfTheSameDecode(string why, string[] transforms, int[] with)
+    public void FindCompatible_WithJpeg_ReturnsTransformsWithSameDecode(string why, string[] transforms, int[] with)
     {
         Assert.True(with.SequenceEqual(SharedDecode.FindCompatible(Photo, Parsed(transforms), 0)), why);
     }
@@ -35,7 +35,7 @@ public sealed class SharedDecodeTests
     [InlineData(ImageFormat.Webp, 4000, 1, false)]
     [InlineData(ImageFormat.Gif, 400, 1, false)]
     [InlineData(ImageFormat.Png, 400, 2, false)]
-    public void With_OfOtherFormats_OnlyWherePixelsAreWhatLibvipsStartsFrom(
+    public void FindCompatible_WithOtherFormats_SharesOnlyFullSizeStillDecodes(
         ImageFormat format, int width, int frames, bool isShared)
     {
         var source = new ImageHeader(format, width, 3000, frames);
@@ -44,7 +44,7 @@ public sealed class SharedDecodeTests
     }
 
     [Fact]
-    public void With_OfAPhotographThatMayStandOnItsSide_CountsThePixelsOfThat()
+    public void FindCompatible_WhenImageMayBeRotated_CountsPixelsOfLargerResult()
     {
         var wide = new ImageHeader(ImageFormat.Jpeg, 12_000, 4_000, 1);
 
@@ -52,7 +52,7 @@ public sealed class SharedDecodeTests
     }
 
     [Fact]
-    public void With_OfLongTransforms_FitsOneFrame()
+    public void FindCompatible_WithSeveralTransforms_FitsInOneFrame()
     {
         var left = Parsed([.. Enumerable.Range(0, 4).Select(number => $"width={100 + number}")]);
         var text = string.Join(KernelFrames.TransformSeparator, left.AsEnumerable());

@@ -18,7 +18,7 @@ public sealed class NearestNameTests
     [InlineData("Limits:BytesMx", "Limits:BytesMax")]
     [InlineData("BytesMax", "Limits:BytesMax")]
     [InlineData("imageWidth", "width")]
-    public void Find_OfASlip_IsWhatWasMeant(string wrong, string meant) =>
+    public void Find_WithTypo_ReturnsIntendedName(string wrong, string meant) =>
         Assert.Equal(meant, NearestName.Find(wrong, Known));
 
     [Theory]
@@ -26,17 +26,17 @@ public sealed class NearestNameTests
     [InlineData("x")]
     [InlineData("colour")]
     [InlineData("webhook")]
-    public void Find_OfAnotherWord_IsNothing(string wrong) => Assert.Null(NearestName.Find(wrong, Known));
+    public void Find_WithUnrelatedWord_ReturnsNull(string wrong) => Assert.Null(NearestName.Find(wrong, Known));
 
     [Fact]
-    public void Find_OfTwoEquallyNear_IsTheSameOneInAnyOrder()
+    public void Find_WithTie_IsIndependentOfOrder()
     {
         Assert.Equal("bat", NearestName.Find("rat", ["cat", "bat"]));
         Assert.Equal("bat", NearestName.Find("rat", ["bat", "cat"]));
     }
 
     [Fact]
-    public void Find_OfANameThatIsTooLong_IsNothing()
+    public void Find_WhenNameIsTooLong_ReturnsNull()
     {
         var longest = new string('a', NearestName.LengthMax);
 
@@ -46,7 +46,7 @@ public sealed class NearestNameTests
     }
 
     [Fact]
-    public void Hint_IsASentenceOrNothing()
+    public void Hint_ReturnsSuggestionOrEmptyString()
     {
         Assert.Equal(" Did you mean 'width'?", NearestName.Hint("widht", Known));
         Assert.Equal("", NearestName.Hint("colour", Known));
@@ -59,11 +59,11 @@ public sealed class NearestNameTests
     [InlineData("abcd", "abdc", 1)]
     [InlineData("abcdef", "badcfe", 3)]
     [InlineData("abc", "ABC", 0)]
-    public void Edits_AreCounted(string from, string to, int edits) =>
+    public void GetEditDistance_CountsEdits(string from, string to, int edits) =>
         Assert.Equal(edits, NearestName.GetEditDistance(from, to));
 
     [Fact]
-    public void Edits_OfAnyTwoNames_AreTheSameBothWaysAndNoMoreThanTheLongerIsLong() =>
+    public void GetEditDistance_IsSymmetricAndBounded() =>
         Gen.Select(Gen.String[Gen.Char["abc"], 0, 8], Gen.String[Gen.Char["abc"], 0, 8]).Sample((one, other) =>
         {
             var edits = NearestName.GetEditDistance(one, other);

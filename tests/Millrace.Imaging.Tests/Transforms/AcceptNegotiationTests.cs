@@ -29,7 +29,7 @@ public sealed class AcceptNegotiationTests
     [InlineData("image/webp;q=0.1234", ImageFormat.Jpeg)]
     [InlineData(";;,=,/,image/webp;v=1;q=1", ImageFormat.Webp)]
     [InlineData("text/html", ImageFormat.Jpeg)]
-    public void Choose_WhenSourceIsJpeg_TakesTheBestThatIsNamed(string? accept, ImageFormat expected) =>
+    public void Choose_WithJpegSource_PicksBestAcceptedFormat(string? accept, ImageFormat expected) =>
         Assert.Equal(expected, AcceptNegotiation.Choose(accept, ImageFormat.Jpeg));
 
     [Theory]
@@ -40,7 +40,7 @@ public sealed class AcceptNegotiationTests
     [InlineData(ImageFormat.Webp, true, ImageFormat.Gif)]
     [InlineData(ImageFormat.Avif, false, ImageFormat.Png)]
     [InlineData(ImageFormat.Tiff, false, ImageFormat.Png)]
-    public void Choose_WhenNoneIsNamed_TakesAPlainFormatThatLosesNothing(
+    public void Choose_WithWildcardOnly_PicksCommonFormatThatPreservesContent(
         ImageFormat source, bool animated, ImageFormat expected) =>
         Assert.Equal(expected, AcceptNegotiation.Choose("*/*", source, animated));
 
@@ -51,21 +51,21 @@ public sealed class AcceptNegotiationTests
     [InlineData("image/jpeg,image/png", ImageFormat.Jpeg)]
     [InlineData("image/jpeg,image/png;q=0.9,*/*", ImageFormat.Jpeg)]
     [InlineData(Chrome, ImageFormat.Webp)]
-    public void Choose_WhenItIsAnOpaquePhotograph_TakesJpegUnlessPngIsPreferred(string accept, ImageFormat expected)
+    public void Choose_WithOpaquePhotograph_PicksJpegUnlessPngIsPreferred(string accept, ImageFormat expected)
     {
         Assert.Equal(expected, AcceptNegotiation.Choose(accept, ImageFormat.Png, photograph: true));
         Assert.Equal(expected, AcceptNegotiation.Choose(accept, ImageFormat.Avif, photograph: true));
     }
 
     [Fact]
-    public void Choose_WhenAnimated_NeverTakesAvif()
+    public void Choose_WhenAnimated_NeverPicksAvif()
     {
         Assert.Equal(ImageFormat.Gif, AcceptNegotiation.Choose("image/avif", ImageFormat.Gif, animated: true));
         Assert.Equal(ImageFormat.Webp, AcceptNegotiation.Choose(Chrome, ImageFormat.Gif, animated: true));
     }
 
     [Fact]
-    public void Choose_WhenTheHeaderIsTooLong_CountsItAsAbsent()
+    public void Choose_WhenHeaderIsTooLong_IgnoresHeader()
     {
         var accept = "image/webp," + new string('x', AcceptNegotiation.AcceptLengthMax);
 

@@ -7,12 +7,12 @@ namespace Millrace.Imaging.Tests.Transforms;
 public sealed class CanonicalTransformTests
 {
     [Fact]
-    public void Of_WhenNormalAlready_ChangesNothing() =>
+    public void Normalize_IsIdempotent() =>
         TransformGen.Transforms.Sample(
             transform => Assert.Equal(transform, CanonicalTransform.Normalize(transform)), iter: 5_000);
 
     [Fact]
-    public void For_WhenAnyFormatIsMadeExplicit_GivesWhatTheParserTakes() =>
+    public void WithFormat_WithAnyFormat_ReturnsParsableTransform() =>
         Gen.Select(TransformGen.Transforms, TransformGen.Written).Sample((transform, format) =>
         {
             var resolved = CanonicalTransform.WithFormat(transform, format);
@@ -21,7 +21,7 @@ public sealed class CanonicalTransformTests
         }, iter: 10_000);
 
     [Fact]
-    public void For_WhenTheFormatLacksOptions_DropsThem()
+    public void WithFormat_DropsUnsupportedOptions()
     {
         var transform = TransformParser.Parse("format=auto&progressive=1&quality=70&lossless=1&frames=3").Transform!;
 
@@ -43,7 +43,7 @@ public sealed class CanonicalTransformTests
     }
 
     [Fact]
-    public void For_WhenNamedByTheCallerInstead_IsTheSame()
+    public void WithFormat_MatchesExplicitFormat()
     {
         var resolved = CanonicalTransform.WithFormat(
             TransformParser.Parse("format=auto&width=300").Transform!, ImageFormat.Webp);
@@ -52,7 +52,7 @@ public sealed class CanonicalTransformTests
     }
 
     [Fact]
-    public void Of_WhenTurnedAndMirrored_LeavesEightWays()
+    public void Normalize_WithRotationsAndFlips_YieldsEightOrientations()
     {
         var all =
             from quarters in Enumerable.Range(0, 4)

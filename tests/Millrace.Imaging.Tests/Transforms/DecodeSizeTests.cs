@@ -16,11 +16,11 @@ public sealed class DecodeSizeTests
     [InlineData(8000, 100, "height=90", 1)]
     [InlineData(100, 8000, "width=90", 1)]
     [InlineData(8000, 100, "width=90&height=100&fit=fill&rotate=90", 1)]
-    public void Shrink_OfAJpeg_LeavesBothSidesLargeEnough(int width, int height, string query, int expected) =>
+    public void GetShrinkFactor_WithJpeg_KeepsEnoughPixels(int width, int height, string query, int expected) =>
         Assert.Equal(expected, Shrink(ImageFormat.Jpeg, width, height, query));
 
     [Fact]
-    public void Shrink_OfAnythingElse_IsNone() =>
+    public void GetShrinkFactor_WithOtherFormat_ReturnsOne() =>
         Assert.Equal(1, Shrink(ImageFormat.Png, 4000, 3000, "width=10"));
 
     private static int Shrink(ImageFormat format, int width, int height, string query) =>

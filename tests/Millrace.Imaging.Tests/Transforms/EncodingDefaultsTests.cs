@@ -14,7 +14,7 @@ public sealed class EncodingDefaultsTests
     [InlineData(9, 6, 9, 9, 10, JpegCoding.Trellis)]
     [InlineData(-5, 0, 0, 0, 1, JpegCoding.Plain)]
     [InlineData(99, 6, 9, 9, 10, JpegCoding.Trellis)]
-    public void Effort_WhenMapped_StaysOnEachEncodersScale(
+    public void Effort_MapsToRangeOfEachEncoder(
         int effort, int webp, int png, int avif, int gif, JpegCoding jpeg)
     {
         Assert.Equal(webp, EncodingDefaults.WebpEffort(effort));
@@ -25,7 +25,7 @@ public sealed class EncodingDefaultsTests
     }
 
     [Fact]
-    public void Abilities_WhenAsked_HoldForEveryFormat() => Assert.All(ImageFormats.OutputFormats, format =>
+    public void GetCapabilities_IsConsistentForEveryFormat() => Assert.All(ImageFormats.OutputFormats, format =>
     {
         var has = EncodingDefaults.GetCapabilities(format);
 

@@ -8,7 +8,7 @@ public sealed class GeometryRegionTests
     private static readonly Gen<int> Side = Gen.OneOf(Gen.Int[1, 40], Gen.Int[1, 4000]);
 
     [Fact]
-    public void CropRegion_Always_IsWithinTheImageOrNone() =>
+    public void GetCropRegion_IsWithinImageOrNull() =>
         Gen.Select(TransformGen.Transforms, Side, Side).Sample((t, width, height) =>
         {
             if (Geometry.GetCropRegion(t, width, height) is { } region) AssertWithin(region, width, height);
@@ -24,7 +24,7 @@ public sealed class GeometryRegionTests
     [InlineData("crop=10,20,30,40", 10, 20, 30, 40)]
     [InlineData("crop=10,20,300,400", 10, 20, 90, 60)]
     [InlineData("crop=99.99%25,99.99%25,0.01%25,0.01%25", 99, 79, 1, 1)]
-    public void CropRegion_WhenExamplesAreGiven_GivesTheirRegion(string query, int x, int y, int width, int height) =>
+    public void GetCropRegion_MatchesExamples(string query, int x, int y, int width, int height) =>
         Assert.Equal(
             new PixelRectangle(x, y, width, height),
             Geometry.GetCropRegion(TransformParser.Parse(query).Transform!, 100, 80));
@@ -32,7 +32,7 @@ public sealed class GeometryRegionTests
     [Theory]
     [InlineData("crop=100,0,5,5")]
     [InlineData("crop=0,80,5,5")]
-    public void CropRegion_WhenOutsideTheImage_IsNone(string query)
+    public void GetCropRegion_WhenOutsideImage_ReturnsNull(string query)
     {
         var transform = TransformParser.Parse(query).Transform!;
 
@@ -47,13 +47,13 @@ public sealed class GeometryRegionTests
     [InlineData("rotate=180&width=300", 300, 169)]
     [InlineData("crop=1000,1000&width=500&padding=1,2,3,4", 506, 504)]
     [InlineData("width=100&height=100&fit=contain&padding=10", 120, 120)]
-    public void ResultSize_WhenExamplesAreGiven_CountsTurnAndPadding(string query, int width, int height) =>
+    public void GetResultSize_IncludesRotationAndPadding(string query, int width, int height) =>
         Assert.Equal(
             ((long)width * height, width, height),
             Geometry.GetResultSize(TransformParser.Parse(query).Transform!, 2000, 1125));
 
     [Fact]
-    public void ResultSize_WhenTooLargeForAnInteger_Saturates()
+    public void GetResultSize_OnOverflow_Saturates()
     {
         var transform = TransformParser.Parse("width=65535&enlarge=1").Transform!;
 
@@ -68,7 +68,7 @@ public sealed class GeometryRegionTests
     [InlineData("&watermark-gravity=north&watermark-margin=10", 100, 50, 450, 10)]
     [InlineData("&watermark-gravity=west&watermark-scale=50", 500, 250, 0, 175)]
     [InlineData("&watermark-gravity=10%25,50%25", 100, 50, 50, 275)]
-    public void WatermarkRegion_WhenExamplesAreGiven_GivesTheirPlace(string query, int width, int height, int x, int y)
+    public void GetWatermarkRegion_MatchesExamples(string query, int width, int height, int x, int y)
     {
         var mark = TransformParser.Parse("watermark=upload" + query).Transform!.Watermark!;
 
@@ -76,7 +76,7 @@ public sealed class GeometryRegionTests
     }
 
     [Fact]
-    public void WatermarkRegion_WhenTheMarkIsLargerThanTheResult_ScalesItDown()
+    public void GetWatermarkRegion_WhenLargerThanOutput_ScalesDown()
     {
         var mark = new Watermark(Watermark.Upload);
 
@@ -84,7 +84,7 @@ public sealed class GeometryRegionTests
     }
 
     [Fact]
-    public void WatermarkRegion_Always_IsWithinTheResult() =>
+    public void GetWatermarkRegion_IsAlwaysWithinOutput() =>
         Gen.Select(TransformGen.Transforms.Where(t => t.Watermark is not null), Side, Side, Side, Side)
             .Sample((t, width, height, markWidth, markHeight) =>
                 AssertWithin(

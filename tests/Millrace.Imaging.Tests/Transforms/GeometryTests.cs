@@ -5,7 +5,7 @@ namespace Millrace.Imaging.Tests.Transforms;
 
 public sealed class GeometryTests
 {
-    /// <summary>Short enough that no side saturates, which has a test of its own.</summary>
+    /// <summary>Dimensions that are small enough not to saturate. Saturation has a separate test.</summary>
     private static readonly Gen<int> Side = Gen.OneOf(Gen.Int[1, 40], Gen.Int[1, 4000], Gen.Int[1, 30_000]);
 
     private static readonly Gen<Transform> Boxes =
@@ -31,7 +31,7 @@ public sealed class GeometryTests
         select kind == GravityKind.Smart ? Gravity.Smart : new Gravity(kind, x, y, focus);
 
     [Fact]
-    public void Scale_Always_KeepsTheOrderOfSizes() => Gen.Select(Boxes, Side, Side).Sample((t, width, height) =>
+    public void PlanScale_CropFitsImageAndCanvas() => Gen.Select(Boxes, Side, Side).Sample((t, width, height) =>
     {
         var plan = Geometry.PlanScale(t, width, height);
 
@@ -40,7 +40,7 @@ public sealed class GeometryTests
     }, iter: 10_000);
 
     [Fact]
-    public void Scale_WhenNotEnlarging_GrowsNoAxis() =>
+    public void PlanScale_WithoutEnlarge_NeverUpscales() =>
         Gen.Select(Boxes.Where(t => !t.Enlarge), Side, Side).Sample((t, width, height) =>
         {
             var plan = Geometry.PlanScale(t, width, height);
@@ -50,7 +50,7 @@ public sealed class GeometryTests
         }, iter: 10_000);
 
     [Fact]
-    public void Scale_UnlessFill_KeepsTheAspectToHalfAPixel() =>
+    public void PlanScale_UnlessFill_PreservesAspectRatioWithinHalfPixel() =>
         Gen.Select(Boxes.Where(t => t.Fit != Fit.Fill), Side, Side).Sample((t, width, height) =>
         {
             var plan = Geometry.PlanScale(t, width, height);
@@ -61,7 +61,7 @@ public sealed class GeometryTests
         }, iter: 10_000);
 
     [Fact]
-    public void Scale_WhenInsideOrContain_StaysInTheBoxAndTouchesIt() =>
+    public void PlanScale_WithInsideOrContain_FitsAndTouchesBox() =>
         Gen.Select(Boxes.Where(t => t.Fit is Fit.Inside or Fit.Contain), Side, Side).Sample((t, width, height) =>
         {
             var plan = Geometry.PlanScale(t, width, height);
@@ -74,7 +74,7 @@ public sealed class GeometryTests
         }, iter: 10_000);
 
     [Fact]
-    public void Scale_WhenCover_KeepsTheBoxOrWhatTheImageHasOfIt() =>
+    public void PlanScale_WithCover_CropsToBoxOrImageSize() =>
         Gen.Select(Boxes.Where(t => t.Fit == Fit.Cover), Side, Side).Sample((t, width, height) =>
         {
             var plan = Geometry.PlanScale(t, width, height);
@@ -84,10 +84,11 @@ public sealed class GeometryTests
         }, iter: 10_000);
 
     [Fact]
-    public void Scale_WhenMoreThanTheBoxDecides_GivesTheSameWhereItSaysNothing() =>
+    public void PlanScale_WithNeutralZoom_MatchesPlainPlan() =>
         Gen.Select(Boxes, Side, Side).Sample((t, width, height) =>
         {
-            // This zoom changes nothing, but is worked out by factors, which round a half either way.
+            // A zoom of 1 has no effect but selects the factor-based calculation, which can round half a pixel either
+            // way.
             var plan = Geometry.PlanScale(t with { Zoom = new Zoom(1, 1) }, width, height);
             var plain = Geometry.PlanScale(t, width, height);
 
@@ -95,7 +96,7 @@ public sealed class GeometryTests
             else Assert.Equal(plain, plan);
         }, iter: 10_000);
 
-    // Whether one side, kept in proportion to the other, ends within a thousandth of half a pixel.
+    // Returns whether a proportionally scaled dimension is within 0.001 of a half-pixel boundary.
     private static bool IsHalf(ScalePlan plan, int width, int height)
     {
         double[] exact = [(double)plan.ScaledHeight * width / height, (double)plan.ScaledWidth * height / width];
@@ -103,7 +104,7 @@ public sealed class GeometryTests
     }
 
     [Fact]
-    public void Scale_WhenContainOrExtended_GivesTheBoxExactly() =>
+    public void PlanScale_WithContainOrExtend_CanvasEqualsBox() =>
         Gen.Select(Boxes.Where(t => t.Fit == Fit.Contain || t.Extend), Side, Side).Sample((t, width, height) =>
         {
             var plan = Geometry.PlanScale(t, width, height);
@@ -128,7 +129,7 @@ public sealed class GeometryTests
     [InlineData("width=1", 10, 65535, "1x6554 1x6554 1x6554")]
     [InlineData("height=1", 10, 65535, "1x1 1x1 1x1")]
     [InlineData("", 7, 9, "7x9 7x9 7x9")]
-    public void Scale_WhenExamplesAreGiven_GivesTheirSizes(string query, int width, int height, string expected)
+    public void PlanScale_MatchesExamples(string query, int width, int height, string expected)
     {
         var plan = Geometry.PlanScale(TransformParser.Parse(query).Transform!, width, height);
 
@@ -137,7 +138,7 @@ public sealed class GeometryTests
     }
 
     [Fact]
-    public void Place_Always_StaysWithinBounds() =>
+    public void GetPosition_StaysWithinBounds() =>
         Gen.Select(Gravities, Side, Side, Side, Side).Sample((gravity, outerWidth, outerHeight, width, height) =>
         {
             var (x, y) = Geometry.GetPosition(gravity, outerWidth, outerHeight, width, height);
@@ -152,7 +153,7 @@ public sealed class GeometryTests
     [InlineData("center,-10,10%", 15, 70)]
     [InlineData("north,0,-5", 25, 0)]
     [InlineData("west,1000,0", 50, 50)]
-    public void Place_WhenGravityHasOffsets_LeadsAwayFromTheEdge(string gravity, int left, int top)
+    public void GetPosition_WithOffsets_MovesAwayFromEdge(string gravity, int left, int top)
     {
         var parsed = TransformParser.Parse([new("width", "1"), new("height", "1"), new("fit", "cover"),
             new("gravity", gravity)]).Transform!;
@@ -162,7 +163,7 @@ public sealed class GeometryTests
     }
 
     [Fact]
-    public void Place_WhenAFocusPointIsACompassPoint_PlacesTheSame() =>
+    public void GetPosition_WithFocusOnCompassPoint_MatchesCompassGravity() =>
         Gen.Select(Gen.OneOf(0, 5_000, 10_000), Side, Side).Sample((point, outer, inner) => Assert.Equal(
             Geometry.GetPosition(new Gravity(GravityKind.Point, point, point), outer, outer, inner, inner),
             Geometry.GetPosition(
@@ -176,7 +177,7 @@ public sealed class GeometryTests
     [InlineData(2_500, 2_500, true, 0, 0)]
     [InlineData(6_000, 6_000, true, 35, 70)]
     [InlineData(9_000, 9_000, true, 50, 100)]
-    public void Place_WhenHalfIsKept_KeepsTheEdgeOrCentresTheFocus(int x, int y, bool focus, int left, int top)
+    public void GetPosition_WhenCroppingToHalf_AlignsEdgeOrCentersFocus(int x, int y, bool focus, int left, int top)
     {
         var place = Geometry.GetPosition(new Gravity(GravityKind.Point, x, y, focus), 100, 200, 50, 100);
 

@@ -4,7 +4,7 @@ namespace Millrace.Imaging.Tests.Transforms;
 
 public sealed class TransformErrorTests
 {
-    private const string DprAllowed = "a dpr that leaves width and height within 1 to 65535, and padding and "
+    private const string DprAllowed = "a dpr that keeps width and height within 1 to 65535, and padding and "
         + "watermark-margin within 0 to 10000";
 
     [Theory]
@@ -58,7 +58,7 @@ public sealed class TransformErrorTests
     [InlineData("color", "p3")]
     [InlineData("animation", "last")]
     [InlineData("frames", "0", "1001")]
-    public void Parse_WhenAValueIsBad_NamesItAndSaysWhatTheCatalogueAllows(string name, params string[] values)
+    public void Parse_WithInvalidValue_ReportsParameterAndAllowedValues(string name, params string[] values)
     {
         foreach (var value in values)
         {
@@ -80,8 +80,8 @@ public sealed class TransformErrorTests
     [InlineData("watermark-opacity", "0", "101")]
     [InlineData("watermark-scale", "0", "101", "50%")]
     [InlineData("watermark-margin", "-1", "10001")]
-    public void Parse_WhenAWatermarksValueIsBad_NamesIt(string name, params string[] values) =>
-        Parse_WhenAValueIsBad_NamesItAndSaysWhatTheCatalogueAllows(name, values);
+    public void Parse_WithInvalidWatermarkValue_ReportsParameter(string name, params string[] values) =>
+        Parse_WithInvalidValue_ReportsParameterAndAllowedValues(name, values);
 
     [Theory]
     [InlineData("dpr=2", "dpr", "2", "dpr together with width, height, padding or watermark-margin")]
@@ -105,7 +105,7 @@ public sealed class TransformErrorTests
     [InlineData("watermark-scale=100", "watermark-scale", "100", "watermark-scale together with watermark")]
     [InlineData("watermark-margin=1", "watermark-margin", "1", "watermark-margin together with watermark")]
     [InlineData("watermark-margin=1&watermark=upload", "watermark-margin", "1",
-        "watermark-margin with a watermark-gravity that names an edge, for example south-east")]
+        "watermark-margin with a watermark-gravity at an edge or corner, such as south-east")]
     [InlineData("quality=80&format=png", "quality", "80", "quality with jpeg, webp, avif, heic or jxl")]
     [InlineData("quality=80&format=gif", "quality", "80", "quality with jpeg, webp, avif, heic or jxl")]
     [InlineData("quality=80&format=tiff", "quality", "80", "quality with jpeg, webp, avif, heic or jxl")]
@@ -118,7 +118,7 @@ public sealed class TransformErrorTests
     [InlineData("effort=5&format=tiff", "effort", "5", "effort with jpeg, png, webp, avif, gif, heic or jxl")]
     [InlineData("animation=first&frames=2", "frames", "2", "frames=1 with animation=first, or animation=keep")]
     [InlineData("frames=2&format=avif", "frames", "2", "frames=1, or more frames with webp, gif or png")]
-    public void Parse_WhenParametersContradict_NamesOneAndWhatItNeeds(
+    public void Parse_WithConflictingParameters_ReportsRequirement(
         string query, string name, string value, string allowed) =>
         Assert.Equal(new TransformError(name, value, allowed), TransformParser.Parse(query).Refusal);
 
@@ -128,6 +128,6 @@ public sealed class TransformErrorTests
     [InlineData("format=jpeg&progressive=1&quality=1&effort=0&animation=first")]
     [InlineData("format=avif&lossless=1&effort=0")]
     [InlineData("dpr=0.1&padding=1")]
-    public void Parse_WhenAnOptionMayHaveAnEffect_TakesIt(string query) =>
+    public void Parse_WhenOptionCanHaveEffect_AcceptsOption(string query) =>
         Assert.NotNull(TransformParser.Parse(query).Transform);
 }

@@ -5,10 +5,10 @@ using Millrace.Imaging.Transforms;
 
 namespace Millrace.Imaging.Tests.Transforms;
 
-/// <summary>Random query strings: most are good by themselves, some contradict themselves.</summary>
+/// <summary>Generates random query strings. Most are valid, but some contain conflicting parameters.</summary>
 internal static class TransformGen
 {
-    /// <summary>Formats that results may have.</summary>
+    /// <summary>Generates an output format.</summary>
     public static readonly Gen<ImageFormat> Written =
         Gen.Int[0, ImageFormats.OutputFormats.Count - 1].Select(place => ImageFormats.OutputFormats[place]);
 
@@ -113,23 +113,23 @@ internal static class TransformGen
         ["frames"] = Whole(1, 4),
     };
 
-    /// <summary>The names that have values here, which are to be all there are.</summary>
+    /// <summary>The parameters that this class can generate. A test checks that the list is complete.</summary>
     public static IEnumerable<string> Names => Values.Keys;
 
-    /// <summary>Names that go together, so that many queries are good.</summary>
+    /// <summary>Groups of related parameters, which increase the fraction of valid queries.</summary>
     private static readonly Gen<string[]> Company = Gen.OneOf<string[]>(
         [], ["width"], ["width", "height"], ["width", "height", "fit", "gravity"], ["crop", "gravity"],
         ["trim", "trim-color"],
         ["watermark", "watermark-gravity"], ["format"]);
 
-    /// <summary>A query of up to ten different parameters, each allowed by itself.</summary>
+    /// <summary>A query with up to ten distinct parameters, each of which has a valid value.</summary>
     public static Gen<string> Query { get; } =
         from company in Company
         from picks in Gen.OneOf([.. Values.Keys]).Array[0, 6]
         from parts in Together(company.Union(picks).Select(name => Values[name].Select(value => $"{name}={value}")))
         select string.Join('&', parts);
 
-    /// <summary>Transforms as the parser gives them.</summary>
+    /// <summary>Valid transforms, as returned by the parser.</summary>
     public static Gen<Transform> Transforms { get; } =
         Query.Select(query => TransformParser.Parse(query).Transform).Where(t => t is not null).Select(t => t!);
 

@@ -4,12 +4,12 @@ namespace Millrace.Imaging.Tests.Transforms;
 
 public sealed class TransformParametersTests
 {
-    /// <summary>What some parameters need beside them to have an effect.</summary>
+    /// <summary>Parameters that some other parameters require in order to have an effect.</summary>
     private const string Company = "width=10&height=10&watermark=upload&watermark-gravity=south-east&fit=cover"
         + "&crop=5,5&extend=true&trim=10";
 
     [Fact]
-    public void All_WhenSearchedByName_AreFoundOnce()
+    public void All_HaveUniqueNamesAndCanBeFound()
     {
         Assert.Equal(TransformParameters.All.Count, TransformParameters.All.DistinctBy(p => p.Name).Count());
         Assert.All(TransformParameters.All, p => Assert.Same(p, TransformParameters.Find(p.Name)));
@@ -17,11 +17,11 @@ public sealed class TransformParametersTests
     }
 
     [Fact]
-    public void All_WhenTested_AreAllGenerated() =>
+    public void All_AreCoveredByGenerator() =>
         Assert.Equal(TransformParameters.All.Select(p => p.Name).Order(), TransformGen.Names.Order());
 
     [Fact]
-    public void All_WhenShownToAPerson_HaveEveryText() => Assert.All(TransformParameters.All, p =>
+    public void All_HaveDocumentation() => Assert.All(TransformParameters.All, p =>
     {
         Assert.Matches("^[a-z]+(-[a-z]+)*$", p.Name);
         Assert.EndsWith(".", p.Description, StringComparison.Ordinal);
@@ -30,7 +30,7 @@ public sealed class TransformParametersTests
     });
 
     [Fact]
-    public void Example_WhenParsedWithWhatItNeeds_IsTaken() => Assert.All(TransformParameters.All, p =>
+    public void Example_WithPrerequisites_IsAccepted() => Assert.All(TransformParameters.All, p =>
     {
         var company = Company.Split('&').Where(part => !part.StartsWith(p.Name + "=", StringComparison.Ordinal));
 
@@ -41,6 +41,6 @@ public sealed class TransformParametersTests
     });
 
     [Fact]
-    public void Choices_WhenParsed_AreAllRead() => Assert.All(TransformParameters.All, p =>
+    public void Choices_AreAllAccepted() => Assert.All(TransformParameters.All, p =>
         Assert.All(p.Choices, choice => Assert.NotNull(p.Read(TransformDraft.Empty, choice))));
 }

@@ -6,7 +6,7 @@ namespace Millrace.Imaging.Tests.Transforms;
 public sealed class TransformParserTests
 {
     [Fact]
-    public void Parse_WhenTextIsArbitrary_GivesExactlyOneOfTransformAndRefusal() =>
+    public void Parse_WithArbitraryText_ReturnsEitherTransformOrError() =>
         Gen.OneOf(Gen.String, Gen.String["&=?%+,.#0129abwidthfcropgravity"], Garbled()).Sample(query =>
         {
             var parsing = TransformParser.Parse(query);
@@ -16,7 +16,7 @@ public sealed class TransformParserTests
         }, iter: 20_000);
 
     [Fact]
-    public void Parse_WhenAnyParameterHoldsAnyText_NeverThrows() =>
+    public void Parse_WithArbitraryValue_NeverThrows() =>
         Gen.Select(Gen.OneOf([.. TransformParameters.All.Select(p => p.Name)]), Gen.String).Sample((name, value) =>
         {
             var parsing = TransformParser.Parse([new(name, value)]);
@@ -25,7 +25,7 @@ public sealed class TransformParserTests
         }, iter: 20_000);
 
     [Fact]
-    public void Parse_WhenEveryKindOfValueIsGiven_ReadsEach()
+    public void Parse_WithEveryValueType_ReadsEachValue()
     {
         var parsing = TransformParser.Parse("?width=300&height=200&fit=cover&enlarge=true&dpr=2&crop=1,2,30%25,40.5%25"
             + "&gravity=25%25%2C75%25&auto-orient=false&rotate=90&flip=horizontal&trim=12&padding=1,2"
@@ -75,11 +75,11 @@ public sealed class TransformParserTests
     [InlineData("&&")]
     [InlineData("fit=inside&enlarge=false&extend=false&dpr=1&gravity=center&watermark-margin=0&watermark-opacity=100")]
     [InlineData("progressive=false&lossless=0&animation=keep")]
-    public void Parse_WhenOnlyDefaultsAreGiven_GivesNone(string query) =>
+    public void Parse_WithOnlyDefaults_ReturnsEmptyTransform(string query) =>
         Assert.Equal(Transform.None, TransformParser.Parse(query).Transform);
 
     [Fact]
-    public void Parse_WhenEscapedOrWithPlus_Decodes()
+    public void Parse_WithEscapesAndPlusSigns_DecodesThem()
     {
         var parsing = TransformParser.Parse("%77idth=3%30%30&fit=+inside");
 
@@ -95,12 +95,12 @@ public sealed class TransformParserTests
     [InlineData("crop=10%,20%", "crop", "10%,20%")]
     [InlineData("wi%dth=1", "wi%dth", "1")]
     [InlineData("width=%ff", "width", "%ff")]
-    public void Parse_WhenAnEscapeIsMalformed_SaysSo(string query, string name, string value) => Assert.Equal(
-        new TransformError(name, value, "percent-encoded UTF-8, in which a percent sign is %25"),
+    public void Parse_WithMalformedEscape_ReportsEncodingError(string query, string name, string value) => Assert.Equal(
+        new TransformError(name, value, "percent-encoded UTF-8, with a literal percent sign written as %25"),
         TransformParser.Parse(query).Refusal);
 
     [Fact]
-    public void Parse_WhenAParameterIsUnknown_ListsTheKnownOnes()
+    public void Parse_WithUnknownParameter_ListsKnownParameters()
     {
         var refusal = TransformParser.Parse("Width=300").Refusal!;
 
@@ -113,33 +113,34 @@ public sealed class TransformParserTests
     [InlineData("WIDTH", "width")]
     [InlineData("widht", "width")]
     [InlineData("fm", "format")]
-    public void Parse_WhenAParameterIsUnknown_AsksForTheOneThatWasMeant(string name, string meant)
+    public void Parse_WithUnknownParameter_SuggestsSimilarName(string name, string meant)
     {
         var refusal = TransformParser.Parse($"{name}=300").Refusal!;
 
-        Assert.Equal($"There is no parameter '{name}': did you mean '{meant}'?", refusal.ToString());
+        Assert.Equal($"Unknown parameter '{name}'. Did you mean '{meant}'?", refusal.ToString());
     }
 
     [Theory]
     [InlineData("format=JPG", "format=jpeg")]
     [InlineData("width=9&height=9&fit=Cover", "width=9&height=9&fit=cover")]
-    public void Parse_WhenAValueHasCapitals_TakesIt(string query, string canonical) =>
+    public void Parse_WithUppercaseValue_AcceptsValue(string query, string canonical) =>
         Assert.Equal(canonical, TransformParser.Parse(query).Transform?.ToString());
 
     [Fact]
-    public void Parse_WhenAParameterComesTwice_RefusesTheSecond() => Assert.Equal(
-        "width: '301' is not allowed; use it once.", TransformParser.Parse("width=300&width=301").Refusal!.ToString());
+    public void Parse_WithDuplicateParameter_RejectsSecondValue() => Assert.Equal(
+        "width: '301' is not allowed; use each parameter only once.",
+        TransformParser.Parse("width=300&width=301").Refusal!.ToString());
 
     [Fact]
-    public void Parse_WhenTooLong_RefusesWithTheLimitAndCutsWhatItShows()
+    public void Parse_WhenTooLong_ReportsLimitAndTruncatesValue()
     {
         var value = new string('1', TransformParser.QueryLengthMax);
 
         var query = TransformParser.Parse("width=" + value).Refusal!;
         var pair = TransformParser.Parse([new("width", value)]).Refusal!;
 
-        Assert.Equal(new TransformError("query", ("width=" + value)[..100], "at most 4096 characters in all"), query);
-        Assert.Equal(new TransformError("width", value[..100], "at most 4096 characters in all"), pair);
+        Assert.Equal(new TransformError("query", ("width=" + value)[..100], "at most 4096 characters in total"), query);
+        Assert.Equal(new TransformError("width", value[..100], "at most 4096 characters in total"), pair);
     }
 
     private static Gen<string> Garbled() => Gen.Select(TransformGen.Query, Gen.Int[0, 200], Gen.Char,

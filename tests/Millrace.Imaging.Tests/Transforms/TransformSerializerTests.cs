@@ -6,7 +6,7 @@ namespace Millrace.Imaging.Tests.Transforms;
 public sealed class TransformSerializerTests
 {
     [Fact]
-    public void Write_WhenParsedAgain_GivesTheSameTransform() => TransformGen.Transforms.Sample(transform =>
+    public void Write_ThenParse_RoundTrips() => TransformGen.Transforms.Sample(transform =>
     {
         var text = TransformSerializer.Write(transform);
 
@@ -17,12 +17,12 @@ public sealed class TransformSerializerTests
     }, iter: 20_000);
 
     [Fact]
-    public void Write_WhenTransformsAreEqual_GivesEqualTextsAndOnlyThen() =>
+    public void Write_ReturnsEqualTextOnlyForEqualTransforms() =>
         Gen.Select(TransformGen.Transforms, TransformGen.Transforms).Sample((a, b) =>
             Assert.Equal(a == b, TransformSerializer.Write(a) == TransformSerializer.Write(b)), iter: 5_000);
 
     [Fact]
-    public void Write_WhenNothingIsAsked_IsEmpty() => Assert.Equal("", Transform.None.ToString());
+    public void Write_WithEmptyTransform_ReturnsEmptyString() => Assert.Equal("", Transform.None.ToString());
 
     [Theory]
     [InlineData("height=200&width=300", "width=300&height=200")]
@@ -74,7 +74,7 @@ public sealed class TransformSerializerTests
     [InlineData("watermark=upload&watermark-gravity=0%25,0%25&watermark-margin=4&dpr=2",
         "watermark=upload&watermark-gravity=north-west&watermark-margin=8")]
     [InlineData("watermark=upload&watermark-opacity=100", "watermark=upload")]
-    public void Write_WhenWaysOfSayingItDiffer_GivesOneText(string query, string canonical)
+    public void Write_WithEquivalentQuery_ReturnsCanonicalText(string query, string canonical)
     {
         var parsing = TransformParser.Parse(query);
 

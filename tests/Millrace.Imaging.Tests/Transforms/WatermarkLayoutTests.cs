@@ -10,7 +10,7 @@ public sealed class WatermarkLayoutTests
     [InlineData("100,0", 100, 50)]
     [InlineData("0,10", 20, 10)]
     [InlineData("1000%25,1000%25", 2000, 1000)]
-    public void Sides_OfAMarkOf40By20On200By100_KeepItsProportions(string size, int width, int height)
+    public void GetScaledSize_PreservesAspectRatio(string size, int width, int height)
     {
         var mark = Mark($"watermark-size={size}");
 
@@ -24,7 +24,7 @@ public sealed class WatermarkLayoutTests
     [InlineData("south-east,10,10%25", 150, 70)]
     [InlineData("center,-10,5", 70, 45)]
     [InlineData("north-west,-1000,1000", -39, 99)]
-    public void Of_AMarkOf40By20On200By100_KeepsAPixelInSight(string gravity, int x, int y)
+    public void GetPosition_KeepsAtLeastOnePixelVisible(string gravity, int x, int y)
     {
         var mark = Mark($"watermark-gravity={gravity}");
 

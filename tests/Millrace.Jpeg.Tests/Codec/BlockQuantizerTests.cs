@@ -6,7 +6,7 @@ namespace Millrace.Jpeg.Tests.Codec;
 public sealed class BlockQuantizerTests
 {
     [Fact]
-    public void Quantize_RoundsTheCoefficientsOfTheStandard() => Gen.Select(Gen.Byte.Array[64], Gen.Int[1, 100]).Sample(
+    public void Quantize_MatchesRoundedReferenceDct() => Gen.Select(Gen.Byte.Array[64], Gen.Int[1, 100]).Sample(
         (pixels, quality) =>
         {
             var (steps, found) = (QuantizationTables.Create(isColor: false, quality), new short[64]);
@@ -24,7 +24,7 @@ public sealed class BlockQuantizerTests
         iter: 300);
 
     [Fact]
-    public void Quantize_OfTheStrongestPatterns_FitsTenBits()
+    public void Quantize_WithExtremePatterns_FitsInTenBits()
     {
         var (quantizer, found) = (new BlockQuantizer(QuantizationTables.Create(isColor: false, 100)), new short[64]);
         for (var place = 1; place < 64; place++)
@@ -37,7 +37,7 @@ public sealed class BlockQuantizerTests
         }
     }
 
-    // T.81 A.3.3.
+    // The DCT basis function from ITU-T T.81, section A.3.3.
     private static double Basis(int place, int pixel) => Wave(place / 8, pixel / 8) * Wave(place % 8, pixel % 8);
 
     private static double Wave(int frequency, int at) =>

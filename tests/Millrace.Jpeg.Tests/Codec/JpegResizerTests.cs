@@ -8,7 +8,7 @@ using Millrace.Jpeg.Codec;
 namespace Millrace.Jpeg.Tests.Codec;
 
 /// <summary>
-/// What it takes, what it leaves alone, and which way up; how the pixels look is judged in the kernel's tests.
+/// Tests which files the resizer accepts and how it applies orientation. Image quality is covered by the kernel tests.
 /// </summary>
 public sealed class JpegResizerTests
 {
@@ -23,7 +23,7 @@ public sealed class JpegResizerTests
 
     [Theory]
     [MemberData(nameof(Photographs))]
-    public void ToJpeg_OfAPhotograph_HasTheSidesAskedFor(string name)
+    public void ToJpeg_WithPhotograph_HasRequestedWidth(string name)
     {
         var resized = Shrink(Corpus.Read(name), 120);
 
@@ -33,17 +33,17 @@ public sealed class JpegResizerTests
     }
 
     [Fact]
-    public void ToJpeg_WhenAnythingIsMissingAtTheEnd_IsLeftAlone()
+    public void ToJpeg_WhenTruncated_ReturnsNull()
     {
         for (var length = 0; length < Small.Length; length++) Assert.Null(Shrink(Small[..length], 20));
     }
 
     [Fact]
-    public void ToJpeg_WhenBytesStandBehindTheScan_IsLeftAlone() =>
+    public void ToJpeg_WithExtraBytesAfterScan_ReturnsNull() =>
         Assert.Null(Shrink([.. Small.AsSpan(0, Small.Length - 2), 0x55, 0x55, 0xFF, 0xD9], 20));
 
     [Fact]
-    public void ToJpeg_WhenAMarkerStandsWithinTheScan_IsLeftAlone()
+    public void ToJpeg_WithMarkerInsideScan_ReturnsNull()
     {
         byte[] restarting = [.. Small.AsSpan(0, Small.Length - 9), 0xFF, 0xD0, .. Small.AsSpan(Small.Length - 9)];
 
@@ -51,7 +51,7 @@ public sealed class JpegResizerTests
     }
 
     [Fact]
-    public void Open_OfWhatLibjpegWarnsOfOrRefuses_IsLeftAlone()
+    public void Open_WhenLibjpegWouldWarnOrFail_ReturnsNull()
     {
         var frame = Small.AsSpan().IndexOf<byte>([0xFF, 0xC0]);
         var scan = Small.AsSpan().IndexOf<byte>([0xFF, 0xDA]);
@@ -64,7 +64,7 @@ public sealed class JpegResizerTests
     }
 
     [Fact]
-    public void ToJpeg_WhenBytesAreMutated_GivesAPictureOrNothing() =>
+    public void ToJpeg_WithMutatedBytes_ReturnsImageOrNull() =>
         Gen.Select(Gen.Int[0, Seeds.Length], Gen.Select(Gen.Int[0, 4000], Gen.Byte).Array[1, 4]).Sample(
             (seed, changes) =>
             {
@@ -84,7 +84,7 @@ public sealed class JpegResizerTests
     [InlineData(6)]
     [InlineData(7)]
     [InlineData(8)]
-    public void ToPixels_OfATurnedPicture_IsUpright(int orientation)
+    public void ToPixels_WithExifOrientation_AppliesOrientation(int orientation)
     {
         var upright = Pixels(Photo, 64, 36, out _);
 
@@ -103,7 +103,7 @@ public sealed class JpegResizerTests
     }
 
     [Fact]
-    public void ToPixels_OfAPart_IsThatPartOfTheWhole()
+    public void ToPixels_WithCrop_MatchesRegionOfFullImage()
     {
         var whole = Pixels(Photo, 64, 36, out var picture);
 
@@ -121,7 +121,7 @@ public sealed class JpegResizerTests
     [InlineData(1, 1)]
     [InlineData(1, 8)]
     [InlineData(9, 1)]
-    public void ToPixels_WithAColorForFourPixels_HasTheLightOfEach(int width, int height)
+    public void ToPixels_WithSubsampledChroma_PreservesLuma(int width, int height)
     {
         var all = Pixels(Photo, width, height, out var picture);
 
@@ -137,7 +137,7 @@ public sealed class JpegResizerTests
             Assert.InRange(Light(one) - Light(other), -2, 2);
             compared++;
         }
-        Assert.True(compared > 0, "Every pixel was cut off.");
+        Assert.True(compared > 0, "No pixels were compared, because all were clipped.");
         for (var color = 0; color < 3; color++) Assert.InRange(Mean(all, color) - Mean(halved, color), -8, 8);
     }
 
@@ -146,7 +146,7 @@ public sealed class JpegResizerTests
     [InlineData(300)]
     [InlineData(700)]
     [InlineData(1500)]
-    public void ToPixels_OfAProgressivePicture_AreThoseOfItsSequentialForm(int width)
+    public void ToPixels_WithProgressiveJpeg_MatchesSequentialJpeg(int width)
     {
         var progressive = Corpus.Read("p15-greentock.jpg");
 
@@ -158,7 +158,7 @@ public sealed class JpegResizerTests
     }
 
     [Fact]
-    public void ToPixels_WhenSqueezingWouldHoldAllRows_IsLeftAlone()
+    public void ToPixels_WhenScalingWouldBufferAllRows_ReturnsNull()
     {
         var large = Shrink(Photo, 3200)!;
 
@@ -172,13 +172,13 @@ public sealed class JpegResizerTests
     private static double Light(ReadOnlySpan<byte> pixel) =>
         (0.299 * pixel[0]) + (0.587 * pixel[1]) + (0.114 * pixel[2]);
 
-    // Rounding may go the other way where sums come in another order.
+    // Allows a small difference, because summing in a different order changes the rounding.
     private static void AssertAlike(ReadOnlySpan<byte> expected, ReadOnlySpan<byte> found)
     {
         for (var i = 0; i < expected.Length; i++) Assert.InRange(found[i] - expected[i], -3, 3);
     }
 
-    // Where a pixel of the upright picture of 64 × 36 is taken from, as EXIF has it.
+    // Maps an output pixel to its position in the stored 64 × 36 image, for the given EXIF orientation.
     private static (int X, int Y) Stored(int orientation, int x, int y) => orientation switch
     {
         2 => (63 - x, y),

@@ -6,12 +6,12 @@ namespace Millrace.Jpeg.Tests.Codec;
 public sealed class OptimalCodesTests
 {
     [Fact]
-    public void Of_AnyFrequencies_AreCodesThatADecoderTells() =>
+    public void Build_WithAnyFrequencies_ProducesDecodableCodes() =>
         Gen.Select(Gen.Int[0, 255], Gen.Int[1, 3_000_000]).Array[1, 255].Sample(
             all =>
             {
                 var frequencies = new int[OptimalCodes.FrequencyCount];
-                // Squared, so that some are so rare that their codes have to be shortened.
+                // Squaring makes some symbols so rare that their codes must be shortened to the 16-bit limit.
                 foreach (var (symbol, count) in all) frequencies[symbol] = 1 + (int)((long)count * count / 9_000_000);
                 var used = Enumerable.Range(0, 256).Where(symbol => frequencies[symbol] > 0).ToArray();
 
@@ -29,7 +29,7 @@ public sealed class OptimalCodesTests
             iter: 500);
 
     [Fact]
-    public void Of_FrequentSymbols_AreShorter()
+    public void Build_GivesFrequentSymbolsShorterCodes()
     {
         var frequencies = new int[OptimalCodes.FrequencyCount];
         (frequencies[3], frequencies[8], frequencies[0]) = (1000, 10, 100);

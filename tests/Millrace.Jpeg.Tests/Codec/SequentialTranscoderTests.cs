@@ -6,7 +6,7 @@ using Millrace.Jpeg.Codec;
 namespace Millrace.Jpeg.Tests.Codec;
 
 /// <summary>
-/// What it takes and what it leaves alone; that the pixels stay the same is shown by decoders, in the kernel's tests.
+/// Tests which files the transcoder accepts. The kernel tests use a decoder to verify that the pixels are unchanged.
 /// </summary>
 public sealed class SequentialTranscoderTests
 {
@@ -17,7 +17,7 @@ public sealed class SequentialTranscoderTests
 
     [Theory]
     [MemberData(nameof(Progressive))]
-    public void Rewrite_OfAPhotograph_IsSequentialAndOfTheSameSides(string name)
+    public void Rewrite_WithPhotograph_ProducesSequentialJpegOfSameSize(string name)
     {
         var source = Corpus.Read(name);
 
@@ -25,18 +25,18 @@ public sealed class SequentialTranscoderTests
     }
 
     [Fact]
-    public void Rewrite_OfWhatFuzzingStartsFrom_IsSequential() =>
+    public void Rewrite_WithFuzzSeeds_ProducesSequentialJpeg() =>
         Assert.All(Seeds, seed => AssertRewritten(seed, SequentialTranscoder.Rewrite(seed)));
 
     [Fact]
-    public void Rewrite_OfASequentialFile_IsLeftAlone()
+    public void Rewrite_WithSequentialJpeg_ReturnsNull()
     {
         Assert.Null(SequentialTranscoder.Rewrite(Corpus.Read("p07-seeding.jpg")));
         Assert.All(Seeds, seed => Assert.Null(SequentialTranscoder.Rewrite(SequentialTranscoder.Rewrite(seed)!)));
     }
 
     [Fact]
-    public void Rewrite_WhenAnythingIsMissingAtTheEnd_IsLeftAlone()
+    public void Rewrite_WhenTruncated_ReturnsNull()
     {
         foreach (var seed in Seeds)
         {
@@ -49,9 +49,9 @@ public sealed class SequentialTranscoderTests
     }
 
     [Fact]
-    public void Rewrite_WhenALastBitIsNeverTold_IsLeftAlone()
+    public void Rewrite_WithoutFinalRefinementScan_ReturnsNull()
     {
-        // The last scan is a refinement in every encoder's script.
+        // In the scan script of every encoder, the last scan is a refinement scan.
         foreach (var seed in Seeds)
         {
             var last = seed.AsSpan().LastIndexOf<byte>([0xFF, 0xDA]);
@@ -61,7 +61,7 @@ public sealed class SequentialTranscoderTests
     }
 
     [Fact]
-    public void Rewrite_WhenFewBytesStandBehindAScan_DropsThem()
+    public void Rewrite_WithFewExtraBytesAfterScan_DropsThem()
     {
         Assert.Equal(SequentialTranscoder.Rewrite(Small), SequentialTranscoder.Rewrite(WithStray(3)));
         Assert.Null(SequentialTranscoder.Rewrite(WithStray(9)));
@@ -71,7 +71,7 @@ public sealed class SequentialTranscoderTests
         [.. Small.AsSpan(0, Small.Length - 2), .. Enumerable.Repeat((byte)0x55, count), 0xFF, 0xD9];
 
     [Fact]
-    public void Rewrite_WhenThereAreRestarts_IsLeftAlone()
+    public void Rewrite_WithRestartInterval_ReturnsNull()
     {
         byte[] restarting = [0xFF, 0xD8, 0xFF, 0xDD, 0, 4, 0, 8, .. Small.AsSpan(2)];
 
@@ -79,7 +79,7 @@ public sealed class SequentialTranscoderTests
     }
 
     [Fact]
-    public void Rewrite_KeepsWhatStandsBeforeTheFirstScan()
+    public void Rewrite_PreservesSegmentsBeforeFirstScan()
     {
         byte[] noted = [0xFF, 0xD8, 0xFF, 0xFE, 0, 7, .. "Hello"u8, .. Small.AsSpan(2)];
 
@@ -92,7 +92,7 @@ public sealed class SequentialTranscoderTests
     }
 
     [Fact]
-    public void Rewrite_WhenBytesAreMutated_IsAlwaysSound() =>
+    public void Rewrite_WithMutatedBytes_ReturnsValidJpegOrNull() =>
         Gen.Select(Gen.Int[0, Seeds.Length - 1], Gen.Select(Gen.Int[0, 2000], Gen.Byte).Array[1, 4])
             .Sample(
                 (seed, changes) =>

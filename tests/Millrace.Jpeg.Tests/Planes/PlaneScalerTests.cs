@@ -12,7 +12,7 @@ public sealed class PlaneScalerTests
         (source, length, blocks, isReversed) => new Axis(source, length, blocks, isReversed));
 
     [Fact]
-    public void TakeResult_HasTheBytesOfPlainArithmetic() => Gen.Select(Axes, Axes, Gen.Int[1, 8], Gen.Bool).Sample(
+    public void TakeResult_MatchesScalarArithmetic() => Gen.Select(Axes, Axes, Gen.Int[1, 8], Gen.Bool).Sample(
         (across, down, side, isTransposed) =>
         {
             var random = new Random(across.Source);
@@ -34,7 +34,7 @@ public sealed class PlaneScalerTests
         iter: 300);
 
     [Fact]
-    public void Taps_AreTheInverseDctAndThenLanczos() => Gen.Select(Axes, Gen.Int[1, 8]).Sample(
+    public void Taps_EqualInverseDctFollowedByLanczos() => Gen.Select(Axes, Gen.Int[1, 8]).Sample(
         (axis, side) =>
         {
             var coefficients = Noise(axis, side, new Random(axis.Source));
@@ -51,7 +51,7 @@ public sealed class PlaneScalerTests
         iter: 300);
 
     [Fact]
-    public void BufferBytes_DoNotGrowWithThePicturesHeight()
+    public void GetBufferSize_DoesNotGrowWithImageHeight()
     {
         var across = new Axis(800, 400, 2, false);
 
@@ -83,11 +83,11 @@ public sealed class PlaneScalerTests
         return scaler.TakeResult(isTransposed);
     }
 
-    // Some of it is beyond black and white.
+    // Some values fall outside the range from black to white, which exercises clamping.
     private static float[] Noise(Axis axis, int side, Random random) =>
         [.. Enumerable.Range(0, axis.Padded(side)).Select(_ => random.Next(-1300, 1300) / 8f / side)];
 
-    // The same sums in the same order, one at a time.
+    // Scalar version of the vectorized sum, with the additions in the same order.
     private static float Sum(FilterTaps taps, int sample, Func<int, float> source)
     {
         var (index, sum) = (taps.IsReversed ? taps.Length - 1 - sample : sample, 0f);

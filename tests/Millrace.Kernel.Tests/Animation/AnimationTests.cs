@@ -5,14 +5,14 @@ using Millrace.Kernel.Tests.Pictures;
 
 namespace Millrace.Kernel.Tests.Animation;
 
-/// <summary>Frames, their order, what is done to each, and how long each is shown.</summary>
+/// <summary>Tests the order, content and timing of animation frames.</summary>
 public sealed class AnimationTests(Kernels kernels)
 {
     private const int Loops = 3;
     private static readonly Color[] Colors = [new(255, 0, 0), new(0, 255, 0), new(0, 0, 255), new(255, 255, 0)];
     private static readonly int[] Hundredths = [10, 20, 30, 40];
 
-    // Each frame is of its own colour, with a black quarter in the top left corner.
+    // Each frame has a different color and a black top-left quadrant.
     private static readonly byte[] Gif = Encoded(MagickFormat.Gif);
     private static readonly byte[] Webp = Encoded(MagickFormat.WebP);
 
@@ -27,7 +27,7 @@ public sealed class AnimationTests(Kernels kernels)
 
     [Theory]
     [MemberData(nameof(Ways))]
-    public async Task Convert_KeepsFramesTimesAndLoops(string from, string to, string transform)
+    public async Task Convert_PreservesFramesDelaysAndLoopCount(string from, string to, string transform)
     {
         var result = await kernels.ConvertAsync(from == "gif" ? Gif : Webp, $"{transform}&format={to}");
 
@@ -52,7 +52,7 @@ public sealed class AnimationTests(Kernels kernels)
     [InlineData("flip=horizontal", true, false)]
     [InlineData("flip=vertical", false, true)]
     [InlineData("width=20", false, false)]
-    public async Task Turn_MovesTheCornerOfEachFrame(string transform, bool right, bool bottom)
+    public async Task RotateOrFlip_AppliesToEachFrame(string transform, bool right, bool bottom)
     {
         var result = await kernels.ConvertAsync(Gif, transform);
 
@@ -66,7 +66,7 @@ public sealed class AnimationTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Crop_OfFrames_KeepsExactlyThosePixels()
+    public async Task Crop_KeepsExactPixelsOfEachFrame()
     {
         var result = await kernels.ConvertAsync(Gif, "crop=15,10,20,15");
 
@@ -76,7 +76,7 @@ public sealed class AnimationTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Watermark_IsLaidOnEachFrame()
+    public async Task Watermark_IsAppliedToEachFrame()
     {
         var mark = Raster.Paint(10, 10, (_, _) => ColorAssert.White).Png();
 
@@ -86,7 +86,7 @@ public sealed class AnimationTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Trim_LeavesWhatAnyFrameShows()
+    public async Task Trim_KeepsContentOfAllFrames()
     {
         using var frames = new MagickImageCollection();
         for (var i = 0; i < 3; i++)
@@ -112,7 +112,7 @@ public sealed class AnimationTests(Kernels kernels)
     [InlineData("animation=first&format=webp", 1)]
     [InlineData("frames=3&format=webp&width=20", 3)]
     [InlineData("frames=3&crop=20,20&width=10", 3)]
-    public async Task Frames_AreCappedFromTheFirst(string transform, int count)
+    public async Task Frames_KeepsFirstFrames(string transform, int count)
     {
         foreach (var source in new[] { Gif, Webp })
         {
@@ -130,7 +130,7 @@ public sealed class AnimationTests(Kernels kernels)
     [InlineData("png")]
     [InlineData("avif")]
     [InlineData("tiff")]
-    public async Task ToAStillFormat_TakesTheFirstFrame(string format)
+    public async Task Convert_ToStillFormat_UsesFirstFrame(string format)
     {
         foreach (var source in new[] { Gif, Webp })
         {
@@ -165,7 +165,7 @@ public sealed class AnimationTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Endless_StaysEndless()
+    public async Task InfiniteLoop_IsPreserved()
     {
         using var frames = new MagickImageCollection(Gif);
         frames[0].AnimationIterations = 0;
@@ -179,7 +179,7 @@ public sealed class AnimationTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Cut_IsDamagedOrWhole_NeverHalf()
+    public async Task Convert_WhenTruncated_FailsOrDropsIncompleteFrames()
     {
         var outcome = await kernels.TryAsync(Gif[..(Gif.Length / 2)], "width=10");
 

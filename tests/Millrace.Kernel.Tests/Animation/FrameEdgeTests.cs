@@ -4,15 +4,15 @@ using Millrace.Kernel.Tests.Pictures;
 
 namespace Millrace.Kernel.Tests.Animation;
 
-/// <summary>Where one frame ends and the next begins, and what no frame covers.</summary>
+/// <summary>Tests the boundaries between frames and the areas that no frame covers.</summary>
 public sealed class FrameEdgeTests(Kernels kernels)
 {
     [Theory]
     [InlineData("width=80&enlarge=true")]
     [InlineData("width=16")]
-    public async Task Resize_LetsNoFrameSeeTheNext(string transform)
+    public async Task Resize_DoesNotBleedBetweenFrames(string transform)
     {
-        // A line at the bottom of each frame: at the top of the next one it would be a stain.
+        // Each frame has a line along its bottom edge, which must not bleed into the top of the next frame.
         Color[] inks = [ColorAssert.Red, ColorAssert.Green, ColorAssert.Blue];
         using var frames = new MagickImageCollection(inks.Select(
             ink => Frame(Raster.Paint(40, 40, (_, y) => y == 39 ? ink : ColorAssert.Clear))));
@@ -30,7 +30,7 @@ public sealed class FrameEdgeTests(Kernels kernels)
     [InlineData("width=20&format=png")]
     [InlineData("format=webp&lossless=true")]
     [InlineData("")]
-    public async Task Screen_ThatTheFirstFrameDoesNotCover_IsTransparent(string transform)
+    public async Task Screen_OutsideFirstFrame_IsTransparent(string transform)
     {
         var found = Raster.Frames((await kernels.ConvertAsync(Islands(), transform)).Bytes)[0];
 
@@ -47,7 +47,7 @@ public sealed class FrameEdgeTests(Kernels kernels)
         return frame;
     }
 
-    // A screen of 40 × 40 with a frame of 10 × 10 in its corner; no colour of it is transparent.
+    // A 40 × 40 logical screen with a 10 × 10 frame in one corner and no transparent color.
     private static byte[] Islands()
     {
         using var image = Raster.Paint(10, 10, (_, _) => ColorAssert.Red).ToMagick();

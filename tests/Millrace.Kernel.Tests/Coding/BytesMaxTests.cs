@@ -3,7 +3,7 @@ using Millrace.Kernel.Tests.Pictures;
 
 namespace Millrace.Kernel.Tests.Coding;
 
-/// <summary>max-bytes and dpi.</summary>
+/// <summary>Tests the max-bytes and dpi parameters.</summary>
 public sealed class BytesMaxTests(Kernels kernels)
 {
     private static readonly byte[] Png = Raster.Noise(120, 80).Png();
@@ -24,14 +24,14 @@ public sealed class BytesMaxTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task MaxBytes_WhenItFits_ChangesNothing() =>
+    public async Task MaxBytes_WhenOutputFits_HasNoEffect() =>
         Assert.Equal(await Bytes("format=jpeg"), await Bytes("format=jpeg&max-bytes=999999"));
 
     [Theory]
     [InlineData("jpeg")]
     [InlineData("png")]
     [InlineData("tiff")]
-    public async Task Dpi_StandsInTheFile(string format)
+    public async Task Dpi_IsWrittenToFile(string format)
     {
         using var image = new MagickImage(await Bytes($"dpi=300&format={format}"));
 

@@ -4,10 +4,10 @@ using Millrace.Kernel.Tests.Pictures;
 
 namespace Millrace.Kernel.Tests.Coding;
 
-/// <summary>Colours outside sRGB, other depths and other channels.</summary>
+/// <summary>Tests color spaces other than sRGB, other bit depths and other channel layouts.</summary>
 public sealed class ColorTests(Kernels kernels)
 {
-    // Smooth blocks: what JPEG keeps well, over the whole of the colour cube.
+    // Flat blocks that span the color cube and survive JPEG compression well.
     private static readonly Raster Blocks = Raster.Paint(
         64, 64, (x, y) => new((byte)(x / 16 * 70), (byte)(y / 16 * 70), (byte)((x + y) / 32 * 70)));
 
@@ -17,7 +17,7 @@ public sealed class ColorTests(Kernels kernels)
 
     [Theory]
     [MemberData(nameof(Profiled))]
-    public async Task Srgb_ConvertsAsElsewhere(string kind, string transform)
+    public async Task Srgb_MatchesImageMagick(string kind, string transform)
     {
         var source = Encoded(kind);
         using var expected = new MagickImage(source)
@@ -25,7 +25,7 @@ public sealed class ColorTests(Kernels kernels)
             RenderingIntent = RenderingIntent.Relative,
             BlackPointCompensation = true,
         };
-        Assert.True(expected.TransformColorSpace(ColorProfiles.SRGB), "no profile");
+        Assert.True(expected.TransformColorSpace(ColorProfiles.SRGB), "The source image has no color profile.");
         if (transform.Contains("32", StringComparison.Ordinal)) expected.Resize(32, 32);
         if (transform.Contains("rotate", StringComparison.Ordinal))
         {
@@ -46,7 +46,7 @@ public sealed class ColorTests(Kernels kernels)
     [InlineData("")]
     [InlineData("width=32")]
     [InlineData("crop=64,64&width=32")]
-    public async Task Keep_LeavesNumbersAndProfile(string transform)
+    public async Task Keep_PreservesPixelValuesAndProfile(string transform)
     {
         foreach (var kind in new[] { "rgb-jpeg", "rgb-png", "deep-png", "deep-alpha-png" })
         {
@@ -74,7 +74,7 @@ public sealed class ColorTests(Kernels kernels)
 
     [Theory]
     [MemberData(nameof(Drawn))]
-    public async Task Keep_TogetherWithAnythingElse_GivesAPictureThatFitsItsProfile(string kind, string transform)
+    public async Task Keep_WithOtherOptions_ProducesImageThatMatchesProfile(string kind, string transform)
     {
         var result = await kernels.ConvertAsync(Encoded(kind), "color=keep&" + transform);
 
@@ -104,19 +104,19 @@ public sealed class ColorTests(Kernels kernels)
     [InlineData("")]
     [InlineData("width=32")]
     [InlineData("crop=64,64")]
-    public async Task DeepImages_LoseNothingThatIsSeen(string transform)
+    public async Task SixteenBitImages_MatchEightBitResult(string transform)
     {
         var shallow = await kernels.RasterAsync(PngFile.With(Blocks), transform + "&format=png");
 
         var deep = await kernels.RasterAsync(PngFile.Deep(Blocks), transform + "&format=png");
         var clear = await kernels.RasterAsync(PngFile.DeepAlpha(Blocks), transform + "&format=png");
 
-        Assert.True(deep.Error(shallow) < 1, $"deep: {deep.Error(shallow)}");
-        Assert.True(clear.Error(shallow) < 1, $"deep with alpha: {clear.Error(shallow)}");
+        Assert.True(deep.Error(shallow) < 1, $"16-bit error: {deep.Error(shallow)}");
+        Assert.True(clear.Error(shallow) < 1, $"16-bit error with alpha: {clear.Error(shallow)}");
     }
 
     [Fact]
-    public async Task AProfileThatIsNone_DoesNotBreakTheImage()
+    public async Task InvalidProfile_SucceedsOrReportsDamage()
     {
         var garbage = PngFile.Deep(Blocks, new byte[200]);
 

@@ -5,13 +5,13 @@ using Millrace.Testing;
 
 namespace Millrace.Kernel.Tests.Coding;
 
-/// <summary>What single encoders can be told; auto-quality; or-format.</summary>
+/// <summary>Tests encoder-specific options, auto-quality and or-format.</summary>
 public sealed class EncodingDetailTests(Kernels kernels)
 {
     private static readonly Raster Drawing = Raster.Paint(
         200, 200, (x, y) => (x / 3 + y / 3) % 2 == 0 ? ColorAssert.White : ColorAssert.Black);
 
-    // The resolution keeps pixels on the way through libvips: others have a shorter one, with other bytes.
+    // Setting dpi forces the libvips path. The JPEG fast path would produce different bytes.
     private const string Small = "width=200&dpi=72";
 
     private static readonly byte[] Photo = TestFiles.Photo("p16-fossa.jpg");
@@ -25,7 +25,7 @@ public sealed class EncodingDetailTests(Kernels kernels)
     [InlineData("avif", "subsampling=off")]
     [InlineData("webp", "near-lossless=true")]
     [InlineData("png", "colors=16")]
-    public async Task Detail_ChangesTheFileAndNotThePicture(string format, string detail)
+    public async Task EncoderOption_ChangesBytesButNotAppearance(string format, string detail)
     {
         var plain = await kernels.ConvertAsync(Photo, $"{Small}&format={format}");
 
@@ -36,7 +36,7 @@ public sealed class EncodingDetailTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Deringing_OfADrawing_MovesItsWhite() => Assert.NotEqual(
+    public async Task Deringing_WithDrawing_ChangesOutput() => Assert.NotEqual(
         (await kernels.ConvertAsync(Drawing.Png(), "format=jpeg&quality=50")).Bytes,
         (await kernels.ConvertAsync(Drawing.Png(), "format=jpeg&quality=50&deringing=true")).Bytes);
 
@@ -45,7 +45,7 @@ public sealed class EncodingDetailTests(Kernels kernels)
     [InlineData("&subsampling=off", "1x1,1x1,1x1")]
     [InlineData("&quality=95", "1x1,1x1,1x1")]
     [InlineData("&quality=95&subsampling=on", "2x2,1x1,1x1")]
-    public async Task Subsampling_StandsInTheJpeg(string detail, string factors)
+    public async Task Subsampling_IsWrittenToJpeg(string detail, string factors)
     {
         using var image = new MagickImage((await kernels.ConvertAsync(Photo, "width=64&format=jpeg" + detail)).Bytes);
 
@@ -60,7 +60,7 @@ public sealed class EncodingDetailTests(Kernels kernels)
     [InlineData("format=png", 8)]
     [InlineData("format=png&depth=keep&blur=1", 8)]
     [InlineData("format=jpeg&depth=keep", 8)]
-    public async Task Depth_OfADeepSource_IsKeptWhereThatCanBe(string transform, int bits)
+    public async Task Depth_With16BitSource_IsKeptWhereSupported(string transform, int bits)
     {
         var noise = Raster.Noise(32, 32);
 
@@ -79,7 +79,7 @@ public sealed class EncodingDetailTests(Kernels kernels)
         return result.Format switch
         {
             ImageFormat.Png => result.Bytes[24],
-            // Of its configuration, the second bit of the third byte says that it has more than 8.
+            // In the av1C box, the second bit of the third byte is set if the depth exceeds 8 bits.
             ImageFormat.Avif => (result.Bytes[result.Bytes.AsSpan().IndexOf("av1C"u8) + 6] & 0x40) == 0 ? 8 : 10,
             _ => 8,
         };
@@ -90,7 +90,7 @@ public sealed class EncodingDetailTests(Kernels kernels)
     [InlineData(4)]
     [InlineData(16)]
     [InlineData(256)]
-    public async Task Colors_OfAPng_AreNoMoreThanAskedFor(int colors)
+    public async Task Colors_LimitsPngPaletteSize(int colors)
     {
         using var image = new MagickImage(
             (await kernels.ConvertAsync(Photo, $"width=64&format=png&colors={colors}")).Bytes);
@@ -102,7 +102,7 @@ public sealed class EncodingDetailTests(Kernels kernels)
     [Theory]
     [InlineData("jpeg")]
     [InlineData("webp")]
-    public async Task AutoQuality_MoreUnlike_IsFewerBytes(string format)
+    public async Task AutoQuality_WithHigherDssim_ProducesSmallerFile(string format)
     {
         var like = await kernels.ConvertAsync(Photo, $"{Small}&format={format}&auto-quality=dssim,0.005,1,100");
         var unlike = await kernels.ConvertAsync(Photo, $"{Small}&format={format}&auto-quality=dssim,0.05,1,100");
@@ -114,7 +114,7 @@ public sealed class EncodingDetailTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task AutoQuality_BySize_StaysBetweenItsQualities()
+    public async Task AutoQuality_BySize_StaysWithinQualityBounds()
     {
         var lowest = await kernels.ConvertAsync(Photo, $"{Small}&quality=60");
         var wanted = await kernels.ConvertAsync(Photo, $"{Small}&quality=70");
@@ -128,7 +128,7 @@ public sealed class EncodingDetailTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task OrFormat_TakesTheSmallestThatHoldsThePicture()
+    public async Task OrFormat_PicksSmallestFormatThatPreservesContent()
     {
         var drawing = Drawing.Png();
         var clear = Raster.Paint(200, 200, (x, _) => x < 100 ? ColorAssert.Clear : ColorAssert.Blue).Png();

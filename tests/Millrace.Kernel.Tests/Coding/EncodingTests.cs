@@ -6,7 +6,7 @@ using Millrace.Testing;
 
 namespace Millrace.Kernel.Tests.Coding;
 
-/// <summary>format, quality, effort, progressive, lossless.</summary>
+/// <summary>Tests the format, quality, effort, progressive and lossless parameters.</summary>
 public sealed class EncodingTests(Kernels kernels)
 {
     private static readonly byte[] Photo = TestFiles.Photo("p16-fossa.jpg");
@@ -23,7 +23,7 @@ public sealed class EncodingTests(Kernels kernels)
 
     [Theory]
     [MemberData(nameof(Formats))]
-    public async Task Format_IsWhatWasAskedFor_AndTheSourcesWhenNothingWas(string format, MagickFormat expected)
+    public async Task Format_UsesRequestedFormatOrDefaultsToSource(string format, MagickFormat expected)
     {
         var there = await kernels.ConvertAsync(Photo, "width=64&format=" + format);
         var back = await kernels.ConvertAsync(there.Bytes, "width=32");
@@ -39,7 +39,7 @@ public sealed class EncodingTests(Kernels kernels)
     [InlineData("avif")]
     [InlineData("heic")]
     [InlineData("jxl")]
-    public async Task Quality_More_IsMoreBytesAndNearerPixels(string format)
+    public async Task Quality_WhenHigher_ProducesLargerAndMoreAccurateFile(string format)
     {
         var exact = await kernels.RasterAsync(Photo, "width=200&format=png");
 
@@ -56,7 +56,7 @@ public sealed class EncodingTests(Kernels kernels)
     [InlineData("webp", "&quality=75")]
     [InlineData("avif", "&quality=50")]
     [InlineData("jxl", "&quality=80")]
-    public async Task Effort_More_IsFewerBytes(string format, string quality)
+    public async Task Effort_WhenHigher_ProducesSmallerFile(string format, string quality)
     {
         var fast = await kernels.ConvertAsync(Photo, $"width=200&effort=0&format={format}{quality}");
         var slow = await kernels.ConvertAsync(Photo, $"width=200&effort=7&format={format}{quality}");
@@ -66,7 +66,7 @@ public sealed class EncodingTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Effort_OfGif_IsTaken()
+    public async Task Effort_ForGif_IsAccepted()
     {
         var fast = await kernels.RasterAsync(Photo, "width=100&effort=0&format=gif");
         var slow = await kernels.RasterAsync(Photo, "width=100&effort=9&format=gif");
@@ -121,7 +121,7 @@ public sealed class EncodingTests(Kernels kernels)
     [InlineData("webp&lossless=true")]
     [InlineData("heic&lossless=true")]
     [InlineData("jxl&lossless=true")]
-    public async Task Lossless_OfGrey_KeepsEveryPixel(string format)
+    public async Task Lossless_WithGrayscale_KeepsEveryPixel(string format)
     {
         var noise = Raster.Noise(50, 40);
         var grey = Raster.Paint(50, 40, (x, y) => Grey(noise[x, y].Red) with { Alpha = noise[x, y].Blue });
@@ -132,7 +132,7 @@ public sealed class EncodingTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Tiff_OfSeveralPages_GivesTheFirst()
+    public async Task Tiff_WithSeveralPages_UsesFirstPage()
     {
         using var pages = new MagickImageCollection(
             [Plain(ColorAssert.Red).ToMagick(), Plain(ColorAssert.Blue).ToMagick()]);
@@ -154,7 +154,7 @@ public sealed class EncodingTests(Kernels kernels)
     [InlineData("other/seeding.avif")]
     [InlineData("other/sunset.webp")]
     [InlineData("other/kodak23.png")]
-    public async Task OtherPhotographs_ScaleAsElsewhere(string name)
+    public async Task Resize_WithOtherSourceFormats_MatchesImageMagick(string name)
     {
         var source = TestFiles.Photo(name);
         using var expected = new MagickImage(source);

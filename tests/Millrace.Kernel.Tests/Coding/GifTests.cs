@@ -4,7 +4,7 @@ using Millrace.Kernel.Tests.Pictures;
 
 namespace Millrace.Kernel.Tests.Coding;
 
-/// <summary>GIF whose file stops too early: behind the last pixel that is no damage, before it is.</summary>
+/// <summary>Tests truncated GIF files, which count as damaged only if pixel data is missing.</summary>
 public sealed class GifTests(Kernels kernels)
 {
     private static readonly byte[] Whole = Raster.Noise(64, 48).Encode(MagickFormat.Gif);
@@ -12,7 +12,7 @@ public sealed class GifTests(Kernels kernels)
     [Theory]
     [InlineData("")]
     [InlineData(";")]
-    public async Task End_ThatIsMissing_ChangesNothing(string trailer)
+    public async Task MissingTerminator_IsTolerated(string trailer)
     {
         byte[] open = [.. Whole[..^2], .. trailer.Select(letter => (byte)letter)];
 
@@ -22,7 +22,7 @@ public sealed class GifTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Pixels_ThatAreMissing_AreDamage()
+    public async Task MissingPixels_AreReportedAsDamage()
     {
         var frame = Whole.AsSpan().LastIndexOf<byte>([0x2C, 0, 0, 0, 0, 64, 0, 48, 0]);
         Assert.Equal(0, Whole[frame + 9] & 0x80);

@@ -5,7 +5,10 @@ using Millrace.Kernel.Tests.Pictures;
 
 namespace Millrace.Kernel.Tests.Coding;
 
-/// <summary>JPEG as cameras and old programs write it: what viewers overlook is no damage, a hole is.</summary>
+/// <summary>
+/// Tests irregular JPEG files from cameras and old software. Irregularities that viewers ignore are tolerated, but
+/// missing pixel data counts as damage.
+/// </summary>
 public sealed class JpegTests(Kernels kernels)
 {
     private static readonly Raster Slope = Raster.Paint(64, 48, (x, y) => new((byte)(x * 3), (byte)(y * 4), 90));
@@ -22,7 +25,7 @@ public sealed class JpegTests(Kernels kernels)
     [InlineData("version")]
     [InlineData("transform")]
     [InlineData("trailer")]
-    public async Task Oddity_ThatHarmsNoPixel_ChangesNothing(string kind)
+    public async Task HarmlessIrregularity_IsTolerated(string kind)
     {
         var source = Odd(kind);
         foreach (var transform in new[] { "format=png", "width=16&format=png", "crop=64,48&format=png" })
@@ -33,13 +36,13 @@ public sealed class JpegTests(Kernels kernels)
 
             var found = await kernels.RasterAsync(source, transform);
 
-            // The ordinary one may go the short way, which rounds for itself: less than half a level.
+            // The regular file can take the fast path, whose rounding differs by less than half a level on average.
             Assert.InRange(found.Error(expected), 0, 0.5);
         }
     }
 
     [Fact]
-    public async Task Hole_IsDamage_WhateverElseIsOdd()
+    public async Task MissingPixels_AreReportedAsDamage()
     {
         var pixels = Plain.AsSpan().IndexOf<byte>([0xFF, 0xDA]) + 14;
         var half = Plain[..((pixels + Plain.Length) / 2)];
@@ -53,7 +56,7 @@ public sealed class JpegTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Hole_WhenWhatThereIsWillDo_IsToldOfTheResult()
+    public async Task MissingPixels_WithOnDamageKeep_FlagResultAsDamaged()
     {
         var pixels = Plain.AsSpan().IndexOf<byte>([0xFF, 0xDA]) + 14;
         var half = Plain[..((pixels + Plain.Length) / 2)];
@@ -69,14 +72,14 @@ public sealed class JpegTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Lossless_IsScaledAsAWhole()
+    public async Task LosslessJpeg_IsDecodedAndScaled()
     {
         var source = LosslessJpeg.Of(Slope);
 
         Assert.Equal(0, (await kernels.RasterAsync(source, "format=png")).Error(Slope));
         var small = await kernels.RasterAsync(source, "width=8&format=png");
 
-        // The middle of the last of 8 × 6 tiles.
+        // The expected color is the center of the bottom-right cell of an 8 × 6 grid.
         ColorAssert.Near(new(179, 175, 90), small[7, 5], 8);
     }
 
@@ -86,9 +89,9 @@ public sealed class JpegTests(Kernels kernels)
     [InlineData(3, false, 7)]
     [InlineData(1, true, 0)]
     [InlineData(3, true, 0)]
-    public async Task TwelveBits_AreThePictureOfEight(int planes, bool isProgressive, int restart)
+    public async Task TwelveBitJpeg_MatchesEightBitValues(int planes, bool isProgressive, int restart)
     {
-        // Steep lines and corners, in numbers whose lowest four bits do not count.
+        // The pattern has sharp edges. The values are multiples of 16, so reducing them to 8 bits is exact.
         Func<int, int, double>[] all = [
             (x, y) => ((x / 5 % 2 * 120) + (y * 2) + 20) * 16, (x, _) => (60 + (x * 2)) * 16, (_, y) => (200 - y) * 16];
 
@@ -107,7 +110,7 @@ public sealed class JpegTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task TwelveBits_OfARareKind_AreNotDamage()
+    public async Task TwelveBitJpeg_WithRareVariant_IsUnsupported()
     {
         var deep = Plain.ToArray();
         deep[deep.AsSpan().IndexOf<byte>([0xFF, 0xC0]) + 4] = 12;
@@ -135,7 +138,8 @@ public sealed class JpegTests(Kernels kernels)
             case "no-end": return source[..^2];
             case "no-end-progressive": return Progressive[..^2];
             case "stray": return Stray(source, scan);
-            // Between the tables of the last scan and its header, and behind the pixels of the one before.
+            // The stray bytes go between the tables and the header of the last scan, or after the data of the previous
+            // scan.
             case "stray-progressive": return Stray(Progressive, Progressive.AsSpan().LastIndexOf<byte>([0xFF, 0xDA]));
             case "stray-pixels-progressive":
                 return Stray(Progressive, Progressive.AsSpan().LastIndexOf<byte>([0xFF, 0xC4]));

@@ -5,18 +5,18 @@ using Millrace.Testing;
 
 namespace Millrace.Kernel.Tests.Coding;
 
-/// <summary>palette: when a PNG has one.</summary>
+/// <summary>Tests when PNG output uses a palette.</summary>
 public sealed class PaletteTests(Kernels kernels)
 {
     private const int PaletteKind = 3;
     private static readonly Color[] Inks = [new(250, 250, 250), new(20, 90, 200), new(230, 60, 30), new(10, 10, 10)];
 
-    // A chart: bars with slanted tops, which scaling gives soft edges.
+    // A bar chart with slanted tops, which get antialiased edges when scaled.
     private static readonly Raster Chart =
         Raster.Paint(300, 200, (x, y) => y * 2 + (x % 50) > 300 - x ? Inks[x / 50 % 4] : Inks[0]);
 
     [Fact]
-    public async Task Chart_ThatHadAPalette_KeepsOneWhenScaled()
+    public async Task PaletteSource_WhenScaled_KeepsPalette()
     {
         var source = Chart.Encode(MagickFormat.Png8);
 
@@ -29,7 +29,7 @@ public sealed class PaletteTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Colors_ThatFitIntoAPalette_AreKeptExactly()
+    public async Task FewColors_ArePreservedExactlyInPalette()
     {
         var result = await kernels.ConvertAsync(PngFile.With(Chart), "");
 
@@ -38,7 +38,7 @@ public sealed class PaletteTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Photograph_HasNone_UnlessThatIsAskedFor()
+    public async Task Photograph_UsesPaletteOnlyOnRequest()
     {
         var photo = TestFiles.Photo("p16-fossa.jpg");
 

@@ -4,7 +4,10 @@ using Millrace.Kernel.Tests.Pictures;
 
 namespace Millrace.Kernel.Tests.Coding;
 
-/// <summary>What numbers stand for, whatever a profile is called, and where no profile says it.</summary>
+/// <summary>
+/// Tests that colors are interpreted from the content of a profile, not its name, and from other color metadata if
+/// there is no profile.
+/// </summary>
 public sealed class ProfileTests(Kernels kernels)
 {
     private static readonly Color Leaf = new(60, 200, 80);
@@ -12,7 +15,7 @@ public sealed class ProfileTests(Kernels kernels)
     private static readonly string[] Paths = ["", "width=20", "crop=40,40&width=10"];
 
     [Fact]
-    public async Task Profile_CalledSrgbWithOtherColors_IsConverted()
+    public async Task Profile_NamedSrgbWithOtherPrimaries_IsConverted()
     {
         foreach (var color in new[] { Leaf, Brick })
         {
@@ -23,7 +26,7 @@ public sealed class ProfileTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Profile_CalledSrgbWithAnotherCurve_IsConverted()
+    public async Task Profile_NamedSrgbWithOtherCurve_IsConverted()
     {
         var source = Tagged(new(128, 128, 128), HandProfile.LinearSrgb());
 
@@ -31,7 +34,7 @@ public sealed class ProfileTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Profile_ThatIsSrgb_ChangesNothingWhateverItsName()
+    public async Task Profile_EquivalentToSrgb_LeavesPixelsUnchanged()
     {
         var source = Tagged(Leaf, HandProfile.SrgbUnnamed());
 
@@ -39,7 +42,7 @@ public sealed class ProfileTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Profile_OfColorsOnAGreyImage_IsNoneOfIt()
+    public async Task RgbProfile_OnGrayscaleImage_IsIgnored()
     {
         var grey = Plain(new(90, 90, 90));
 
@@ -50,12 +53,12 @@ public sealed class ProfileTests(Kernels kernels)
         }
     }
 
-    // ITU-T H.273: 12 is Display P3, 9 is BT.2020, 13 is the curve of sRGB.
+    // ITU-T H.273 code points: primaries 12 are Display P3, primaries 9 are BT.2020, and transfer 13 is sRGB.
     [Theory]
     [InlineData("")]
     [InlineData("width=20")]
     [InlineData("crop=40,40&width=10")]
-    public async Task CodePoints_OfAPng_AreHeard(string path)
+    public async Task CodePoints_InPng_AreApplied(string path)
     {
         var p3 = PngFile.With(Plain(Leaf), ("cICP", [12, 13, 0, 1]));
         var wide = PngFile.With(Plain(Brick), ("cICP", [9, 13, 0, 1]));
@@ -69,7 +72,7 @@ public sealed class ProfileTests(Kernels kernels)
     [Theory]
     [InlineData("avif")]
     [InlineData("heic")]
-    public async Task CodePoints_OfBoxes_AreHeard(string format)
+    public async Task CodePoints_InAvifOrHeic_AreApplied(string format)
     {
         var p3 = await CodedAsync(Leaf, format, 12, 13);
 
@@ -79,11 +82,11 @@ public sealed class ProfileTests(Kernels kernels)
         Assert.InRange(bright.Green, 215, 240);
     }
 
-    // libjxl takes an image of plain numbers for what it is told.
+    // The PPM input has no color metadata, so cjxl uses the color space given on the command line.
     [Theory]
     [InlineData("0")]
     [InlineData("0.5")]
-    public async Task HighDynamicRange_OfAJpegXl_IsBroughtIntoWhatAScreenShows(string distance)
+    public async Task HighDynamicRange_InJpegXl_IsToneMapped(string distance)
     {
         byte[] plain = [.. "P6\n40 40\n255\n"u8, .. Enumerable.Repeat((byte)148, 40 * 40 * 3)];
         var source = Encoders.Jxl(plain, "-d", distance, "-x", "color_space=RGB_D65_202_Rel_PeQ");
@@ -96,21 +99,21 @@ public sealed class ProfileTests(Kernels kernels)
     private async Task<byte[]> CodedAsync(Color color, string format, byte primaries, byte transfer)
     {
         var coded = (await kernels.ConvertAsync(Plain(color).Png(), $"format={format}&lossless=true")).Bytes;
-        // A HEIC has a profile there, which is longer.
+        // In a HEIC file, this box holds an ICC profile, which is long enough to overwrite.
         var at = coded.AsSpan().IndexOf("colr"u8) + 4;
-        Assert.True(at > 4, "no colours");
+        Assert.True(at > 4, "The file has no colr box.");
         ((byte[])[.. "nclx"u8, 0, primaries, 0, transfer, 0, 0, 0x80]).CopyTo(coded, at);
         return coded;
     }
 
-    // BT.2100: 58 % of the curve PQ are 203 cd/m², the white of a page; 75 % of HLG are as bright.
+    // In BT.2100, reference white (203 cd/m²) is 58% on the PQ curve and 75% on the HLG curve.
     [Theory]
     [InlineData(16, 148, 215, 240)]
     [InlineData(16, 255, 254, 255)]
     [InlineData(16, 0, 0, 1)]
     [InlineData(18, 191, 215, 240)]
     [InlineData(18, 255, 254, 255)]
-    public async Task HighDynamicRange_IsBroughtIntoWhatAScreenShows(byte curve, byte number, int low, int high)
+    public async Task HighDynamicRange_InPng_IsToneMapped(byte curve, byte number, int low, int high)
     {
         var source = PngFile.With(Plain(new(number, number, number)), ("cICP", [9, curve, 0, 1]));
 
@@ -121,7 +124,7 @@ public sealed class ProfileTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Gamma_OfAPng_IsHeardWhereNothingElseTells()
+    public async Task Gamma_InPng_AppliesOnlyWithoutOtherColorMetadata()
     {
         byte[] linear = [0, 1, 0x86, 0xA0];
         var grey = Plain(new(128, 128, 128));
@@ -134,7 +137,7 @@ public sealed class ProfileTests(Kernels kernels)
     [Theory]
     [InlineData(MagickFormat.Jpeg)]
     [InlineData(MagickFormat.Tiff)]
-    public async Task BlackInk_IsBlack(MagickFormat format)
+    public async Task CmykBlack_ConvertsToBlack(MagickFormat format)
     {
         foreach (var (inks, brightest) in new[] { ("cmyk(0,0,0,255)", 24), ("cmyk(255,255,255,255)", 26) })
         {

@@ -8,7 +8,9 @@ using Millrace.Testing;
 
 namespace Millrace.Kernel.Tests.Coding;
 
-/// <summary>A progressive JPEG made sequential: the same pixels to the last level, or nothing at all.</summary>
+/// <summary>
+/// Tests that transcoding a progressive JPEG to sequential either preserves every pixel exactly or returns null.
+/// </summary>
 public sealed class ProgressiveTests(Kernels kernels)
 {
     private static readonly byte[] Photo = TestFiles.Photo("p15-greentock.jpg");
@@ -19,7 +21,7 @@ public sealed class ProgressiveTests(Kernels kernels)
     [Theory]
     [InlineData("p09-umang.jpg")]
     [InlineData("p15-greentock.jpg")]
-    public void Rewrite_OfAPhotograph_HasItsPixels(string name)
+    public void Rewrite_WithPhotograph_PreservesPixels(string name)
     {
         var source = TestFiles.Photo(name);
 
@@ -27,7 +29,7 @@ public sealed class ProgressiveTests(Kernels kernels)
     }
 
     [Fact]
-    public void Rewrite_OfAnySidesSamplingAndQuality_HasItsPixels() =>
+    public void Rewrite_WithAnySizeSamplingAndQuality_PreservesPixels() =>
         Gen.Select(
             Gen.Int[1, 70], Gen.Int[1, 70], Gen.Int[0, Samplings.Length - 1], Gen.Int[0, Spaces.Length - 1],
             Gen.Int[1, 100], Gen.Int[0, 2])
@@ -47,7 +49,7 @@ public sealed class ProgressiveTests(Kernels kernels)
     [InlineData("effort=9")]
     [InlineData("effort=9&quality=100")]
     [InlineData("effort=9&grayscale=true")]
-    public async Task Rewrite_OfWhatKernelsWrite_HasItsPixels(string how)
+    public async Task Rewrite_WithKernelOutput_PreservesPixels(string how)
     {
         var written = await kernels.ConvertAsync(Photo, "width=333&progressive=true&format=jpeg&" + how);
 
@@ -55,7 +57,7 @@ public sealed class ProgressiveTests(Kernels kernels)
     }
 
     [Fact]
-    public void Rewrite_OfDamage_HasThePixelsThatOthersMakeOfIt()
+    public void Rewrite_WithCorruptedData_MatchesReferenceDecoder()
     {
         var random = new Random(20_261_201);
         var source = Encode(Raster.Noise(60, 44), "4:2:0", ColorSpace.sRGB, 70);
@@ -71,12 +73,12 @@ public sealed class ProgressiveTests(Kernels kernels)
             AssertSame(damaged, sequential);
         }
 
-        // A changed bit that only changes a level shows in both.
+        // Some bit flips only change a coefficient, and those files must still be transcoded.
         Assert.InRange(rewritten, 30, 2900);
     }
 
     [Fact]
-    public async Task Convert_WhenItEndsEarly_IsDamaged()
+    public async Task Convert_WhenTruncated_IsDamaged()
     {
         var outcome = await kernels.TryAsync(Photo[..(Photo.Length * 9 / 10)], "width=100");
 
@@ -88,7 +90,7 @@ public sealed class ProgressiveTests(Kernels kernels)
     [InlineData("width=900")]
     [InlineData("crop=500,400,10,10&width=200")]
     [InlineData("metadata=keep&rotate=90")]
-    public async Task Convert_OfWhatIsRewrittenHere_IsTheSame(string transform)
+    public async Task Convert_AfterRewrite_ProducesSameOutput(string transform)
     {
         var expected = await kernels.ConvertAsync(SequentialTranscoder.Rewrite(Photo)!, transform);
 

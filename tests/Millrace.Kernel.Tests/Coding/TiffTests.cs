@@ -5,7 +5,7 @@ using Millrace.Kernel.Tests.Pictures;
 
 namespace Millrace.Kernel.Tests.Coding;
 
-/// <summary>TIFF as scanners, Photoshop and maps have it.</summary>
+/// <summary>Tests TIFF variants that scanners, Photoshop and mapping software produce.</summary>
 public sealed class TiffTests(Kernels kernels)
 {
     private const int Rgb = 2;
@@ -15,28 +15,28 @@ public sealed class TiffTests(Kernels kernels)
     private static readonly string[] Paths = ["", "width=20", "crop=40,40&width=10"];
     private static readonly byte[] Brick = [200, 80, 40];
 
-    // Brick by ITU-R BT.601: 0.299, 0.587 and 0.114 of red, green and blue; differences around 128.
+    // The same color in ITU-R BT.601 YCbCr: luma weights 0.299, 0.587 and 0.114, and chroma centered on 128.
     private static readonly byte[] BrickApart = [111, 88, 191];
 
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task YCbCr_InPlanesOrNot_IsItsColor(bool planar)
+    public async Task YCbCr_PlanarOrInterleaved_ConvertsToRgb(bool planar)
     {
         var source = TiffFile.Plain(YCbCr, BrickApart, planar).With(530, 1, 1).ToArray();
 
         await AssertMiddleAsync(new(200, 80, 40), source);
     }
 
-    // L* 50, a* 20, b* -20 is (137, 109, 153) in sRGB.
+    // L* 50, a* 20, b* -20 corresponds to (137, 109, 153) in sRGB.
     [Theory]
     [InlineData(CieLab, 20, 236)]
     [InlineData(IccLab, 148, 108)]
-    public async Task Lab_IsItsColor(int photometric, byte a, byte b) =>
+    public async Task Lab_ConvertsToRgb(int photometric, byte a, byte b) =>
         await AssertMiddleAsync(new(137, 109, 153), TiffFile.Plain(photometric, [128, a, b]).ToArray(), 3);
 
     [Fact]
-    public async Task LongNumbers_AreAsBrightAsShortOnes()
+    public async Task ThirtyTwoBitSamples_KeepBrightness()
     {
         byte[] pixels = [.. Enumerable.Repeat(BitConverter.GetBytes(0x6060_6060), 1600).SelectMany(pixel => pixel)];
 
@@ -44,7 +44,7 @@ public sealed class TiffTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task GreyLight_IsAsBrightAsLightInColors()
+    public async Task FloatGrayscale_IsTreatedAsLinearLight()
     {
         byte[] pixels = [.. Enumerable.Repeat(BitConverter.GetBytes(0.5f), 1600).SelectMany(pixel => pixel)];
         var source = new TiffFile(40, 40, 1, 32, 1, pixels).With(339, 3).ToArray();
@@ -53,7 +53,7 @@ public sealed class TiffTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task TextWithoutItsEnd_IsNoDamage()
+    public async Task UnterminatedTextTag_IsTolerated()
     {
         var source = TiffFile.Plain(Rgb, Brick).With(306, "2020:01:01 00:00:00X"u8).With(42113, "-9999"u8).ToArray();
 
@@ -61,7 +61,7 @@ public sealed class TiffTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task SecondPage_HalfAsLarge_IsNotTakenForTheFirst()
+    public async Task HalfSizeSecondPage_IsNotUsedAsPyramidLevel()
     {
         var pages = TiffFile.Join(Page(400, [255, 0, 0]), Page(200, [0, 0, 255]));
 
@@ -74,7 +74,7 @@ public sealed class TiffTests(Kernels kernels)
     [InlineData(34925, "LZMA")]
     [InlineData(50000, "Zstandard")]
     [InlineData(34712, "JPEG 2000")]
-    public async Task Compression_ThatIsNotBuiltIn_IsNamed(int compression, string name)
+    public async Task UnsupportedCompression_IsNamedInError(int compression, string name)
     {
         var outcome = await kernels.TryAsync(TiffFile.Plain(Rgb, Brick).With(259, compression).ToArray(), "");
 
@@ -83,7 +83,7 @@ public sealed class TiffTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task MissingPixels_OfCompressedData_AreDamage()
+    public async Task MissingCompressedPixels_AreReportedAsDamage()
     {
         using var image = Raster.Noise(64, 64).ToMagick();
         image.HasAlpha = false;

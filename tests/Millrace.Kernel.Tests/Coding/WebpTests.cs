@@ -4,13 +4,13 @@ using Millrace.Kernel.Tests.Pictures;
 
 namespace Millrace.Kernel.Tests.Coding;
 
-/// <summary>WebP that states another size than it has.</summary>
+/// <summary>Tests WebP files whose declared length differs from their actual length.</summary>
 public sealed class WebpTests(Kernels kernels)
 {
     private static readonly Raster Noise = Raster.Noise(40, 30);
 
     [Fact]
-    public async Task Size_ThatCountsTheHeader_IsNoDamage()
+    public async Task RiffSize_ThatIncludesHeader_IsTolerated()
     {
         var source = Encoded();
         source[4] += 8;
@@ -19,7 +19,7 @@ public sealed class WebpTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task PixelsThatEndEarly_AreDamage()
+    public async Task TruncatedPixels_AreReportedAsDamage()
     {
         var outcome = await kernels.TryAsync(Encoded()[..^40], "width=20");
 

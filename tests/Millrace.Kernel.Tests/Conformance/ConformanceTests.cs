@@ -6,8 +6,8 @@ using Millrace.Testing;
 namespace Millrace.Kernel.Tests.Conformance;
 
 /// <summary>
-/// Pictures from a seed, in every mode of every format, against what an independent decoder sees in them.
-/// <c>./dev conform</c> runs more of them, and prints the table.
+/// Converts seeded random images in every mode of every format and compares the results with an independent decoder.
+/// <c>./dev conform</c> runs more rounds and prints a summary table.
 /// </summary>
 public sealed class ConformanceTests(Kernels kernels)
 {
@@ -18,7 +18,7 @@ public sealed class ConformanceTests(Kernels kernels)
 
     [Theory]
     [MemberData(nameof(Formats))]
-    public async Task EveryMode_LooksAsElsewhere(string format)
+    public async Task EveryMode_MatchesIndependentDecoder(string format)
     {
         var modes = Modes.All.Where(mode => mode.Format == format).ToList();
         var wrong = new List<string>();
@@ -49,11 +49,13 @@ public sealed class ConformanceTests(Kernels kernels)
         if ((found.Width, found.Height) != (expected.Width, expected.Height))
             return $"{found.Width} × {found.Height} instead of {expected.Width} × {expected.Height}";
         var error = found.Error(expected);
-        return error <= mode.ErrorMax ? null : FormattableString.Invariant($"{error:0.0} off, {mode.ErrorMax} allowed");
+        return error <= mode.ErrorMax
+            ? null
+            : FormattableString.Invariant($"mean error {error:0.0} exceeds the limit of {mode.ErrorMax}");
     }
 
-    // Smooth, as lossy formats keep it, with an edge; no turn nor mirror of it looks like itself. Any sides, odd ones
-    // too.
+    // Paints a smooth gradient, which lossy formats preserve well, with one edge. The image is asymmetric, so any
+    // rotation or flip is detected. The dimensions are random and can be odd.
     private static Raster Paint(Random random)
     {
         var (width, height) = (random.Next(17, 64), random.Next(17, 64));

@@ -3,27 +3,30 @@ using Millrace.Kernel.Tests.Pictures;
 
 namespace Millrace.Kernel.Tests.Conformance;
 
-/// <summary>One of the ways in which a format stores pictures, or is written.</summary>
-/// <param name="Format">Its name, as the table has it.</param>
-/// <param name="Name">What is special.</param>
-/// <param name="Encode">Stores a picture so.</param>
+/// <summary>One encoding variant of a format, as input or output.</summary>
+/// <param name="Format">The format name shown in the summary table.</param>
+/// <param name="Name">The name of the variant.</param>
+/// <param name="Encode">Encodes an image in this variant.</param>
 internal sealed record Mode(string Format, string Name, Func<Raster, byte[]> Encode)
 {
-    /// <summary>Mean difference of a channel that is allowed. Default 1: nothing is lost but by rounding.</summary>
+    /// <summary>Maximum mean difference per channel. The default of 1 allows only rounding errors.</summary>
     public double ErrorMax { get; init; } = 1;
 
-    /// <summary>What is asked for. Default a PNG.</summary>
+    /// <summary>The transform to apply. The default converts to PNG.</summary>
     public string Transform { get; init; } = "format=png";
 
-    /// <summary>What ImageMagick's decoder sees in a file. Default the first picture, upright.</summary>
+    /// <summary>Decodes a file with ImageMagick. The default returns the first frame, auto-oriented.</summary>
     public Func<byte[], Raster> Look { get; init; } = Upright;
 
     /// <summary>
-    /// What shall be seen, of the picture and the encoded file; null: the same as in the encoded file.
+    /// Returns the expected pixels, given the original image and the encoded file. If null, the decoded source file is
+    /// expected.
     /// </summary>
     public Func<Raster, byte[], Raster>? Expected { get; init; }
 
-    /// <summary>As the picture was, where another decoder has it wrong or none reads it.</summary>
+    /// <summary>
+    /// Expects the original pixels. Use this if ImageMagick decodes the variant incorrectly or not at all.
+    /// </summary>
     public Mode AsPainted() => this with { Expected = (picture, _) => picture };
 
     private static Raster Upright(byte[] encoded)

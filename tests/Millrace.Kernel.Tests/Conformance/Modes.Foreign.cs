@@ -5,7 +5,7 @@ using Millrace.Kernel.Tests.Pictures;
 
 namespace Millrace.Kernel.Tests.Conformance;
 
-/// <summary>Those that libvips does not read.</summary>
+/// <summary>Formats other than JPEG, PNG, GIF, WebP, AVIF and TIFF.</summary>
 internal static partial class Modes
 {
     private static IEnumerable<Mode> Heic()
@@ -117,7 +117,7 @@ internal static partial class Modes
         image.ColorType = ColorType.Palette;
     }
 
-    // A directory of one entry, then the file.
+    // An icon directory with one entry, followed by the PNG file.
     private static byte[] IconOf(byte[] png) =>
     [
         0, 0, 1, 0, 1, 0, 0, 0, 0, 0, 1, 0, 32, 0, .. BitConverter.GetBytes(png.Length), 22, 0, 0, 0, .. png,

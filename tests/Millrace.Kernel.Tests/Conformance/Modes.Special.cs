@@ -4,12 +4,12 @@ using Millrace.Kernel.Tests.Pictures;
 
 namespace Millrace.Kernel.Tests.Conformance;
 
-/// <summary>More than one picture in a file, colours that are not sRGB, and what is written.</summary>
+/// <summary>Animations, multi-page files, color profiles and output formats.</summary>
 internal static partial class Modes
 {
     private const string Moving = "format=webp&lossless=true";
 
-    // Colours are brought from one space into another by two libraries.
+    // The tolerance for color space conversions, which the kernel and ImageMagick perform separately.
     private const double Converted = 4;
 
     private static IEnumerable<Mode> Animated()
@@ -98,7 +98,7 @@ internal static partial class Modes
                 RenderingIntent = RenderingIntent.Relative,
                 BlackPointCompensation = true,
             };
-            Assert.True(image.TransformColorSpace(ColorProfiles.SRGB), "no profile");
+            Assert.True(image.TransformColorSpace(ColorProfiles.SRGB), "The source image has no color profile.");
             return Raster.Of(image);
         },
     };
@@ -112,7 +112,7 @@ internal static partial class Modes
         return image.ToByteArray(format);
     }
 
-    // A picture, a patch on it that goes away as its disposal says, and another patch.
+    // Three frames: the image, a patch that uses the given disposal method, and a second patch.
     private static byte[] Patched(Raster picture, GifDisposeMethod disposal)
     {
         using var frames = new MagickImageCollection
@@ -136,13 +136,13 @@ internal static partial class Modes
 
     private static Raster Stacked(byte[] encoded) => Stack(Raster.Frames(encoded));
 
-    // One below the other.
+    // Stacks the frames vertically.
     private static Raster Stack(IReadOnlyList<Raster> frames)
     {
         var (width, height) = (frames[0].Width, frames[0].Height);
         return Raster.Paint(width, height * frames.Count, (x, y) => Opaque(frames[y / height][x, y % height]));
 
-        // What is transparent has no colour.
+        // Ignores the color of fully transparent pixels.
         static Color Opaque(Color color) => color.Alpha == 0 ? default : color;
     }
 }

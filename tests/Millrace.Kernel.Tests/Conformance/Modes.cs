@@ -3,7 +3,7 @@ using Millrace.Kernel.Tests.Pictures;
 
 namespace Millrace.Kernel.Tests.Conformance;
 
-/// <summary>Every format that is read, in the modes that people's programs write.</summary>
+/// <summary>Every supported input format, in the variants that common software produces.</summary>
 internal static partial class Modes
 {
     private const double Lossy = 5;
@@ -125,7 +125,7 @@ internal static partial class Modes
 
     private static void Interlaced(MagickImage image) => image.Settings.Interlace = Interlace.Line;
 
-    // From clear to opaque, from left to right.
+    // Fades from transparent on the left to opaque on the right.
     private static void Fade(MagickImage image)
     {
         using var alpha = new MagickImage("gradient:black-white", image.Height, image.Width);

@@ -6,7 +6,7 @@ using Millrace.Kernel.Tests.Pictures;
 
 namespace Millrace.Kernel.Tests.Formats;
 
-/// <summary>Animated PNG, as stickers and screen recorders save it.</summary>
+/// <summary>Tests animated PNG, which is common for stickers and screen recordings.</summary>
 public sealed class AnimatedPngTests(Kernels kernels)
 {
     private static readonly Color[] Colors = [ColorAssert.Red, ColorAssert.Green, ColorAssert.Blue];
@@ -21,12 +21,12 @@ public sealed class AnimatedPngTests(Kernels kernels)
     [InlineData("animation=first", ImageFormat.Png, 1)]
     [InlineData("animation=first&format=png", ImageFormat.Png, 1)]
     [InlineData("format=jpeg", ImageFormat.Jpeg, 1)]
-    public async Task Convert_KeepsItsFrames(string transform, ImageFormat format, int frames)
+    public async Task Convert_PreservesFrames(string transform, ImageFormat format, int frames)
     {
         var result = await kernels.ConvertAsync(Sticker(), transform);
 
         Assert.Equal((format, frames), (result.Format, result.Frames));
-        // ImageMagick sees the first frame of an animated PNG alone: WebP shows them all.
+        // ImageMagick reads only the first frame of an animated PNG, so convert the result to WebP to see all frames.
         var shown = format == ImageFormat.Png && frames > 1
             ? (await kernels.ConvertAsync(result.Bytes, "format=webp&lossless=true")).Bytes
             : result.Bytes;
@@ -40,7 +40,7 @@ public sealed class AnimatedPngTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task AGif_AskedForAsPng_StaysAStill()
+    public async Task Convert_FromGifToPng_ProducesStillImage()
     {
         using var frames = new MagickImageCollection(
             Colors.Select(color => new MagickImage(new MagickColor(color.Red, color.Green, color.Blue), 8, 8)));
@@ -51,7 +51,7 @@ public sealed class AnimatedPngTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task CutShort_IsDamaged()
+    public async Task Convert_WhenTruncated_IsDamaged()
     {
         var sticker = Sticker();
 
@@ -60,7 +60,7 @@ public sealed class AnimatedPngTests(Kernels kernels)
         Assert.Equal(ConversionFailure.Damaged, outcome.Failure);
     }
 
-    // A disc on a clear ground, in three colours; written chunk by chunk.
+    // A disc on a transparent background, with a different color in each of three frames.
     private static byte[] Sticker() => PngFile.Animated(
         [.. Colors.Select(color => Raster.Paint(40, 30, (x, y) =>
             ((x - 20) * (x - 20)) + ((y - 15) * (y - 15)) < 100 ? color : ColorAssert.Clear))]);

@@ -6,7 +6,7 @@ using Millrace.Kernel.Tests.Pictures;
 
 namespace Millrace.Kernel.Tests.Formats;
 
-/// <summary>SVG and PDF, which have no pixels of their own, and reach for what is outside of them.</summary>
+/// <summary>Tests the vector formats SVG and PDF, including files that refer to external resources.</summary>
 public sealed class DrawingTests(Kernels kernels)
 {
     private const string Half = "<rect width='50%' height='100%' fill='red'/>";
@@ -19,7 +19,7 @@ public sealed class DrawingTests(Kernels kernels)
     [InlineData("width=10", 10, 5)]
     [InlineData("crop=10,10", 10, 10)]
     [InlineData("width=40&dpr=2", 80, 40)]
-    public async Task Svg_IsDrawnInTheSizeThatIsAskedFor(string transform, int width, int height)
+    public async Task Svg_IsRenderedAtRequestedSize(string transform, int width, int height)
     {
         var result = await kernels.ConvertAsync(Svg(Half), transform);
 
@@ -40,13 +40,13 @@ public sealed class DrawingTests(Kernels kernels)
     [InlineData("serif")]
     [InlineData("Arial")]
     [InlineData("Helvetica Neue, 'Segoe UI', monospace")]
-    public async Task Svg_WithLetters_ShowsThem(string family)
+    public async Task Svg_WithText_RendersText(string family)
     {
         var letters = $"<text x='1' y='9' font-size='9' font-family=\"{family}\" font-weight='bold'>WW</text>";
 
         var found = await kernels.RasterAsync(Svg(letters), "width=200&background=ffffff");
 
-        // Some ink, but neither nothing nor full boxes.
+        // The mean brightness rules out both a blank image and missing-glyph boxes.
         Assert.InRange(found.Mean(), 100, 235);
     }
 
@@ -58,7 +58,7 @@ public sealed class DrawingTests(Kernels kernels)
     [InlineData("<style>@import url('file:///etc/passwd');</style>")]
     [InlineData("<script>document.documentElement.innerHTML = '';</script>")]
     [InlineData("<xi:include xmlns:xi='http://www.w3.org/2001/XInclude' href='/etc/hostname' parse='text'/>")]
-    public async Task Svg_ThatRefersToOtherFiles_IsDrawnWithoutThem(string reference)
+    public async Task Svg_WithExternalReference_IgnoresReference(string reference)
     {
         var found = await kernels.RasterAsync(Svg(reference), "");
 
@@ -66,7 +66,7 @@ public sealed class DrawingTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Svg_WithEntitiesThatMultiply_IsRefusedByTheSameKernels()
+    public async Task Svg_WithEntityExpansionBomb_IsRejectedWithoutCrash()
     {
         var entities = new StringBuilder("<!DOCTYPE svg [<!ENTITY a0 'aaaaaaaaaa'>");
         for (var i = 1; i < 12; i++)
@@ -82,7 +82,7 @@ public sealed class DrawingTests(Kernels kernels)
     [InlineData("", 200, 100)]
     [InlineData("width=1000", 1000, 500)]
     [InlineData("width=20&format=jpeg", 20, 10)]
-    public async Task Pdf_IsDrawnOnWhite(string transform, int width, int height)
+    public async Task Pdf_IsRenderedOnWhite(string transform, int width, int height)
     {
         var found = await kernels.RasterAsync(Pdf("1 0 0 rg 0 0 100 100 re f"), transform);
 
@@ -92,7 +92,7 @@ public sealed class DrawingTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Pdf_WithLettersOfAUsualFont_ShowsThem()
+    public async Task Pdf_WithStandardFont_RendersText()
     {
         var found = await kernels.RasterAsync(Pdf("BT /F 90 Tf 9 20 Td (WW) Tj ET"), "");
 
@@ -100,7 +100,7 @@ public sealed class DrawingTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Pdf_Page_IsChosen()
+    public async Task Pdf_WithPageParameter_SelectsPage()
     {
         var twice = Encoding.Latin1.GetBytes(Encoding.Latin1.GetString(Pdf(""))
             .Replace("/Kids[3 0 R]/Count 1", "/Kids[3 0 R 6 0 R]/Count 2", StringComparison.Ordinal)
@@ -113,7 +113,7 @@ public sealed class DrawingTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Pdf_CutWithinItsPage_IsDamaged()
+    public async Task Pdf_WhenTruncated_IsDamaged()
     {
         var outcome = await kernels.TryAsync(Pdf("")[..40], "width=20");
 

@@ -6,10 +6,10 @@ using Millrace.Kernel.Tests.Pictures;
 
 namespace Millrace.Kernel.Tests.Formats;
 
-/// <summary>Photographs as phones save them.</summary>
+/// <summary>Tests HEIC input, which is common for phone photographs.</summary>
 public sealed class HeicTests(Kernels kernels)
 {
-    // Left top red, right top green, left bottom blue, right bottom white; no side is even.
+    // Red top left, green top right, blue bottom left and white bottom right. Both dimensions are odd.
     private static readonly Raster Corners = Raster.Paint(
         71, 49, (x, y) => (x < 35, y < 24) switch
         {
@@ -27,12 +27,12 @@ public sealed class HeicTests(Kernels kernels)
     {
         var found = await kernels.RasterAsync(Lossless, "format=png");
 
-        // Its colours are kept as brightness and two differences, in whole numbers.
+        // The colors are stored as integer luma and chroma values, so small rounding errors remain.
         Assert.True(found.Error(Corners) < 0.5, $"Error {found.Error(Corners)}");
     }
 
     [Fact]
-    public async Task WithoutAFormat_BecomesJpeg()
+    public async Task WithoutFormat_ConvertsToJpeg()
     {
         var result = await kernels.ConvertAsync(Coded, "width=35");
 
@@ -43,17 +43,17 @@ public sealed class HeicTests(Kernels kernels)
     [InlineData(1, "gwrb")]
     [InlineData(2, "wbgr")]
     [InlineData(3, "brwg")]
-    public async Task Turn_OfTheFile_IsApplied(int quarters, string corners) =>
+    public async Task RotationProperty_IsApplied(int quarters, string corners) =>
         await AssertCornersAsync(HeicFile.Turned(Coded, quarters), corners);
 
     [Theory]
     [InlineData(0, "bwrg")]
     [InlineData(1, "grwb")]
-    public async Task Mirror_OfTheFile_IsApplied(int axis, string corners) =>
+    public async Task MirrorProperty_IsApplied(int axis, string corners) =>
         await AssertCornersAsync(HeicFile.Mirrored(Coded, axis), corners);
 
     [Fact]
-    public async Task Alpha_AndThumbnail_AreToldFromThePicture()
+    public async Task AlphaAndThumbnail_AreDistinguishedFromMainImage()
     {
         var clear = Raster.Paint(64, 64, (x, _) => x < 32 ? ColorAssert.Clear : ColorAssert.Red);
 
@@ -73,7 +73,7 @@ public sealed class HeicTests(Kernels kernels)
 
         var found = await kernels.RasterAsync(source, "crop=40,4,20,15&format=png");
 
-        // Half of Adobe's green and blue are more than that of sRGB; its green itself is none that a screen has.
+        // Adobe RGB green is outside the sRGB gamut, so it is clipped to sRGB green.
         ColorAssert.Near(ColorAssert.Green, found[10, 10], 8);
         var kept = await kernels.ConvertAsync(source, "color=keep&format=png");
         using var decoded = new MagickImage(kept.Bytes);
@@ -81,7 +81,7 @@ public sealed class HeicTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task CutShort_IsDamaged()
+    public async Task Truncated_IsDamaged()
     {
         var outcome = await kernels.TryAsync(Coded[..(Coded.Length * 2 / 3)], "width=20");
 
@@ -89,7 +89,7 @@ public sealed class HeicTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task OtherSidesThanStated_AreDamage()
+    public async Task WrongDeclaredDimensions_AreReportedAsDamage()
     {
         var outcome = await kernels.TryAsync(HeicFile.WithSides(Coded, 8, 8), "format=png");
 
@@ -97,7 +97,7 @@ public sealed class HeicTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task SidesOfABomb_AreRefusedBeforeDecoding()
+    public async Task DecompressionBomb_IsRejectedBeforeDecoding()
     {
         var outcome = await kernels.TryAsync(HeicFile.WithSides(Coded, 60_000, 60_000), "width=20");
 

@@ -9,7 +9,9 @@ using Millrace.Worker.Pool;
 
 namespace Millrace.Kernel.Tests.Formats;
 
-/// <summary>A machine without libheif and libjxl: files of their names stand in front of them, and are none.</summary>
+/// <summary>
+/// Simulates a machine without libheif and libjxl by putting empty files with their names first on the library path.
+/// </summary>
 [SupportedOSPlatform("linux")]
 public sealed class MissingLibraryTests : IAsyncLifetime
 {
@@ -42,7 +44,7 @@ public sealed class MissingLibraryTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Refusals_NameThePackage()
+    public async Task Convert_WithoutLibrary_NamesPackageToInstall()
     {
         var picture = Raster.Noise(32, 24).Png();
 
@@ -61,7 +63,7 @@ public sealed class MissingLibraryTests : IAsyncLifetime
         Assert.Contains("apt-get install libjxl", jxl.Reason, StringComparison.Ordinal);
         Assert.Contains("apt-get install libjxl", toJxl.Reason, StringComparison.Ordinal);
 
-        // What the edge and the doctor go by.
+        // The edge and the doctor command derive the supported formats from the build string.
         IReadOnlyList<string> builds = [_running.Pool.Build];
         Assert.Equal(ImageFormats.All.Except([ImageFormat.Heic, ImageFormat.Jxl]), KernelBuild.GetInputFormats(builds));
         Assert.Equal(ImageFormats.OutputFormats.Except([ImageFormat.Heic, ImageFormat.Jxl]),

@@ -5,13 +5,13 @@ using Millrace.Testing;
 
 namespace Millrace.Kernel.Tests.Info;
 
-/// <summary>What kernels tell of images, in their sandbox.</summary>
+/// <summary>Tests image info requests in a sandboxed kernel.</summary>
 public sealed class TellingTests(Kernels kernels)
 {
     private const InfoParts All = (InfoParts)(((int)InfoParts.Thumbhash << 1) - 1);
 
     [Fact]
-    public async Task Tell_APhotograph_HasItsMetadataColorsAndHashes()
+    public async Task Inspect_WithPhotograph_ReturnsMetadataColorsAndHashes()
     {
         var found = await TellAsync(TestFiles.Photo("exif6-seeding.jpg"), new InfoRequest(All, 5, 4, 3));
 
@@ -26,7 +26,7 @@ public sealed class TellingTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Tell_EveryPhotographOfTheCorpus_EndsWell()
+    public async Task Inspect_WithEveryCorpusPhotograph_Succeeds()
     {
         foreach (var photo in TestFiles.Photos)
         {
@@ -36,7 +36,7 @@ public sealed class TellingTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Tell_ADrawing_IsOfItsPicture()
+    public async Task Inspect_WithSvg_UsesRenderedPixels()
     {
         const string red = "<svg xmlns='http://www.w3.org/2000/svg' width='20' height='10'>"
             + "<path fill='red' d='M0 0h20v10H0z'/></svg>";
@@ -47,7 +47,7 @@ public sealed class TellingTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Tell_OfWhatIsDamaged_IsAFailureOfTheImage()
+    public async Task Inspect_WithDamagedImageOrInvalidRequest_Fails()
     {
         var photo = TestFiles.Photo(TestFiles.Photos[0]);
 

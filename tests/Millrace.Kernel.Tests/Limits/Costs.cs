@@ -5,7 +5,7 @@ using Millrace.Testing;
 
 namespace Millrace.Kernel.Tests.Limits;
 
-/// <summary>Images that are small to send and dear to decode.</summary>
+/// <summary>Images that are cheap to upload but expensive to decode.</summary>
 internal static class Costs
 {
     private const long BombBytes = 1L << 30;
@@ -24,14 +24,14 @@ internal static class Costs
         _ => BadImage.Named(name),
     };
 
-    /// <summary>A PNG with a chunk of this kind that inflates to a gigabyte.</summary>
+    /// <summary>Builds a PNG with a chunk of the given type that inflates to 1 GiB.</summary>
     public static byte[] Bomb(string kind)
     {
         byte[] head = kind == "iTXt" ? [.. "Comment"u8, 0, 1, 0, 0, 0] : [.. "Comment"u8, 0, 0];
         return PngFile.With(Raster.Noise(40, 30), (kind, [.. head, .. Charge.Value]));
     }
 
-    // The frame header of a good JPEG, made to claim 20,000 × 20,000.
+    // A valid JPEG whose frame header is changed to declare 20,000 × 20,000 pixels.
     private static byte[] HugeJpeg()
     {
         var jpeg = TestFiles.Photo("p16-fossa.jpg");
@@ -41,7 +41,7 @@ internal static class Costs
         return jpeg;
     }
 
-    // A small AVIF made to claim 16,000 × 16,000.
+    // A small AVIF that is changed to declare 16,000 × 16,000 pixels.
     private static byte[] HugeAvif()
     {
         var avif = Raster.Paint(64, 64, (_, _) => ColorAssert.Red).Encode(MagickFormat.Avif);
@@ -51,7 +51,7 @@ internal static class Costs
         return avif;
     }
 
-    // A progressive JPEG whose last scan comes again and again.
+    // A progressive JPEG whose last scan is repeated until the file has 60 MiB.
     private static byte[] Scans()
     {
         using var image = Raster.Noise(64, 64).ToMagick();

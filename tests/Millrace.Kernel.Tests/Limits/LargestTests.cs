@@ -5,7 +5,7 @@ using Millrace.Testing;
 namespace Millrace.Kernel.Tests.Limits;
 
 /// <summary>
-/// Requests as large as the service allows by default: none may cost its kernel's life, or be called damaged.
+/// Tests the largest requests that the default limits allow. None may crash the kernel or be reported as damaged.
 /// </summary>
 public sealed class LargestTests(Kernels kernels)
 {
@@ -15,18 +15,18 @@ public sealed class LargestTests(Kernels kernels)
     [Theory]
     [InlineData("format=avif")]
     [InlineData("format=avif&lossless=true")]
-    public async Task Result_OfAsManyPixelsAsAllowed_IsMade(string format)
+    public async Task Output_AtPixelLimit_Succeeds(string format)
     {
         var result = await kernels.ConvertAsync(Photo, $"{Largest}&{format}");
 
         Assert.Equal((8650, 5770), (result.Width, result.Height));
     }
 
-    // Read in any order, its pixels are more than libvips keeps in memory by itself.
+    // These transforms need random access to more pixels than libvips keeps in memory by default.
     [Theory]
     [InlineData("jpeg", "crop=5000,4000&width=100")]
     [InlineData("webp", "format=jpeg")]
-    public async Task Source_OfAsManyPixelsAsAllowed_IsDecodedWhole(string format, string transform)
+    public async Task Source_AtPixelLimit_IsFullyDecoded(string format, string transform)
     {
         var source = await kernels.ConvertAsync(Photo, $"{Largest}&format={format}");
 
@@ -41,16 +41,16 @@ public sealed class LargestTests(Kernels kernels)
     [InlineData(8160, 6144, "", 8160, 6144)]
     [InlineData(16_382, 3932, "format=png", 16_382, 3932)]
     [InlineData(1080, 20_000, "format=png", 1080, 20_000)]
-    public async Task PhonesPictures_AreNotTooLarge(int width, int height, string transform, int made, int high)
+    public async Task PhoneImages_AreWithinLimits(int width, int height, string transform, int made, int high)
     {
         var result = await kernels.ConvertAsync(FlatJpeg.Of(width, height), transform);
 
         Assert.Equal((made, high), (result.Width, result.Height));
     }
 
-    // As phones of 50 million pixels save them.
+    // The dimensions of a photograph from a 50-megapixel phone camera.
     [Fact]
-    public async Task PhonesPictures_AreWrittenAndReadAsHeic()
+    public async Task PhoneImages_RoundTripThroughHeic()
     {
         var there = await kernels.ConvertAsync(FlatJpeg.Of(8160, 6144), "format=heic");
 
@@ -60,16 +60,16 @@ public sealed class LargestTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Side_ThatTheFormatDoesNotHold_IsRefusedWithItsName()
+    public async Task Output_ExceedingFormatLimit_IsRejectedWithFormatName()
     {
         var outcome = await kernels.TryAsync(FlatJpeg.Of(1080, 20_000), "format=webp");
 
         Assert.Equal(ConversionFailure.OutputTooLarge, outcome.Failure);
-        Assert.Contains("16383 a side as WebP", outcome.Reason, StringComparison.Ordinal);
+        Assert.Contains("The limit for WebP is 16383 pixels per side", outcome.Reason, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Memory_ThatAResultWouldNeed_IsRefusedBeforeItIsTaken()
+    public async Task Output_ExceedingMemoryLimit_IsRejectedBeforeAllocation()
     {
         var outcome = await kernels.TryAsync(
             Photo, "width=10000&height=7400&fit=fill&enlarge=true&format=avif&lossless=true");

@@ -6,7 +6,9 @@ using Millrace.Worker.Kernels;
 
 namespace Millrace.Kernel.Tests.Limits;
 
-/// <summary>Images that would cost too much: each is refused by name, and the same kernel goes on.</summary>
+/// <summary>
+/// Tests that images that exceed a limit are rejected with a specific failure and that the kernel keeps running.
+/// </summary>
 public sealed class LimitTests(Kernels kernels, LimitedKernel limited) : IClassFixture<LimitedKernel>
 {
     private const long MemoryBytesMax = 250L << 20;
@@ -32,7 +34,7 @@ public sealed class LimitTests(Kernels kernels, LimitedKernel limited) : IClassF
 
     [Theory]
     [MemberData(nameof(Costly))]
-    public async Task Convert_WhenItWouldCostTooMuch_FailsByNameAndTheNextIsServed(
+    public async Task Convert_WhenLimitIsExceeded_FailsAndKernelSurvives(
         string name, string transform, ConversionFailure expected)
     {
         var answer = await _kernel.ConvertAsync(TestKernel.Request(Costs.Named(name), transform));
@@ -45,7 +47,7 @@ public sealed class LimitTests(Kernels kernels, LimitedKernel limited) : IClassF
     }
 
     [Fact]
-    public async Task Bytes_MoreThanAllowed_AreRefusedByThePool()
+    public async Task Bytes_AboveLimit_AreRejectedByPool()
     {
         var outcome = await kernels.TryAsync(Costs.Named("scans"), "width=100");
         var mark = await kernels.TryAsync(Good, "watermark=upload", Costs.Named("scans"));
@@ -55,7 +57,7 @@ public sealed class LimitTests(Kernels kernels, LimitedKernel limited) : IClassF
     }
 
     [Fact]
-    public async Task Scans_WhenTheBytesAreAllowed_AreCounted()
+    public async Task Scans_AboveLimit_AreRejected()
     {
         await using var kernel = await LimitedKernel.StartAsync(new ImageLimits { BytesMax = 128 << 20 });
 
@@ -66,7 +68,7 @@ public sealed class LimitTests(Kernels kernels, LimitedKernel limited) : IClassF
     }
 
     [Fact]
-    public async Task Frames_WhenFewerAreAskedFor_AreAllowed()
+    public async Task Frames_WhenFewerAreRequested_AreAllowed()
     {
         var answer = await _kernel.ConvertAsync(TestKernel.Request(Costs.Named("frames"), "frames=10"));
 
@@ -79,7 +81,7 @@ public sealed class LimitTests(Kernels kernels, LimitedKernel limited) : IClassF
 
     [Theory]
     [MemberData(nameof(Bombs))]
-    public async Task Bomb_InAChunkOfAPng_IsNotInflated(string kind, string transform)
+    public async Task Bomb_InPngChunk_IsNotInflated(string kind, string transform)
     {
         var answer = await _kernel.ConvertAsync(TestKernel.Request(Costs.Bomb(kind), transform));
 

@@ -4,7 +4,7 @@ using Millrace.Worker.Kernels;
 
 namespace Millrace.Kernel.Tests.Limits;
 
-/// <summary>One kernel with narrow limits, which meets every costly image in turn and must outlive them all.</summary>
+/// <summary>One kernel with low limits that receives every expensive image and must survive all of them.</summary>
 public sealed class LimitedKernel : IAsyncLifetime
 {
     internal KernelProcess Kernel { get; private set; } = null!;

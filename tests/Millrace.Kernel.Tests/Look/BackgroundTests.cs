@@ -3,12 +3,12 @@ using Millrace.Kernel.Tests.Pictures;
 
 namespace Millrace.Kernel.Tests.Look;
 
-/// <summary>What lies behind transparent pixels, in every kind of image.</summary>
+/// <summary>Tests the background behind transparent pixels for each type of image.</summary>
 public sealed class BackgroundTests(Kernels kernels)
 {
     private static readonly Color Orange = new(255, 128, 0);
 
-    // Left half clear, right half a grey of 100.
+    // The left half is transparent, and the right half is gray level 100.
     private static readonly Raster HalfClear =
         Raster.Paint(32, 32, (x, _) => x < 16 ? new(100, 100, 100, 0) : new(100, 100, 100));
 
@@ -26,7 +26,7 @@ public sealed class BackgroundTests(Kernels kernels)
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public async Task ToJpeg_WithBackground_ShowsItsColour(string kind)
+    public async Task ToJpeg_WithBackground_UsesBackgroundColor(string kind)
     {
         var found = await kernels.RasterAsync(Encoded(kind), "format=jpeg&quality=95&background=ff8000");
 
@@ -57,7 +57,7 @@ public sealed class BackgroundTests(Kernels kernels)
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public async Task ToPng_WithAHalfTransparentBackground_ShinesThroughWithItsColour(string kind)
+    public async Task ToPng_WithSemitransparentBackground_PreservesAlpha(string kind)
     {
         var found = await kernels.RasterAsync(Encoded(kind), "format=png&background=ff800080&padding=4");
 
@@ -68,7 +68,7 @@ public sealed class BackgroundTests(Kernels kernels)
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public async Task ToJpeg_WithAHalfTransparentBackground_LiesOnWhite(string kind)
+    public async Task ToJpeg_WithSemitransparentBackground_BlendsWithWhite(string kind)
     {
         var found = await kernels.RasterAsync(Encoded(kind), "format=jpeg&quality=95&background=ff800080&padding=16");
 
@@ -77,7 +77,7 @@ public sealed class BackgroundTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task HalfTransparentPixels_MixWithTheBackground()
+    public async Task SemitransparentPixels_BlendWithBackground()
     {
         var half = Raster.Paint(16, 16, (_, _) => new(0, 0, 255, 128));
 
@@ -93,7 +93,7 @@ public sealed class BackgroundTests(Kernels kernels)
     [InlineData("width=48&height=48&fit=contain&background=ff8000&grayscale=true", 255, 128, 0)]
     [InlineData("padding=8&background=808080", 128, 128, 128)]
     [InlineData("padding=8", 255, 255, 255)]
-    public async Task GreyImages_TakeBackgrounds(string transform, int red, int green, int blue)
+    public async Task GrayscaleImages_AcceptColorBackgrounds(string transform, int red, int green, int blue)
     {
         var grey = PngFile.Gray(Raster.Paint(32, 32, (_, _) => new(100, 100, 100)));
 
@@ -110,7 +110,7 @@ public sealed class BackgroundTests(Kernels kernels)
     [InlineData("sharpen=1")]
     [InlineData("rotate=90")]
     [InlineData("width=16&crop=30,30")]
-    public async Task HiddenColours_DoNotBleedIntoWhatIsSeen(string transform)
+    public async Task ColorOfTransparentPixels_DoesNotBleed(string transform)
     {
         var hidden = Raster.Paint(32, 32, (x, y) => x is >= 8 and < 24 && y is >= 8 and < 24
             ? new(200, 200, 200)
@@ -123,7 +123,7 @@ public sealed class BackgroundTests(Kernels kernels)
             var pixel = found[i % found.Width, i / found.Width];
             if (pixel.Alpha <= 64) continue;
 
-            // Scaling rings a little at an edge of transparency, in brightness alone.
+            // Scaling causes slight ringing at transparent edges, but only in brightness.
             ColorAssert.Near(new(200, 200, 200), pixel with { Alpha = 255 }, 30);
             Assert.InRange(pixel.Red - pixel.Green, -2, 2);
         }

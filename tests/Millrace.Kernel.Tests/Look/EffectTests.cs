@@ -3,12 +3,12 @@ using Millrace.Testing;
 
 namespace Millrace.Kernel.Tests.Look;
 
-/// <summary>blur, sharpen, pixelate, grayscale.</summary>
+/// <summary>Tests the blur, sharpen, pixelate and grayscale parameters.</summary>
 public sealed class EffectTests(Kernels kernels)
 {
     private static readonly Raster Noise = Raster.Noise(64, 48);
 
-    // Every kind of image that effects meet, all of the same noise.
+    // Every pixel format that the effects must handle, each with the same noise pattern.
     public static TheoryData<string> Kinds() => new("rgb", "gray", "gray-alpha", "rgb-alpha", "deep", "deep-alpha");
 
     [Theory]
@@ -22,7 +22,7 @@ public sealed class EffectTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Blur_OfOneColour_ChangesNothing()
+    public async Task Blur_WithUniformColor_ChangesNothing()
     {
         var plain = Raster.Paint(20, 20, (_, y) => new(201, 100, 50, (byte)(y < 10 ? 255 : 128)));
 
@@ -33,7 +33,7 @@ public sealed class EffectTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Blur_MoreSigma_IsMoreBlur()
+    public async Task Blur_WithLargerSigma_BlursMore()
     {
         var little = await kernels.RasterAsync(Noise.Png(), "blur=0.5");
         var much = await kernels.RasterAsync(Noise.Png(), "blur=5");
@@ -43,7 +43,7 @@ public sealed class EffectTests(Kernels kernels)
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public async Task Sharpen_RaisesDifferencesAndKeepsBrightness(string kind)
+    public async Task Sharpen_IncreasesLocalContrastAndKeepsBrightness(string kind)
     {
         var soft = await kernels.RasterAsync(Noise.Png(), "blur=1.5");
 
@@ -55,7 +55,7 @@ public sealed class EffectTests(Kernels kernels)
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public async Task Pixelate_MakesTilesOfOneColour(string kind)
+    public async Task Pixelate_ProducesUniformBlocks(string kind)
     {
         var (plain, found) = await BothAsync(kind, "pixelate=10");
 
@@ -69,7 +69,7 @@ public sealed class EffectTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Pixelate_WithTilesLargerThanTheImage_IsOneColour()
+    public async Task Pixelate_WithBlocksLargerThanImage_ProducesOneColor()
     {
         var found = await kernels.RasterAsync(Noise.Png(), "pixelate=1000");
 
@@ -80,7 +80,7 @@ public sealed class EffectTests(Kernels kernels)
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public async Task Grayscale_LeavesNoColour(string kind)
+    public async Task Grayscale_RemovesColor(string kind)
     {
         var (plain, found) = await BothAsync(kind, "grayscale=true");
 
@@ -93,7 +93,7 @@ public sealed class EffectTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Grayscale_OfAPhotograph_IsAsElsewhere()
+    public async Task Grayscale_WithPhotograph_MatchesImageMagick()
     {
         var source = TestFiles.Photo("p16-fossa.jpg");
         using var expected = new ImageMagick.MagickImage(source);
@@ -105,7 +105,7 @@ public sealed class EffectTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Effects_AllAtOnce_KeepTheSize()
+    public async Task Effects_WhenCombined_PreserveSize()
     {
         var found = await kernels.RasterAsync(Noise.Png(), "blur=1&sharpen=1&pixelate=4&grayscale=true&width=32");
 

@@ -3,14 +3,14 @@ using Millrace.Testing;
 
 namespace Millrace.Kernel.Tests.Look;
 
-/// <summary>unsharp, blur-areas, progressive-blur.</summary>
+/// <summary>Tests the unsharp, blur-areas and progressive-blur parameters.</summary>
 public sealed class FilterTests(Kernels kernels)
 {
     private static readonly byte[] Photo = TestFiles.Photo("p16-fossa.jpg");
     private static readonly Raster Noise = Raster.Noise(80, 60);
 
     [Fact]
-    public async Task Unsharp_SharpensWhatWasScaledDownAndNotSharpened()
+    public async Task Unsharp_AfterDownscaling_Sharpens()
     {
         var plain = await kernels.RasterAsync(Photo, "width=200&format=png");
 
@@ -26,7 +26,7 @@ public sealed class FilterTests(Kernels kernels)
     [InlineData("")]
     [InlineData("width=200&sharpen=1&")]
     [InlineData("width=2000&enlarge=true&")]
-    public async Task Unsharp_OfOthers_NeedsToBeAskedForAlways(string transform)
+    public async Task Unsharp_InOtherCases_RequiresAlways(string transform)
     {
         var plain = await kernels.ConvertAsync(Noise.Png(), transform);
 
@@ -35,7 +35,7 @@ public sealed class FilterTests(Kernels kernels)
         Assert.NotEqual(plain.Bytes, always.Bytes);
     }
 
-    // The area is the top left quarter of the source, wherever that has gone.
+    // The area is the top-left quadrant of the source image, and must move with each rotation, flip or crop.
     [Theory]
     [InlineData("", 0, 0, 40, 30)]
     [InlineData("rotate=90", 30, 0, 30, 40)]
@@ -47,7 +47,7 @@ public sealed class FilterTests(Kernels kernels)
     [InlineData("crop=50,40,30,20", 0, 0, 0, 0)]
     [InlineData("width=160&enlarge=true", 0, 0, 80, 60)]
     [InlineData("width=40&height=60&fit=cover", 0, 0, 20, 30)]
-    public async Task BlurAreas_FollowTheSource(string transform, int left, int top, int width, int height)
+    public async Task BlurAreas_UseSourceCoordinates(string transform, int left, int top, int width, int height)
     {
         var plain = await kernels.RasterAsync(Noise.Png(), transform);
 
@@ -73,7 +73,7 @@ public sealed class FilterTests(Kernels kernels)
     [InlineData("right", 0, 0, 70, 0)]
     [InlineData("left", 70, 0, 0, 0)]
     [InlineData("45", 70, 0, 0, 50)]
-    public async Task ProgressiveBlur_GrowsThatWay(string direction, int sharpX, int sharpY, int blurX, int blurY)
+    public async Task ProgressiveBlur_FollowsDirection(string direction, int sharpX, int sharpY, int blurX, int blurY)
     {
         var found = await kernels.RasterAsync(Noise.Png(), $"progressive-blur=10,{direction},0,1");
 
@@ -90,7 +90,7 @@ public sealed class FilterTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Filters_OfTransparentPixels_KeepTheirAlpha()
+    public async Task Filters_WithTransparentPixels_PreserveAlpha()
     {
         var source = Raster.Paint(40, 40, (x, _) => x < 20 ? ColorAssert.Clear : ColorAssert.Red).Png();
 

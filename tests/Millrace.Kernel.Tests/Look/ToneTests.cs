@@ -3,7 +3,9 @@ using Millrace.Kernel.Tests.Pictures;
 
 namespace Millrace.Kernel.Tests.Look;
 
-/// <summary>brightness, contrast, saturation, monochrome, duotone, colorize, gradient.</summary>
+/// <summary>
+/// Tests the brightness, contrast, saturation, monochrome, duotone, colorize and gradient parameters.
+/// </summary>
 public sealed class ToneTests(Kernels kernels)
 {
     private static readonly Color Brick = new(200, 100, 60);
@@ -23,7 +25,7 @@ public sealed class ToneTests(Kernels kernels)
     [InlineData("duotone=1,0000ff,0000ff", 0, 0, 255)]
     [InlineData("colorize=1,00ff00", 0, 255, 0)]
     [InlineData("colorize=0.5,000000", 100, 50, 30)]
-    public async Task Tone_GivesItsColour(string transform, int red, int green, int blue)
+    public async Task Tone_ProducesExpectedColor(string transform, int red, int green, int blue)
     {
         var found = await kernels.RasterAsync(Raster.Paint(8, 6, (_, _) => Brick).Png(), transform);
 
@@ -35,7 +37,7 @@ public sealed class ToneTests(Kernels kernels)
     [InlineData("colorize=1,00ff00,keep-alpha", 0)]
     [InlineData("brightness=30", 0)]
     [InlineData("duotone=1,0000ff,0000ff", 0)]
-    public async Task Tone_OfTransparentPixels_KeepsAlphaUnlessItCovers(string transform, int alpha)
+    public async Task Tone_WithTransparentPixels_PreservesAlphaUnlessOverlaid(string transform, int alpha)
     {
         var found = await kernels.RasterAsync(Raster.Paint(8, 6, (_, _) => ColorAssert.Clear).Png(), transform);
 
@@ -47,7 +49,7 @@ public sealed class ToneTests(Kernels kernels)
     [InlineData("up", 10, 20, 10, 0)]
     [InlineData("right", 0, 10, 20, 10)]
     [InlineData("left", 20, 10, 0, 10)]
-    public async Task Gradient_FadesInThatWay(string direction, int fromX, int fromY, int toX, int toY)
+    public async Task Gradient_FadesInGivenDirection(string direction, int fromX, int fromY, int toX, int toY)
     {
         var white = Raster.Paint(21, 21, (_, _) => ColorAssert.White).Png();
 

@@ -6,7 +6,7 @@ using Millrace.Testing;
 
 namespace Millrace.Kernel.Tests.Look;
 
-/// <summary>The watermark and where it stands.</summary>
+/// <summary>Tests watermark rendering and placement.</summary>
 public sealed class WatermarkTests(Kernels kernels)
 {
     private static readonly Color Grey = new(100, 100, 100);
@@ -30,7 +30,7 @@ public sealed class WatermarkTests(Kernels kernels)
 
     [Theory]
     [MemberData(nameof(Places))]
-    public async Task Watermark_StandsThereAndNowhereElse(string transform, int left, int top, int width, int height)
+    public async Task Watermark_CoversOnlyExpectedRegion(string transform, int left, int top, int width, int height)
     {
         var found = await kernels.RasterAsync(Canvas, "watermark=upload&background=646464&" + transform, Mark);
 
@@ -47,7 +47,7 @@ public sealed class WatermarkTests(Kernels kernels)
     [InlineData(50, 178, 50, 50)]
     [InlineData(10, 116, 90, 90)]
     [InlineData(100, 255, 0, 0)]
-    public async Task Opacity_MixesWithWhatIsBelow(int percent, int red, int green, int blue)
+    public async Task Opacity_BlendsWithImage(int percent, int red, int green, int blue)
     {
         var found = await kernels.RasterAsync(Canvas, $"watermark=upload&watermark-opacity={percent}", Mark);
 
@@ -62,7 +62,7 @@ public sealed class WatermarkTests(Kernels kernels)
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public async Task Watermark_OfAnyKindOnAnyKind_IsSeen(string canvas, string mark)
+    public async Task Watermark_WithAnyPixelFormats_IsVisible(string canvas, string mark)
     {
         var below = Encoded(canvas, Raster.Paint(64, 64, (_, _) => Grey));
         var above = Encoded(mark, Raster.Paint(32, 32, (_, _) => new(220, 220, 220)));
@@ -74,7 +74,7 @@ public sealed class WatermarkTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Watermark_OnTransparentPixels_IsSeenAndTheRestStaysTransparent()
+    public async Task Watermark_OnTransparentImage_KeepsRestTransparent()
     {
         var clear = Raster.Paint(64, 64, (_, _) => ColorAssert.Clear).Png();
 
@@ -85,20 +85,20 @@ public sealed class WatermarkTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Watermark_WithAnOrientation_StandsUpright()
+    public async Task Watermark_WithExifOrientation_IsAutoOriented()
     {
         var mark = Oriented.Jpeg(Raster.Paint(32, 16, (x, _) => x < 16 ? ColorAssert.Red : ColorAssert.Blue), 6);
 
         var found = await kernels.RasterAsync(Canvas, "watermark=upload", mark);
 
-        // Turned by a quarter it is 16 wide and 32 high, red above blue.
+        // After a 90-degree rotation, the watermark is 16 × 32 pixels with red above blue.
         ColorAssert.Near(ColorAssert.Red, found[50, 28], 12);
         ColorAssert.Near(ColorAssert.Blue, found[50, 52], 12);
         ColorAssert.Near(Grey, found[36, 40]);
     }
 
     [Fact]
-    public async Task Watermark_ThatIsDamaged_FailsAsTheWatermark()
+    public async Task Watermark_WhenDamaged_ReportsWatermarkFailure()
     {
         var damaged = await kernels.TryAsync(Canvas, "watermark=upload", BadImage.Named("cut-jpeg"));
         var missing = await kernels.TryAsync(Canvas, "watermark=upload", []);
@@ -111,14 +111,14 @@ public sealed class WatermarkTests(Kernels kernels)
     [InlineData("cut-jpeg")]
     [InlineData("cut-png")]
     [InlineData("cut-webp")]
-    public async Task Watermark_OnADamagedSource_FailsAsTheSource(string name)
+    public async Task Watermark_OnDamagedSource_ReportsSourceFailure(string name)
     {
         var outcome = await kernels.TryAsync(BadImage.Named(name), "watermark=upload&width=100", Mark);
 
         Assert.Equal(ConversionFailure.Damaged, outcome.Failure);
     }
 
-    // The canvas has 100 × 80, the mark 20 × 10.
+    // The image is 100 × 80 pixels, and the watermark is 20 × 10.
     [Theory]
     [InlineData("watermark-size=own", 40, 35, 20, 10)]
     [InlineData("watermark-size=50%25,50%25", 25, 28, 50, 25)]
@@ -128,7 +128,7 @@ public sealed class WatermarkTests(Kernels kernels)
     [InlineData("watermark-size=own&watermark-rotate=90&watermark-gravity=north-west", 0, 0, 10, 20)]
     [InlineData("watermark-rotate=270&watermark-gravity=south-east", 90, 60, 10, 20)]
     [InlineData("watermark-tiles=0,0", 0, 0, 100, 80)]
-    public async Task Watermark_WithASizeOfItsOwn_StandsThereAndNowhereElse(
+    public async Task Watermark_WithSizeRotationOrTiles_CoversOnlyExpectedRegion(
         string transform, int left, int top, int width, int height)
     {
         var found = await kernels.RasterAsync(Canvas, "watermark=upload&" + transform, Mark);
@@ -143,11 +143,11 @@ public sealed class WatermarkTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Watermark_InTiles_LeavesGapsBetweenThem()
+    public async Task Watermark_WhenTiled_LeavesGaps()
     {
         var found = await kernels.RasterAsync(Canvas, "watermark=upload&watermark-tiles=10,10%25", Mark);
 
-        // One in the middle, from 40, 35 on, and the next after 30 and 18 pixels.
+        // The center tile starts at (40, 35). Tiles repeat every 30 pixels horizontally and every 18 vertically.
         ColorAssert.Near(ColorAssert.Red, found[50, 40]);
         ColorAssert.Near(ColorAssert.Red, found[20, 40]);
         ColorAssert.Near(ColorAssert.Red, found[50, 58]);
@@ -156,7 +156,7 @@ public sealed class WatermarkTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Watermark_TurnedByAnyAngle_HasSoftCorners()
+    public async Task Watermark_AtArbitraryAngle_HasTransparentCorners()
     {
         var found = await kernels.RasterAsync(Canvas, "watermark=upload&watermark-size=40,0&watermark-rotate=45", Mark);
 
@@ -166,7 +166,7 @@ public sealed class WatermarkTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Shadow_IsDarkAroundTheMarkAndNotOnIt()
+    public async Task Shadow_DarkensOnlyAreaAroundWatermark()
     {
         var found = await kernels.RasterAsync(Canvas, "watermark=upload&watermark-shadow=2", Mark);
 
@@ -176,7 +176,7 @@ public sealed class WatermarkTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Text_IsDrawnInItsColourAndSize()
+    public async Task Text_UsesGivenColorAndSize()
     {
         var plain = await kernels.RasterAsync(Canvas, "watermark=text:WWW");
         var markup = "text:<span foreground='white' weight='bold' size='30000'>W</span>";
@@ -191,7 +191,7 @@ public sealed class WatermarkTests(Kernels kernels)
     [InlineData("text:<b>open")]
     [InlineData("text:Anna & Bob")]
     [InlineData("text:<span size='999999'>WWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWW</span>")]
-    public async Task Text_ThatCannotBeDrawn_FailsAsTheWatermark(string text)
+    public async Task Text_WhenRenderingFails_ReportsWatermarkFailure(string text)
     {
         var outcome = await kernels.TryAsync(Canvas, "watermark=" + Uri.EscapeDataString(text));
 

@@ -3,7 +3,7 @@ using Millrace.Kernel.Tests.Pictures;
 
 namespace Millrace.Kernel.Tests.Metadata;
 
-/// <summary>What survives of EXIF, XMP and IPTC.</summary>
+/// <summary>Tests which EXIF, XMP and IPTC metadata is preserved.</summary>
 public sealed class MetadataTests(Kernels kernels)
 {
     private const string Owner = "(c) Example";
@@ -16,7 +16,7 @@ public sealed class MetadataTests(Kernels kernels)
 
     [Theory]
     [MemberData(nameof(All))]
-    public async Task Strip_LeavesNothing(string format)
+    public async Task Strip_RemovesAllMetadata(string format)
     {
         var result = await kernels.ConvertAsync(Source, "width=40&format=" + format);
 
@@ -34,7 +34,7 @@ public sealed class MetadataTests(Kernels kernels)
     [InlineData("avif")]
     [InlineData("heic")]
     [InlineData("jxl")]
-    public async Task Copyright_KeepsTheAuthorAndNothingElse(string format)
+    public async Task Copyright_KeepsOnlyCopyrightAndArtist(string format)
     {
         var result = await kernels.ConvertAsync(Source, "width=40&metadata=copyright&format=" + format);
 
@@ -53,7 +53,7 @@ public sealed class MetadataTests(Kernels kernels)
     [InlineData("Photo (Agency)")]
     [InlineData("a")]
     [InlineData("One, ASCII, 2 (three) components")]
-    public async Task Copyright_WhateverItsText_IsLeftWhole(string text)
+    public async Task Copyright_WithAnyText_PreservesText(string text)
     {
         var exif = new ExifProfile();
         exif.SetValue(ExifTag.Artist, text);
@@ -69,7 +69,7 @@ public sealed class MetadataTests(Kernels kernels)
     [Theory]
     [InlineData("jpeg", true)]
     [InlineData("webp", false)]
-    public async Task Copyright_InIptcAndXmpAlone_IsKept(string format, bool holdsIptc)
+    public async Task Copyright_OnlyInIptcAndXmp_IsKept(string format, bool holdsIptc)
     {
         using var tagged = Raster.Noise(32, 32).ToMagick();
         var iptc = new IptcProfile();
@@ -92,7 +92,7 @@ public sealed class MetadataTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Copyright_WhenThereIsNone_KeepsNothing()
+    public async Task Copyright_WhenAbsent_AddsNothing()
     {
         var plain = Raster.Noise(32, 32).Encode(MagickFormat.Jpeg);
 
@@ -109,23 +109,24 @@ public sealed class MetadataTests(Kernels kernels)
     [InlineData("tiff", true)]
     [InlineData("heic", false)]
     [InlineData("jxl", false)]
-    public async Task Keep_KeepsAll_WithTheOrientationThatNowHolds(string format, bool holdsIptc)
+    public async Task Keep_PreservesAllMetadataAndResetsOrientation(string format, bool holdsIptc)
     {
         var result = await kernels.ConvertAsync(Source, "width=40&metadata=keep&format=" + format);
 
         using var image = new MagickImage(result.Bytes);
         Assert.Equal((40u, 60u), (image.Width, image.Height));
 
-        // libvips deflates it in a PNG, where only its name can be seen from outside.
+        // libvips compresses XMP in a PNG, so only the chunk keyword is visible in the raw bytes.
         var xmp = format == "png" ? "XML:com.adobe.xmp"u8 : "adobe:ns:meta/"u8;
-        Assert.True(result.Bytes.AsSpan().IndexOf(xmp) > 0, "XMP");
+        Assert.True(result.Bytes.AsSpan().IndexOf(xmp) > 0, "The XMP data is missing.");
         if (holdsIptc) Assert.NotNull(image.GetIptcProfile());
-        Assert.True(image.Orientation is Orientation.TopLeft or Orientation.Undefined, "orientation of the image");
+        Assert.True(
+            image.Orientation is Orientation.TopLeft or Orientation.Undefined, "The orientation was not reset.");
         if (format == "tiff") return;
         var exif = image.GetExifProfile();
         Assert.Equal(Owner, exif?.GetValue(ExifTag.Copyright)?.Value);
         Assert.NotNull(exif!.GetValue(ExifTag.GPSLatitude));
-        Assert.True(exif.GetValue(ExifTag.Orientation) is null or { Value: 1 }, "orientation");
+        Assert.True(exif.GetValue(ExifTag.Orientation) is null or { Value: 1 }, "The EXIF orientation was not reset.");
     }
 
     [Theory]
@@ -133,7 +134,7 @@ public sealed class MetadataTests(Kernels kernels)
     [InlineData("crop=30,20&width=20")]
     [InlineData("trim=1")]
     [InlineData("rotate=90")]
-    public async Task Keep_OfTurnedPixels_NeverTurnsTwice(string transform)
+    public async Task Keep_AfterAutoOrient_ResetsOrientationTag(string transform)
     {
         var result = await kernels.ConvertAsync(Source, transform + "&metadata=keep&format=jpeg");
 
@@ -144,7 +145,7 @@ public sealed class MetadataTests(Kernels kernels)
     [Theory]
     [InlineData("width=30")]
     [InlineData("crop=30,20")]
-    public async Task Keep_OfPixelsLeftLying_KeepsTheTag(string transform)
+    public async Task Keep_WithoutAutoOrient_PreservesOrientationTag(string transform)
     {
         var result = await kernels.ConvertAsync(Source, transform + "&auto-orient=false&metadata=keep&format=jpeg");
 
@@ -153,11 +154,11 @@ public sealed class MetadataTests(Kernels kernels)
         Assert.Equal(Orientation.RightTop, image.Orientation);
     }
 
-    // The kernel reads what it has written: there and back nothing is lost, nor turned again.
+    // A round trip through the format must not lose metadata or apply the orientation twice.
     [Theory]
     [InlineData("heic")]
     [InlineData("jxl")]
-    public async Task Keep_OfAForeignSource_KeepsAllToo(string format)
+    public async Task Keep_WithHeicOrJpegXlSource_PreservesMetadata(string format)
     {
         var there = await kernels.ConvertAsync(Source, "metadata=keep&format=" + format);
 
@@ -171,7 +172,7 @@ public sealed class MetadataTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Keep_DropsTheThumbnail_WhichShowsWhatWasCropped()
+    public async Task Keep_DropsThumbnailThatWouldRevealCroppedArea()
     {
         Assert.NotEqual(0u, new MagickImage(Source).GetExifProfile()!.ThumbnailLength);
 
@@ -182,7 +183,7 @@ public sealed class MetadataTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Keep_OfAProfile_IsTheColourParametersBusiness()
+    public async Task Keep_DoesNotPreserveColorProfile()
     {
         using var tagged = new MagickImage(Source);
         tagged.SetProfile(ColorProfiles.AdobeRGB1998);
@@ -198,11 +199,11 @@ public sealed class MetadataTests(Kernels kernels)
         foreach (var text in texts)
         {
             var at = bytes.AsSpan().IndexOf(System.Text.Encoding.ASCII.GetBytes(text));
-            Assert.True(at < 0, $"'{text}' is still there");
+            Assert.True(at < 0, $"The output still contains '{text}'.");
         }
     }
 
-    // 60 × 40, to be shown turned by a quarter: 40 × 60.
+    // Stored as 60 × 40 pixels with an orientation that displays it as 40 × 60.
     private static byte[] Tagged()
     {
         var exif = new ExifProfile();

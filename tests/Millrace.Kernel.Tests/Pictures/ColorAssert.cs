@@ -2,7 +2,7 @@ using Millrace.Imaging.Transforms;
 
 namespace Millrace.Kernel.Tests.Pictures;
 
-/// <summary>Colours, and how near they are.</summary>
+/// <summary>Common colors and assertions that compare colors.</summary>
 internal static class ColorAssert
 {
     public static Color Red { get; } = new(255, 0, 0);
@@ -17,7 +17,9 @@ internal static class ColorAssert
 
     public static Color Clear { get; } = new(0, 0, 0, 0);
 
-    /// <summary>Every channel is within the tolerance; of what is transparent only the alpha is looked at.</summary>
+    /// <summary>
+    /// Asserts that every channel is within the tolerance. For a transparent color, only alpha is compared.
+    /// </summary>
     public static void Near(Color expected, Color actual, int tolerance = 2) =>
         Assert.True(IsNear(expected, actual, tolerance), $"Expected {expected}, found {actual}.");
 

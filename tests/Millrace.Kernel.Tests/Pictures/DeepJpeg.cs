@@ -1,6 +1,8 @@
 namespace Millrace.Kernel.Tests.Pictures;
 
-/// <summary>Writes JPEGs of 12 bits, grey or YCbCr: in one scan, or progressively by bands.</summary>
+/// <summary>
+/// Writes 12-bit grayscale or YCbCr JPEG files, either sequential or progressive with spectral selection.
+/// </summary>
 internal sealed class DeepJpeg
 {
     private const int DcBits = 5;
@@ -15,11 +17,10 @@ internal sealed class DeepJpeg
     private readonly List<byte> _file = [0xFF, 0xD8];
     private readonly List<bool> _bits = [];
 
-    /// <param name="width">Of the picture; it is told in whole blocks.</param>
-    /// <param name="height">Of the picture.</param>
-    /// <param name="planes">For each component, the value from 0 to 4095 of a pixel.</param>
-    /// <param name="isProgressive">Whether first coefficients come first, then a scan for each component.</param>
-    /// <param name="restart">Blocks from one restart to the next; 0: none.</param>
+    /// <summary>Encodes an image. The pixel data is padded to whole blocks.</summary>
+    /// <param name="planes">For each component, a function that returns a pixel's value from 0 to 4095.</param>
+    /// <param name="isProgressive">Whether to write a DC scan followed by one AC scan per component.</param>
+    /// <param name="restart">The restart interval in blocks, or 0 for no restart markers.</param>
     public static byte[] Of(
         int width, int height, Func<int, int, double>[] planes, bool isProgressive = false, int restart = 0)
     {
@@ -125,7 +126,7 @@ internal sealed class DeepJpeg
 
     private static int Size(int value) => 32 - int.LeadingZeroCount(Math.Abs(value));
 
-    // T.81 A.3.3, quantized, in the order of the zigzag.
+    // Computes the quantized DCT coefficients (ITU-T T.81, section A.3.3) in zigzag order.
     private static int[] Block(Func<int, int, double> plane, int left, int top) => [.. Zigzag.Select(at =>
     {
         var sum = 0.0;

@@ -2,18 +2,18 @@ using System.Diagnostics;
 
 namespace Millrace.Kernel.Tests.Pictures;
 
-/// <summary>Encoders of the distribution, for formats that no package of the tests writes.</summary>
+/// <summary>Runs the system's command-line encoders for formats that the test packages cannot write.</summary>
 internal static class Encoders
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
 
-    /// <summary>HEIC by libheif and x265. Lossless without further arguments.</summary>
+    /// <summary>Encodes HEIC with libheif and x265. The output is lossless if no arguments are given.</summary>
     public static byte[] Heic(byte[] png, params string[] arguments) => Run(
         "heif-enc", "libheif-examples", png, ".heic",
         arguments.Length > 0 ? arguments : ["-L", "-p", "chroma=444", "--matrix_coefficients=0"],
         (from, to) => [from, "-o", to]);
 
-    /// <summary>JPEG XL by libjxl. Lossless without further arguments.</summary>
+    /// <summary>Encodes JPEG XL with libjxl. The output is lossless if no arguments are given.</summary>
     public static byte[] Jxl(byte[] png, params string[] arguments) => Run(
         "cjxl", "libjxl-tools", png, ".jxl", arguments.Length > 0 ? arguments : ["-d", "0"], (from, to) => [from, to]);
 
@@ -28,7 +28,7 @@ internal static class Encoders
             File.WriteAllBytes(from, png);
             using var process = Start(program, package, [.. arguments, .. files(from, to)]);
             var errors = process.StandardError.ReadToEnd();
-            Assert.True(process.WaitForExit(Timeout), program + " does not end");
+            Assert.True(process.WaitForExit(Timeout), program + " timed out.");
             Assert.True(process.ExitCode == 0, $"{program}: {errors}");
             return File.ReadAllBytes(to);
         }
@@ -47,7 +47,7 @@ internal static class Encoders
         catch (System.ComponentModel.Win32Exception exception)
         {
             throw new InvalidOperationException(
-                $"{program} is missing; apt-get install {package} (./dev engines does).", exception);
+                $"{program} is not installed. Run 'apt-get install {package}' or './dev engines'.", exception);
         }
     }
 }

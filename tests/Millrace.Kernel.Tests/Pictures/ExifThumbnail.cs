@@ -4,7 +4,7 @@ using ImageMagick;
 namespace Millrace.Kernel.Tests.Pictures;
 
 /// <summary>
-/// Puts a thumbnail into the EXIF data of a JPEG, as cameras do: a second directory that points at a small JPEG.
+/// Adds a thumbnail to the EXIF data of a JPEG as cameras do, with a second directory that points to a small JPEG.
 /// </summary>
 internal static class ExifThumbnail
 {
@@ -43,7 +43,7 @@ internal static class ExifThumbnail
         BinaryPrimitives.WriteInt32LittleEndian(target[8..], value);
     }
 
-    // The segment is found by its beginning and written again with its new length.
+    // Finds the EXIF segment by its signature and rewrites it with the new length.
     private static byte[] Replace(byte[] jpeg, int oldBytes, byte[] exif)
     {
         var at = jpeg.AsSpan().IndexOf("Exif\0\0"u8) - 2;

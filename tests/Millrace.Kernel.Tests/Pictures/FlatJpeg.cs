@@ -1,6 +1,9 @@
 namespace Millrace.Kernel.Tests.Pictures;
 
-/// <summary>Writes grey JPEGs of any size: two bits, no change and nothing more, for 64 pixels.</summary>
+/// <summary>
+/// Writes uniform gray JPEG files of any size. Each 8 × 8 block takes two bits: a zero DC difference and an
+/// end-of-block code.
+/// </summary>
 internal static class FlatJpeg
 {
     private const int BlockSide = 8;

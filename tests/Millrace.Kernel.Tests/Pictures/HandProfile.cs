@@ -3,29 +3,29 @@ using System.Text;
 
 namespace Millrace.Kernel.Tests.Pictures;
 
-/// <summary>ICC profiles (version 2), made by hand.</summary>
+/// <summary>Builds synthetic version 2 ICC profiles.</summary>
 internal static class HandProfile
 {
     private const int HeaderBytes = 128;
     private const int CurvePoints = 4096;
 
-    // Red, green and blue as light on D50 paper, as Apple's "Display P3" and the ICC's sRGB have them.
+    // The D50-adapted XYZ primaries from Apple's Display P3 profile and the ICC's sRGB profile.
     private static readonly double[][] DisplayP3 =
         [[0.51512, 0.2412, -0.00105], [0.29198, 0.69225, 0.04189], [0.1571, 0.06657, 0.78407]];
 
     private static readonly double[][] Srgb =
         [[0.43607, 0.22249, 0.01392], [0.38515, 0.71687, 0.09708], [0.14307, 0.06061, 0.7141]];
 
-    /// <summary>Grey, in which brightness is proportional to the numbers.</summary>
+    /// <summary>A grayscale profile with a linear curve.</summary>
     public static byte[] LinearGray() => Join("GRAY", [.. Common("grey"), ("kTRC", Linear())]);
 
-    /// <summary>The colours of sRGB, brightness proportional to the numbers; named as GIMP names it.</summary>
+    /// <summary>A profile with sRGB primaries and a linear curve, named as in GIMP.</summary>
     public static byte[] LinearSrgb() => Rgb("GIMP built-in linear sRGB", Srgb, Linear());
 
-    /// <summary>The colours of Display P3 with the curve of sRGB; named as Android names it.</summary>
+    /// <summary>A profile with Display P3 primaries and the sRGB curve, named as in Android.</summary>
     public static byte[] P3NamedSrgb() => Rgb("Display P3 Gamut with sRGB Transfer", DisplayP3, SrgbCurve());
 
-    /// <summary>sRGB under a name that does not say so.</summary>
+    /// <summary>An sRGB profile whose name does not mention sRGB.</summary>
     public static byte[] SrgbUnnamed() => Rgb("c2", Srgb, SrgbCurve());
 
     private static byte[] Rgb(string name, double[][] colors, byte[] curve) => Join("RGB ",
@@ -64,7 +64,7 @@ internal static class HandProfile
 
     private static byte[] Join(string space, (string Name, byte[] Body)[] parts)
     {
-        // Each part begins at a multiple of four.
+        // Each tag is aligned to four bytes.
         var tags = parts.Select(part => (part.Name, Body: (byte[])[.. part.Body, .. new byte[-part.Body.Length & 3]]))
             .ToArray();
         var at = HeaderBytes + 4 + (tags.Length * 12);

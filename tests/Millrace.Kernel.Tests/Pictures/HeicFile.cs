@@ -2,16 +2,16 @@ using System.Buffers.Binary;
 
 namespace Millrace.Kernel.Tests.Pictures;
 
-/// <summary>Writes into the properties of a HEIC what the encoder at hand does not write.</summary>
+/// <summary>Sets HEIC properties that the command-line encoder cannot write.</summary>
 internal static class HeicFile
 {
-    /// <summary>Turns the picture, as its file says, by quarters against the clock.</summary>
+    /// <summary>Adds a rotation property. The angle is in 90-degree steps, counterclockwise.</summary>
     public static byte[] Turned(byte[] heic, int quarters) => Replace(heic, "irot"u8, (byte)quarters);
 
-    /// <summary>Exchanges top and bottom (0), or left and right (1).</summary>
+    /// <summary>Adds a mirror property. Axis 0 swaps top and bottom, and axis 1 swaps left and right.</summary>
     public static byte[] Mirrored(byte[] heic, int axis) => Replace(heic, "imir"u8, (byte)axis);
 
-    /// <summary>States other sides than those encoded.</summary>
+    /// <summary>Changes the declared dimensions without changing the encoded image.</summary>
     public static byte[] WithSides(byte[] heic, int width, int height)
     {
         var changed = heic.ToArray();
@@ -24,12 +24,13 @@ internal static class HeicFile
         return changed;
     }
 
-    // In place of what it says of depths, which nobody needs. A picture with alpha has that twice.
+    // Overwrites the pixi (bit depth) property, which decoders do not need. An image with alpha has two such
+    // properties.
     private static byte[] Replace(byte[] heic, ReadOnlySpan<byte> by, byte value)
     {
         var changed = heic.ToArray();
         var at = changed.AsSpan().IndexOf("pixi"u8);
-        Assert.True(at > 0, "The encoder wrote no such property.");
+        Assert.True(at > 0, "The encoder did not write a pixi property.");
         by.CopyTo(changed.AsSpan(at));
         changed[at + 4] = value;
         return changed;

@@ -1,6 +1,6 @@
 namespace Millrace.Kernel.Tests.Pictures;
 
-/// <summary>How alike two pictures are to the eye.</summary>
+/// <summary>Measures the perceptual similarity of two images.</summary>
 internal static class Likeness
 {
     private const double Sigma = 1.5;
@@ -11,7 +11,8 @@ internal static class Likeness
     private static readonly double[] Window = Gaussian();
 
     /// <summary>
-    /// Mean structural similarity (Wang et al. 2004) of red, green and blue; 1 for equal pictures.
+    /// Returns the mean structural similarity (SSIM, Wang et al. 2004) of the red, green and blue channels. Identical
+    /// images score 1.
     /// </summary>
     public static double Ssim(Raster one, Raster other) =>
         Enumerable.Range(0, 3).Average(channel => Ssim(Channel(one, channel), Channel(other, channel), one.Width));
@@ -37,7 +38,8 @@ internal static class Likeness
     private static double[] Blur(double[] values, int width) =>
         Blur(Blur(values, width, values.Length / width, 1, width), values.Length / width, width, width, 1);
 
-    // Along lines of so many values, so far apart.
+    // Blurs along one axis. The step is the distance between adjacent values of a line, and lineStep is the distance
+    // between lines.
     private static double[] Blur(double[] values, int length, int lines, int step, int lineStep)
     {
         var result = new double[values.Length];

@@ -1,8 +1,6 @@
 namespace Millrace.Kernel.Tests.Pictures;
 
-/// <summary>
-/// What a smaller picture ought to be: every pixel counts by its light, not by its number, with Lanczos of three lobes.
-/// </summary>
+/// <summary>Reference downscaler that applies a Lanczos-3 filter in linear light.</summary>
 internal static class LinearReduction
 {
     private const int Lobes = 3;
@@ -18,7 +16,7 @@ internal static class LinearReduction
         return new Raster(width, height, [.. small.Select(ToByte)]);
     }
 
-    // Rows of samples, each made of so many numbers that lie beside one another.
+    // Resamples each row from count to wanted samples. Each sample consists of several consecutive values.
     private static double[] Scaled(double[] from, int rows, int rowLength, int count, int wanted, int numbers)
     {
         var result = new double[rows * wanted * numbers];

@@ -1,18 +1,18 @@
 namespace Millrace.Kernel.Tests.Pictures;
 
-/// <summary>Writes lossless JPEGs (SOF3), each pixel as its difference from the one before.</summary>
+/// <summary>Writes lossless JPEG files (SOF3), predicting each pixel from the previous one.</summary>
 internal static class LosslessJpeg
 {
     private const int CodeBits = 5;
 
-    /// <param name="raster">Red, green and blue of it.</param>
+    /// <summary>Encodes the red, green and blue channels of a raster.</summary>
     public static byte[] Of(Raster raster)
     {
         var (width, height) = (raster.Width, raster.Height);
         var file = new List<byte>
         {
             0xFF, 0xD8,
-            // One code of five bits for each of 17 lengths.
+            // A Huffman table with one five-bit code for each of the 17 difference categories.
             0xFF, 0xC4, 0, 36, 0, 0, 0, 0, 0, 17, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0,
             0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16,
             0xFF, 0xC3, 0, 17, 8, (byte)(height >> 8), (byte)height, (byte)(width >> 8), (byte)width,

@@ -3,7 +3,9 @@ using ImageMagick;
 
 namespace Millrace.Kernel.Tests.Pictures;
 
-/// <summary>JPEGs with an EXIF orientation written into their bytes, so that any number can stand there.</summary>
+/// <summary>
+/// Creates JPEG files with any EXIF orientation value, including invalid ones, by patching the bytes.
+/// </summary>
 internal static class Oriented
 {
     private static readonly byte[] Entry = [0x12, 0x01, 3, 0, 1, 0, 0, 0];
@@ -18,12 +20,12 @@ internal static class Oriented
         return Turn(image.ToByteArray(MagickFormat.Jpeg), orientation);
     }
 
-    /// <summary>Writes another orientation over the one that is there.</summary>
+    /// <summary>Overwrites the existing orientation tag.</summary>
     public static byte[] Turn(byte[] jpeg, int orientation)
     {
         var turned = jpeg.ToArray();
         var at = turned.AsSpan().IndexOf(Entry);
-        Assert.True(at >= 0, "no orientation tag");
+        Assert.True(at >= 0, "The JPEG has no orientation tag.");
         BinaryPrimitives.WriteUInt16LittleEndian(turned.AsSpan(at + Entry.Length), (ushort)orientation);
         return turned;
     }

@@ -4,7 +4,9 @@ using System.Text;
 
 namespace Millrace.Kernel.Tests.Pictures;
 
-/// <summary>Writes PNG files chunk by chunk: kinds that the encoder at hand does not write, and hostile ones.</summary>
+/// <summary>
+/// Writes PNG files chunk by chunk, for malicious files and for variants that ImageMagick does not write.
+/// </summary>
 internal sealed class PngFile
 {
     private const byte GrayKind = 0;
@@ -22,31 +24,31 @@ internal sealed class PngFile
         Add("IHDR", header);
     }
 
-    /// <summary>8 bits, one channel.</summary>
+    /// <summary>Writes 8-bit grayscale.</summary>
     public static byte[] Gray(Raster raster, byte[]? profile = null) =>
         new PngFile(raster.Width, raster.Height, 8, GrayKind)
             .AddProfile(profile).AddPixels(raster, [0], 1).Finish();
 
-    /// <summary>8 bits in colour.</summary>
+    /// <summary>Writes 8-bit RGB with a color profile.</summary>
     public static byte[] Colored(Raster raster, byte[] profile) =>
         new PngFile(raster.Width, raster.Height, 8, RgbKind)
             .AddProfile(profile).AddPixels(raster, [0, 1, 2], 1).Finish();
 
-    /// <summary>8 bits, grey and alpha.</summary>
+    /// <summary>Writes 8-bit grayscale with alpha.</summary>
     public static byte[] GrayAlpha(Raster raster) => new PngFile(raster.Width, raster.Height, 8, GrayAlphaKind)
         .AddPixels(raster, [0, 3], 1).Finish();
 
-    /// <summary>16 bits: each byte stands twice, which is the same brightness.</summary>
+    /// <summary>Writes 16-bit RGB. Each byte is repeated, which preserves the brightness.</summary>
     public static byte[] Deep(Raster raster, byte[]? profile = null) =>
         new PngFile(raster.Width, raster.Height, 16, RgbKind)
             .AddProfile(profile).AddPixels(raster, [0, 1, 2], 2).Finish();
 
-    /// <summary>16 bits with alpha.</summary>
+    /// <summary>Writes 16-bit RGBA.</summary>
     public static byte[] DeepAlpha(Raster raster, byte[]? profile = null) =>
         new PngFile(raster.Width, raster.Height, 16, RgbAlphaKind)
             .AddProfile(profile).AddPixels(raster, [0, 1, 2, 3], 2).Finish();
 
-    /// <summary>8 bits in colour, with chunks before the pixels.</summary>
+    /// <summary>Writes 8-bit RGB with extra chunks before the pixel data.</summary>
     public static byte[] With(Raster raster, params (string Kind, byte[] Body)[] chunks)
     {
         var file = new PngFile(raster.Width, raster.Height, 8, RgbKind);
@@ -54,7 +56,7 @@ internal sealed class PngFile
         return file.AddPixels(raster, [0, 1, 2], 1).Finish();
     }
 
-    /// <summary>An animation of whole frames, each shown for a tenth of a second, that is played for ever.</summary>
+    /// <summary>Writes an endlessly looping animation of full frames, each shown for 0.1 seconds.</summary>
     public static byte[] Animated(IReadOnlyList<Raster> frames)
     {
         var file = new PngFile(frames[0].Width, frames[0].Height, 8, RgbAlphaKind)
@@ -74,7 +76,7 @@ internal sealed class PngFile
         return file.Finish();
     }
 
-    /// <summary>So many bytes of zero, deflated.</summary>
+    /// <summary>Compresses the given number of zero bytes.</summary>
     public static byte[] Deflated(long inflatedBytes)
     {
         var body = new MemoryStream();

@@ -3,7 +3,7 @@ using Millrace.Imaging.Transforms;
 
 namespace Millrace.Kernel.Tests.Pictures;
 
-/// <summary>Plain pixels, as an independent decoder sees them: 8 bits of red, green, blue and alpha.</summary>
+/// <summary>An image as 8-bit RGBA pixels. Files are decoded with ImageMagick, independently of the kernel.</summary>
 internal sealed class Raster(int width, int height, byte[] rgba)
 {
     public int Width => width;
@@ -21,7 +21,7 @@ internal sealed class Raster(int width, int height, byte[] rgba)
         }
     }
 
-    /// <summary>The first frame of an encoded image.</summary>
+    /// <summary>Decodes the first frame of an image.</summary>
     public static Raster Of(byte[] encoded)
     {
         using var image = new MagickImage(encoded);
@@ -36,7 +36,7 @@ internal sealed class Raster(int width, int height, byte[] rgba)
         return new Raster((int)copy.Width, (int)copy.Height, pixels.ToByteArray(PixelMapping.RGBA)!);
     }
 
-    /// <summary>Every frame of an animation as it is shown.</summary>
+    /// <summary>Decodes all frames of an animation, composited as they are displayed.</summary>
     public static IReadOnlyList<Raster> Frames(byte[] encoded)
     {
         using var frames = new MagickImageCollection(encoded);
@@ -55,7 +55,7 @@ internal sealed class Raster(int width, int height, byte[] rgba)
         return new Raster(width, height, rgba);
     }
 
-    /// <summary>A random raster: no turn nor mirror of it looks like itself.</summary>
+    /// <summary>Creates random noise, which differs from each of its rotations and flips.</summary>
     public static Raster Noise(int width, int height, int seed = 1)
     {
         var random = new Random(seed);
@@ -84,24 +84,24 @@ internal sealed class Raster(int width, int height, byte[] rgba)
     public Raster Crop(int x, int y, int cropWidth, int cropHeight) =>
         Paint(cropWidth, cropHeight, (column, row) => this[x + column, y + row]);
 
-    /// <summary>Mean difference of a channel, alpha included, 0 to 255.</summary>
+    /// <summary>Returns the mean absolute difference per channel, including alpha, from 0 to 255.</summary>
     public double Error(Raster other)
     {
         Assert.Equal((other.Width, other.Height), (width, height));
         return rgba.Zip(other.Rgba, (a, b) => (double)Math.Abs(a - b)).Average();
     }
 
-    /// <summary>Mean of the brightness, 0 to 255, of what is opaque.</summary>
+    /// <summary>Returns the mean luminance, from 0 to 255. Alpha is ignored.</summary>
     public double Mean() => Luminance().Average();
 
-    /// <summary>Standard deviation of the brightness.</summary>
+    /// <summary>Returns the standard deviation of the luminance.</summary>
     public double Deviation()
     {
         var mean = Mean();
         return Math.Sqrt(Luminance().Average(value => (value - mean) * (value - mean)));
     }
 
-    /// <summary>Mean difference between neighbours in a row: how sharp it is.</summary>
+    /// <summary>Returns the mean luminance difference between horizontally adjacent pixels.</summary>
     public double Sharpness()
     {
         var light = Luminance();

@@ -2,21 +2,21 @@ using Millrace.Imaging.Transforms;
 
 namespace Millrace.Kernel.Tests.Pictures;
 
-/// <summary>Colours by the formulas of IEC 61966-2-1, to know what a conversion must come to.</summary>
+/// <summary>Computes the expected results of color conversions with the formulas of IEC 61966-2-1.</summary>
 internal static class ScreenLight
 {
-    // Light of P3's and of BT.2020's primaries on D65, in those of sRGB: products of the standards' matrices.
+    // Matrices from linear Display P3 and BT.2020 to linear sRGB (D65), derived from the matrices in the standards.
     private static readonly double[,] FromP3 =
         { { 1.22494, -0.22494, 0 }, { -0.042057, 1.042057, 0 }, { -0.019638, -0.078636, 1.098273 } };
 
     private static readonly double[,] FromBt2020 =
         { { 1.660491, -0.587641, -0.07285 }, { -0.12455, 1.1329, -0.008349 }, { -0.018151, -0.100579, 1.11873 } };
 
-    /// <summary>How much light a number stands for, 0 to 1 each.</summary>
+    /// <summary>Converts an sRGB value to linear light. Both range from 0 to 1.</summary>
     public static double Of(double number) =>
         number <= 0.04045 ? number / 12.92 : Math.Pow((number + 0.055) / 1.055, 2.4);
 
-    /// <summary>The number for so much light, 0 to 255.</summary>
+    /// <summary>Converts linear light to an sRGB value from 0 to 255.</summary>
     public static byte Number(double light)
     {
         var bounded = Math.Clamp(light, 0, 1);
@@ -24,10 +24,10 @@ internal static class ScreenLight
         return (byte)Math.Round(255 * number);
     }
 
-    /// <summary>A colour of Display P3 in sRGB.</summary>
+    /// <summary>Converts a Display P3 color to sRGB.</summary>
     public static Color FromDisplayP3(Color color) => Mixed(color, FromP3);
 
-    /// <summary>A colour of BT.2020 with the curve of sRGB in sRGB.</summary>
+    /// <summary>Converts a color with BT.2020 primaries and the sRGB curve to sRGB.</summary>
     public static Color FromWide(Color color) => Mixed(color, FromBt2020);
 
     private static Color Mixed(Color color, double[,] shares)

@@ -1,6 +1,6 @@
 namespace Millrace.Kernel.Tests.Pictures;
 
-/// <summary>Writes TIFF files with whatever tags a test needs, one strip a page or plane.</summary>
+/// <summary>Writes TIFF files with arbitrary tags and one strip per page or plane.</summary>
 internal sealed class TiffFile
 {
     private const ushort Text = 2;
@@ -9,12 +9,11 @@ internal sealed class TiffFile
     private readonly SortedDictionary<ushort, (ushort Type, int Count, byte[] Values)> _tags = [];
     private readonly byte[] _pixels;
 
-    /// <param name="width">Pixels.</param>
-    /// <param name="height">Pixels.</param>
-    /// <param name="channels">Of a pixel.</param>
-    /// <param name="bits">Of a channel.</param>
-    /// <param name="photometric">What the numbers are: 2 is RGB.</param>
-    /// <param name="pixels">As they stand in the file.</param>
+    /// <summary>Creates a page.</summary>
+    /// <param name="channels">Number of channels per pixel.</param>
+    /// <param name="bits">Number of bits per channel.</param>
+    /// <param name="photometric">The photometric interpretation, for example 2 for RGB.</param>
+    /// <param name="pixels">The raw strip data.</param>
     public TiffFile(int width, int height, int channels, int bits, int photometric, byte[] pixels)
     {
         _pixels = pixels;
@@ -22,7 +21,7 @@ internal sealed class TiffFile
             .With(262, photometric).With(277, channels).With(278, height);
     }
 
-    /// <summary>Every pixel of one colour; in planes where that is said.</summary>
+    /// <summary>Creates a page of one color, with interleaved or planar channels.</summary>
     public static TiffFile Plain(int photometric, byte[] color, bool planar = false)
     {
         const int side = 40;
@@ -32,14 +31,14 @@ internal sealed class TiffFile
         return new TiffFile(side, side, color.Length, 8, photometric, [.. pixels]).With(284, planar ? 2 : 1);
     }
 
-    /// <summary>A tag of two-byte numbers.</summary>
+    /// <summary>Sets a tag with 16-bit values.</summary>
     public TiffFile With(ushort tag, params int[] values)
     {
         _tags[tag] = (Short, values.Length, [.. values.SelectMany(value => BitConverter.GetBytes((ushort)value))]);
         return this;
     }
 
-    /// <summary>A tag of text, as it is: nothing ends it.</summary>
+    /// <summary>Sets a text tag without adding a null terminator.</summary>
     public TiffFile With(ushort tag, ReadOnlySpan<byte> text)
     {
         _tags[tag] = (Text, text.Length, text.ToArray());
@@ -48,7 +47,7 @@ internal sealed class TiffFile
 
     public byte[] ToArray() => Join(this);
 
-    /// <summary>One file of several pages.</summary>
+    /// <summary>Writes a multi-page file.</summary>
     public static byte[] Join(params TiffFile[] pages)
     {
         var file = new List<byte>([.. "II*\0"u8, 0, 0, 0, 0]);
@@ -57,7 +56,8 @@ internal sealed class TiffFile
         return [.. file];
     }
 
-    // Pixels, long values, directory. Returns where the place of the next directory stands.
+    // Appends the pixels, the out-of-line tag values and the directory. Returns the position of the field that links to
+    // the next directory.
     private int Append(List<byte> file, int link)
     {
         var planes = _tags.TryGetValue(284, out var planar) && planar.Values[0] == 2 ? _tags[258].Count : 1;

@@ -4,15 +4,16 @@ using Millrace.Worker.Pool;
 namespace Millrace.Kernel.Tests.Planes;
 
 /// <summary>
-/// Workers of one region have different processors and answer with the same ETags. Under <c>./dev test</c> the
-/// production kernel is native code without AVX2, and the native test kernel has it.
+/// Tests that output is identical across instruction sets, because workers with different processors return the same
+/// ETags. Under <c>./dev test</c>, the production kernel is native code without AVX2, and the native test kernel uses
+/// AVX2.
 /// </summary>
 public sealed class InstructionSetTests(Kernels kernels)
 {
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Convert_ByAnotherBuild_GivesTheSameBytes(bool isManaged)
+    public async Task Convert_WithDifferentBuild_ProducesSameBytes(bool isManaged)
     {
         var path = isManaged ? TestFiles.ManagedFaultyKernel : TestFiles.FaultyKernel;
         await using var other = await RunningPool.StartAsync(new KernelPoolOptions { Kernels = 1, KernelPath = path });

@@ -7,19 +7,19 @@ using Millrace.Testing;
 namespace Millrace.Kernel.Tests.Planes;
 
 /// <summary>
-/// An ordinary JPEG made smaller without libvips: as good as with it, and judged alike. Whoever asks for metadata is
-/// served by libvips, so the same request with and without goes both ways.
+/// Tests that the JPEG fast path matches libvips in quality and error handling. A request that keeps metadata always
+/// uses libvips, so the tests send each request with and without metadata to compare the two paths.
 /// </summary>
 public sealed class JpegFastPathTests(Kernels kernels)
 {
     private const string ThroughLibvips = "&metadata=copyright";
 
-    /// <summary>Of structural similarity, in any one photograph, and in all patterns on average.</summary>
+    /// <summary>Maximum SSIM loss for any one photograph, and for the average of all patterns.</summary>
     private const double LossMax = 0.005;
 
     /// <summary>
-    /// In any one pattern of pure red, green and blue, finer than its result can show: where scaling goes beyond the
-    /// strongest colour, a plane is cut off by itself, which dims what lies beside an edge.
+    /// Maximum SSIM loss for any one pattern of saturated colors that is finer than the output resolution. When scaling
+    /// overshoots, the fast path clips each plane separately, which dims the pixels next to an edge.
     /// </summary>
     private const double PatternLossMax = 0.05;
 
@@ -29,7 +29,7 @@ public sealed class JpegFastPathTests(Kernels kernels)
     [InlineData("width=300", "jpeg")]
     [InlineData("width=300", "webp")]
     [InlineData("width=420&height=300&fit=cover&gravity=north", "jpeg")]
-    public async Task Photographs_AreAsGoodAsThroughLibvips(string transform, string format)
+    public async Task Photographs_MatchLibvipsQuality(string transform, string format)
     {
         var gains = new Gains();
         foreach (var photo in TestFiles.Photos.Where((_, i) => i % 3 == 0))
@@ -39,9 +39,11 @@ public sealed class JpegFastPathTests(Kernels kernels)
         gains.AssertNone(LossMax);
     }
 
-    /// <summary>As a phone's picture is to one of 300 pixels: of each block its mean is left.</summary>
+    /// <summary>
+    /// This ratio is typical of a phone photograph scaled to 300 pixels. Only the mean of each block is used.
+    /// </summary>
     [Fact]
-    public async Task Photographs_MadeThirteenTimesSmaller_AreAsGoodAsThroughLibvips()
+    public async Task Photographs_ReducedThirteenTimes_MatchLibvipsQuality()
     {
         var gains = new Gains();
         foreach (var photo in TestFiles.Photos.Where((_, i) => i % 2 == 0))
@@ -56,7 +58,7 @@ public sealed class JpegFastPathTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Patterns_AreAsGoodAsThroughLibvips()
+    public async Task Patterns_MatchLibvipsQuality()
     {
         var gains = new Gains();
         foreach (var pattern in new[] { "text", "lines", "rings", "edges" })
@@ -74,7 +76,7 @@ public sealed class JpegFastPathTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task AnySidesAndSampling_LookAsThroughLibvips()
+    public async Task AnySizeAndSampling_MatchesLibvips()
     {
         var random = new Random(12);
         for (var i = 0; i < 40; i++)
@@ -94,7 +96,7 @@ public sealed class JpegFastPathTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Damage_IsJudgedAsByLibvips()
+    public async Task DamagedFiles_FailAsWithLibvips()
     {
         var source = Encode(Raster.Noise(90, 70), "4:2:0");
         var (random, judged) = (new Random(5), 0);
@@ -118,7 +120,7 @@ public sealed class JpegFastPathTests(Kernels kernels)
     [Theory]
     [InlineData(80, "4:2:0")]
     [InlineData(95, "4:4:4")]
-    public async Task Quality_HasTheStepsAndTheSamplingThatLibvipsHas(int quality, string sampling)
+    public async Task Quality_UsesSameTablesAndSamplingAsLibvips(int quality, string sampling)
     {
         var (source, transform) = (TestFiles.Photo("p16-fossa.jpg"), $"width=200&format=jpeg&quality={quality}");
 
@@ -143,7 +145,7 @@ public sealed class JpegFastPathTests(Kernels kernels)
         gains.Add($"{name}, {transform}", Likeness.Ssim(ideal, found), Likeness.Ssim(ideal, other));
     }
 
-    // Where a box is covered, its upper part is kept.
+    // For fit=cover, the reference keeps the top of the image, which matches gravity=north.
     private static Raster Ideal(Raster source, int width, int height)
     {
         var scale = Math.Max((double)width / source.Width, (double)height / source.Height);
@@ -153,7 +155,7 @@ public sealed class JpegFastPathTests(Kernels kernels)
 
     private static Raster Draw(string pattern) => Raster.Paint(520, 390, (x, y) => pattern switch
     {
-        // Strokes of red letters on blue: all of it is colour.
+        // Red letter strokes on blue, so that most of the detail is in the chroma planes.
         "text" => (x % 11 < 3 || y % 17 < 3) && (x / 40 % 2 == 0) ? ColorAssert.Red : ColorAssert.Blue,
         "lines" => (x + (y / 3)) % 19 == 0 || y % 23 == 0 ? ColorAssert.Black : ColorAssert.White,
         "rings" => Gray(Math.Cos(((x * x) + (y * y)) / 900.0)),
@@ -174,24 +176,24 @@ public sealed class JpegFastPathTests(Kernels kernels)
         return image.ToByteArray(MagickFormat.Jpeg);
     }
 
-    /// <summary>Of one way over the other, picture by picture.</summary>
+    /// <summary>Collects the SSIM of the fast path and of libvips for each image.</summary>
     private sealed class Gains
     {
         private readonly List<(string What, double Ours, double Libvips)> _all = [];
 
         public void Add(string what, double ours, double libvips) => _all.Add((what, ours, libvips));
 
-        /// <summary>There is no more loss than this, in any picture and on average.</summary>
+        /// <summary>Asserts that the SSIM loss is within the limits, both for each image and on average.</summary>
         public void AssertNone(double lossMax, double averageMax = 0)
         {
             var gains = _all.Select(one => one.Ours - one.Libvips).ToArray();
             var lines = _all.Select(one => $"{one.What}: {one.Ours:0.0000}, through libvips {one.Libvips:0.0000}");
             var isGood = gains.Average() >= -averageMax && gains.Min() >= -lossMax;
-            Assert.True(isGood, $"On average {gains.Average():0.0000}\n{string.Join('\n', lines)}");
+            Assert.True(isGood, $"Average SSIM difference: {gains.Average():0.0000}\n{string.Join('\n', lines)}");
         }
     }
 
-    // The segments of quantization tables, one after the other, in one segment or in several.
+    // Returns the concatenated contents of all quantization table segments.
     private static byte[] Steps(byte[] jpeg)
     {
         var steps = new List<byte>();

@@ -6,21 +6,21 @@ using Millrace.Kernel.Tests.Pictures;
 
 namespace Millrace.Kernel.Tests.Planes;
 
-/// <summary>A JPEG decoded at its own size has the pixels that an independent decoder sees.</summary>
+/// <summary>Tests that decoding a JPEG at full size matches an independent decoder.</summary>
 public sealed class JpegResizerTests
 {
-    // Two transforms that round in their own ways, and colours made of three such numbers.
+    // Allows for different rounding in the two inverse DCTs, accumulated over three color components.
     private const int ErrorMax = 4;
 
     [Fact]
-    public void ToPixels_OfAnySidesQualityAndRestarts_AreThoseOfAnotherDecoder() =>
+    public void ToPixels_WithAnySizeQualityAndRestarts_MatchesReferenceDecoder() =>
         Gen.Select(Gen.Int[1, 70], Gen.Int[1, 70], Gen.Int[1, 100], Gen.Int[0, 5], Gen.Bool).Sample(
             (width, height, quality, restart, isGray) =>
                 AssertSame(Encode(width, height, quality, restart, isGray), mustDecode: true),
             iter: 400);
 
     [Fact]
-    public void ToPixels_OfDamage_AreThoseOfAnotherDecoderOrNone()
+    public void ToPixels_WithCorruptedData_MatchesReferenceDecoderOrReturnsNull()
     {
         var random = new Random(20_261_221);
         var source = Encode(60, 44, 70, restart: 0, isGray: false);
@@ -34,21 +34,21 @@ public sealed class JpegResizerTests
             if (AssertSame(damaged, mustDecode: false)) decoded++;
         }
 
-        // A changed bit that only changes a level shows in both.
+        // Some bit flips only change a coefficient, and those files must still be decoded.
         Assert.InRange(decoded, 30, 2900);
     }
 
     private static bool AssertSame(byte[] source, bool mustDecode)
     {
         var picture = JpegResizer.Open(source);
-        Assert.True(picture is not null || !mustDecode, "left to libvips");
+        Assert.True(picture is not null || !mustDecode, "The fast path did not accept the file.");
         if (picture is null) return false;
         var (width, height) = (picture.Width, picture.Height);
         var pixels = picture.ToPixels(new ScalePlan(width, height, width, height, width, height), (0, 0));
-        Assert.True(pixels is not null || !mustDecode, "does not decode");
+        Assert.True(pixels is not null || !mustDecode, "The fast path could not decode the file.");
         if (pixels is null) return false;
 
-        // Warnings are exceptions where they are asked for: what decodes here decodes there without any.
+        // Any file that the fast path decodes must also decode in ImageMagick without warnings.
         using var image = new MagickImage();
         image.Warning += (_, warning) => Assert.Fail(warning.Message);
         image.Read(source);

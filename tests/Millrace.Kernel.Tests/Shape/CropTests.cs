@@ -4,7 +4,7 @@ using Millrace.Testing;
 
 namespace Millrace.Kernel.Tests.Shape;
 
-/// <summary>crop, gravity and trim.</summary>
+/// <summary>Tests the crop, gravity and trim parameters.</summary>
 public sealed class CropTests(Kernels kernels)
 {
     private static readonly Raster Picture = Raster.Noise(60, 40);
@@ -25,7 +25,7 @@ public sealed class CropTests(Kernels kernels)
 
     [Theory]
     [MemberData(nameof(Regions))]
-    public async Task Crop_KeepsExactlyThosePixels(string transform, int x, int y, int width, int height)
+    public async Task Crop_KeepsExactRegion(string transform, int x, int y, int width, int height)
     {
         if (x < 0)
         {
@@ -40,7 +40,7 @@ public sealed class CropTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Crop_OfAPhotographThatLiesOnItsSide_CountsUpright()
+    public async Task Crop_WithExifOrientation_UsesOrientedCoordinates()
     {
         var upright = await kernels.RasterAsync(TestFiles.Photo("p07-seeding.jpg"), "crop=100,50,300,200&format=png");
         var turned = await kernels.RasterAsync(TestFiles.Photo("exif6-seeding.jpg"), "crop=100,50,300,200&format=png");
@@ -53,7 +53,7 @@ public sealed class CropTests(Kernels kernels)
     [Theory]
     [InlineData("crop=30,30&gravity=smart")]
     [InlineData("width=30&height=30&fit=cover&gravity=smart")]
-    public async Task Smart_FindsWhatDrawsAttention(string transform)
+    public async Task SmartGravity_FindsDetailedRegion(string transform)
     {
         var noise = Raster.Noise(30, 30, seed: 7);
         var dull = Raster.Paint(120, 30, (x, y) => x >= 88 && x < 118 ? noise[x - 88, y] : new(90, 90, 90));
@@ -68,7 +68,7 @@ public sealed class CropTests(Kernels kernels)
     [InlineData("trim=10", 10, 5, 20, 10)]
     [InlineData("trim=true", 10, 5, 20, 10)]
     [InlineData("trim=255", 0, 0, 60, 30)]
-    public async Task Trim_CutsABorderOfOneColour(string transform, int x, int y, int width, int height)
+    public async Task Trim_RemovesUniformBorder(string transform, int x, int y, int width, int height)
     {
         var noise = Raster.Noise(20, 10);
         var framed = Raster.Paint(60, 30, (column, row) =>
@@ -80,7 +80,7 @@ public sealed class CropTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Trim_KeepsALineOfOnePixel()
+    public async Task Trim_KeepsSinglePixelDetails()
     {
         var lined = Raster.Paint(60, 30, (x, y) => x == 7 || y == 21 ? ColorAssert.Black : ColorAssert.White);
         var dotted = Raster.Paint(
@@ -96,7 +96,7 @@ public sealed class CropTests(Kernels kernels)
     [Theory]
     [InlineData(0)]
     [InlineData(255)]
-    public async Task Trim_OfATransparentBorder_CutsToWhatIsSeen(byte brightness)
+    public async Task Trim_WithTransparentBorder_KeepsVisibleRegion(byte brightness)
     {
         var logo = Raster.Paint(60, 30, (x, y) => x is >= 10 and < 30 && y is >= 5 and < 15
             ? new(brightness, brightness, brightness)
@@ -109,7 +109,7 @@ public sealed class CropTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Trim_OfHiddenColours_SeesWhatIsSeen()
+    public async Task Trim_IgnoresColorOfTransparentPixels()
     {
         var hidden = Raster.Noise(60, 30);
         var logo = Raster.Paint(60, 30, (x, y) => x is >= 10 and < 30 && y is >= 5 and < 15
@@ -122,7 +122,7 @@ public sealed class CropTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Trim_ThenCropThenScale_InThatOrder()
+    public async Task Convert_TrimsThenCropsThenScales()
     {
         var framed = Raster.Paint(60, 40, (x, y) => x is >= 10 and < 50 && y is >= 10 and < 30
             ? x < 30 ? ColorAssert.Red : ColorAssert.Blue

@@ -2,7 +2,9 @@ using Millrace.Kernel.Tests.Pictures;
 
 namespace Millrace.Kernel.Tests.Shape;
 
-/// <summary>What decides the size beside the box, and gravity with offsets or for one step alone.</summary>
+/// <summary>
+/// Tests size parameters other than width and height, gravity offsets, and the gravity of individual steps.
+/// </summary>
 public sealed class FittedSizeTests(Kernels kernels)
 {
     private static readonly Raster Picture = Raster.Noise(60, 40);
@@ -20,7 +22,7 @@ public sealed class FittedSizeTests(Kernels kernels)
     [InlineData("width=10&height=40&extend-ratio=true", 10, 40)]
     [InlineData("width=30&rotate=90&min-height=50", 30, 50)]
     [InlineData("side-limit=30&padding=5", 30, 21)]
-    public async Task Convert_GivesTheSizeAskedFor(string transform, int width, int height)
+    public async Task Convert_ProducesRequestedSize(string transform, int width, int height)
     {
         var found = await kernels.RasterAsync(Png, transform);
 
@@ -36,7 +38,7 @@ public sealed class FittedSizeTests(Kernels kernels)
     [InlineData("min-width=60&width=20&gravity=west", 0, 0, 20, 40)]
     [InlineData("crop=20,10&crop-ratio=1&gravity=north-west", 0, 0, 10, 10)]
     [InlineData("crop=20,10&crop-ratio=1,grow&gravity=south-east", 40, 20, 20, 20)]
-    public async Task Gravity_KeepsExactlyThosePixels(string transform, int x, int y, int width, int height)
+    public async Task Gravity_KeepsExactRegion(string transform, int x, int y, int width, int height)
     {
         var found = await kernels.RasterAsync(Png, transform);
 
@@ -47,7 +49,7 @@ public sealed class FittedSizeTests(Kernels kernels)
     [InlineData("width=80&height=60&fit=contain&gravity=north-west,5,6", 80, 60, 5, 6)]
     [InlineData("width=80&height=40&fit=cover&extend=true&gravity=west&extend-gravity=east,2,0", 80, 40, 18, 0)]
     [InlineData("width=120&height=120&extend-ratio=true&extend-gravity=south", 60, 60, 0, 20)]
-    public async Task Extension_PlacesThePictureByItsOwnGravity(string transform, int width, int height, int x, int y)
+    public async Task Extend_PositionsImageByGravity(string transform, int width, int height, int x, int y)
     {
         var found = await kernels.RasterAsync(Png, transform + "&background=00ff00");
 

@@ -5,12 +5,12 @@ using Millrace.Kernel.Tests.Pictures;
 
 namespace Millrace.Kernel.Tests.Shape;
 
-/// <summary>page, pages, thumbnail, resampling.</summary>
+/// <summary>Tests the page, pages, thumbnail and resampling parameters.</summary>
 public sealed class PartTests(Kernels kernels)
 {
     private static readonly Color[] Colors = [ColorAssert.Red, ColorAssert.Green, ColorAssert.Blue];
 
-    // 64 × 48, red, with a blue thumbnail of half its sides; written with libheif.
+    // A red 64 × 48 AVIF with a blue 32 × 24 thumbnail, written with libheif.
     private static readonly byte[] WithThumbnail = Convert.FromBase64String(
         "AAAAKGZ0eXBhdmlmAAAAAGF2aWZtaWYxbWlhZmF2aWZtaWYxbWlhZgAAAXVtZXRhAAAAAAAAACFoZGxyAAAAAAAAAABwaWN0AAAA"
         + "AAAAAAAAAAAAAAAAAA5waXRtAAAAAAABAAAANGlsb2MAAAAAREAAAgABAAAAAAGlAAEAAAAAAAAAJAACAAAAAAHJAAEAAAAAAAAA"
@@ -27,7 +27,7 @@ public sealed class PartTests(Kernels kernels)
     [InlineData("tiff", "page=2", 2)]
     [InlineData("tiff", "page=1&width=10&format=webp", 1)]
     [InlineData("tiff", "page=1&crop=10,10", 1)]
-    public async Task Page_OfAStillResult_IsThatOne(string format, string transform, int page)
+    public async Task Page_WithStillOutput_SelectsPage(string format, string transform, int page)
     {
         var found = await kernels.ConvertAsync(Pages(format), transform);
 
@@ -36,7 +36,7 @@ public sealed class PartTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Page_OfAMovingResult_ChangesNothing() => Assert.Equal(
+    public async Task Page_WithAnimatedOutput_HasNoEffect() => Assert.Equal(
         (await kernels.ConvertAsync(Pages("gif"), "")).Bytes,
         (await kernels.ConvertAsync(Pages("gif"), "page=1&pages=2")).Bytes);
 
@@ -45,7 +45,7 @@ public sealed class PartTests(Kernels kernels)
     [InlineData("gif", "page=1&pages=9&animation=first", 1, 2)]
     [InlineData("webp", "pages=2&format=png", 0, 2)]
     [InlineData("tiff", "page=1&pages=2", 1, 2)]
-    public async Task Pages_StandOneBelowTheOther(string format, string transform, int first, int count)
+    public async Task Pages_AreStackedVertically(string format, string transform, int first, int count)
     {
         var found = await kernels.ConvertAsync(Pages(format), transform);
         var raster = Raster.Of(found.Bytes);
@@ -56,7 +56,7 @@ public sealed class PartTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Pages_OfDifferentSizes_StandAtTheLeft()
+    public async Task Pages_OfDifferentSizes_AreLeftAligned()
     {
         using var pages = new MagickImageCollection();
         pages.Add(Raster.Paint(20, 10, (_, _) => ColorAssert.Red).ToMagick());
@@ -73,7 +73,7 @@ public sealed class PartTests(Kernels kernels)
     [Theory]
     [InlineData("gif", "page=3&format=png")]
     [InlineData("tiff", "page=99")]
-    public async Task Page_PastTheLast_IsRefused(string format, string transform)
+    public async Task Page_OutOfRange_IsRejected(string format, string transform)
     {
         var outcome = await kernels.TryAsync(Pages(format), transform);
 
@@ -82,7 +82,7 @@ public sealed class PartTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Thumbnail_OfAnAvif_IsTakenWhereThereIsOne()
+    public async Task Thumbnail_IsUsedIfPresent()
     {
         var whole = await kernels.RasterAsync(WithThumbnail, "format=png");
         var thumbnail = await kernels.RasterAsync(WithThumbnail, "format=png&thumbnail=true");
@@ -95,7 +95,7 @@ public sealed class PartTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Resampling_Nearest_MixesNoColours()
+    public async Task Resampling_Nearest_DoesNotBlendColors()
     {
         var stripes = Raster.Paint(60, 60, (x, _) => x % 2 == 0 ? ColorAssert.White : ColorAssert.Black).Png();
 
@@ -112,7 +112,7 @@ public sealed class PartTests(Kernels kernels)
     [InlineData("cubic")]
     [InlineData("lanczos2")]
     [InlineData("lanczos3")]
-    public async Task Resampling_OfAnyKind_IsNearTheImage(string kind)
+    public async Task Resampling_WithAnyAlgorithm_IsCloseToDefault(string kind)
     {
         var photo = Testing.TestFiles.Photo("p16-fossa.jpg");
         var expected = await kernels.RasterAsync(photo, "width=100&format=png");
@@ -122,7 +122,7 @@ public sealed class PartTests(Kernels kernels)
         Assert.InRange(found.Error(expected), 0, 6);
     }
 
-    // Each page is of its own colour.
+    // Each page has a different color.
     private static byte[] Pages(string format)
     {
         using var pages = new MagickImageCollection();

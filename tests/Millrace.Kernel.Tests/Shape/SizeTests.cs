@@ -3,10 +3,10 @@ using Millrace.Kernel.Tests.Pictures;
 
 namespace Millrace.Kernel.Tests.Shape;
 
-/// <summary>width, height, fit, enlarge, dpr, extend, padding, background.</summary>
+/// <summary>Tests the width, height, fit, enlarge, dpr, extend, padding and background parameters.</summary>
 public sealed class SizeTests(Kernels kernels)
 {
-    // Left half red, right half blue, 40 × 20.
+    // A 40 × 20 image with a red left half and a blue right half.
     private static readonly byte[] Halves =
         Raster.Paint(40, 20, (x, _) => x < 20 ? ColorAssert.Red : ColorAssert.Blue).Png();
 
@@ -37,7 +37,7 @@ public sealed class SizeTests(Kernels kernels)
 
     [Theory]
     [MemberData(nameof(Sizes))]
-    public async Task Convert_GivesTheSizeAskedFor(string transform, int width, int height)
+    public async Task Convert_ProducesRequestedSize(string transform, int width, int height)
     {
         var found = await kernels.RasterAsync(Halves, transform);
 
@@ -48,7 +48,7 @@ public sealed class SizeTests(Kernels kernels)
     [InlineData("enlarge=true&width=80")]
     [InlineData("width=20&height=20&fit=fill")]
     [InlineData("width=20")]
-    public async Task Scale_KeepsColoursOnTheirSides(string transform)
+    public async Task Scale_PreservesLayout(string transform)
     {
         var found = await kernels.RasterAsync(Halves, transform);
 
@@ -71,7 +71,7 @@ public sealed class SizeTests(Kernels kernels)
     [InlineData("", 10, 20)]
     [InlineData("&gravity=north-west", 0, 0)]
     [InlineData("&gravity=south-east", 20, 40)]
-    public async Task Contain_PlacesByGravityOnTheBackground(string gravity, int left, int top)
+    public async Task Contain_PositionsImageByGravity(string gravity, int left, int top)
     {
         var found = await kernels.RasterAsync(Halves, "width=60&height=60&fit=contain&background=00ff00" + gravity);
 
@@ -85,7 +85,7 @@ public sealed class SizeTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Extend_OnOneSide_AddsBackgroundThere()
+    public async Task Extend_WithWestGravity_AddsBackgroundOnRight()
     {
         var found = await kernels.RasterAsync(Halves, "width=60&extend=true&gravity=west&background=00ff00");
 
@@ -95,7 +95,7 @@ public sealed class SizeTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Padding_StandsOnEachSide()
+    public async Task Padding_IsAddedOnEachSide()
     {
         var found = await kernels.RasterAsync(Halves, "padding=1,2,3,4&background=00ff00");
 
@@ -112,7 +112,7 @@ public sealed class SizeTests(Kernels kernels)
     [InlineData("gif", 0)]
     [InlineData("tiff", 0)]
     [InlineData("jpeg", 255)]
-    public async Task Padding_WithoutBackground_IsTransparentWhereTheFormatCan(string format, int alpha)
+    public async Task Padding_WithoutBackground_IsTransparentIfSupported(string format, int alpha)
     {
         var found = await kernels.RasterAsync(Halves, "padding=4&format=" + format);
 

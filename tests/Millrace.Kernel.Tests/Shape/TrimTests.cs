@@ -4,10 +4,10 @@ using Millrace.Kernel.Tests.Pictures;
 
 namespace Millrace.Kernel.Tests.Shape;
 
-/// <summary>What trim can be told: colour, equal sides, animations.</summary>
+/// <summary>Tests the trim-color, trim-equal and trim-animations parameters.</summary>
 public sealed class TrimTests(Kernels kernels)
 {
-    // A white border 3 pixels wide around a green one 5, 2, 9 and 4 wide (left, top, right, bottom), noise within.
+    // Noise inside a green border (left 5, top 2, right 9, bottom 4), inside a white border of 3 pixels.
     private static readonly Raster Noise = Raster.Noise(20, 10);
     private static readonly Raster Framed = Raster.Paint(40, 22, (x, y) =>
         x is < 3 or >= 37 || y is < 3 or >= 19 ? ColorAssert.White
@@ -19,7 +19,7 @@ public sealed class TrimTests(Kernels kernels)
     [InlineData("trim=10&trim-color=ffffff", 3, 3, 34, 16)]
     [InlineData("trim=10&trim-color=00ff00", 0, 0, 40, 22)]
     [InlineData("trim=10&trim-color=transparent", 0, 0, 40, 22)]
-    public async Task TrimColor_CutsThatColourAlone(string transform, int x, int y, int width, int height)
+    public async Task TrimColor_RemovesOnlyThatColor(string transform, int x, int y, int width, int height)
     {
         var found = await kernels.RasterAsync(Framed.Png(), transform);
 
@@ -31,7 +31,7 @@ public sealed class TrimTests(Kernels kernels)
     [InlineData("&trim-equal=horizontal", 5, 2, 24, 10)]
     [InlineData("&trim-equal=vertical", 5, 2, 20, 12)]
     [InlineData("&trim-equal=both", 5, 2, 24, 12)]
-    public async Task TrimEqual_CutsWhatBothSidesCanLose(string equal, int x, int y, int width, int height)
+    public async Task TrimEqual_RemovesSameAmountFromOppositeEdges(string equal, int x, int y, int width, int height)
     {
         var inner = Framed.Crop(3, 3, 34, 16);
 
@@ -41,7 +41,7 @@ public sealed class TrimTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task TrimColor_WhenTransparent_LeavesWhatIsSeen()
+    public async Task TrimColor_WhenTransparent_KeepsOpaquePixels()
     {
         var logo = Raster.Paint(
             40, 20, (x, _) => x < 10 ? ColorAssert.Red : x < 30 ? ColorAssert.Blue : ColorAssert.Clear);
@@ -54,7 +54,7 @@ public sealed class TrimTests(Kernels kernels)
     [Theory]
     [InlineData("trim=10", 20, 10)]
     [InlineData("trim=10&trim-animations=false", 40, 20)]
-    public async Task Trim_OfAnAnimation_IsAChoice(string transform, int width, int height)
+    public async Task Trim_WithAnimation_CanBeDisabled(string transform, int width, int height)
     {
         using var frames = new MagickImageCollection([Frame(ColorAssert.Red), Frame(ColorAssert.Blue)]);
 

@@ -4,7 +4,7 @@ using Millrace.Testing;
 
 namespace Millrace.Kernel.Tests.Shape;
 
-/// <summary>auto-orient, rotate and flip.</summary>
+/// <summary>Tests the auto-orient, rotate and flip parameters.</summary>
 public sealed class TurnTests(Kernels kernels)
 {
     private static readonly Raster Picture = Raster.Noise(30, 20);
@@ -14,7 +14,7 @@ public sealed class TurnTests(Kernels kernels)
 
     [Theory]
     [MemberData(nameof(Turns))]
-    public async Task RotateThenFlip_MovesEachPixelAsElsewhere(int degrees, string flip)
+    public async Task RotateThenFlip_MatchesImageMagick(int degrees, string flip)
     {
         using var expected = Picture.ToMagick();
         expected.Rotate(degrees);
@@ -29,7 +29,7 @@ public sealed class TurnTests(Kernels kernels)
 
     [Theory]
     [MemberData(nameof(Turns))]
-    public async Task RotateThenFlip_WhileScaling_LooksTheSame(int degrees, string flip)
+    public async Task RotateThenFlip_WithScaling_MatchesTwoStepResult(int degrees, string flip)
     {
         var turn = $"rotate={degrees}&flip={flip}";
         var photo = TestFiles.Photo("p16-fossa.jpg");
@@ -42,7 +42,7 @@ public sealed class TurnTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Rotate_TurnsTheBoxToo()
+    public async Task Rotate_AppliesBeforeResizing()
     {
         var found = await kernels.RasterAsync(Picture.Png(), "rotate=90&width=10");
 
@@ -53,7 +53,7 @@ public sealed class TurnTests(Kernels kernels)
 
     [Theory]
     [MemberData(nameof(Orientations))]
-    public async Task AutoOrient_OfEveryTag_IsAsElsewhere(int orientation)
+    public async Task AutoOrient_WithEachOrientation_MatchesImageMagick(int orientation)
     {
         var source = Tagged(orientation);
         using var expected = new MagickImage(source);
@@ -63,10 +63,10 @@ public sealed class TurnTests(Kernels kernels)
         var scaled = await kernels.RasterAsync(source, $"width={expected.Width / 2}&format=png");
         var left = await kernels.RasterAsync(source, "auto-orient=false&format=png");
 
-        Assert.True(found.Error(Raster.Of(expected)) < 2, "whole");
+        Assert.True(found.Error(Raster.Of(expected)) < 2, "The full-size result differs.");
         expected.Resize(Exactly(scaled));
-        Assert.True(scaled.Error(Raster.Of(expected)) < 8, "scaled");
-        Assert.True(left.Error(Raster.Of(source)) < 2, "left as it is");
+        Assert.True(scaled.Error(Raster.Of(expected)) < 8, "The scaled result differs.");
+        Assert.True(left.Error(Raster.Of(source)) < 2, "The result with auto-orient=false differs from the source.");
         Assert.Equal(orientation, (int)new MagickImage(source).Orientation);
     }
 
@@ -74,7 +74,7 @@ public sealed class TurnTests(Kernels kernels)
     [InlineData(0)]
     [InlineData(9)]
     [InlineData(65_535)]
-    public async Task AutoOrient_OfATagThatDoesNotExist_LeavesTheImage(int orientation)
+    public async Task AutoOrient_WithInvalidOrientation_LeavesImageUnchanged(int orientation)
     {
         var source = Tagged(orientation);
 
@@ -88,7 +88,7 @@ public sealed class TurnTests(Kernels kernels)
     private static MagickGeometry Exactly(Raster raster) =>
         new((uint)raster.Width, (uint)raster.Height) { IgnoreAspectRatio = true };
 
-    // Blocks of colours, as JPEG keeps them.
+    // Uses flat color blocks, which survive JPEG compression.
     private static byte[] Tagged(int orientation)
     {
         var noise = Raster.Noise(8, 5, seed: 3);

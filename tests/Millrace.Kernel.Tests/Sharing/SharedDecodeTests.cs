@@ -4,7 +4,7 @@ using Millrace.Worker.Kernels;
 
 namespace Millrace.Kernel.Tests.Sharing;
 
-/// <summary>Several results of one request are, byte for byte, those of a request each.</summary>
+/// <summary>Tests that results from a shared decode are byte-identical to the results of separate requests.</summary>
 public sealed class SharedDecodeTests
 {
     private static readonly string[][] Jobs =
@@ -12,7 +12,7 @@ public sealed class SharedDecodeTests
         ["width=300&format=webp", "width=300&format=jpeg", "width=280&height=280&fit=cover&format=png"],
         ["width=300&format=jpeg", "width=300&format=jpeg&rotate=90&metadata=keep", "width=250&color=keep&format=png"],
 
-        // Of no use to share, and the same all the same.
+        // These transforms gain nothing from sharing, but the results must still be identical.
         ["width=100&format=png", "width=900&enlarge=true&format=jpeg", "trim=10&width=90&format=png"],
     ];
 
@@ -26,7 +26,7 @@ public sealed class SharedDecodeTests
 
     [Theory]
     [MemberData(nameof(Photos))]
-    public Task Further_OfAnyPhotograph_AreTheResultsOfARequestEach(string photo) =>
+    public Task SharedDecode_WithAnyPhotograph_MatchesSeparateRequests(string photo) =>
         AssertSameAsync(TestFiles.Photo(photo));
 
     [Theory]
@@ -34,7 +34,7 @@ public sealed class SharedDecodeTests
     [InlineData("format=avif&width=700")]
     [InlineData("format=tiff&width=700")]
     [InlineData("format=gif&width=700")]
-    public async Task Further_OfOtherSources_AreTheResultsOfARequestEach(string made)
+    public async Task SharedDecode_WithOtherSources_MatchesSeparateRequests(string made)
     {
         await using var kernel = await StartAsync();
         var source = await AloneAsync(kernel, TestFiles.Photo("p16-fossa.jpg"), made);
@@ -43,7 +43,7 @@ public sealed class SharedDecodeTests
     }
 
     [Fact]
-    public async Task Further_OfACutPhotograph_AreWhatARequestEachGives()
+    public async Task SharedDecode_WithTruncatedPhotograph_MatchesSeparateRequests()
     {
         var photo = TestFiles.Photo("p16-fossa.jpg");
 
@@ -68,7 +68,7 @@ public sealed class SharedDecodeTests
                 var shared = BytesOf(outcome);
                 var alone = await AloneAsync(kernel, source, transform);
                 Assert.True(alone is null == shared is null, $"{transform}: {outcome.Reason}");
-                Assert.True(alone.AsSpan().SequenceEqual(shared), $"{transform}: other bytes");
+                Assert.True(alone.AsSpan().SequenceEqual(shared), $"{transform}: the results differ.");
             }
         }
     }
@@ -76,7 +76,7 @@ public sealed class SharedDecodeTests
     private static Task<KernelProcess> StartAsync() =>
         TestKernel.StartAsync(TestFiles.ProductionKernel, Cancel, faults: null);
 
-    /// <returns>Null when it failed.</returns>
+    /// <summary>Converts with a separate request. Returns null if the conversion fails.</summary>
     private static async Task<byte[]?> AloneAsync(KernelProcess kernel, byte[] source, string transform) =>
         BytesOf((await kernel.ConvertAsync(TestKernel.Request(source, transform))).Outcome!);
 

@@ -6,14 +6,14 @@ using Millrace.Testing;
 namespace Millrace.Kernel.Tests.Speed;
 
 /// <summary>
-/// Holds what conversions cost, so that speed is not lost unseen: instructions of the kernel as native code, which are
-/// the same on a busy machine. After a change that is meant, the new figure of the message is written here.
+/// Detects performance regressions by counting the instructions that the native kernel executes, which do not depend on
+/// machine load. After an intended change, update the expected count with the value from the failure message.
 /// </summary>
 public sealed partial class InstructionTests
 {
     private const double DifferenceMax = 0.03;
 
-    // What the first conversion sets up is in both counts, and so not in their difference.
+    // Both runs include the one-time setup cost, so the setup cancels out in their difference.
     private const int Once = 1;
     private const int More = 2;
 
@@ -21,7 +21,7 @@ public sealed partial class InstructionTests
     [InlineData("p10-wine.jpg", "width=300", 40.8)]
     [InlineData("p01-aitzgorri.jpg", "width=400&format=webp", 75.0)]
     [InlineData("other/kodak23.png", "width=400&format=webp", 112.3)]
-    public async Task Conversion_WhenCounted_TakesTheInstructionsThatAreKnown(
+    public async Task Conversion_ExecutesExpectedInstructionCount(
         string photo, string transform, double millions)
     {
         var counts = await Task.WhenAll(CountAsync(Once, photo, transform), CountAsync(More, photo, transform));
@@ -29,8 +29,8 @@ public sealed partial class InstructionTests
         var found = (counts[1] - counts[0]) / 1e6 / (More - Once);
         Assert.True(
             Math.Abs((found / millions) - 1) <= DifferenceMax,
-            string.Create(CultureInfo.InvariantCulture, $"{photo}, {transform}: {found:0.0} million instructions, ")
-            + string.Create(CultureInfo.InvariantCulture, $"and {millions:0.0} are known, on x64 with AVX2."));
+            string.Create(CultureInfo.InvariantCulture, $"{photo}, {transform}: {found:0.0} million instructions; ")
+            + string.Create(CultureInfo.InvariantCulture, $"expected {millions:0.0} million on x64 with AVX2."));
     }
 
     private static async Task<long> CountAsync(int times, string photo, string transform)
@@ -41,7 +41,7 @@ public sealed partial class InstructionTests
         {
             RedirectStandardError = true,
         };
-        // As much is allocated between two collections on every machine.
+        // A fixed generation 0 size makes garbage collections equally frequent on every machine.
         start.Environment["DOTNET_GCgen0size"] = "0x4000000";
         using var process = Process.Start(start)!;
         var said = await process.StandardError.ReadToEndAsync(TestContext.Current.CancellationToken);

@@ -5,7 +5,7 @@ using Millrace.Urls.Signing;
 
 namespace Millrace.Urls.Tests.Imgproxy;
 
-/// <summary>URLs as npm packages write them (builders/make.mjs), signed by them.</summary>
+/// <summary>Tests URLs that npm packages generated and signed (see builders/make.mjs).</summary>
 public sealed class BuilderTests
 {
     private const string Folder = "tests/Millrace.Urls.Tests/Imgproxy/builders/";
@@ -25,16 +25,18 @@ public sealed class BuilderTests
         [.. Golden.Read(Folder + "urls.txt").Split('\n').Where(line => line.Length > 0 && line[0] != '#')];
 
     [Fact]
-    public void IsValid_WhenABuilderSigned_IsTrue() => Assert.All(Urls, url =>
+    public void IsValid_WithBuilderSignature_ReturnsTrue() => Assert.All(Urls, url =>
     {
         var path = Path(url);
 
         Assert.True(UrlSignature.IsValid(path, [Pair], path.Signature.Length == ShortSignature ? 8 : 32), url);
     });
 
-    /// <summary>What is refused here and served one day changes the file.</summary>
+    /// <summary>
+    /// The golden file also records rejected URLs, so it must be updated when support for an option is added.
+    /// </summary>
     [Fact]
-    public void Read_WhenABuilderWroteIt_GivesWhatWasAskedFor()
+    public void Read_WithBuilderUrl_MatchesGoldenFile()
     {
         var text = new StringBuilder();
         foreach (var url in Urls)

@@ -9,7 +9,7 @@ public sealed class ImageUrlReaderTests
 {
     private const string Photo = "/plain/https://example.com/a.jpg";
 
-    // Copyright stays and the rest of the metadata goes, as with imgproxy.
+    // As in imgproxy, URLs keep the copyright and strip other metadata by default.
     private const string Always = "metadata=copyright";
 
     [Theory]
@@ -52,7 +52,7 @@ public sealed class ImageUrlReaderTests
     [InlineData("/s/bg:f0a/plain/https://example.com/a.jpg", "background=ff00aa")]
     [InlineData("/s/bg:f0a/bg:/plain/https://example.com/a.jpg", "")]
     [InlineData("/s/bl:1.25/sh:0.5/pix:9/plain/https://example.com/a.jpg", "blur=1.25&sharpen=0.5&pixelate=9")]
-    public void Read_WhenOptionsHaveParameters_GivesTheSameTransform(string target, string query)
+    public void Read_WithGeometryOptions_MatchesApiTransform(string target, string query)
     {
         var all = query.Contains("metadata", StringComparison.Ordinal) ? query : $"{query}&{Always}";
 
@@ -91,11 +91,11 @@ public sealed class ImageUrlReaderTests
     [InlineData("/s/f:webp/plain/https://example.com/a.jpg@png", "format=png")]
     [InlineData("/s/sm:0/scp:f/plain/https://example.com/a.jpg", "metadata=keep&color=keep")]
     [InlineData("/s/sm:1/kcr:0/plain/https://example.com/a.jpg", "metadata=strip")]
-    public void Read_WhenOptionsChangePixelsOrTheFile_GivesTheSameTransform(string target, string query) =>
-        Read_WhenOptionsHaveParameters_GivesTheSameTransform(target, query);
+    public void Read_WithFilterAndOutputOptions_MatchesApiTransform(string target, string query) =>
+        Read_WithGeometryOptions_MatchesApiTransform(target, query);
 
     [Fact]
-    public void Read_WhenOptionsSayHowToAnswer_KeepsEach()
+    public void Read_WithResponseOptions_ParsesEachOption()
     {
         var url = Read("/s/cb:v1/exp:1700000000/fn:my%20photo/att:1/bc:t/ct:a:b%2Fc/skp:gif:webp"
             + "/raw:1/fq:webp:60:avif:40/fiu:aHR0cHM6Ly9hL2I" + Photo);
@@ -123,11 +123,11 @@ public sealed class ImageUrlReaderTests
     [InlineData("/s/aHR0cHM6Ly9hL2I==", "https://a/b")]
     [InlineData("/s/aHR0cHM6Ly9hL2I.", "https://a/b")]
     [InlineData("/s/aHR0cHM6Ly9hL2K", "https://a/b")]
-    public void Read_WhenSourceIsWrittenInAnyWay_FindsIt(string target, string source) =>
+    public void Read_WithAnySourceEncoding_DecodesSource(string target, string source) =>
         Assert.Equal(source, Read(target).Source);
 
     [Fact]
-    public void Read_WhenProxiesBrokeThePath_SignsWhatTheBuilderWrote()
+    public void Read_WhenProxyAlteredPath_RestoresSignedPath()
     {
         const string Target = "/img/s%3A/rs%3Afill%3A300:200/plain/https:/example.com/a%3Ab.jpg?v=2";
 
@@ -194,7 +194,7 @@ public sealed class ImageUrlReaderTests
     [InlineData("/s/wmr:45.5/plain/https://a/b", "wmr", "45.5")]
     [InlineData("/s/wmsh:0.1/plain/https://a/b", "wmsh", "0.1")]
     [InlineData("/s/hs:sha256:ab/plain/https://a/b", "hs", "sha256:ab")]
-    public void Read_WhenAnythingIsWrong_NamesIt(string target, string option, string value)
+    public void Read_WithInvalidPart_ReportsOptionAndValue(string target, string option, string value)
     {
         var refusal = ImageUrlReader.Read(target, ImageUrlRules.Default).Refusal!;
 
@@ -204,7 +204,7 @@ public sealed class ImageUrlReaderTests
     }
 
     [Fact]
-    public void Read_WhenTargetIsTooLong_IsRefused()
+    public void Read_WhenTargetIsTooLong_IsRejected()
     {
         var target = "/s" + Photo.PadRight(ImageUrlReader.LengthMax - 2, 'a');
 
@@ -213,7 +213,7 @@ public sealed class ImageUrlReaderTests
     }
 
     [Fact]
-    public void Read_WhenANameHoldsAnAtSign_SaysHowToWriteIt()
+    public void Read_WithAtSignInSource_SuggestsEncoding()
     {
         var refusal = ImageUrlReader.Read("/s/plain/local:///photo@2x.jpg", ImageUrlRules.Default).Refusal!;
 
@@ -222,7 +222,7 @@ public sealed class ImageUrlReaderTests
     }
 
     [Fact]
-    public void Read_WhenTheSourceIsWrong_TellsNothingOfTheBaseUrl()
+    public void Read_WithInvalidSource_DoesNotRevealBaseUrl()
     {
         var rules = new ImageUrlRules { BaseUrl = "https://inside.example/" };
 

@@ -9,7 +9,7 @@ public sealed class ImageUrlRulesTests
     private const string Photo = "/plain/https://example.com/a.jpg";
 
     [Fact]
-    public void Read_WhenThereIsADefault_ItHoldsBeforeTheUrlsOwnOptions()
+    public void Read_WithDefaultPreset_AppliesPresetBeforeUrlOptions()
     {
         var rules = Presets(("default", "w:100/q:50"), ("thumb", "rs:fill:30:20"));
 
@@ -19,7 +19,7 @@ public sealed class ImageUrlRulesTests
     }
 
     [Fact]
-    public void Read_WhenPresetIsATransform_TakesWhatItNames()
+    public void Read_WithQueryStringPreset_AppliesItsParameters()
     {
         var rules = Presets(("thumb", "width=30&height=20&fit=cover&grayscale=true"));
 
@@ -30,7 +30,7 @@ public sealed class ImageUrlRulesTests
     }
 
     [Fact]
-    public void Read_WhenPresetsNameOneAnother_AppliesEachOnce()
+    public void Read_WithCircularPresets_AppliesEachOnce()
     {
         var rules = Presets(("a", "w:1/pr:b"), ("b", "h:2/pr:a:b/q:3"));
 
@@ -38,7 +38,7 @@ public sealed class ImageUrlRulesTests
     }
 
     [Fact]
-    public void Read_WhenPresetsMultiply_IsRefusedAfterAThousandOptions()
+    public void Read_WhenPresetsExpandToTooManyOptions_IsRejected()
     {
         var rules = new ImageUrlRules
         {
@@ -50,7 +50,7 @@ public sealed class ImageUrlRulesTests
     }
 
     [Fact]
-    public void Read_WhenPresetsStandTooDeep_IsRefused()
+    public void Read_WhenPresetsAreNestedTooDeeply_IsRejected()
     {
         var rules = new ImageUrlRules
         {
@@ -61,7 +61,7 @@ public sealed class ImageUrlRulesTests
     }
 
     [Fact]
-    public void Read_WhenOnlyPresetsAreAllowed_TakesTheirNamesAlone()
+    public void Read_WhenOnlyPresetsAreAllowed_AcceptsOnlyPresetNames()
     {
         var rules = Presets(("a", "w:1"), ("b", "h:2")) with { OnlyPresets = true };
 
@@ -70,7 +70,7 @@ public sealed class ImageUrlRulesTests
     }
 
     [Fact]
-    public void Read_WhenOptionsAreLimited_PresetsAreNot()
+    public void Read_WithRestrictedOptions_DoesNotRestrictPresets()
     {
         var rules = Presets(("a", "w:1/h:2")) with { AllowedOptions = new HashSet<string> { "w", "preset" } };
 
@@ -84,7 +84,7 @@ public sealed class ImageUrlRulesTests
     [InlineData("https://cdn.example.com/a.jpg", "https://cdn.example.com/a.jpg")]
     [InlineData("mys3://photos/a.jpg", "https://cdn.example.com/photos/a$1.jpg")]
     [InlineData("old/2020/05/a.jpg", "https://cdn.example.com/2020-05/a.jpg")]
-    public void Read_WhenSourcesAreRewritten_GivesTheWholeSource(string source, string whole)
+    public void Read_WithReplacementsAndBaseUrl_ResolvesSource(string source, string whole)
     {
         var rules = new ImageUrlRules
         {
@@ -105,7 +105,7 @@ public sealed class ImageUrlRulesTests
     [InlineData("https://example.com/", "https://example.com.evil.org/", false)]
     [InlineData("https://a.b", "https://axb", false)]
     [InlineData("local://", "local:///a.jpg", true)]
-    public void Covers_WhenAsked_ComparesTheBeginning(string pattern, string source, bool covers) =>
+    public void Matches_ComparesPrefix(string pattern, string source, bool covers) =>
         Assert.Equal(covers, new SourcePattern(pattern).Matches(source));
 
     [Theory]
@@ -115,7 +115,7 @@ public sealed class ImageUrlRulesTests
     [InlineData("", "*/*", false, ImageFormat.Gif)]
     [InlineData("@png", "image/avif", false, ImageFormat.Png)]
     [InlineData("@png", "image/webp", false, ImageFormat.Webp)]
-    public void ChooseFormat_WhenSomeAreNegotiable_TakesTheBestThatTheClientNames(
+    public void ChooseFormat_WithNegotiation_PicksBestAcceptedFormat(
         string extension, string accept, bool isAnimated, ImageFormat format)
     {
         var rules = new ImageUrlRules

@@ -5,7 +5,7 @@ using Millrace.Urls.Imgproxy;
 
 namespace Millrace.Urls.Tests.Imgproxy;
 
-/// <summary>What URLs ask of their source, and of encoders that are not known yet.</summary>
+/// <summary>Tests URL options for source checks, limits, watermarks and format-specific encoder settings.</summary>
 public sealed class ImageUrlTests
 {
     private const string Photo = "/plain/https://example.com/a";
@@ -16,7 +16,7 @@ public sealed class ImageUrlTests
     [InlineData("md5:900150983cd24fb0d6963f7d28e17f72")]
     [InlineData("sha1:A9993E364706816ABA3E25717850C26C9CD0D89D")]
     [InlineData("sha256:ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad")]
-    public void Hash_OfABytesOwn_IsThatOfThemAlone(string hash)
+    public void Hash_MatchesOnlyOriginalBytes(string hash)
     {
         var found = Read($"hs:{hash}").Hash!.Value;
 
@@ -32,7 +32,7 @@ public sealed class ImageUrlTests
     [InlineData("msr:10/mafr:0.5", 1, 10_000_000, 10_000_000)]
     [InlineData("msr:10/mafr:0.5", 5, 500_000, 1_000_000_000)]
     [InlineData("msr:1000", 1, 200_000_000, 1_000_000_000)]
-    public void Limits_OfPixels_LowerThoseOfTheServer(string options, int frames, long pixels, long all)
+    public void PixelLimits_CanOnlyLowerServerLimits(string options, int frames, long pixels, long all)
     {
         var limits = Read(options).Limits.Restrict(Server, new ImageHeader(ImageFormat.Gif, 10, 10, frames));
 
@@ -40,7 +40,7 @@ public sealed class ImageUrlTests
     }
 
     [Fact]
-    public void Limits_OfBytesAndFrames_LowerThoseOfTheServer()
+    public void ByteAndFrameLimits_LowerServerLimits()
     {
         Assert.Equal(5_000, Read("msfs:5000").Limits.Restrict(Server).BytesMax);
         Assert.Equal(Server, Read("msfs:0").Limits.Restrict(Server));
@@ -52,7 +52,7 @@ public sealed class ImageUrlTests
     [InlineData("msfs:10", "msfs")]
     [InlineData("maf:10", "maf")]
     [InlineData("mafr:10", "mafr")]
-    public void Limits_WhereUrlsMayNameNone_AreRefusedButInPresets(string options, string name)
+    public void Limits_WhenNotAllowedInUrls_AreAcceptedOnlyInPresets(string options, string name)
     {
         var rules = new ImageUrlRules { Presets = new Dictionary<string, string> { ["a"] = options } };
 
@@ -72,7 +72,7 @@ public sealed class ImageUrlTests
     [InlineData("webpo:lossless/jpgo::1", ImageFormat.Webp, "lossless=true")]
     [InlineData("avifo:off/jpgo:1/webpo:lossless", ImageFormat.Avif, "subsampling=off")]
     [InlineData("webpo:lossless/pngo:1:1/jpgo:1/avifo:off", ImageFormat.Gif, "")]
-    public void For_AFormat_TakesWhatWasAskedOfItsEncoder(string options, ImageFormat format, string query)
+    public void GetTransformFor_AppliesOnlyOptionsOfThatFormat(string options, ImageFormat format, string query)
     {
         var expected = TransformParser.Parse($"format={format.Name()}&metadata=copyright&{query}");
 
@@ -85,7 +85,7 @@ public sealed class ImageUrlTests
     [InlineData("image/png", 1, "format=jpeg&or-format=png")]
     [InlineData("image/webp", 5, "format=webp")]
     [InlineData("", 5, "format=gif")]
-    public void Settle_TheBestFormat_NamesThoseThatTheCallerTakes(string accept, int frames, string query)
+    public void ResolveTransform_WithBestFormat_ListsAcceptedFormats(string accept, int frames, string query)
     {
         var rules = new ImageUrlRules { AutoFormats = [ImageFormat.Avif, ImageFormat.Webp] };
         var url = ImageUrlReader.Read($"/s/f:best{Photo}", rules).Url!;
@@ -97,7 +97,7 @@ public sealed class ImageUrlTests
     }
 
     [Fact]
-    public void Watermark_OfAText_IsInTheTransform()
+    public void TextWatermark_IsPartOfTransform()
     {
         var text = Convert.ToBase64String(Encoding.UTF8.GetBytes("<b>Ä & Ö</b>")).TrimEnd('=').Replace('+', '-');
 
@@ -108,7 +108,7 @@ public sealed class ImageUrlTests
     }
 
     [Fact]
-    public void Watermark_WhereTheServerHasAnOpacity_IsMultipliedByIt()
+    public void WatermarkOpacity_IsMultipliedByServerOpacity()
     {
         var rules = new ImageUrlRules { WatermarkOpacity = 0.5 };
 

@@ -7,7 +7,7 @@ namespace Millrace.Urls.Tests.Imgproxy;
 public sealed class InfoUrlReaderTests
 {
     [Fact]
-    public void Read_WhenNothingIsAsked_TellsWhatCostsLittle()
+    public void Read_WithoutOptions_SelectsDefaultParts()
     {
         var url = Read("/s/plain/https://example.com/a.jpg").Url!;
 
@@ -17,7 +17,7 @@ public sealed class InfoUrlReaderTests
     }
 
     [Fact]
-    public void Read_WhenPartsAreNamed_TurnsThemOnAndOff()
+    public void Read_WithOptions_EnablesAndDisablesParts()
     {
         var url = Read("/s/s:0/f:0/d:0/exif:1:1/iptc:0/xmp:0/avg:1:0/a:1:1/p:5/bh:4:3/chs:md5:sha256:md5/exp:1"
             + "/aHR0cHM6Ly9hL2I").Url!;
@@ -37,7 +37,7 @@ public sealed class InfoUrlReaderTests
     [InlineData("/s/w:5/plain/https://a/b", "w")]
     [InlineData("/s/plain/https://a/b@png", "format")]
     [InlineData("/s/plain/", "source")]
-    public void Read_WhenAnythingIsWrong_NamesIt(string target, string option) =>
+    public void Read_WithInvalidPart_ReportsOption(string target, string option) =>
         Assert.Equal(option, Read(target).Refusal!.Option);
 
     private static InfoUrlResult Read(string target) =>

@@ -3,7 +3,7 @@ using Millrace.Urls.Imgproxy;
 
 namespace Millrace.Urls.Tests.Imgproxy;
 
-/// <summary>Sizes that imgproxy gives, by its own tests and documentation.</summary>
+/// <summary>Checks output sizes against examples from the tests and documentation of imgproxy.</summary>
 public sealed class PictureSizeTests
 {
     [Theory]
@@ -37,7 +37,7 @@ public sealed class PictureSizeTests
     [InlineData("c:60:50:nowe/car:3:1", 150, 50)]
     [InlineData("c:100:90/car:3:1", 200, 67)]
     [InlineData("dpr:2/el:1", 400, 200)]
-    public void Read_WhenSourceIs200By100_GivesItsSize(string options, int width, int height)
+    public void GetResultSize_With200By100Source_MatchesImgproxy(string options, int width, int height)
     {
         var url = ImageUrlReader.Read($"/s/{options}/plain/https://a/b", ImageUrlRules.Default).Url!;
 

@@ -10,7 +10,7 @@ namespace Millrace.Urls.Tests.Imgproxy;
 
 public sealed class PictureUrlFuzzTests
 {
-    // Always the same histories: what fails here fails for everybody.
+    // A fixed seed makes failures reproducible.
     private const string Seed = "0N0XIzNsQ0O2";
 
     private static readonly ImageUrlRules Rules = new()
@@ -29,19 +29,19 @@ public sealed class PictureUrlFuzzTests
     [Theory]
     [InlineData(20_000)]
     [InlineData(10_000_000, Traits = ["Length", "long"])]
-    public void Read_WhenTargetIsArbitrary_GivesAWholeUrlOrARefusal(int targets) =>
+    public void Read_WithRandomTarget_ReturnsEitherUrlOrError(int targets) =>
         PictureUrlGen.Target.Sample(Check, iter: targets, seed: Seed, threads: targets > 20_000 ? -1 : 1);
 
     [Fact]
-    public void Read_WhenTargetIsAnyText_NeverThrows() =>
+    public void Read_WithArbitraryText_NeverThrows() =>
         Gen.OneOf(Gen.String, Gen.String["/:@.%3A01abwhrsplain"]).Sample(Check, iter: 20_000, seed: Seed, threads: 1);
 
     [Fact]
-    public void Read_WhenFuzzingFoundOrStartedFromIt_NeverThrows() =>
+    public void Read_WithFuzzSeeds_NeverThrows() =>
         Assert.All(Corpus.FuzzSeeds("pictureurl"), seed => Check(Encoding.UTF8.GetString(seed)));
 
     [Fact]
-    public void Read_WhenAPresetIsAnyTransform_GivesThatTransform() => TransformGen.Query.Sample(query =>
+    public void Read_WithAnyTransformAsPreset_ReturnsThatTransform() => TransformGen.Query.Sample(query =>
     {
         if (TransformParser.Parse(query).Transform is not { Watermark: null } transform || query.Length == 0) return;
         var rules = new ImageUrlRules { Presets = new Dictionary<string, string> { ["a"] = query } };
@@ -63,7 +63,7 @@ public sealed class PictureUrlFuzzTests
             Assert.True(info.Url is null ^ info.Refusal is null);
         }
         if (reading.Url is not { } url) return;
-        // Whatever a URL asks for, the API can say too.
+        // Every transform that a URL can express must also be a valid API transform.
         Assert.Equal(url.Transform, TransformParser.Parse(url.Transform.ToString()).Transform);
         var mended = SignedPath.Read(target, Rules.PathPrefix)!.Value.Path;
         Assert.Equal(mended, SignedPath.Read("/s" + mended)?.Path);

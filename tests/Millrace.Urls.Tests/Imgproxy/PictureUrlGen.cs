@@ -3,7 +3,9 @@ using Millrace.Urls.Imgproxy;
 
 namespace Millrace.Urls.Tests.Imgproxy;
 
-/// <summary>Random request targets: most options are good by themselves, some targets are garbled.</summary>
+/// <summary>
+/// Generates random request targets. Most options are valid on their own, and some targets are corrupted.
+/// </summary>
 internal static class PictureUrlGen
 {
     private static readonly Gen<string> Value = Gen.Frequency(

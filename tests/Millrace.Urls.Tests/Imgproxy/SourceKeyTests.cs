@@ -4,7 +4,7 @@ namespace Millrace.Urls.Tests.Imgproxy;
 
 public sealed class SourceKeyTests
 {
-    // Key and URL are those of the documentation of these URLs.
+    // The example key from the imgproxy documentation.
     private const string Key = "1eb5b0e971ad7f45324c1bb15c947cb207c43152fa5c6c7f35c4f36e0c18e0f1";
 
     private static readonly ImageUrlRules Rules = new() { SourceKey = SourceKey.Parse(Key) };
@@ -13,7 +13,7 @@ public sealed class SourceKeyTests
     [InlineData(32)]
     [InlineData(48)]
     [InlineData(64)]
-    public void Read_WhenSourceIsEncryptedWithTheKey_FindsIt(int digits)
+    public void Read_WithEncryptedSource_DecryptsSource(int digits)
     {
         var key = SourceKey.Parse(Key[..digits])!;
         var text = key.Encrypt("https://example.com/ä.jpg", new byte[16]);
@@ -25,7 +25,7 @@ public sealed class SourceKeyTests
     }
 
     [Fact]
-    public void Read_WhenAnotherKeyEncryptedIt_IsRefused()
+    public void Read_WithWrongKeyOrInvalidCiphertext_IsRejected()
     {
         var text = SourceKey.Parse(new string('0', 64))!.Encrypt("https://example.com/a.jpg", new byte[16]);
 
@@ -36,7 +36,7 @@ public sealed class SourceKeyTests
     }
 
     [Fact]
-    public void Read_WhenTheKeyIsRightAndTheTextNoUrl_IsRefusedAsWithAWrongKey()
+    public void Read_WhenPlaintextIsNotUrl_ReturnsSameErrorAsWrongKey()
     {
         var text = SourceKey.Parse(Key)!.Encrypt("no URL", new byte[16]);
 
@@ -53,9 +53,9 @@ public sealed class SourceKeyTests
     [InlineData("")]
     [InlineData("00")]
     [InlineData("zz000000000000000000000000000000")]
-    public void Parse_WhenTextIsNoKey_IsNull(string text) => Assert.Null(SourceKey.Parse(text));
+    public void Parse_WithInvalidKey_ReturnsNull(string text) => Assert.Null(SourceKey.Parse(text));
 
     [Fact]
-    public void ToString_WhenAsked_DoesNotTellTheKey() =>
+    public void ToString_DoesNotRevealKey() =>
         Assert.DoesNotContain(Key[..8], Rules.ToString(), StringComparison.OrdinalIgnoreCase);
 }

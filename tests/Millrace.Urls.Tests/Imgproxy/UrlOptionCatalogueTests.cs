@@ -8,11 +8,11 @@ public sealed class UrlOptionCatalogueTests
     private const string Page = "docs/imgproxy.md";
 
     [Fact]
-    public void All_WhenWrittenAsATable_IsThatOfTheDocumentation() =>
+    public void All_MatchTableInDocumentation() =>
         Golden.Check(Page, Table(UrlOptionCatalogue.All), "<!-- options -->", "<!-- end of options -->");
 
     [Fact]
-    public void All_WhenServed_SayWhatTheyTakeAndDo() => Assert.All(
+    public void SupportedOptions_HaveArgumentsAndDescription() => Assert.All(
         UrlOptionCatalogue.All.Concat(InfoOptions.All).Where(option => option.IsSupported),
         option => Assert.True(option.Arguments.Length > 0 && option.Description.EndsWith('.'), option.Name));
 

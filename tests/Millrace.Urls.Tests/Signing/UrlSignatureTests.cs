@@ -14,11 +14,11 @@ public sealed class UrlSignatureTests
     private static readonly UrlSigningPair Pair = Of("secret", "hello");
 
     [Fact]
-    public void Sign_WhenGivenThePublishedExample_MakesItsSignature() =>
+    public void Sign_MatchesPublishedExample() =>
         Assert.Equal(Signature, UrlSignature.Sign(Path, Pair));
 
     [Fact]
-    public void Sign_WhenPathIsLongAndNotAscii_SignsItsUtf8()
+    public void Sign_WithLongNonAsciiPath_SignsUtf8Bytes()
     {
         var path = "/w:5/plain/http://a/" + string.Concat(Enumerable.Repeat("ä€", 900));
 
@@ -28,7 +28,7 @@ public sealed class UrlSignatureTests
     }
 
     [Fact]
-    public void IsValid_WhenAnyPairSigned_IsTrue()
+    public void IsValid_WhenAnyPairMatches_ReturnsTrue()
     {
         var url = Read($"/{Signature}{Path}");
 
@@ -39,11 +39,11 @@ public sealed class UrlSignatureTests
     }
 
     [Fact]
-    public void IsValid_WhenOneLetterOfThePathIsAnother_IsFalse() =>
+    public void IsValid_WhenPathIsChanged_ReturnsFalse() =>
         Assert.False(UrlSignature.IsValid(Read($"/{Signature}{Path.Replace("400", "401")}"), [Pair]));
 
     [Fact]
-    public void IsValid_WhenSignaturesAreCut_TakesThatLengthAlone()
+    public void IsValid_WithTruncatedSignature_RequiresConfiguredSize()
     {
         var url = Read($"/{UrlSignature.Sign(Path, Pair, size: 8)}{Path}");
 
@@ -54,7 +54,7 @@ public sealed class UrlSignatureTests
     }
 
     [Fact]
-    public void IsValid_WhenSignatureIsTrusted_IsTrueWithoutAPair()
+    public void IsValid_WithTrustedSignature_NeedsNoPair()
     {
         var url = Read("/preview/" + Path.TrimStart('/'));
 
