@@ -1,5 +1,5 @@
-// Makes urls.txt: what two npm packages write for what people ask of pictures. Run it after `npm ci`, and look at the
-// difference. The tests read urls.txt alone and need no node.
+// Generates urls.txt, which contains the URLs that two npm packages build for typical image requests. Run `npm ci`,
+// run this script, and review the diff. The tests read only urls.txt and do not need Node.js.
 import { createHmac } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { generateImageInfoUrl, generateUrl } from '@imgproxy/imgproxy-js-core';
@@ -9,7 +9,7 @@ const key = '943b421c9eb07c830af81030552c86009268de4e532ba2ee2eab8247c6da0881';
 const salt = '520f986b998545b4785e0defbc4f3c1203f22de2374a3d53cb7a7fe9fea309c5';
 const photo = 'https://example.com/photos/a b.jpg?size=full&x=@1';
 const photoInFolder = 'local:///harbour/a b.jpg';
-// The second package signs plain sources as they are, and escapes them afterwards.
+// The imgproxy package signs plain source URLs before escaping them, so this URL must not need escaping.
 const photoWithoutEscapes = 'https://example.com/photos/a.jpg';
 
 const base64 = text => Buffer.from(text).toString('base64url');
@@ -80,7 +80,7 @@ const builders = [
   plain.builder().preset('thumb', 'sharp').cacheBuster('v1').expires(4102444800),
 ];
 
-// The first package takes sources that are encoded already.
+// The @imgproxy/imgproxy-js-core package expects source URLs that are already encoded.
 const source = at => {
   const url = at % 3 === 2 ? photoInFolder : photo;
   return at % 2 === 0
