@@ -16,7 +16,8 @@ public sealed class IdempotencyEntryTests
     [InlineData(IdempotencyStage.Accepted, 86_399, IdempotencyVerdict.Same)]
     [InlineData(IdempotencyStage.Accepted, 86_400, IdempotencyVerdict.Lapsed)]
     [InlineData(IdempotencyStage.Accepting, 86_400, IdempotencyVerdict.Lapsed)]
-    public void Evaluate_WithSamePayload_UsesStageAndAge(IdempotencyStage stage, int seconds, IdempotencyVerdict verdict)
+    public void Evaluate_WithSamePayload_UsesStageAndAge(
+        IdempotencyStage stage, int seconds, IdempotencyVerdict verdict)
     {
         var entry = new IdempotencyEntry(default, Payload, Began, stage);
 
