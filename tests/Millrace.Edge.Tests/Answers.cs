@@ -3,10 +3,12 @@ using System.Text.Json;
 
 namespace Millrace.Edge.Tests;
 
-/// <summary>Looks into answers.</summary>
+/// <summary>Helpers for checking and reading HTTP responses.</summary>
 internal static class Answers
 {
-    /// <summary>Asserts that an answer is a whole problem of this status and code; gives its members.</summary>
+    /// <summary>
+    /// Asserts that the response is a complete problem document with the given status and code, and returns it.
+    /// </summary>
     public static async Task<JsonElement> ProblemAsync(this HttpResponseMessage response, int status, string code)
     {
         var text = await response.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);

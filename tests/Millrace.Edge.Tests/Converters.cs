@@ -6,16 +6,16 @@ using Millrace.Imaging.Transforms;
 
 namespace Millrace.Edge.Tests;
 
-/// <summary>Stand in for kernels: the tests here are about HTTP.</summary>
+/// <summary>Fake converters that replace kernels in HTTP tests.</summary>
 internal static class Converters
 {
     private static readonly ConversionTiming Timing =
         new(TimeSpan.FromMilliseconds(2), TimeSpan.FromMilliseconds(20), 1);
 
-    /// <summary>Answers with the canonical transform as text, in the format asked for.</summary>
+    /// <summary>Returns the canonical transform text as the image bytes, labeled with the requested format.</summary>
     public static readonly ConvertImage Echo = (request, _) => Task.FromResult(Success(request));
 
-    /// <summary>Always fails in one way.</summary>
+    /// <summary>Creates a converter that always returns the given failure.</summary>
     public static ConvertImage Failing(ConversionFailure failure, string reason = "The reason.") =>
         (_, _) => Task.FromResult(ConversionOutcome.From(failure, reason, Timing));
 
@@ -30,13 +30,13 @@ internal static class Converters
     }
 }
 
-/// <summary>A converter that holds everything it gets until it is let go.</summary>
+/// <summary>A converter that blocks every conversion until <see cref="Release"/> is called.</summary>
 internal sealed class HeldConverter
 {
     private readonly TaskCompletionSource _go = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Channel<bool> _came = Channel.CreateUnbounded<bool>();
 
-    /// <summary>Waits until one more conversion has come.</summary>
+    /// <summary>Waits until one more conversion has started.</summary>
     public Task CameAsync() => _came.Reader.ReadAsync(TestContext.Current.CancellationToken).AsTask()
         .WaitAsync(EdgeServer.Patience, TestContext.Current.CancellationToken);
 

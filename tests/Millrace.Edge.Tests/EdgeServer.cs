@@ -12,10 +12,10 @@ using Millrace.Testing;
 
 namespace Millrace.Edge.Tests;
 
-/// <summary>An edge on a real Kestrel on a free loopback port, in front of whatever converts in the test.</summary>
+/// <summary>An edge that runs on Kestrel on a free loopback port and uses a converter supplied by the test.</summary>
 internal sealed class EdgeServer : IAsyncDisposable
 {
-    /// <summary>Longest wait for anything that a test waits for.</summary>
+    /// <summary>The timeout for every wait in a test.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
     public const string ConvertPath = "/v1/images:convert";
@@ -33,7 +33,7 @@ internal sealed class EdgeServer : IAsyncDisposable
 
     public LogLines Log { get; }
 
-    /// <summary>What was recorded of it.</summary>
+    /// <summary>The usage records that the edge has written.</summary>
     public UsageList Usage => App.Services.GetRequiredService<UsageList>();
 
     public Measurements Measured { get; }
@@ -46,7 +46,7 @@ internal sealed class EdgeServer : IAsyncDisposable
         ConvertImage? convert = null, TimeProvider? time = null, ImageLimits? limits = null,
         params (string Key, string Value)[] settings) => StartAsync(_ => { }, convert, time, limits, settings);
 
-    /// <summary>As the other, with services in place of the edge's own.</summary>
+    /// <summary>Starts an edge with services that replace the defaults.</summary>
     public static async Task<EdgeServer> StartAsync(
         Action<IServiceCollection> services, ConvertImage? convert = null, TimeProvider? time = null,
         ImageLimits? limits = null, params (string Key, string Value)[] settings)
@@ -72,12 +72,12 @@ internal sealed class EdgeServer : IAsyncDisposable
         return new EdgeServer(app, log);
     }
 
-    /// <summary>Posts a body that is the image.</summary>
+    /// <summary>Posts an image as the request body.</summary>
     public Task<HttpResponseMessage> ConvertAsync(
         string query = "", HttpContent? content = null, params (string Name, string Value)[] headers) =>
         ConvertAsync(query, content, TestContext.Current.CancellationToken, headers);
 
-    /// <summary>Posts a body that is the image.</summary>
+    /// <summary>Posts an image as the request body.</summary>
     public Task<HttpResponseMessage> ConvertAsync(
         string query, HttpContent? content, CancellationToken cancellationToken,
         params (string Name, string Value)[] headers)

@@ -2,7 +2,7 @@ using Millrace.Imaging.Conversions;
 
 namespace Millrace.Edge.Tests;
 
-/// <summary>Answers as a test wants it.</summary>
+/// <summary>A converter that calls a delegate supplied by the test.</summary>
 internal sealed class FakeConverter(ConvertImage convert) : IConverter
 {
     public Task<ConversionOutcome> ConvertAsync(ConversionOrder order, CancellationToken cancellationToken) =>

@@ -3,7 +3,9 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Millrace.Edge.Tests;
 
-/// <summary>What one server's own instruments measured; a test waits for a measurement, not for a time.</summary>
+/// <summary>
+/// Collects the metrics of one server, so that a test can wait for a measurement instead of sleeping.
+/// </summary>
 internal sealed class Measurements : IDisposable
 {
     private readonly MeterListener _listener = new();
@@ -27,7 +29,10 @@ internal sealed class Measurements : IDisposable
         _listener.Start();
     }
 
-    /// <summary>Waits till an instrument measured a thing with all these tags: name=value or, for any, name=.</summary>
+    /// <summary>
+    /// Waits until the instrument records a measurement with all the given tags. Use <c>name=value</c> for a specific
+    /// value, or <c>name=</c> for any value.
+    /// </summary>
     public async Task UntilAsync(string instrument, params string[] tags)
     {
         while (true)
@@ -42,13 +47,13 @@ internal sealed class Measurements : IDisposable
         }
     }
 
-    /// <summary>Waits until a gauge stands at a value.</summary>
+    /// <summary>Waits until a gauge has the given value.</summary>
     public async Task UntilGaugeAsync(string instrument, int value)
     {
         using var patience = new CancellationTokenSource(EdgeServer.Patience);
         while (!Stands(instrument, $"={value};"))
         {
-            Assert.False(patience.IsCancellationRequested, $"{instrument} never stood at {value}.");
+            Assert.False(patience.IsCancellationRequested, $"The gauge {instrument} never had the value {value}.");
             await Task.Yield();
         }
     }

@@ -4,11 +4,11 @@ using System.Net.Http.Headers;
 namespace Millrace.Edge.Tests;
 
 /// <summary>
-/// Encoded images made in the test: only their headers need to be true, as nothing here decodes pixels.
+/// Builds test images and request bodies. Only the image headers are valid, because these tests never decode pixels.
 /// </summary>
 internal static class Pictures
 {
-    /// <summary>A PNG that claims these sides, with filler after its header that makes it as long as asked.</summary>
+    /// <summary>Creates a PNG whose header has the given dimensions, padded to the given size in bytes.</summary>
     public static byte[] Png(int width = 40, int height = 30, int bytes = 200)
     {
         var picture = new byte[bytes];
@@ -19,7 +19,7 @@ internal static class Pictures
         BinaryPrimitives.WriteInt32BigEndian(picture.AsSpan(20), height);
         ReadOnlySpan<byte> kind = [8, 2, 0, 0, 0];
         kind.CopyTo(picture.AsSpan(24));
-        // One IDAT chunk as long as the rest of the file, less its own frame and the end.
+        // A single IDAT chunk fills the file, except for its own 12 bytes of framing and the IEND chunk.
         ReadOnlySpan<byte> end = [0, 0, 0, 0, 0x49, 0x45, 0x4E, 0x44, 0xAE, 0x42, 0x60, 0x82];
         BinaryPrimitives.WriteInt32BigEndian(picture.AsSpan(33), bytes - 33 - 12 - end.Length);
         "IDAT"u8.CopyTo(picture.AsSpan(37));
@@ -27,7 +27,7 @@ internal static class Pictures
         return picture;
     }
 
-    /// <summary>A GIF of so many frames, each of them whole and without a pixel's data.</summary>
+    /// <summary>Creates a GIF with the given number of well-formed frames that contain no pixel data.</summary>
     public static byte[] Gif(byte width, byte height, int frames)
     {
         byte[] frame = [0x2C, 0, 0, 0, 0, width, 0, height, 0, 0, 2, 0];
@@ -42,10 +42,10 @@ internal static class Pictures
         return content;
     }
 
-    /// <summary>A body that does not tell its length.</summary>
+    /// <summary>Creates a request body without a Content-Length.</summary>
     public static StreamContent Chunked(byte[] picture) => new(new LengthlessStream(picture));
 
-    /// <summary>A multipart form of these fields.</summary>
+    /// <summary>Creates a multipart form with the given fields.</summary>
     public static MultipartFormDataContent Form(params (string Name, byte[] Bytes)[] fields)
     {
         var form = new MultipartFormDataContent();

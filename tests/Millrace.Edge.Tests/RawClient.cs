@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Millrace.Edge.Tests;
 
-/// <summary>Writes bytes to a server as no HTTP library would, and reads what comes until the server closes.</summary>
+/// <summary>A TCP client that sends arbitrary bytes, including requests that an HTTP library would not send.</summary>
 internal sealed class RawClient : IDisposable
 {
     private readonly TcpClient _tcp;
@@ -25,7 +25,7 @@ internal sealed class RawClient : IDisposable
 
     public void EndSending() => _tcp.Client.Shutdown(SocketShutdown.Send);
 
-    /// <summary>Everything up to the end of the connection; a reset is an end too.</summary>
+    /// <summary>Reads until the server closes or resets the connection.</summary>
     public async Task<string> ReadToEndAsync()
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);

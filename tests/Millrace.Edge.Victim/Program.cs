@@ -4,9 +4,9 @@ using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Victim;
 using Millrace.Metering.Victim;
 
-// Arguments: keep FOLDER FIRST keeps pictures from that number on until it is killed, and says the number of each
-// that is kept; full FOLDER has a disk that is full for a while, and says what is kept then. Without the test that
-// started it it ends too.
+// Child process for the image cache tests. "keep DIRECTORY FIRST" caches images from number FIRST upwards until it is
+// killed, and prints the number of each stored image. "full DIRECTORY" simulates a temporarily full disk and prints
+// which images are cached. The process also exits when the test closes its standard input.
 var time = new SteppedTime();
 using var logs = LoggerFactory.Create(logging => logging.AddProvider(new Told()));
 using var pictures = new SomePictures(SomePictures.In(args[1]), time, logs.CreateLogger<ImageCache>());

@@ -11,7 +11,7 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Edge.Victim;
 
-/// <summary>A cache of pictures that are known by their number.</summary>
+/// <summary>Wraps an image cache and fills it with generated images that are identified by number.</summary>
 internal sealed class SomePictures(
     ImageCacheOptions options, TimeProvider? time = null, ILogger<ImageCache>? log = null,
     SharedImageCache? shared = null) : IDisposable
@@ -24,7 +24,9 @@ internal sealed class SomePictures(
         Options.Create(options), new NoMeters(), time ?? TimeProvider.System, log ?? NullLogger<ImageCache>.Instance,
         shared);
 
-    /// <summary>Each is read from the disk; reads wait as long as a loaded machine may take.</summary>
+    /// <summary>
+    /// Creates options that disable the memory cache and set a read timeout that is long enough for a busy machine.
+    /// </summary>
     public static ImageCacheOptions In(string folder) => new()
     {
         Folder = folder,
@@ -38,7 +40,7 @@ internal sealed class SomePictures(
 
     public static ImageKey KeyOf(int number) => new(Tenant, SourceOf(number), "width=20", "");
 
-    /// <summary>10,000 to 70,000 bytes.</summary>
+    /// <summary>Generates the content of an image, which is 10,000 to 70,000 bytes long.</summary>
     public static byte[] BytesOf(int number)
     {
         var bytes = new byte[(number % 7 + 1) * 10_000];
@@ -46,7 +48,7 @@ internal sealed class SomePictures(
         return bytes;
     }
 
-    /// <summary>One in memory; dispose it.</summary>
+    /// <summary>Creates an in-memory cache entry, which the caller must dispose.</summary>
     public static CacheEntry Of(int number, string? cacheControl = null, params string[] tags)
     {
         var header = new ImageHeader(ImageFormat.Png, 40, 30);
@@ -67,7 +69,7 @@ internal sealed class SomePictures(
         Cache.Offer(KeyOf(number), picture, Cache.Purges);
     }
 
-    /// <summary>Offers one until it is found on the disk.</summary>
+    /// <summary>Offers an image to the cache and waits until it can be read from disk.</summary>
     public async Task KeepAsync(int number, params string[] tags)
     {
         Offer(number, null, tags);
@@ -76,12 +78,12 @@ internal sealed class SomePictures(
         while (!await HasAsync(number))
         {
             if (TimeProvider.System.GetElapsedTime(start) > Longest)
-                throw new TimeoutException($"Picture {number} is not kept.");
+                throw new TimeoutException($"Image {number} was not cached in time.");
             await Task.Delay(Blink, TimeProvider.System);
         }
     }
 
-    /// <summary>Whether one is found. One that is must be the right one.</summary>
+    /// <summary>Returns whether an image is cached. Throws if the cached entry has the wrong content.</summary>
     public async Task<bool> HasAsync(int number)
     {
         using var found = await Cache.FindAsync(KeyOf(number));
@@ -91,7 +93,7 @@ internal sealed class SomePictures(
             || found.Image.IsDamaged != IsDamaged(number)
             || found.Source is not { Version.Tag: "\"1\"", Hash: [1, 2], Header.Width: 40 })
         {
-            throw new InvalidDataException($"Picture {number} is another.");
+            throw new InvalidDataException($"The cache entry for image {number} has the wrong content.");
         }
         return true;
     }

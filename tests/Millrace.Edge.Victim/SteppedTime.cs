@@ -1,6 +1,6 @@
 namespace Millrace.Edge.Victim;
 
-/// <summary>The system's time, that steps ahead when it is told to.</summary>
+/// <summary>The system clock, with a timestamp that can be advanced on demand.</summary>
 internal sealed class SteppedTime : TimeProvider
 {
     private long _ahead;

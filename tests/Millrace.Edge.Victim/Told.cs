@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Millrace.Edge.Victim;
 
-/// <summary>Writes what is logged to stdout: "told" and the event's number.</summary>
+/// <summary>A logger that writes "logged" and the event ID of each entry to standard output.</summary>
 internal sealed class Told : ILoggerProvider, ILogger
 {
     private static int Lines;
@@ -20,7 +20,7 @@ internal sealed class Told : ILoggerProvider, ILogger
         LogLevel logLevel, EventId eventId, TState state, Exception? exception,
         Func<TState, Exception?, string> formatter)
     {
-        Console.Out.WriteLine($"told {eventId.Id}");
+        Console.Out.WriteLine($"logged {eventId.Id}");
         Interlocked.Increment(ref Lines);
     }
 

@@ -8,7 +8,7 @@ using Millrace.Testing;
 
 namespace Millrace.Identity.Tests;
 
-/// <summary>A process that follows a feed, composed as edges are.</summary>
+/// <summary>A host that follows an identity feed, with the same service registrations as an edge.</summary>
 internal sealed class Follower : IAsyncDisposable
 {
     private readonly IHost _host;
@@ -21,7 +21,7 @@ internal sealed class Follower : IAsyncDisposable
 
     public KeyLookup Inquiry => _host.Services.GetRequiredService<KeyLookup>();
 
-    /// <summary>Whether the process has been told to end.</summary>
+    /// <summary>Whether the host has been asked to stop.</summary>
     public bool IsEnding => _host.Services.GetRequiredService<IHostApplicationLifetime>()
         .ApplicationStopping.IsCancellationRequested;
 

@@ -1,6 +1,6 @@
 namespace Millrace.Identity.Tests;
 
-/// <summary>A folder that is gone after the test.</summary>
+/// <summary>A temporary directory that is deleted when disposed.</summary>
 internal sealed class TemporaryFolder : IDisposable
 {
     public string Path { get; } = Directory.CreateTempSubdirectory("millrace-identity-").FullName;

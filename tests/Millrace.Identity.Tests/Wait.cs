@@ -1,6 +1,6 @@
 namespace Millrace.Identity.Tests;
 
-/// <summary>Waits for something that must come, so that a fault is a failure and not a hang.</summary>
+/// <summary>Polls for a condition with a timeout, so that a bug fails the test instead of hanging it.</summary>
 internal static class Wait
 {
     public static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
@@ -12,7 +12,7 @@ internal static class Wait
         var start = TimeProvider.System.GetTimestamp();
         while (!holds())
         {
-            Assert.True(TimeProvider.System.GetElapsedTime(start) < Limit, $"Still not so: {what}.");
+            Assert.True(TimeProvider.System.GetElapsedTime(start) < Limit, $"Timed out waiting until {what}.");
             await Task.Delay(Look, TimeProvider.System, TestContext.Current.CancellationToken);
         }
     }

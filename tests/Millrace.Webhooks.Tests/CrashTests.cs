@@ -12,7 +12,7 @@ using Millrace.Webhooks.Sending;
 
 namespace Millrace.Webhooks.Tests;
 
-/// <summary>A sender that is killed at any step, and another that comes after it on the same store and queue.</summary>
+/// <summary>Crashes a sender at each step in turn, and starts a new sender on the same store and queue.</summary>
 public sealed class CrashTests
 {
     private static readonly TimeSpan Later = TimeSpan.FromMinutes(10);
@@ -20,7 +20,7 @@ public sealed class CrashTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Sender_KilledAtAnyStep_LosesNoMessageAndSendsItWithOneId(bool after)
+    public async Task Sender_WhenKilledAtAnyStep_DeliversMessageWithStableId(bool after)
     {
         var (at, wasStruck) = (0, true);
         while (wasStruck)
@@ -28,11 +28,11 @@ public sealed class CrashTests
             var fate = new Fate(++at, after);
             await LiveAsync(fate);
             wasStruck = fate.HasStruck;
-            Assert.True(at < 200, "A life has no end.");
+            Assert.True(at < 200, "The delivery did not finish within 200 steps.");
         }
 
-        // All of a life with two failures, two waits and a delivery was gone through.
-        Assert.True(at > 25, $"A life has {at} steps only.");
+        // Checks that the crashes covered a complete run of two failures, two waits and a delivery.
+        Assert.True(at > 25, $"The delivery took only {at} steps.");
     }
 
     private static async Task LiveAsync(Fate fate)
@@ -45,7 +45,7 @@ public sealed class CrashTests
         var isOver = false;
         for (var lives = 0; !isOver; lives++)
         {
-            Assert.True(lives < 3, "It was killed again.");
+            Assert.True(lives < 3, "The sender crashed more often than expected.");
             await using var sender = Sender.Make(
                 folder, [Sender.Endpoint(receiver.Url)], time, change: services => Doom(services, fate));
             isOver = await LiveAsync(sender, record);
@@ -63,7 +63,8 @@ public sealed class CrashTests
         return await sender.TellAsync();
     }
 
-    // Handles what is in the queue, then looks for what is due, until the message is delivered and nothing is left.
+    // Alternates between draining the queue and scanning for due attempts until the message is delivered and no work
+    // remains. Returns false if the sender crashes.
     private static async Task<bool> LiveAsync(Sender sender, JobRecord record)
     {
         await sender.OpenAsync();
@@ -76,7 +77,7 @@ public sealed class CrashTests
                 await sender.Get<DueAttemptScanner>().ScanAsync(CancellationToken.None);
                 if (await IsOverAsync(sender, record)) return true;
             }
-            throw new InvalidOperationException("It is not delivered.");
+            throw new InvalidOperationException("The message was not delivered.");
         }
         catch (CrashException)
         {

@@ -11,7 +11,7 @@ using Millrace.Webhooks.Sending;
 
 namespace Millrace.Webhooks.Tests;
 
-/// <summary>Tries whose time has come while the queue has no room.</summary>
+/// <summary>Tests webhook attempts that become due while the queue is full.</summary>
 public sealed class DueAttemptScannerTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("millrace-webhooks-");
@@ -19,7 +19,7 @@ public sealed class DueAttemptScannerTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
-    public async Task Look_WhileTheQueueIsFull_LeavesTheTryAndTakesItOnceThereIsRoom()
+    public async Task Scan_WhileQueueIsFull_KeepsAttemptUntilThereIsCapacity()
     {
         await using var receiver = await Receiver.StartAsync(500, 200);
         var room = new Room();
@@ -45,14 +45,14 @@ public sealed class DueAttemptScannerTests : IDisposable
     }
 
     [Fact]
-    public async Task Keep_OfATicketThatWasHandedOutOften_KeepsItWhileTheQueueIsFull()
+    public async Task Process_OftenRedeliveredTicket_IsReleasedWhileQueueIsFull()
     {
         await using var receiver = await Receiver.StartAsync(200);
         var room = new Room { IsFull = true };
         await using var sender = Make(receiver, room);
         await sender.OpenAsync();
         var record = await sender.EndJobAsync();
-        // Its record cannot be read, so that it is given back.
+        // Makes the job record unreadable, so that the ticket is requeued.
         await sender.Store.PutAsync(
             JobKeys.Record(record.Tenant, record.Id), "{\"v\":2}"u8.ToArray(), PutMode.Replace, CancellationToken.None);
         var lease = new OftenGiven(sender.TicketOf(record));

@@ -4,7 +4,7 @@ using Millrace.Core.Tickets;
 
 namespace Millrace.Webhooks.Tests;
 
-/// <summary>Counts the steps of a life, and ends it at one of them, before the step or after it.</summary>
+/// <summary>Counts store and queue operations, and simulates a crash immediately before or after one of them.</summary>
 internal sealed class Fate(int at, bool after)
 {
     private int _steps;
@@ -35,10 +35,10 @@ internal sealed class Fate(int at, bool after)
     }
 }
 
-/// <summary>The process is killed here.</summary>
+/// <summary>Simulates the process being killed.</summary>
 internal sealed class CrashException() : Exception("Killed.");
 
-/// <summary>A store whose calls are steps.</summary>
+/// <summary>An object store in which every call is a possible crash point.</summary>
 internal sealed class CrashingStore(IObjectStore inner, Fate fate) : IObjectStore
 {
     public Task<PutOutcome> PutAsync(
@@ -62,7 +62,7 @@ internal sealed class CrashingStore(IObjectStore inner, Fate fate) : IObjectStor
         fate.StepAsync(() => inner.DeleteAsync(key, cancellationToken));
 }
 
-/// <summary>A queue whose calls are steps, the completion of its leases too.</summary>
+/// <summary>A queue in which every enqueue and lease completion is a possible crash point.</summary>
 internal sealed class CrashingQueue(IJobQueue inner, Fate fate) : IJobQueue
 {
     public IReadOnlyList<CellHealth> Health => inner.Health;

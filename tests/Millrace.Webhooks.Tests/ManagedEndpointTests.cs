@@ -6,7 +6,7 @@ using Millrace.Webhooks.Sending;
 
 namespace Millrace.Webhooks.Tests;
 
-/// <summary>Endpoints that management tells of, instead of settings.</summary>
+/// <summary>Tests webhook endpoints that are configured in the management service instead of in settings.</summary>
 public sealed class ManagedEndpointTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("millrace-webhooks-");
@@ -15,7 +15,7 @@ public sealed class ManagedEndpointTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
-    public async Task Send_ToAnEndpointThatManagementToldOf_IsSignedWithItsSecrets()
+    public async Task Send_ToManagedEndpoint_IsSignedWithItsSecret()
     {
         await using var receiver = await Receiver.StartAsync(204);
         _tenants.Tell(Sender.Tenant, new TenantEndpoint("main", receiver.Url, [], [Sender.Secret]));
@@ -31,7 +31,7 @@ public sealed class ManagedEndpointTests : IDisposable
     }
 
     [Fact]
-    public async Task Send_WhileASecretOfManagementRotates_IsSignedWithBoth()
+    public async Task Send_DuringSecretRotation_IsSignedWithBothSecrets()
     {
         const string Other = "whsec_AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=";
         await using var receiver = await Receiver.StartAsync(204);
@@ -49,7 +49,7 @@ public sealed class ManagedEndpointTests : IDisposable
     }
 
     [Fact]
-    public async Task Send_AfterManagementChangedAnEndpoint_GoesWhereItIsNow()
+    public async Task Send_AfterEndpointChanges_UsesNewUrl()
     {
         await using var before = await Receiver.StartAsync(204);
         await using var after = await Receiver.StartAsync(204);
@@ -69,7 +69,7 @@ public sealed class ManagedEndpointTests : IDisposable
     [InlineData(null)]
     [InlineData(0)]
     [InlineData(3600)]
-    public async Task Send_WhenTheEndpointMayNotBeToldOfYet_IsPutOffAndNotGivenUp(int? ageSeconds)
+    public async Task Send_WhenEndpointMayNotBeReplicatedYet_IsDeferred(int? ageSeconds)
     {
         await using var receiver = await Receiver.StartAsync(204);
         _tenants.TimeSinceSync = ageSeconds is { } age ? TimeSpan.FromSeconds(age) : null;
@@ -88,7 +88,7 @@ public sealed class ManagedEndpointTests : IDisposable
     }
 
     [Fact]
-    public async Task Send_WhenTheEndpointIsGoneByManagementsWord_IsGivenUpWithTheReason()
+    public async Task Send_WhenEndpointWasDeleted_FailsWithReason()
     {
         await using var sender = Make();
         await sender.OpenAsync();
@@ -104,7 +104,7 @@ public sealed class ManagedEndpointTests : IDisposable
     }
 
     [Fact]
-    public async Task Send_WhileManagementWasNeverHeardAgain_IsGivenUpAtTheMessagesAge()
+    public async Task Send_WhenManagementStaysUnreachable_FailsAtMaximumMessageAge()
     {
         _tenants.TimeSinceSync = null;
         await using var sender = Make();
@@ -118,7 +118,7 @@ public sealed class ManagedEndpointTests : IDisposable
     }
 
     [Fact]
-    public void Settings_WithEndpointsBesideManagement_AreRefusedWithWhatToDo()
+    public void Settings_WithEndpointsAndManagement_AreRejectedWithAdvice()
     {
         var sender = Sender.Make(
             _folder, [Sender.Endpoint("https://example.com/")],

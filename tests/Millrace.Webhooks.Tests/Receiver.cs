@@ -9,7 +9,7 @@ using Millrace.Contracts;
 
 namespace Millrace.Webhooks.Tests;
 
-/// <summary>A tenant's own server on a free loopback port, which keeps what it hears.</summary>
+/// <summary>A webhook receiver on a free loopback port that records every request.</summary>
 internal sealed class Receiver : IAsyncDisposable
 {
     private readonly WebApplication _app;
@@ -19,10 +19,12 @@ internal sealed class Receiver : IAsyncDisposable
 
     public string Url { get; private set; } = "";
 
-    /// <summary>All that came.</summary>
+    /// <summary>All requests received so far.</summary>
     public ConcurrentQueue<Heard> All { get; } = [];
 
-    /// <summary>Answers each message with the next status, the last one again and again.</summary>
+    /// <summary>
+    /// Starts a receiver that responds with the given statuses in order and then repeats the last one.
+    /// </summary>
     public static Task<Receiver> StartAsync(params int[] statuses)
     {
         var next = -1;
@@ -50,7 +52,7 @@ internal sealed class Receiver : IAsyncDisposable
         return receiver;
     }
 
-    /// <summary>The next message, waited for.</summary>
+    /// <summary>Waits for the next request.</summary>
     public Task<Heard> NextAsync() => _heard.Reader.ReadAsync(TestContext.Current.CancellationToken).AsTask().Within();
 
     public async ValueTask DisposeAsync()
@@ -74,7 +76,7 @@ internal sealed class Receiver : IAsyncDisposable
     }
 }
 
-/// <summary>A message as it was heard.</summary>
+/// <summary>A request that a <see cref="Receiver"/> received.</summary>
 internal sealed record Heard(string Method, string Path, Dictionary<string, string> Headers, byte[] Body)
 {
     public string Id => Headers["webhook-id"];

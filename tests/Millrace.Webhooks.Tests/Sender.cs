@@ -21,8 +21,8 @@ using Millrace.Webhooks.Sending;
 namespace Millrace.Webhooks.Tests;
 
 /// <summary>
-/// A sender with a real store and a real queue in a folder of its own, and a clock that the test moves. Made again on
-/// the same folder, it is the sender after a crash.
+/// A webhook sender with a real object store and queue in its own directory, and a clock controlled by the test.
+/// Creating another sender on the same directory simulates a restart after a crash.
 /// </summary>
 internal sealed class Sender : IAsyncDisposable
 {
@@ -77,13 +77,15 @@ internal sealed class Sender : IAsyncDisposable
     public T Get<T>()
         where T : notnull => _services.GetRequiredService<T>();
 
-    /// <summary>Opens queue and store alone: the test itself leases and looks.</summary>
+    /// <summary>
+    /// Opens the queue without starting background services. The test leases tickets and runs scans itself.
+    /// </summary>
     public async Task OpenAsync()
     {
         await Get<SqliteJobQueue>().StartAsync(CancellationToken.None);
     }
 
-    /// <summary>Starts all that a host would start.</summary>
+    /// <summary>Starts all hosted services.</summary>
     public async Task StartAsync()
     {
         foreach (var service in _services.GetServices<IHostedService>())
@@ -93,7 +95,7 @@ internal sealed class Sender : IAsyncDisposable
         }
     }
 
-    /// <summary>A job that has ended, stored as workers store it.</summary>
+    /// <summary>Stores a finished job as a worker would.</summary>
     public async Task<JobRecord> EndJobAsync(
         string webhook = "main", string tenant = Tenant, bool failed = false, bool cancelled = false)
     {
@@ -116,7 +118,7 @@ internal sealed class Sender : IAsyncDisposable
 
     public Ticket TicketOf(JobRecord record) => JobTickets.CreateWebhook(record, cell: 0, Time.GetUtcNow());
 
-    /// <summary>A job that has ended, with its ticket in the queue.</summary>
+    /// <summary>Stores a finished job and enqueues its webhook ticket.</summary>
     public async Task<JobRecord> TellAsync(string webhook = "main", string tenant = Tenant)
     {
         var record = await EndJobAsync(webhook, tenant);
@@ -128,10 +130,8 @@ internal sealed class Sender : IAsyncDisposable
     public Task<WebhookDelivery?> DeliveryAsync(JobRecord record) =>
         Objects.GetDeliveryAsync(record.Tenant, record.Id, CancellationToken.None);
 
-    /// <summary>Waits until a delivery is as it should be.</summary>
-    /// <param name="record">Of the job.</param>
-    /// <param name="holds">Whether it is.</param>
-    /// <param name="moves">Whether what waits for the clock gets its time meanwhile.</param>
+    /// <summary>Waits until the job's delivery meets a condition.</summary>
+    /// <param name="moves">Whether to advance the clock while waiting, so that scheduled attempts become due.</param>
     public async Task<WebhookDelivery> UntilAsync(
         JobRecord record, Func<WebhookDelivery, bool> holds, bool moves = false)
     {
@@ -143,7 +143,7 @@ internal sealed class Sender : IAsyncDisposable
             if (moves) Time.Advance(await IsAtRestAsync() ? delivery?.NextAt - Time.GetUtcNow() ?? Blink : Blink);
             await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, CancellationToken.None);
         }
-        throw new TimeoutException("The delivery is still not so. " + string.Join('\n', Log));
+        throw new TimeoutException("Timed out waiting for the delivery. Log: " + string.Join('\n', Log));
     }
 
     public async Task<List<ObjectKey>> DueAsync()
@@ -153,18 +153,20 @@ internal sealed class Sender : IAsyncDisposable
         return keys;
     }
 
-    /// <summary>Waits until so many tries are to come.</summary>
+    /// <summary>Waits until the given number of attempts is scheduled.</summary>
     public async Task UntilDueAsync(int count)
     {
         var start = TimeProvider.System.GetTimestamp();
         while ((await DueAsync()).Count != count)
         {
-            Assert.True(TimeProvider.System.GetElapsedTime(start) < Deadline.Limit, $"Still not {count} to come.");
+            Assert.True(
+                TimeProvider.System.GetElapsedTime(start) < Deadline.Limit,
+                $"Timed out waiting for {count} scheduled attempts.");
             await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, CancellationToken.None);
         }
     }
 
-    // Nothing under way would notice that the clock leaps, and one try is to come.
+    // The clock can safely jump when no message is in flight and exactly one future attempt is scheduled.
     private async Task<bool> IsAtRestAsync() =>
         _started.OfType<SendLoop>().Single().InFlight == 0 && await DueAsync() is [var due]
         && WebhookKeys.ParseDueTime(due) > Time.GetUtcNow();
@@ -174,7 +176,7 @@ internal sealed class Sender : IAsyncDisposable
         foreach (var service in _started)
         {
             var stopping = service.StopAsync(CancellationToken.None);
-            // What the stop waits for may wait for the clock.
+            // Stopping may depend on timers, so the clock must keep advancing.
             while (!stopping.IsCompleted)
             {
                 Time.Advance(TimeSpan.FromSeconds(1));

@@ -20,7 +20,7 @@ public sealed class SenderTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
-    public async Task Send_AJobThatHasEnded_IsHeardSignedAndLogged()
+    public async Task Send_FinishedJob_IsDeliveredSignedAndLogged()
     {
         await using var receiver = await Receiver.StartAsync(204);
         await using var sender = Sender.Make(_folder, [Sender.Endpoint(receiver.Url)]);
@@ -44,7 +44,7 @@ public sealed class SenderTests : IDisposable
     }
 
     [Fact]
-    public async Task Send_WhileASecretRotates_SignsWithBothAndReadsFiles()
+    public async Task Send_WithSecretAndSecretFile_SignsWithBoth()
     {
         var other = "whsec_" + System.Convert.ToBase64String([.. Enumerable.Range(0, 32).Select(i => (byte)i)]);
         var file = Path.Combine(_folder.FullName, "secret");
@@ -65,7 +65,7 @@ public sealed class SenderTests : IDisposable
     [InlineData(302)]
     [InlineData(404)]
     [InlineData(429)]
-    public async Task Send_WhenTheReceiverFails_ComesAgainWithTheSameIdUntilItHasIt(int status)
+    public async Task Send_WhenReceiverFails_RetriesWithSameId(int status)
     {
         await using var receiver = await Receiver.StartAsync(status, status, 200);
         await using var sender = Sender.Make(_folder, [Sender.Endpoint(receiver.Url)]);
@@ -85,7 +85,7 @@ public sealed class SenderTests : IDisposable
     }
 
     [Fact]
-    public async Task Send_WhenTheReceiverNeverHasIt_IsGivenUpAfterTheScheduleAndReplayed()
+    public async Task Send_WhenAllAttemptsFail_FailsAndCanBeReplayed()
     {
         await using var receiver = await Receiver.StartAsync(
             500, 500, 500, 500, 500, 500, 500, 500, 500, 500, 200);
@@ -99,7 +99,7 @@ public sealed class SenderTests : IDisposable
         Assert.Equal(10, receiver.All.Count);
         Assert.NotEqual("", failed.Reason);
 
-        // By then its circuit takes a probe again.
+        // After an hour, the endpoint's circuit breaker allows a probe again.
         sender.Time.Advance(TimeSpan.FromHours(1));
         await sender.Objects.PutAsync(
             new WebhookDue(record.Tenant, record.Id, sender.Time.GetUtcNow(), IsReplay: true), CancellationToken.None);
@@ -110,7 +110,7 @@ public sealed class SenderTests : IDisposable
     }
 
     [Fact]
-    public async Task Send_AfterGone_TurnsTheEndpointOffUntilAReplaySucceeds()
+    public async Task Send_After410_DisablesEndpointUntilReplaySucceeds()
     {
         await using var receiver = await Receiver.StartAsync(410, 200);
         await using var sender = Sender.Make(_folder, [Sender.Endpoint(receiver.Url)]);
@@ -118,11 +118,11 @@ public sealed class SenderTests : IDisposable
 
         var first = await sender.TellAsync();
         await sender.UntilAsync(first, each => each.State == DeliveryState.Failed);
-        await Deadline.Until(() => sender.Log.Any(line => line.Contains("is turned off", StringComparison.Ordinal)),
-            "the endpoint is turned off");
+        await Deadline.Until(() => sender.Log.Any(line => line.Contains("was disabled", StringComparison.Ordinal)),
+            "the endpoint is disabled");
         var second = await sender.TellAsync();
         var skipped = await sender.UntilAsync(second, each => each.State == DeliveryState.Failed);
-        Assert.Contains("off", skipped.Reason, StringComparison.Ordinal);
+        Assert.Contains("is disabled", skipped.Reason, StringComparison.Ordinal);
         Assert.Single(receiver.All);
 
         await sender.Objects.PutAsync(
@@ -133,7 +133,7 @@ public sealed class SenderTests : IDisposable
     }
 
     [Fact]
-    public async Task Send_WhenANameResolvesToLoopbackThatIsNotAllowed_DialsNothing()
+    public async Task Send_WhenHostResolvesToDisallowedLoopback_DoesNotConnect()
     {
         await using var receiver = await Receiver.StartAsync(200);
         var port = new Uri(receiver.Url).Port;
@@ -146,12 +146,12 @@ public sealed class SenderTests : IDisposable
         var record = await sender.TellAsync();
         var delivery = await sender.UntilAsync(record, each => each.Tries == 1);
 
-        Assert.Equal("Its host has no public address.", delivery.Log.Single().Reason);
+        Assert.Equal("The host has no public IP address.", delivery.Log.Single().Reason);
         Assert.Empty(receiver.All);
     }
 
     [Fact]
-    public async Task Send_WhenTheAnswerHasNoEnd_IsDoneWithItsHead()
+    public async Task Send_WhenResponseBodyIsEndless_SucceedsAfterHeaders()
     {
         await using var receiver = await Receiver.StartAsync(async context =>
         {
@@ -168,7 +168,7 @@ public sealed class SenderTests : IDisposable
     }
 
     [Fact]
-    public async Task Send_WhenTheReceiverHangs_TimesOutByTheClock()
+    public async Task Send_WhenReceiverHangs_TimesOut()
     {
         await using var receiver = await Receiver.StartAsync(HangAsync);
         await using var sender = Sender.Make(_folder, [Sender.Endpoint(receiver.Url)]);
@@ -193,7 +193,7 @@ public sealed class SenderTests : IDisposable
                 ("Webhooks:Sender:Concurrency", "8")]);
         await sender.StartAsync();
 
-        // Far more than this sender holds at once, all before the healthy tenant's; the clock stands.
+        // Enqueues far more messages than the sender can hold, ahead of the healthy tenant's. The clock is stopped.
         for (var i = 0; i < 30; i++) await sender.TellAsync(tenant: "dead");
         var record = await sender.TellAsync();
         await healthy.NextAsync();
@@ -204,7 +204,7 @@ public sealed class SenderTests : IDisposable
     }
 
     [Fact]
-    public async Task Send_ToAReceiverThatKeepsFailing_OpensItsCircuitAndPutsOff()
+    public async Task Send_WhenReceiverKeepsFailing_OpensCircuitAndDefers()
     {
         await using var receiver = await Receiver.StartAsync(500);
         await using var sender = Sender.Make(
@@ -220,7 +220,7 @@ public sealed class SenderTests : IDisposable
     }
 
     [Fact]
-    public async Task Send_WhatIsNotWanted_SendsNothing()
+    public async Task Send_UnsubscribedEventType_SendsNothing()
     {
         await using var receiver = await Receiver.StartAsync(200);
         await using var sender = Sender.Make(
@@ -239,7 +239,7 @@ public sealed class SenderTests : IDisposable
     }
 
     [Fact]
-    public async Task Send_ToAnEndpointThatIsNotConfiguredAnyMore_IsGivenUpWithTheReason()
+    public async Task Send_ToRemovedEndpoint_FailsWithReason()
     {
         await using var sender = Sender.Make(_folder, []);
         await sender.OpenAsync();
@@ -253,7 +253,7 @@ public sealed class SenderTests : IDisposable
     }
 
     [Fact]
-    public async Task Send_ATicketWithoutAJob_IsTakenOut()
+    public async Task Send_TicketWithoutJob_IsDiscarded()
     {
         await using var sender = Sender.Make(_folder, []);
         await sender.OpenAsync();
@@ -264,7 +264,7 @@ public sealed class SenderTests : IDisposable
     }
 
     [Fact]
-    public async Task Messages_DealtWithOrGivenBack_AreCountedByWhetherWeCould()
+    public async Task Messages_CountAsBadOnlyWhenSenderFails()
     {
         await using var receiver = await Receiver.StartAsync(500);
         await using var sender = Sender.Make(_folder, [Sender.Endpoint(receiver.Url)]);
@@ -277,14 +277,14 @@ public sealed class SenderTests : IDisposable
 
         await sender.UntilDueAsync(1);
         var tally = sender.Get<ResponseCounters>().GetCounter(ServiceDefinition.Webhooks);
-        await Deadline.Until(() => tally.Read()[^1].Counts.Eligible == 2, "both are counted");
+        await Deadline.Until(() => tally.Read()[^1].Counts.Eligible == 2, "both messages are counted");
 
-        // A receiver's failure is no fault of ours: the try to come is stored.
+        // A receiver failure counts as good, because the sender stored the next attempt.
         Assert.Equal(new ResponseCounts(1, 1, 0, 0), tally.Read()[^1].Counts);
     }
 
     [Fact]
-    public async Task Send_ASecondTicket_IsSentNoSecondTime()
+    public async Task Send_DuplicateTicket_IsNotSentTwice()
     {
         await using var receiver = await Receiver.StartAsync(500, 200);
         await using var sender = Sender.Make(_folder, [Sender.Endpoint(receiver.Url)]);
@@ -304,7 +304,7 @@ public sealed class SenderTests : IDisposable
     }
 
     [Fact]
-    public async Task Sweep_OldDeliveries_DeletesThem()
+    public async Task Sweep_DeletesOldDeliveries()
     {
         await using var receiver = await Receiver.StartAsync(200);
         await using var sender = Sender.Make(_folder, [Sender.Endpoint(receiver.Url)]);
@@ -324,7 +324,7 @@ public sealed class SenderTests : IDisposable
     }
 
     [Fact]
-    public async Task Sweep_WithMoreOldDeliveriesThanItsMost_SaysSoUntilNoneIsLeft()
+    public async Task Sweep_BeyondBatchLimit_ReportsMoreWorkUntilDone()
     {
         var cancel = TestContext.Current.CancellationToken;
         await using var sender = Sender.Make(_folder, [], settings: ("Webhooks:Sender:SweepMax", "2"));
@@ -348,7 +348,7 @@ public sealed class SenderTests : IDisposable
     }
 
     [Fact]
-    public void Settings_WithASecretFileThatHoldsNone_NameTheFile()
+    public void Settings_WithUnreadableSecretFile_NameFile()
     {
         var endpoint = Sender.Endpoint("https://example.com/") with { Secrets = [], SecretFiles = ["/nowhere/secret"] };
         var sender = Sender.Make(_folder, [endpoint]);
@@ -359,7 +359,7 @@ public sealed class SenderTests : IDisposable
     }
 
     [Fact]
-    public void Settings_ThatAreWrong_AreRefusedWithEveryFailure()
+    public void Settings_WhenInvalid_ReportEveryFailure()
     {
         var sender = Sender.Make(_folder, [Sender.Endpoint("https://10.0.0.1/"), Sender.Endpoint("gopher://x/")]);
 

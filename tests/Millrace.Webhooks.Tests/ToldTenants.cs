@@ -3,7 +3,7 @@ using Millrace.Core.Identity;
 
 namespace Millrace.Webhooks.Tests;
 
-/// <summary>What management has told a sender, as the test says.</summary>
+/// <summary>A tenant directory whose webhook endpoints are set by the test.</summary>
 internal sealed class ToldTenants : ITenantDirectory
 {
     private readonly ConcurrentDictionary<string, TenantExtras> _extras = new(StringComparer.Ordinal);

@@ -6,7 +6,7 @@ using Millrace.Contracts;
 
 namespace Millrace.Webhooks.Tests;
 
-/// <summary>What is sent, verified by the reference library of Standard Webhooks for JavaScript.</summary>
+/// <summary>Verifies sent messages with the Standard Webhooks reference library for JavaScript.</summary>
 public sealed class VerifyTests : IDisposable
 {
     private const string Other = "whsec_AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=";
@@ -16,7 +16,7 @@ public sealed class VerifyTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
-    public async Task Message_WhileASecretRotates_IsVerifiedWithEither()
+    public async Task Message_DuringSecretRotation_VerifiesWithEitherSecret()
     {
         var heard = await HearAsync();
 
@@ -25,7 +25,7 @@ public sealed class VerifyTests : IDisposable
     }
 
     [Fact]
-    public async Task Message_ThatWasChangedOrIsSomebodyElses_IsNotVerified()
+    public async Task Message_WhenTamperedOrSecretIsWrong_FailsVerification()
     {
         var heard = await HearAsync();
         var changed = heard with { Body = [.. heard.Body.Select(letter => letter == '7' ? (byte)'8' : letter)] };
@@ -36,7 +36,7 @@ public sealed class VerifyTests : IDisposable
         Assert.Null(await VerifyAsync(heard, "whsec_" + System.Convert.ToBase64String(new byte[24])));
     }
 
-    // With the machine's time: receivers refuse what is older than five minutes.
+    // Uses the real time, because the verifier rejects messages that are older than five minutes.
     private async Task<Heard> HearAsync()
     {
         await using var receiver = await Receiver.StartAsync(200);
@@ -67,7 +67,7 @@ public sealed class VerifyTests : IDisposable
         var script = Path.Combine(Root(), Script);
         var packages = Path.Combine(Path.GetDirectoryName(script)!, "node_modules");
         Assert.True(Directory.Exists(packages),
-            $"The verifier is missing: npm ci --prefix {Path.GetDirectoryName(Script)}");
+            $"The webhook verifier is not installed. Run: npm ci --prefix {Path.GetDirectoryName(Script)}");
         try
         {
             return Process.Start(new ProcessStartInfo("node", [script])
@@ -79,7 +79,7 @@ public sealed class VerifyTests : IDisposable
         }
         catch (Win32Exception)
         {
-            throw new InvalidOperationException("node is missing; as root: apt-get install -y nodejs npm");
+            throw new InvalidOperationException("Node.js is not installed. Run as root: apt-get install -y nodejs npm");
         }
     }
 

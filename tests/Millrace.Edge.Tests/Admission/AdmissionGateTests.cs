@@ -6,7 +6,7 @@ namespace Millrace.Edge.Tests.Admission;
 public sealed class AdmissionGateTests
 {
     [Fact]
-    public async Task Request_WhenOthersFillTheEdge_IsRefusedBeforeItsBody()
+    public async Task Request_WhenEdgeIsFull_IsRejectedBeforeBodyIsRead()
     {
         var held = new HeldConverter();
         await using var server = await EdgeServer.StartAsync(
@@ -28,7 +28,7 @@ public sealed class AdmissionGateTests
     }
 
     [Fact]
-    public async Task Request_WhenBytesAreFull_IsRefused()
+    public async Task Request_WhenByteLimitIsReached_IsRejected()
     {
         var held = new HeldConverter();
         await using var server = await EdgeServer.StartAsync(
@@ -44,7 +44,7 @@ public sealed class AdmissionGateTests
     }
 
     [Fact]
-    public async Task Request_WhenItGrowsPastWhatIsLeft_IsRefusedOnTheWay()
+    public async Task Request_WhenChunkedBodyExceedsByteLimit_IsRejected()
     {
         await using var server = await EdgeServer.StartAsync(settings: ("Edge:Admission:BytesMax", "1048576"));
 
@@ -56,7 +56,7 @@ public sealed class AdmissionGateTests
     }
 
     [Fact]
-    public async Task Request_WhenTheExpectedWaitIsPastItsDeadline_IsRefused()
+    public async Task Request_WhenExpectedWaitExceedsDeadline_IsRejected()
     {
         var slow = new ConversionTiming(TimeSpan.Zero, TimeSpan.FromMinutes(1), 1);
         var held = new HeldConverter();
@@ -81,7 +81,7 @@ public sealed class AdmissionGateTests
     }
 
     [Fact]
-    public async Task Request_WhateverItsEnd_GivesItsPlaceBack()
+    public async Task Request_WhenFailedOrAborted_ReleasesSlot()
     {
         await using var server = await EdgeServer.StartAsync(
             Converters.Failing(ConversionFailure.Damaged), settings: ("Edge:Admission:RequestsMax", "1"));

@@ -8,7 +8,7 @@ namespace Millrace.Edge.Tests.Admission;
 public sealed class JobLimitsTests
 {
     [Fact]
-    public async Task Submit_BeyondTheOpenJobs_IsRefused()
+    public async Task Submit_WhenOpenJobLimitIsReached_IsRejected()
     {
         await using var server = await StartAsync(PlannedCallers.Ample with { JobsOpen = 2 });
         await server.SubmitAsync();
@@ -18,13 +18,13 @@ public sealed class JobLimitsTests
         var other = await server.SubmitAsync(headers: ("Millrace-Tenant", "other"));
 
         var problem = await refused.ProblemAsync(429, "jobs-open-limited");
-        Assert.Equal("2 jobs that have not ended", problem.GetProperty("allowed").GetString());
+        Assert.Equal("2 unfinished jobs", problem.GetProperty("allowed").GetString());
         Assert.Equal(TimeSpan.FromSeconds(1), refused.Headers.RetryAfter!.Delta);
         Assert.Equal(HttpStatusCode.Accepted, other.StatusCode);
     }
 
     [Fact]
-    public async Task Submit_WhenOneOfTheOpenJobsHasEnded_IsAccepted()
+    public async Task Submit_AfterOpenJobFinishes_IsAccepted()
     {
         await using var server = await StartAsync(PlannedCallers.Ample with { JobsOpen = 2 });
         await server.SubmitAsync();
@@ -37,7 +37,7 @@ public sealed class JobLimitsTests
     }
 
     [Fact]
-    public async Task Submit_AgainWithTheSameKey_CountsOnce()
+    public async Task Submit_WithSameIdempotencyKey_CountsOnce()
     {
         await using var server = await StartAsync(PlannedCallers.Ample with { JobsOpen = 2 });
         await server.SubmitAsync(headers: ("Idempotency-Key", "\"one\""));
@@ -49,7 +49,7 @@ public sealed class JobLimitsTests
     }
 
     [Fact]
-    public async Task Submit_OfAPlanWithoutTheLane_IsRefusedAndSoIsAnUpload()
+    public async Task SubmitAndUpload_WhenPlanLacksBulkLane_AreRejected()
     {
         await using var server = await StartAsync(PlannedCallers.Ample with { Lanes = [Lane.Interactive] });
 
@@ -62,7 +62,7 @@ public sealed class JobLimitsTests
     }
 
     [Fact]
-    public async Task Upload_OfMoreBytesThanThePlanHas_IsRefusedByName()
+    public async Task Upload_WhenLargerThanPlanLimit_ReportsLimit()
     {
         await using var server = await StartAsync(PlannedCallers.Ample with { BytesMax = 1_000 });
 
@@ -73,12 +73,12 @@ public sealed class JobLimitsTests
         foreach (var refused in new[] { upload, job })
         {
             var problem = await refused.ProblemAsync(413, "too-many-bytes");
-            Assert.Equal("1000 bytes an image, by the tenant's plan", problem.GetProperty("allowed").GetString());
+            Assert.Equal("1000 bytes per image under the tenant's plan", problem.GetProperty("allowed").GetString());
         }
     }
 
     [Fact]
-    public async Task Submit_OfAPlanThatKeepsLess_IsKeptNoLonger()
+    public async Task Submit_WhenPlanHasShorterRetention_UsesPlanRetention()
     {
         await using var server = await StartAsync(PlannedCallers.Ample with { Retention = TimeSpan.FromHours(2) });
 
@@ -89,11 +89,11 @@ public sealed class JobLimitsTests
         var accepted = job.GetProperty("acceptedAt").GetDateTimeOffset();
         Assert.Equal(accepted + TimeSpan.FromHours(2), job.GetProperty("expiresAt").GetDateTimeOffset());
         var problem = await longer.ProblemAsync(400, "bad-job");
-        Assert.Equal("whole seconds from 3600 to 7200", problem.GetProperty("allowed").GetString());
+        Assert.Equal("a whole number of seconds from 3600 to 7200", problem.GetProperty("allowed").GetString());
     }
 
     [Fact]
-    public async Task Look_BeyondTheRate_IsRefusedToo()
+    public async Task List_WhenRateLimitIsExceeded_IsRejected()
     {
         await using var server = await StartAsync(
             PlannedCallers.Ample with { RequestsPerSecond = 0.001, Burst = 1 });

@@ -9,11 +9,11 @@ using Millrace.Edge.Http.Callers;
 namespace Millrace.Edge.Tests.Admission;
 
 /// <summary>
-/// Callers whose tenant is the header <c>Millrace-Tenant</c>, with the limits that a test gives them.
+/// A caller source that reads the tenant from the <c>Millrace-Tenant</c> header and applies limits set by the test.
 /// </summary>
 internal sealed class PlannedCallers(Func<string, TenantLimits?> limitsOf, int liveEdges = 1) : ICallerSource
 {
-    /// <summary>Enough of everything, so that a test narrows what it is about.</summary>
+    /// <summary>Generous limits. A test lowers only the limit that it checks.</summary>
     public static TenantLimits Ample { get; } = new()
     {
         RequestsPerSecond = 1_000,
@@ -32,11 +32,11 @@ internal sealed class PlannedCallers(Func<string, TenantLimits?> limitsOf, int l
         return new(new CallerResult(new Caller(tenant, "key_1", KeyScopes.All, limitsOf(tenant), null), null));
     }
 
-    /// <summary>Puts them in place of the edge's own.</summary>
+    /// <summary>Replaces the edge's caller source and live edge count.</summary>
     public void AddTo(IServiceCollection services) =>
         services.AddSingleton<ICallerSource>(this).AddSingleton<LiveEdges>(() => liveEdges);
 
-    /// <summary>An edge all of whose callers have these limits.</summary>
+    /// <summary>Starts an edge on which every caller has the given limits.</summary>
     public static Task<EdgeServer> ServeAsync(
         TenantLimits limits, Imaging.Conversions.ConvertImage? convert = null, TimeProvider? time = null,
         int liveEdges = 1, params (string Key, string Value)[] settings) =>

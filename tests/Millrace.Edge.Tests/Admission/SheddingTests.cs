@@ -5,7 +5,7 @@ namespace Millrace.Edge.Tests.Admission;
 public sealed class SheddingTests
 {
     [Fact]
-    public async Task Request_WithinItsShareOfAFullEdge_TakesThePlaceOfTheLatestOfTheFullest()
+    public async Task Request_WithinQuotaOnFullEdge_ShedsNewestRequestOfBusiestTenant()
     {
         var held = new HeldConverter();
         await using var server = await StartAsync(held, ("Edge:Admission:RequestsMax", "2"));
@@ -31,7 +31,7 @@ public sealed class SheddingTests
     }
 
     [Fact]
-    public async Task Request_WhoseBodyIsStillComing_CanLoseItsPlace()
+    public async Task Request_WhileBodyIsBeingRead_CanBeShed()
     {
         var held = new HeldConverter();
         await using var server = await StartAsync(held, ("Edge:Admission:RequestsMax", "2"));
@@ -53,7 +53,7 @@ public sealed class SheddingTests
     }
 
     [Fact]
-    public async Task Request_BesideATenantThatFillsTheBytes_IsTakenIn()
+    public async Task Request_WhenAnotherTenantUsesByteLimit_IsAdmitted()
     {
         var held = new HeldConverter();
         await using var server = await StartAsync(held, ("Edge:Admission:BytesMax", "1048576"));
@@ -72,7 +72,7 @@ public sealed class SheddingTests
     }
 
     [Fact]
-    public async Task Request_WithoutKeys_IsHeldToItsShareToo()
+    public async Task Request_WithoutApiKeys_IsStillSubjectToQuota()
     {
         var held = new HeldConverter();
         await using var server = await EdgeServer.StartAsync(

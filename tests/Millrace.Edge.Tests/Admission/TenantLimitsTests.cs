@@ -9,7 +9,7 @@ public sealed class TenantLimitsTests
     private readonly FakeTimeProvider _time = new();
 
     [Fact]
-    public async Task Request_OfATenantWithLimits_IsToldThemAndWhatIsLeft()
+    public async Task Request_WhenTenantHasLimits_ReturnsRateLimitHeaders()
     {
         await using var server = await PlannedCallers.ServeAsync(
             PlannedCallers.Ample with { RequestsPerSecond = 2, Burst = 5 }, time: _time);
@@ -21,7 +21,7 @@ public sealed class TenantLimitsTests
     }
 
     [Fact]
-    public async Task Request_OfARateBelowOneASecond_IsToldItInWholeSeconds()
+    public async Task Request_WhenRateIsBelowOnePerSecond_ReportsWindowInWholeSeconds()
     {
         await using var server = await PlannedCallers.ServeAsync(
             PlannedCallers.Ample with { RequestsPerSecond = 0.4, Burst = 1 }, time: _time);
@@ -33,7 +33,7 @@ public sealed class TenantLimitsTests
     }
 
     [Fact]
-    public async Task Request_WithoutLimits_IsToldNone()
+    public async Task Request_WithoutLimits_HasNoRateLimitHeaders()
     {
         await using var server = await EdgeServer.StartAsync();
 
@@ -44,7 +44,7 @@ public sealed class TenantLimitsTests
     }
 
     [Fact]
-    public async Task Request_BeyondTheRate_IsRefusedUntilItsTimeHasCome()
+    public async Task Request_WhenRateLimitIsExceeded_IsRejectedUntilBucketRefills()
     {
         await using var server = await PlannedCallers.ServeAsync(
             PlannedCallers.Ample with { RequestsPerSecond = 0.5, Burst = 2 }, time: _time);
@@ -57,7 +57,7 @@ public sealed class TenantLimitsTests
         var later = await server.ConvertAsync();
 
         var problem = await refused.ProblemAsync(429, "rate-limited");
-        Assert.Equal("0.5 requests a second, 2 at once after quiet", problem.GetProperty("allowed").GetString());
+        Assert.Equal("0.5 requests per second, with bursts of up to 2", problem.GetProperty("allowed").GetString());
         Assert.Equal(TimeSpan.FromSeconds(2), refused.Headers.RetryAfter!.Delta);
         Assert.Equal("\"tenant\";r=0;t=2", refused.Headers.GetValues("RateLimit").Single());
         Assert.Equal(HttpStatusCode.OK, other.StatusCode);
@@ -66,7 +66,7 @@ public sealed class TenantLimitsTests
     }
 
     [Fact]
-    public async Task Request_BeyondTheRate_IsRefusedBeforeItsBody()
+    public async Task Request_WhenRateLimitIsExceeded_IsRejectedBeforeBodyIsRead()
     {
         await using var server = await PlannedCallers.ServeAsync(
             PlannedCallers.Ample with { RequestsPerSecond = 0.1, Burst = 1 }, time: _time);
@@ -82,7 +82,7 @@ public sealed class TenantLimitsTests
     }
 
     [Fact]
-    public async Task Request_WhereTwoEdgesLive_HasHalfOfEverythingAndAtLeastOne()
+    public async Task Request_WithTwoLiveEdges_GetsHalfOfEachLimitButAtLeastOne()
     {
         var held = new HeldConverter();
         await using var server = await PlannedCallers.ServeAsync(
@@ -101,7 +101,7 @@ public sealed class TenantLimitsTests
     }
 
     [Fact]
-    public async Task Request_WhenTheLaneIsFull_IsRefusedInThatLaneAlone()
+    public async Task Request_WhenLaneIsFull_IsRejectedOnlyInThatLane()
     {
         var held = new HeldConverter();
         await using var server = await PlannedCallers.ServeAsync(
@@ -116,7 +116,7 @@ public sealed class TenantLimitsTests
         held.Release();
 
         var problem = await more.ProblemAsync(429, "in-flight-limited");
-        Assert.Equal("1 conversions at once in the lane interactive", problem.GetProperty("allowed").GetString());
+        Assert.Equal("1 concurrent conversions in the interactive lane", problem.GetProperty("allowed").GetString());
         await moreSlow.ProblemAsync(429, "in-flight-limited");
         Assert.Equal(HttpStatusCode.OK, (await quick).StatusCode);
         Assert.Equal(HttpStatusCode.OK, (await slow).StatusCode);
@@ -125,7 +125,7 @@ public sealed class TenantLimitsTests
     }
 
     [Fact]
-    public async Task Request_OfALaneThatThePlanHasNot_IsRefused()
+    public async Task Request_WhenPlanLacksLane_IsRejected()
     {
         await using var server = await PlannedCallers.ServeAsync(
             PlannedCallers.Ample with { Lanes = [Lane.Interactive] });
@@ -139,7 +139,7 @@ public sealed class TenantLimitsTests
     }
 
     [Fact]
-    public async Task Request_OfAPlanForSlowWorkOnly_IsJudgedByItsImage()
+    public async Task Request_WhenPlanHasOnlyHeavyLane_IsCheckedAfterProbe()
     {
         await using var server = await PlannedCallers.ServeAsync(PlannedCallers.Ample with { Lanes = [Lane.Heavy] });
 
@@ -151,7 +151,7 @@ public sealed class TenantLimitsTests
     }
 
     [Fact]
-    public async Task Request_OfMoreBytesThanThePlanHas_IsRefusedByName()
+    public async Task Request_WhenBytesExceedPlanLimit_ReportsLimit()
     {
         await using var server = await PlannedCallers.ServeAsync(PlannedCallers.Ample with { BytesMax = 1_000 });
 
@@ -161,24 +161,24 @@ public sealed class TenantLimitsTests
         foreach (var refused in new[] { told, untold })
         {
             var problem = await refused.ProblemAsync(413, "too-many-bytes");
-            Assert.Equal("1000 bytes an image, by the tenant's plan", problem.GetProperty("allowed").GetString());
+            Assert.Equal("1000 bytes per image under the tenant's plan", problem.GetProperty("allowed").GetString());
         }
     }
 
     [Fact]
-    public async Task Request_OfMorePixelsThanThePlanHas_IsRefusedByName()
+    public async Task Request_WhenPixelsExceedPlanLimit_ReportsLimit()
     {
         await using var server = await PlannedCallers.ServeAsync(PlannedCallers.Ample with { PixelsMax = 1_199 });
 
         var refused = await server.ConvertAsync();
 
         var problem = await refused.ProblemAsync(422, "too-many-pixels");
-        Assert.Equal("1199 pixels an image, by the tenant's plan", problem.GetProperty("allowed").GetString());
+        Assert.Equal("1199 pixels per image under the tenant's plan", problem.GetProperty("allowed").GetString());
         await server.Measured.UntilGaugeAsync("millrace.edge.in_flight", 0);
     }
 
     [Fact]
-    public async Task Request_OfMoreThanTheServiceAllows_IsRefusedWhateverThePlan()
+    public async Task Request_WhenServiceLimitIsExceeded_IsRejectedRegardlessOfPlan()
     {
         await using var server = await EdgeServer.StartAsync(
             new PlannedCallers(_ => PlannedCallers.Ample).AddTo, limits: new() { BytesMax = 1_000, PixelsMax = 1_199 });

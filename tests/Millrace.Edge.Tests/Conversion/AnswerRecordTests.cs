@@ -9,7 +9,7 @@ namespace Millrace.Edge.Tests.Conversion;
 public sealed class AnswerRecordTests
 {
     [Fact]
-    public async Task Convert_AnImage_IsRecordedWithAllThatIsKnown()
+    public async Task Convert_Image_RecordsAllUsageFields()
     {
         await using var server = await EdgeServer.StartAsync();
 
@@ -30,7 +30,7 @@ public sealed class AnswerRecordTests
     [InlineData("?format=webp&frames=3", UsageClass.Animation, 3)]
     [InlineData("?format=webp&frames=1", UsageClass.Standard, 1)]
     [InlineData("?format=jpeg", UsageClass.Standard, 1)]
-    public async Task Convert_AnAnimation_IsRecordedWithTheFramesThatAreUsed(string query, UsageClass kind, int frames)
+    public async Task Convert_Animation_RecordsOnlyUsedFrames(string query, UsageClass kind, int frames)
     {
         await using var server = await EdgeServer.StartAsync();
 
@@ -44,7 +44,7 @@ public sealed class AnswerRecordTests
     [InlineData("?format=auto&frames=1", ImageFormat.Avif)]
     [InlineData("?format=auto&frames=2", ImageFormat.Gif)]
     [InlineData("?format=auto", ImageFormat.Gif)]
-    public async Task Convert_AnAnimationToWhatSuits_IsAnAvifWhereOneFrameIsKept(string query, ImageFormat expected)
+    public async Task Convert_AnimationWithAutoFormat_UsesAvifForSingleFrame(string query, ImageFormat expected)
     {
         await using var server = await EdgeServer.StartAsync();
 
@@ -55,7 +55,7 @@ public sealed class AnswerRecordTests
     }
 
     [Fact]
-    public async Task Convert_ARefusal_IsRecordedAndNotBillable()
+    public async Task Convert_WhenRejected_IsRecordedAsNotBillable()
     {
         await using var server = await EdgeServer.StartAsync();
 
@@ -69,7 +69,7 @@ public sealed class AnswerRecordTests
     }
 
     [Fact]
-    public async Task Convert_AFailureOfOurs_IsRecordedAndNotBillable()
+    public async Task Convert_WhenKernelCrashes_IsRecordedAsNotBillable()
     {
         await using var server = await EdgeServer.StartAsync(Converters.Failing(ConversionFailure.KernelCrashed));
 
@@ -81,7 +81,7 @@ public sealed class AnswerRecordTests
     }
 
     [Fact]
-    public async Task Convert_AnException_IsRecordedOnceAs500()
+    public async Task Convert_WhenConverterThrows_IsRecordedOnceAs500()
     {
         await using var server = await EdgeServer.StartAsync((_, _) => throw new InvalidOperationException("A bug."));
 
@@ -91,7 +91,7 @@ public sealed class AnswerRecordTests
     }
 
     [Fact]
-    public async Task Convert_WhatIsUnchanged_IsRecordedAndNotBillable()
+    public async Task Convert_WhenNotModified_IsRecordedAsNotBillable()
     {
         await using var server = await EdgeServer.StartAsync();
         using var first = await server.ConvertAsync("?width=20");
@@ -104,7 +104,7 @@ public sealed class AnswerRecordTests
     }
 
     [Fact]
-    public async Task Convert_WhenTheRecorderRefuses_IsShedBeforeAnyWork()
+    public async Task Convert_WhenRecorderIsUnavailable_IsRejectedBeforeConversion()
     {
         var worked = 0;
         await using var server = await EdgeServer.StartAsync((request, _) =>
@@ -122,7 +122,7 @@ public sealed class AnswerRecordTests
     }
 
     [Fact]
-    public async Task Convert_WhenTheRecordIsNotTaken_NoImageIsGiven()
+    public async Task Convert_WhenRecordingFails_DoesNotReturnImage()
     {
         var released = 0;
         await using var server = await EdgeServer.StartAsync(

@@ -35,7 +35,7 @@ public sealed partial class ConvertEndpointTests
     };
 
     [Fact]
-    public async Task Post_WhenImageConverts_AnswersItWithItsHeaders()
+    public async Task Post_WhenConversionSucceeds_ReturnsImageAndHeaders()
     {
         await using var server = await EdgeServer.StartAsync();
 
@@ -54,7 +54,7 @@ public sealed partial class ConvertEndpointTests
     }
 
     [Fact]
-    public async Task Post_Always_TellsWhereTheTimeWent()
+    public async Task Post_ReturnsServerTiming()
     {
         await using var server = await EdgeServer.StartAsync();
 
@@ -70,7 +70,7 @@ public sealed partial class ConvertEndpointTests
     }
 
     [Fact]
-    public async Task Post_Always_CarriesAnIdOfVersion7()
+    public async Task Post_ReturnsVersion7JobId()
     {
         await using var server = await EdgeServer.StartAsync();
 
@@ -83,7 +83,7 @@ public sealed partial class ConvertEndpointTests
     }
 
     [Theory, MemberData(nameof(Failures))]
-    public async Task Post_WhenConversionFails_AnswersByTheTable(ConversionFailure failure, int status, string code)
+    public async Task Post_WhenConversionFails_ReturnsMappedError(ConversionFailure failure, int status, string code)
     {
         await using var server = await EdgeServer.StartAsync(Converters.Failing(failure));
 
@@ -96,11 +96,11 @@ public sealed partial class ConvertEndpointTests
     }
 
     [Fact]
-    public void Failures_Always_AreAllOfThem() =>
+    public void Failures_CoverEveryConversionFailure() =>
         Assert.Equal(Enum.GetValues<ConversionFailure>(), Failures.Select(row => row.Data.Item1));
 
     [Fact]
-    public async Task Post_WhenConverterIsBroken_Answers500WithoutInternals()
+    public async Task Post_WhenConverterThrows_Returns500WithoutDetails()
     {
         await using var server = await EdgeServer.StartAsync((_, _) => throw new InvalidOperationException("secret"));
 
@@ -112,7 +112,7 @@ public sealed partial class ConvertEndpointTests
     }
 
     [Fact]
-    public async Task Post_WhenParameterIsBad_NamesItAndWhatIsAllowed()
+    public async Task Post_WithInvalidParameter_NamesParameterAndAllowedValues()
     {
         await using var server = await EdgeServer.StartAsync();
 
@@ -124,7 +124,7 @@ public sealed partial class ConvertEndpointTests
     }
 
     [Fact]
-    public async Task Post_WhenImageIsABomb_RefusesItWithoutTheConverter()
+    public async Task Post_DecompressionBomb_IsRejectedBeforeConversion()
     {
         var called = false;
         await using var server = await EdgeServer.StartAsync((request, _) =>
@@ -140,7 +140,7 @@ public sealed partial class ConvertEndpointTests
     }
 
     [Fact]
-    public async Task Post_WhenBytesAreNoImage_Answers415()
+    public async Task Post_WhenBodyIsNotAnImage_Returns415()
     {
         await using var server = await EdgeServer.StartAsync();
 
@@ -151,7 +151,7 @@ public sealed partial class ConvertEndpointTests
     }
 
     [Fact]
-    public async Task Post_WhenImageWasSent_GivesItsBufferBack()
+    public async Task Post_AfterResponseIsSent_ReleasesBuffer()
     {
         var released = new TaskCompletionSource();
         await using var server = await EdgeServer.StartAsync(
@@ -163,7 +163,7 @@ public sealed partial class ConvertEndpointTests
     }
 
     [Fact]
-    public async Task Post_WhenResultComesTooLate_Answers503()
+    public async Task Post_WhenConversionTimesOut_Returns503()
     {
         var held = new HeldConverter();
         await using var server = await EdgeServer.StartAsync(
@@ -176,7 +176,7 @@ public sealed partial class ConvertEndpointTests
     }
 
     [Fact]
-    public async Task Post_WhenClientHangsUp_CancelsCountsAndLogsNoError()
+    public async Task Post_WhenClientDisconnects_CancelsAndCountsWithoutLoggingError()
     {
         var cancelled = new TaskCompletionSource();
         var came = new TaskCompletionSource();
@@ -185,7 +185,7 @@ public sealed partial class ConvertEndpointTests
             using var registration = cancellationToken.Register(cancelled.SetResult);
             came.SetResult();
             await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, cancellationToken);
-            throw new InvalidOperationException("never here");
+            throw new InvalidOperationException("The conversion was not canceled.");
         });
         using var hangUp = new CancellationTokenSource();
 
@@ -203,7 +203,7 @@ public sealed partial class ConvertEndpointTests
     [InlineData("GET")]
     [InlineData("HEAD")]
     [InlineData("PUT")]
-    public async Task Other_OnTheAddress_Answers405(string method)
+    public async Task Request_WithOtherMethod_Returns405(string method)
     {
         await using var server = await EdgeServer.StartAsync();
 
@@ -217,7 +217,7 @@ public sealed partial class ConvertEndpointTests
     }
 
     [Fact]
-    public async Task Get_WhenNothingIsThere_Answers404EvenToWhoAcceptsOnlyImages()
+    public async Task Get_UnknownPath_Returns404EvenIfOnlyImagesAreAccepted()
     {
         await using var server = await EdgeServer.StartAsync();
         var request = new HttpRequestMessage(HttpMethod.Get, "/nothing");

@@ -2,13 +2,13 @@ using System.Net.Http.Headers;
 
 namespace Millrace.Edge.Tests.Conversion;
 
-/// <summary>What is sent by <c>curl -d</c>, and how quotes come back.</summary>
+/// <summary>Tests error messages for curl users: the hint about <c>curl -d</c>, and unescaped quotes.</summary>
 public sealed class CurlHintTests
 {
     [Theory]
     [InlineData("application/x-www-form-urlencoded", true)]
     [InlineData("application/octet-stream", false)]
-    public async Task Post_WhenAFormIsNoImage_SaysHowToSendOne(string type, bool isTold)
+    public async Task Post_FormEncodedBody_SuggestsDataBinary(string type, bool isTold)
     {
         await using var server = await EdgeServer.StartAsync();
         using var body = new StringContent("photo.jpg");
@@ -22,12 +22,12 @@ public sealed class CurlHintTests
     }
 
     [Fact]
-    public async Task Post_WhenRefused_HasQuotesAsTheyAre()
+    public async Task Post_WhenRejected_DoesNotEscapeQuotes()
     {
         await using var server = await EdgeServer.StartAsync();
 
         var response = await server.ConvertAsync("?widht=20");
 
-        Assert.Contains("did you mean 'width'?", await response.TextAsync(), StringComparison.Ordinal);
+        Assert.Contains("Did you mean 'width'?", await response.TextAsync(), StringComparison.Ordinal);
     }
 }

@@ -4,11 +4,11 @@ using Millrace.Edge.Http.Health;
 
 namespace Millrace.Edge.Tests.Conversion;
 
-/// <summary>Formats for which workers need a library that not all have.</summary>
+/// <summary>Tests output formats that require an optional library on the workers.</summary>
 public sealed class OutputFormatCheckTests
 {
     [Fact]
-    public async Task Format_ThatAWorkerDoesNotWrite_IsRefusedWithItsPackage_BeforeAKernelIsTaken()
+    public async Task Format_WhenOneWorkerLacksEncoder_IsRejectedWithPackageName()
     {
         var converted = 0;
         await using var server = await EdgeServer.StartAsync(
@@ -31,7 +31,7 @@ public sealed class OutputFormatCheckTests
     [Theory]
     [InlineData("?format=jxl")]
     [InlineData("?format=webp")]
-    public async Task Format_ThatAllWrite_IsMade(string query)
+    public async Task Format_WhenAllWorkersHaveEncoder_IsConverted(string query)
     {
         await using var server = await EdgeServer.StartAsync(
             services => services.AddSingleton<IWorkerBuilds>(new Workers("kernel 2; writes jxl")));

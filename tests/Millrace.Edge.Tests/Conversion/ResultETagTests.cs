@@ -6,7 +6,7 @@ namespace Millrace.Edge.Tests.Conversion;
 public sealed class ResultETagTests
 {
     [Fact]
-    public async Task Tag_WhenSourceAndTransformAreEqual_IsEqual()
+    public async Task ETag_WhenSourceAndTransformAreEqual_IsEqual()
     {
         await using var server = await EdgeServer.StartAsync();
 
@@ -20,7 +20,7 @@ public sealed class ResultETagTests
     }
 
     [Fact]
-    public async Task Tag_WhenAnythingDiffers_Differs()
+    public async Task ETag_WhenSourceTransformOrBuildDiffers_Differs()
     {
         await using var server = await EdgeServer.StartAsync();
         await using var other = await EdgeServer.StartAsync(settings: ("Edge:Convert:Build", "another"));
@@ -44,7 +44,7 @@ public sealed class ResultETagTests
     [InlineData("\"a\"", 200)]
     [InlineData("*", 200)]
     [InlineData("not a tag", 200)]
-    public async Task IfNoneMatch_WhenItNamesTheTag_Answers304WithoutConverting(string header, int status)
+    public async Task IfNoneMatch_WhenETagMatches_Returns304WithoutConverting(string header, int status)
     {
         var conversions = 0;
         await using var server = await EdgeServer.StartAsync((request, _) =>
@@ -67,7 +67,7 @@ public sealed class ResultETagTests
     [InlineData("image/avif,image/webp,*/*;q=0.8")]
     [InlineData("image/webp")]
     [InlineData("image/png")]
-    public async Task FormatAuto_Always_FollowsAcceptAndSaysSo(string accept)
+    public async Task FormatAuto_FollowsAcceptHeaderAndSetsVary(string accept)
     {
         await using var server = await EdgeServer.StartAsync();
 

@@ -3,7 +3,7 @@ using Millrace.Core.Usage;
 
 namespace Millrace.Edge.Tests.Delivery;
 
-/// <summary>Pictures that an edge keeps, as browsers see them.</summary>
+/// <summary>Tests the edge's image cache through HTTP requests.</summary>
 public sealed class CacheEntryTests : IDisposable
 {
     private const string Photo = "/unsafe/w:20/plain/local:///photo.png";
@@ -13,7 +13,7 @@ public sealed class CacheEntryTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public async Task Get_WhatIsKept_TakesNeitherSourceNorKernel()
+    public async Task Get_WhenCached_UsesNeitherSourceNorKernel()
     {
         await using var server = await StartAsync(Holding);
         var tag = await KeepAsync(server);
@@ -39,9 +39,9 @@ public sealed class CacheEntryTests : IDisposable
         Assert.Equal((made + 1, opened + 1), (_made, server.Originals.Opened));
     }
 
-    // As it is where the originals are in a bucket.
+    // Simulates source images in a bucket, where each version check is a slow request.
     [Fact]
-    public async Task Get_ManyTimesAtOnceOfAStoreThatHasToBeAsked_AsksItOnce()
+    public async Task Get_ConcurrentRevalidations_QueryStoreOnce()
     {
         await using var server = await StartAsync();
         await KeepAsync(server);
@@ -58,7 +58,7 @@ public sealed class CacheEntryTests : IDisposable
     }
 
     [Fact]
-    public async Task Get_OfAChangedSource_IsMadeAnew()
+    public async Task Get_WhenSourceChanged_ConvertsAgain()
     {
         await using var server = await StartAsync();
         var tag = await KeepAsync(server);
@@ -75,7 +75,7 @@ public sealed class CacheEntryTests : IDisposable
     }
 
     [Fact]
-    public async Task Get_AfterARestart_IsAnsweredFromDiskWhileItsSourceMayBeNamed()
+    public async Task Get_AfterRestart_IsServedFromDiskOnlyIfSourceIsStillAllowed()
     {
         string tag;
         await using (var before = await StartAsync(Holding)) tag = await KeepAsync(before);
@@ -84,7 +84,7 @@ public sealed class CacheEntryTests : IDisposable
         {
             var made = _made;
             Assert.Equal(tag, await KeepAsync(after));
-            // The folder is read beside the first requests.
+            // The cache directory is scanned concurrently with the first requests.
             Assert.InRange(_made, made, made + 1);
         }
         await using var narrowed = await StartAsync(Holding, ("Pictures:Sources:Allowed:0", "https://example.com/"));
@@ -96,10 +96,10 @@ public sealed class CacheEntryTests : IDisposable
     }
 
     [Fact]
-    public async Task Get_WhereTheFolderCannotBe_IsMadeEachTimeAndToldOnce()
+    public async Task Get_WhenCacheDirectoryIsUnusable_ConvertsEachTimeAndLogsOnce()
     {
         var file = Path.Combine(_folder, "file");
-        await File.WriteAllTextAsync(file, "no folder", TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(file, "not a directory", TestContext.Current.CancellationToken);
         await using var server = await StartAsync(("Pictures:Cache:Folder", Path.Combine(file, "pictures")));
 
         for (var i = 0; i < 5; i++)
@@ -124,7 +124,7 @@ public sealed class CacheEntryTests : IDisposable
         [("Pictures:Cache:Folder", _folder), ("Pictures:Cache:FreeBytesMin", "0"),
             ("Pictures:Cache:ReadTimeout", "00:00:10"), .. settings]);
 
-    // Asks until it is answered without a conversion; gives its tag.
+    // Repeats the request until it is served without a conversion, and returns the ETag.
     private async Task<string> KeepAsync(PictureServer server)
     {
         for (var start = TimeProvider.System.GetTimestamp(); ;)
@@ -133,7 +133,7 @@ public sealed class CacheEntryTests : IDisposable
             using var answer = await server.GetAsync(Photo);
             Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
             if (_made == made) return answer.Headers.ETag!.ToString();
-            Assert.True(TimeProvider.System.GetElapsedTime(start) < EdgeServer.Patience, "It is never kept.");
+            Assert.True(TimeProvider.System.GetElapsedTime(start) < EdgeServer.Patience, "The image was never cached.");
         }
     }
 }

@@ -14,7 +14,9 @@ public sealed class CacheFreshnessTests
         StaleOnError = TimeSpan.FromSeconds(30),
     };
 
-    /// <summary>For how many seconds each holds; 0: never.</summary>
+    /// <summary>
+    /// Each number is the age in seconds at which the condition stops being true. 0 means that it is never true.
+    /// </summary>
     [Theory]
     [InlineData(null, 10, 30, 40)]
     [InlineData("public", 10, 30, 40)]
@@ -28,7 +30,7 @@ public sealed class CacheFreshnessTests
     [InlineData("no-cache, stale-while-revalidate=100", 0, 0, 0)]
     [InlineData("max-age=5, stale-while-revalidate=soon", 5, 25, 35)]
     [InlineData("max-age=0, stale-while-revalidate=99999999999999999999", 0, int.MaxValue, 30)]
-    public void Hold_ASourceThatSaysThis_IsForSoLong(string? terms, int held, int whileAsked, int onError)
+    public void Freshness_FollowsSourceCacheControl(string? terms, int held, int whileAsked, int onError)
     {
         var source = new SourceVersion { CacheControl = terms, SaidAt = Noon };
 

@@ -16,14 +16,14 @@ public sealed class ImageCacheTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public async Task Find_AfterARestart_HasWhatWasKept()
+    public async Task Find_AfterRestart_ReturnsCachedImages()
     {
         using (var before = Open())
         {
             for (var number = 0; number < 10; number++) await before.KeepAsync(number);
         }
-        File.WriteAllText(Path.Combine(_folder, "00000000000000ff.new"), "half");
-        File.WriteAllText(Path.Combine(_folder, "notes.txt"), "somebody's");
+        File.WriteAllText(Path.Combine(_folder, "00000000000000ff.new"), "partial");
+        File.WriteAllText(Path.Combine(_folder, "notes.txt"), "unrelated");
 
         using var after = Open();
 
@@ -35,7 +35,7 @@ public sealed class ImageCacheTests : IDisposable
     [InlineData(5)]
     [InlineData(40)]
     [InlineData(9_000)]
-    public async Task Find_AFileWithAFlippedBit_IsNoneAndTheFileGoes(int place)
+    public async Task Find_CorruptFile_MissesAndDeletesFile(int place)
     {
         using var pictures = Open();
         await pictures.KeepAsync(0);
@@ -50,7 +50,7 @@ public sealed class ImageCacheTests : IDisposable
     }
 
     [Fact]
-    public async Task Offer_UnderASmallBound_LetsThoseGoThatNobodyAsksFor()
+    public async Task Offer_WithSmallSizeLimit_EvictsUnusedImages()
     {
         const int bytesMax = 1_200_000;
         using var pictures = Open(bytesMax);
@@ -58,7 +58,7 @@ public sealed class ImageCacheTests : IDisposable
         for (var number = 0; number < 150; number++)
         {
             await pictures.KeepAsync(number);
-            Assert.True(await pictures.HasAsync(0), $"The picture that is asked for most is gone after {number}.");
+            Assert.True(await pictures.HasAsync(0), $"The most requested image was evicted after image {number}.");
             Assert.InRange(BytesOfAll, 1, bytesMax);
         }
 
@@ -69,7 +69,7 @@ public sealed class ImageCacheTests : IDisposable
     }
 
     [Fact]
-    public async Task Offer_WhereOthersFillTheDisk_GivesItsRoomBack()
+    public async Task Offer_WhenDiskSpaceIsLow_EvictsImages()
     {
         using (var before = Open()) await before.KeepAsync(0);
 
@@ -80,7 +80,7 @@ public sealed class ImageCacheTests : IDisposable
     }
 
     [Fact]
-    public async Task Find_WhileItIsReplaced_HasTheOldOneOrTheNew()
+    public async Task Find_DuringReplacement_ReturnsOldOrNewEntry()
     {
         using var pictures = Open();
         await pictures.KeepAsync(0);
@@ -93,7 +93,7 @@ public sealed class ImageCacheTests : IDisposable
     }
 
     [Fact]
-    public void Offer_WhatItsSourceForbidsToKeep_IsNotKept()
+    public void Offer_UncacheableImage_IsNotStored()
     {
         using (var pictures = Open())
         {
@@ -106,7 +106,7 @@ public sealed class ImageCacheTests : IDisposable
     }
 
     [Fact]
-    public async Task Purge_ByTenantSourceOrTag_TakesThoseAndStaysSo()
+    public async Task Purge_ByTenantSourceOrTag_DeletesMatchesPermanently()
     {
         using (var pictures = Open())
         {
@@ -125,21 +125,21 @@ public sealed class ImageCacheTests : IDisposable
     }
 
     [Fact]
-    public async Task Find_WhenTheDiskHangs_IsNoneInTime()
+    public async Task Find_WhenDiskHangs_TimesOutAsMiss()
     {
         using var pictures = new SomePictures(
             SomePictures.In(_folder) with { ReadTimeout = TimeSpan.FromMilliseconds(100) });
         await pictures.KeepAsync(0);
         var file = Files.Single();
         File.Delete(file);
-        // To open a pipe takes until somebody writes to it.
+        // Opening a named pipe blocks until a writer opens it.
         using (var made = Process.Start("mkfifo", file)) await made.WaitForExitAsync(Cancel);
 
         for (var i = 0; i < 10; i++) Assert.False(await pictures.HasAsync(0));
 
         await using (new FileStream(file, FileMode.Open, FileAccess.ReadWrite))
         {
-            // Nobody reads on where nothing was written.
+            // Opening the pipe for writing unblocks the pending readers.
         }
     }
 
@@ -152,7 +152,7 @@ public sealed class ImageCacheTests : IDisposable
     [InlineData("public", 9, true)]
     [InlineData(null, 9, true)]
     [InlineData(null, 10, false)]
-    public void Hold_AsTheSourceSaid(string? cacheControl, int seconds, bool holds)
+    public void IsFresh_FollowsSourceCacheControl(string? cacheControl, int seconds, bool holds)
     {
         var said = new DateTimeOffset(2026, 12, 21, 0, 0, 0, TimeSpan.Zero);
         var source = new SourceVersion { CacheControl = cacheControl, SaidAt = said };
@@ -179,7 +179,7 @@ public sealed class ImageCacheTests : IDisposable
         var start = TimeProvider.System.GetTimestamp();
         while (!await condition())
         {
-            Assert.True(TimeProvider.System.GetElapsedTime(start) < EdgeServer.Patience, "Waited in vain.");
+            Assert.True(TimeProvider.System.GetElapsedTime(start) < EdgeServer.Patience, "The wait timed out.");
             await Task.Delay(TimeSpan.FromMilliseconds(5), TimeProvider.System, Cancel);
         }
     }
@@ -191,7 +191,7 @@ public sealed class ImageCacheTests : IDisposable
     {
         before.Dispose();
         using var after = Open(bytesMax);
-        // Answered once the folder is known.
+        // A purge completes only after the cache directory has been scanned.
         Assert.Equal(0, await after.Cache.PurgeAsync("nobody", null, null));
         return BytesOfAll;
     }

@@ -13,7 +13,7 @@ public sealed class ImageUrlEndpointTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Get_APicture_IsMadeAndMayBeKept()
+    public async Task Get_ReturnsCacheableImage()
     {
         await using var server = await PictureServer.StartAsync();
 
@@ -35,7 +35,7 @@ public sealed class ImageUrlEndpointTests
     }
 
     [Fact]
-    public async Task Get_APicture_IsRecordedAsAPostIs()
+    public async Task Get_RecordsUsageLikePost()
     {
         await using var server = await PictureServer.StartAsync();
 
@@ -49,7 +49,7 @@ public sealed class ImageUrlEndpointTests
     }
 
     [Fact]
-    public async Task Get_WithWhatTheCallerHas_Is304()
+    public async Task Get_WhenClientCopyIsCurrent_Returns304()
     {
         var made = 0;
         await using var server = await PictureServer.StartAsync((request, _) =>
@@ -78,7 +78,7 @@ public sealed class ImageUrlEndpointTests
     }
 
     [Fact]
-    public async Task Head_OfAPicture_IsItsGetWithoutTheBody()
+    public async Task Head_ReturnsGetHeadersWithoutBody()
     {
         await using var server = await PictureServer.StartAsync();
         using var got = await server.GetAsync(Photo);
@@ -92,7 +92,7 @@ public sealed class ImageUrlEndpointTests
     }
 
     [Fact]
-    public async Task Options_OfAPicture_TellsItsMethods()
+    public async Task Options_ListsAllowedMethods()
     {
         await using var server = await PictureServer.StartAsync();
 
@@ -111,7 +111,7 @@ public sealed class ImageUrlEndpointTests
     [InlineData("/unsafe/plain/local:///text.txt", 422, "unsupported-format")]
     [InlineData("/unsafe/plain/local:///empty.png", 422, "empty-body")]
     [InlineData("/unsafe/plain/local:///large.png", 422, "too-many-pixels")]
-    public async Task Get_WhatIsNoPicture_IsSaidAndNotKept(string path, int status, string code)
+    public async Task Get_InvalidUrlOrSource_ReturnsUncacheableError(string path, int status, string code)
     {
         await using var server = await PictureServer.StartAsync();
         server.Originals["/text.txt"] = new byte[100];
@@ -132,7 +132,7 @@ public sealed class ImageUrlEndpointTests
     [InlineData("POST", "/unsafe/plain/local:///photo.png", 404)]
     [InlineData("GET", "/health/ready", 200)]
     [InlineData("GET", "/docs/", 200)]
-    public async Task Send_ToAnotherAddress_IsAnsweredAsBefore(string method, string path, int status)
+    public async Task Request_ToOtherEndpoint_IsNotTreatedAsImageUrl(string method, string path, int status)
     {
         await using var server = await PictureServer.StartAsync();
 
@@ -142,7 +142,7 @@ public sealed class ImageUrlEndpointTests
     }
 
     [Fact]
-    public async Task Get_WhereTheBrowserChooses_VariesByItsAcceptHeader()
+    public async Task Get_WithAutoFormat_VariesByAcceptHeader()
     {
         var rules = new ImageUrlRules { AutoFormats = [ImageFormat.Avif, ImageFormat.Webp] };
         await using var server = await PictureServer.StartAsync(Converters.Echo, PictureServer.With(rules));
@@ -160,7 +160,7 @@ public sealed class ImageUrlEndpointTests
     }
 
     [Fact]
-    public async Task Get_WithClientHints_HasTheSizeOfThePage()
+    public async Task Get_WithClientHints_UsesHintedWidth()
     {
         await using var server = await PictureServer.StartAsync(("Pictures:ClientHints", "true"));
 
@@ -175,7 +175,7 @@ public sealed class ImageUrlEndpointTests
     }
 
     [Fact]
-    public async Task Get_RawOrSkipped_IsTheSourceItself()
+    public async Task Get_RawOrSkipped_ReturnsSourceUnchanged()
     {
         await using var server = await PictureServer.StartAsync(Converters.Failing(ConversionFailure.Damaged));
         server.Originals["/text.txt"] = "<svg/>"u8.ToArray();
@@ -191,7 +191,7 @@ public sealed class ImageUrlEndpointTests
     }
 
     [Fact]
-    public async Task Get_WhatCannotBeShown_ShowsTheFallbackAndKeepsItNowhere()
+    public async Task Get_WhenSourceIsMissing_ReturnsUncacheableFallback()
     {
         await using var server = await PictureServer.StartAsync(("Pictures:Fallback", "local:///photo.png"));
 
@@ -206,7 +206,7 @@ public sealed class ImageUrlEndpointTests
     [Theory]
     [InlineData("fn:caf%C3%A9", "", "inline; filename=\"caf_.png\"; filename*=UTF-8''caf%C3%A9.png")]
     [InlineData("att:1", "@jpg", "attachment; filename=\"photo.jpg\"")]
-    public async Task Get_WithANameToSaveIt_TellsIt(string option, string format, string told)
+    public async Task Get_WithFilenameOrAttachment_SetsContentDisposition(string option, string format, string told)
     {
         await using var server = await PictureServer.StartAsync();
 
@@ -216,7 +216,7 @@ public sealed class ImageUrlEndpointTests
     }
 
     [Fact]
-    public async Task Get_ThroughAProxyThatFoldsSlashes_IsTheSamePicture()
+    public async Task Get_WhenProxyMergesSlashes_ReturnsSameImage()
     {
         await using var server = await PictureServer.StartAsync();
         using var client = await RawClient.ConnectAsync(server.Edge);
@@ -231,7 +231,7 @@ public sealed class ImageUrlEndpointTests
     }
 
     [Fact]
-    public async Task Requests_OfAllowedSites_MayReadAnswersOfGetAndPost()
+    public async Task Cors_ForAllowedOrigin_AllowsGetAndPost()
     {
         const string site = "https://shop.example";
         await using var server = await PictureServer.StartAsync(("Pictures:AllowOrigins:0", site));
@@ -254,7 +254,7 @@ public sealed class ImageUrlEndpointTests
     [InlineData("*", "", "*", "")]
     [InlineData("https://shop.example", "", "https://shop.example", "")]
     [InlineData("https://shop.example", "https://blog.example", "", "Origin")]
-    public async Task Get_WithoutAnOrigin_IsAnAnswerThatCachesMayGiveToAllowedSites(
+    public async Task Get_WithoutOrigin_ReturnsCorsHeadersThatAreSafeToCache(
         string first, string second, string allowed, string vary)
     {
         var settings = new[] { first, second }.Where(site => site.Length > 0)
@@ -268,7 +268,7 @@ public sealed class ImageUrlEndpointTests
     }
 
     [Fact]
-    public async Task Get_ARawPictureThatIsNoneHere_IsShownForWhatItsNameSays()
+    public async Task Get_RawImageInUnsupportedFormat_UsesMediaTypeOfExtension()
     {
         await using var server = await PictureServer.StartAsync();
         server.Originals["/logo.svg"] = "<svg/>"u8.ToArray();

@@ -10,7 +10,9 @@ using Millrace.Urls.Signing;
 
 namespace Millrace.Edge.Tests.Delivery;
 
-/// <summary>Whose a picture's URL is, where tenants have keys; nobody sends one here.</summary>
+/// <summary>
+/// Tests how an image URL is mapped to a tenant when API keys are enabled. These requests send no API key.
+/// </summary>
 public sealed class ImageUrlOwnerTests
 {
     private const string Key = "000102030405060708090a0b0c0d0e0f";
@@ -21,7 +23,7 @@ public sealed class ImageUrlOwnerTests
     private static readonly UrlSigningPair Servers = new("s", "ab", "cd");
 
     [Fact]
-    public async Task Get_ByHostNameOrPrefix_IsTheTenantsWithItsOwnPairsAndPresets()
+    public async Task Get_ByHostNameOrPrefix_UsesTenantsSigningPairsAndPresets()
     {
         await using var origin = await OriginAsync();
         await using var server = await StartAsync(origin);
@@ -44,7 +46,7 @@ public sealed class ImageUrlOwnerTests
     [InlineData("/t/nobody", 404, "not-found")]
     [InlineData("/t/gone", 404, "not-found")]
     [InlineData("/t/resting", 403, "tenant-suspended")]
-    public async Task Get_Unsigned_IsRefusedUnlessTheTenantAllowsIt(string prefix, int status, string code)
+    public async Task Get_Unsigned_IsRejectedUnlessTenantAllowsIt(string prefix, int status, string code)
     {
         await using var origin = await OriginAsync();
         await using var server = await StartAsync(origin);
@@ -57,7 +59,7 @@ public sealed class ImageUrlOwnerTests
     }
 
     [Fact]
-    public async Task Get_OfATenant_ReachesItsOwnSourcesAlone()
+    public async Task Get_ForTenant_AllowsOnlyTenantsSources()
     {
         await using var origin = await OriginAsync();
         await using var server = await StartAsync(origin);
@@ -77,7 +79,7 @@ public sealed class ImageUrlOwnerTests
     [InlineData("local:///anna/../anna-too/photo.png", 404)]
     [InlineData("local:///anna/%2e%2e/anna-too/photo.png", 404)]
     [InlineData("s3://bucket/photo.png", 404)]
-    public async Task Get_OfATenant_ReachesTheFoldersThatOperatorsGaveIt(string source, int status)
+    public async Task Get_ForTenant_AllowsOnlyAssignedDirectories(string source, int status)
     {
         var originals = new MemoryOriginals();
         foreach (var name in new[] { "/anna/photo.png", "/anna-too/photo.png", "/anna/../anna-too/photo.png" })
@@ -96,7 +98,7 @@ public sealed class ImageUrlOwnerTests
     }
 
     [Fact]
-    public async Task Get_OfATenant_SharesNoPictureThatItMayNotName()
+    public async Task Get_ForTenant_DoesNotJoinConversionOfDisallowedSource()
     {
         var go = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await using var listed = await OriginAsync();
@@ -121,7 +123,7 @@ public sealed class ImageUrlOwnerTests
     }
 
     [Fact]
-    public async Task Get_OfTheServersOwn_GoesByThePairsOfTheSettings()
+    public async Task Get_WithoutTenant_UsesConfiguredSigningPairs()
     {
         await using var origin = await OriginAsync();
         await using var server = await StartAsync(
@@ -137,7 +139,7 @@ public sealed class ImageUrlOwnerTests
     }
 
     [Fact]
-    public async Task Get_MoreThanThePlanAllows_IsRefusedWith429()
+    public async Task Get_WhenRateLimitIsExceeded_Returns429()
     {
         await using var origin = await OriginAsync();
         var feed = Feed(origin);

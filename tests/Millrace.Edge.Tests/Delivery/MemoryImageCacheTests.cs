@@ -12,7 +12,7 @@ public sealed class MemoryImageCacheTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public async Task Find_WhatWasReadOnce_ReadsNoFileAgain()
+    public async Task Find_AfterFirstRead_DoesNotReadFileAgain()
     {
         using var pictures = Open();
         await pictures.KeepAsync(0);
@@ -23,7 +23,7 @@ public sealed class MemoryImageCacheTests : IDisposable
     }
 
     [Fact]
-    public async Task Find_WhatWasPurged_IsNone()
+    public async Task Find_AfterPurge_Misses()
     {
         using var pictures = Open();
         await pictures.KeepAsync(0);
@@ -34,14 +34,14 @@ public sealed class MemoryImageCacheTests : IDisposable
     }
 
     [Fact]
-    public async Task Find_WhatWasOfferedThisMoment_HasItUnlessItWasPurged()
+    public async Task Find_ImmediatelyAfterOffer_HitsUnlessPurged()
     {
         using var pictures = new SomePictures(SomePictures.In(_folder));
 
         for (var number = 0; number < 20; number++)
         {
             pictures.Offer(number);
-            Assert.True(await pictures.HasAsync(number), $"Picture {number} is made again.");
+            Assert.True(await pictures.HasAsync(number), $"Image {number} was not found in the cache.");
         }
 
         pictures.Offer(20);
@@ -51,9 +51,9 @@ public sealed class MemoryImageCacheTests : IDisposable
         Assert.False(await pictures.HasAsync(0));
     }
 
-    // The file of a later one is another, whatever it is of.
+    // A newer cache file has a different stamp, even if it has the same key.
     [Fact]
-    public void Find_OfAnotherFile_IsNone()
+    public void Find_WithDifferentStampOrKey_Misses()
     {
         var memory = new MemoryImageCache(1 << 20);
         var stored = Stored(0, stamp: 1);
@@ -71,7 +71,7 @@ public sealed class MemoryImageCacheTests : IDisposable
     [InlineData(9_999)]
     [InlineData(100_000)]
     [InlineData(1_000_000)]
-    public void Hold_MoreThanThereIsRoomFor_KeepsWithinIt(long bytesMax)
+    public void Store_BeyondCapacity_StaysWithinLimit(long bytesMax)
     {
         var memory = new MemoryImageCache(bytesMax);
         var all = Enumerable.Range(0, 100).Select(number => Stored(number, stamp: 1)).ToList();

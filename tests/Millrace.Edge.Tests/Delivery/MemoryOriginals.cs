@@ -3,7 +3,7 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Edge.Tests.Delivery;
 
-/// <summary>Pictures of the operator's own, in memory.</summary>
+/// <summary>An in-memory store of source images for <c>local://</c> URLs.</summary>
 internal sealed class MemoryOriginals : IOriginalStore
 {
     public static readonly DateTimeOffset ModifiedAt = new(2026, 3, 1, 12, 0, 0, TimeSpan.Zero);
@@ -15,13 +15,13 @@ internal sealed class MemoryOriginals : IOriginalStore
 
     public string Scheme => "local://";
 
-    /// <summary>How often one was opened.</summary>
+    /// <summary>The number of calls to <see cref="OpenAsync"/>.</summary>
     public int Opened => Volatile.Read(ref _opened);
 
-    /// <summary>What every opening ends with; null: it does not.</summary>
+    /// <summary>The exception that <see cref="OpenAsync"/> throws, or null to succeed.</summary>
     public IOException? Fault { get; set; }
 
-    /// <summary>What every opening waits for.</summary>
+    /// <summary>A task that <see cref="OpenAsync"/> awaits before returning.</summary>
     public Task Held { get; set; } = Task.CompletedTask;
 
     public byte[] this[string path]

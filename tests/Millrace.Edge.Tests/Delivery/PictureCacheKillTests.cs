@@ -4,7 +4,9 @@ using Millrace.Edge.Victim;
 
 namespace Millrace.Edge.Tests.Delivery;
 
-/// <summary>Another process keeps pictures; what it has kept is there, whatever becomes of it.</summary>
+/// <summary>
+/// Runs the image cache in a child process and checks that stored entries survive kills and a full disk.
+/// </summary>
 public sealed class PictureCacheKillTests : IDisposable
 {
     private const int Kills = 12;
@@ -20,7 +22,7 @@ public sealed class PictureCacheKillTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public async Task Keep_WhenKilledAtAnyMoment_LosesNothingAndHasNothingHalf()
+    public async Task Store_WhenKilledAtAnyTime_LosesNothingAndLeavesNoPartialFiles()
     {
         var (chance, kept) = (new Random(20261221), new List<int>());
         for (var kill = 0; kill < Kills; kill++)
@@ -29,8 +31,8 @@ public sealed class PictureCacheKillTests : IDisposable
         using var pictures = new SomePictures(SomePictures.In(_folder));
         Assert.Equal(0, await pictures.Cache.PurgeAsync("nobody", null, null));
 
-        // One that is found is compared, byte by byte.
-        foreach (var number in kept) Assert.True(await pictures.HasAsync(number), $"Picture {number} is lost.");
+        // HasAsync also compares the content of each image byte for byte.
+        foreach (var number in kept) Assert.True(await pictures.HasAsync(number), $"Image {number} was lost.");
         Assert.DoesNotContain(
             Directory.GetFiles(_folder, "*", SearchOption.AllDirectories),
             file => file.EndsWith(".new", StringComparison.Ordinal));
@@ -38,7 +40,7 @@ public sealed class PictureCacheKillTests : IDisposable
     }
 
     [Fact]
-    public async Task Keep_WhenTheDiskIsFullForAWhile_ServesOnAndTellsOnce()
+    public async Task Store_WhenDiskIsTemporarilyFull_KeepsServingAndLogsOnce()
     {
         using var victim = Start("full", 0);
         var lines = new List<string>();
@@ -51,10 +53,11 @@ public sealed class PictureCacheKillTests : IDisposable
         await victim.WaitForExitAsync(TestContext.Current.CancellationToken);
 
         Assert.Equal(
-            ["full True False", "lifted True True", "told 3104", "told 3105"], lines.Order(StringComparer.Ordinal));
+            ["full True False", "lifted True True", "logged 3104", "logged 3105"],
+            lines.Order(StringComparer.Ordinal));
     }
 
-    // The kill follows the line that was heard at some distance, as the victim goes on: it hits any instant.
+    // The child process keeps writing after the line that triggers the kill, so the kill hits an arbitrary point.
     private async Task<List<int>> LiveAsync(int first, int linesUntilKill)
     {
         using var victim = Start("keep", first);

@@ -6,13 +6,13 @@ using Millrace.Urls;
 
 namespace Millrace.Edge.Tests.Delivery;
 
-/// <summary>What strangers write into URLs, to learn or to reach what is not theirs.</summary>
+/// <summary>Tests image URLs that are crafted to leak information or to reach sources that are not allowed.</summary>
 public sealed class PictureGuardTests
 {
     private const string Key = "000102030405060708090a0b0c0d0e0f";
 
     [Fact]
-    public async Task Get_AnEncryptedSourceThatNobodySigned_TellsNothingOfIt()
+    public async Task Get_EncryptedSourceWithInvalidSignature_RevealsNothing()
     {
         var key = SourceKey.Parse(Key)!;
         await using var server = await PictureServer.StartAsync(
@@ -34,7 +34,7 @@ public sealed class PictureGuardTests
     [InlineData("http://127.0.0.1:{0}/public/", "http://127.0.0.1:{0}/public/%2e%2e/a.png")]
     [InlineData("local:///public/", "local:///public/../photo.png")]
     [InlineData("local:///public/", "local:///public/..")]
-    public async Task Get_ASourceThatOnlyLooksAllowed_IsRefused(string allowed, string source)
+    public async Task Get_SourceThatOnlyAppearsAllowed_IsRejected(string allowed, string source)
     {
         var asked = 0;
         await using var origin = await Origin.StartAsync(context =>
@@ -57,7 +57,7 @@ public sealed class PictureGuardTests
     [InlineData("/Mu\u0308ller.png?größe=1", "/Mu%CC%88ller.png?gr%C3%B6%C3%9Fe=1")]
     [InlineData("/100%.png", "/100%25.png")]
     [InlineData("/a%20b%2Fc.png", "/a%20b%2Fc.png")]
-    public async Task Get_APictureOfTheWebWithAnOddName_AsksForIt(string name, string target)
+    public async Task Get_WebSourceWithSpecialCharacters_RequestsEncodedUrl(string name, string target)
     {
         var asked = "";
         await using var origin = await Origin.StartAsync(context =>

@@ -9,11 +9,11 @@ using Millrace.Urls.Signing;
 
 namespace Millrace.Edge.Tests.Delivery;
 
-/// <summary>What is told of pictures in the place of showing them, by URL and of a body.</summary>
+/// <summary>Tests the image metadata endpoints, both for image URLs and for uploaded images.</summary>
 public sealed class PictureInfoTests
 {
     [Fact]
-    public async Task Get_Info_TellsWhatIsAskedForAndMayBeKept()
+    public async Task GetInfo_ReturnsRequestedFieldsAndIsCacheable()
     {
         var asked = "";
         await using var server = await PictureServer.StartAsync((request, _) =>
@@ -44,7 +44,7 @@ public sealed class PictureInfoTests
     [InlineData("/info/unsafe/exp:1/plain/local:///photo.png", 404, "not-found")]
     [InlineData("/info/unsafe/plain/local:///none.png", 404, "source-not-found")]
     [InlineData("/info/unsafe", 404, "not-found")]
-    public async Task Get_InfoOfNothing_IsSaid(string path, int status, string code)
+    public async Task GetInfo_InvalidUrlOrSource_ReturnsError(string path, int status, string code)
     {
         await using var server = await PictureServer.StartAsync();
 
@@ -54,7 +54,7 @@ public sealed class PictureInfoTests
     }
 
     [Fact]
-    public async Task Get_Info_IsSignedWithoutItsPrefix()
+    public async Task GetInfo_SignatureExcludesInfoPrefix()
     {
         var pair = new UrlSigningPair("s", "ab", "cd");
         const string path = "/size:1/plain/local:///photo.png";
@@ -69,7 +69,7 @@ public sealed class PictureInfoTests
     }
 
     [Fact]
-    public async Task Post_AnImage_TellsTheSameAndItsHashes()
+    public async Task PostInfo_ReturnsMetadataAndHashes()
     {
         await using var server = await EdgeServer.StartAsync(
             (request, _) => Task.FromResult(Told(request, new ImageMetadata { Orientation = 1 })));

@@ -6,7 +6,7 @@ using Millrace.Urls;
 
 namespace Millrace.Edge.Tests.Delivery;
 
-/// <summary>An edge that serves everybody, with pictures of its own in memory.</summary>
+/// <summary>An edge without authentication that serves image URLs from in-memory source images.</summary>
 internal sealed class PictureServer : IAsyncDisposable
 {
     private PictureServer(EdgeServer edge, MemoryOriginals originals) => (Edge, Originals) = (edge, originals);
@@ -38,7 +38,7 @@ internal sealed class PictureServer : IAsyncDisposable
         return new PictureServer(edge, originals);
     }
 
-    /// <summary>Has the rules of URLs stand beside the edge's own services.</summary>
+    /// <summary>Returns a callback that registers the given image URL rules.</summary>
     public static Action<IServiceCollection> With(ImageUrlRules rules) => services => services.AddSingleton(rules);
 
     public Task<HttpResponseMessage> GetAsync(string path, params (string Name, string Value)[] headers) =>

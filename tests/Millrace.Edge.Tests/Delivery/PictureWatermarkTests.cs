@@ -9,7 +9,7 @@ using Millrace.Urls;
 
 namespace Millrace.Edge.Tests.Delivery;
 
-/// <summary>The watermarks of URLs, and what they ask of their sources.</summary>
+/// <summary>Tests the watermark, checksum and source limit options of image URLs.</summary>
 public sealed class PictureWatermarkTests
 {
     private const string Photo = "/plain/local:///photo.png";
@@ -17,7 +17,7 @@ public sealed class PictureWatermarkTests
     private static readonly byte[] Other = Pictures.Png(11, 5);
 
     [Fact]
-    public async Task Get_WithTheServersWatermark_HasItsHashInWhatItIsKnownBy()
+    public async Task Get_WithDefaultWatermark_IncludesWatermarkHashInTransform()
     {
         ReadOnlyMemory<byte> came = default;
         ConvertImage convert = (request, _) =>
@@ -36,7 +36,7 @@ public sealed class PictureWatermarkTests
     }
 
     [Fact]
-    public async Task Get_WithAWatermarkWhereThereIsNone_IsRefused()
+    public async Task Get_WhenNoWatermarkIsConfigured_IsRejected()
     {
         await using var server = await PictureServer.StartAsync();
 
@@ -49,7 +49,7 @@ public sealed class PictureWatermarkTests
     }
 
     [Fact]
-    public async Task Get_WithAWatermarkOfItsOwn_AsksForItNowAndThen()
+    public async Task Get_WithWatermarkUrl_RefetchesAfterCacheLifetime()
     {
         var time = new FakeTimeProvider();
         await using var server = await PictureServer.StartAsync(
@@ -73,7 +73,7 @@ public sealed class PictureWatermarkTests
     [InlineData("local:///none.png", 404, "source-not-found")]
     [InlineData("gs://bucket/mark.png", 404, "source-refused")]
     [InlineData("local:///text.txt", 422, "watermark-unreadable")]
-    public async Task Get_WithAWatermarkThatIsNone_IsSaid(string source, int status, string code)
+    public async Task Get_WithInvalidWatermarkUrl_ReturnsError(string source, int status, string code)
     {
         await using var server = await PictureServer.StartAsync();
         server.Originals["/text.txt"] = new byte[100];
@@ -84,7 +84,7 @@ public sealed class PictureWatermarkTests
     }
 
     [Fact]
-    public async Task Get_WithAHash_IsOfThatSourceAlone()
+    public async Task Get_WithHashsum_RejectsChangedSource()
     {
         await using var server = await PictureServer.StartAsync();
         var path = $"/unsafe/hs:sha256:{Hash(Pictures.Png())}{Photo}";
@@ -101,12 +101,12 @@ public sealed class PictureWatermarkTests
     [InlineData("msr:0.001", 422, "too-many-pixels")]
     [InlineData("msfs:199", 422, "too-many-bytes")]
     [InlineData("msr:0.01/msfs:200", 200, "")]
-    public async Task Get_WithLimitsOfItsSource_HoldsThem(string options, int status, string code)
+    public async Task Get_WithSourceLimits_EnforcesLimits(string options, int status, string code)
     {
         var rules = new ImageUrlRules { AllowsLimits = true };
         await using var server = await PictureServer.StartAsync(Converters.Echo, PictureServer.With(rules));
 
-        // 40 × 30, in 200 bytes.
+        // The source image is 40 × 30 pixels and 200 bytes.
         using var answer = await server.GetAsync($"/unsafe/{options}{Photo}");
 
         if (status == 200) Assert.Equal(status, (int)answer.StatusCode);

@@ -10,7 +10,7 @@ using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Delivery;
 
-/// <summary>Pictures that the edges of a region share in the object store.</summary>
+/// <summary>Tests the image cache that the edges of a region share through the object store.</summary>
 public sealed class SharedImageCacheTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("millrace-shared-").FullName;
@@ -24,7 +24,7 @@ public sealed class SharedImageCacheTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public async Task Find_WhatAnotherEdgeHasMade_IsItsPictureAndThenOnesOwn()
+    public async Task Find_ImageFromAnotherEdge_HitsAndCachesLocally()
     {
         await using var one = await EdgeAsync("one");
         await using var two = await EdgeAsync("two");
@@ -41,7 +41,7 @@ public sealed class SharedImageCacheTests : IDisposable
     }
 
     [Fact]
-    public async Task Purge_ByTenantSourceOrTag_TakesThemFromAllOnceEachEdgeWasAsked()
+    public async Task Purge_OnEveryEdge_DeletesMatchesEverywhere()
     {
         await using var one = await EdgeAsync("one");
         await using var two = await EdgeAsync("two");
@@ -55,7 +55,7 @@ public sealed class SharedImageCacheTests : IDisposable
 
         Assert.Equal(2, _store.Keys.Count);
         Assert.False(await one.Pictures.HasAsync(1));
-        // What others are still to be purged of is not taken from them.
+        // The shared cache is bypassed briefly after a purge, because other edges may not have been purged yet.
         Assert.False(await two.Pictures.HasAsync(3));
         _time.Advance(TimeSpan.FromSeconds(11));
         Assert.True(await two.Pictures.HasAsync(3));
@@ -65,7 +65,7 @@ public sealed class SharedImageCacheTests : IDisposable
     }
 
     [Fact]
-    public async Task Keep_ForSoLong_IsSweptThen()
+    public async Task Entry_AfterRetention_IsDeleted()
     {
         await using var one = await EdgeAsync("one");
         one.Pictures.Offer(1, null, "tag");
@@ -81,7 +81,7 @@ public sealed class SharedImageCacheTests : IDisposable
     }
 
     [Fact]
-    public async Task Find_WhileTheStoreIsAway_IsNothingAndIsNotTriedForAWhile()
+    public async Task Find_WhenStoreIsUnavailable_MissesAndBacksOff()
     {
         await using var one = await EdgeAsync("one");
         await using var two = await EdgeAsync("two");
@@ -99,14 +99,14 @@ public sealed class SharedImageCacheTests : IDisposable
     }
 
     [Fact]
-    public async Task Offer_ThatFailsInWhateverWay_EndsNoOther()
+    public async Task Offer_WhenOneWriteThrows_DoesNotAffectOthers()
     {
         await using var one = await EdgeAsync("one");
         var header = new ImageHeader(ImageFormat.Png, 40, 30);
         using var image = new ConvertedImage(SomePictures.BytesOf(1), ImageFormat.Webp, 20, 15, 1, header, null);
         var picture = new CacheEntry(image, "\"1\"", 1_000, new KnownSource(SourceVersion.None, [1, 2], header));
 
-        one.Shared.Offer(SomePictures.KeyOf(1), picture, () => throw new InvalidOperationException("Planted."));
+        one.Shared.Offer(SomePictures.KeyOf(1), picture, () => throw new InvalidOperationException("Injected fault."));
         one.Pictures.Offer(2);
 
         await UntilAsync(() => _store.Keys.Count == 1);
@@ -118,7 +118,7 @@ public sealed class SharedImageCacheTests : IDisposable
         using var patience = new CancellationTokenSource(EdgeServer.Patience);
         while (!holds())
         {
-            Assert.False(patience.IsCancellationRequested, "It is never so.");
+            Assert.False(patience.IsCancellationRequested, "The wait timed out.");
             await Task.Yield();
         }
     }

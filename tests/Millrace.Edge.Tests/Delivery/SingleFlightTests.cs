@@ -4,7 +4,7 @@ using Millrace.Imaging.Conversions;
 
 namespace Millrace.Edge.Tests.Delivery;
 
-/// <summary>Equal requests at one moment.</summary>
+/// <summary>Tests concurrent requests for image URLs, of which identical ones share a conversion.</summary>
 public sealed class SingleFlightTests
 {
     private const string Photo = "/unsafe/w:20/plain/local:///photo.png";
@@ -13,7 +13,7 @@ public sealed class SingleFlightTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Get_AThousandTimesAtOnce_IsOneConversionAndAThousandAnswers()
+    public async Task Get_ThousandConcurrentRequests_ShareOneConversion()
     {
         var held = new HeldConverter();
         var made = 0;
@@ -41,7 +41,7 @@ public sealed class SingleFlightTests
     }
 
     [Fact]
-    public async Task Get_WhenTheFirstHangsUp_IsStillMadeForTheOthers()
+    public async Task Get_WhenFirstClientDisconnects_StillServesOthers()
     {
         var held = new HeldConverter();
         await using var server = await PictureServer.StartAsync(held.ConvertAsync);
@@ -61,14 +61,14 @@ public sealed class SingleFlightTests
     }
 
     [Fact]
-    public async Task Get_WhenAllHangUp_EndsTheConversion()
+    public async Task Get_WhenAllClientsDisconnect_CancelsConversion()
     {
         var cancelled = new TaskCompletionSource();
         await using var server = await PictureServer.StartAsync(async (_, token) =>
         {
             await using var told = token.Register(cancelled.SetResult);
             await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, token);
-            throw new InvalidOperationException("It goes on.");
+            throw new InvalidOperationException("The conversion was not canceled.");
         });
         using var hangUp = new CancellationTokenSource();
         var only = server.SendAsync(HttpMethod.Get, Photo, hangUp.Token);
@@ -83,12 +83,12 @@ public sealed class SingleFlightTests
     }
 
     [Fact]
-    public async Task Get_AfterAFailure_IsTriedAnew()
+    public async Task Get_AfterFailure_ConvertsAgain()
     {
         var tries = 0;
         await using var server = await PictureServer.StartAsync((request, _) => Task.FromResult(
             Interlocked.Increment(ref tries) == 1
-                ? ConversionOutcome.From(ConversionFailure.KernelCrashed, "It died.")
+                ? ConversionOutcome.From(ConversionFailure.KernelCrashed, "The kernel crashed.")
                 : Converters.Success(request)));
 
         using var first = await server.GetAsync(Photo);
@@ -99,7 +99,7 @@ public sealed class SingleFlightTests
     }
 
     [Fact]
-    public async Task Get_MoreThanCanBeMadeAtOnce_WaitsAndIsNotRefused()
+    public async Task Get_BeyondConcurrencyLimit_WaitsInsteadOfFailing()
     {
         var held = new HeldConverter();
         await using var server = await PictureServer.StartAsync(
@@ -120,7 +120,7 @@ public sealed class SingleFlightTests
     }
 
     [Fact]
-    public async Task Get_WhenNoTurnComesInTime_IsToldWhenToComeAgain()
+    public async Task Get_WhenNoSlotFreesInTime_ReturnsRetryAfter()
     {
         var held = new HeldConverter();
         await using var server = await PictureServer.StartAsync(

@@ -14,7 +14,7 @@ public sealed class SourceAllowListTests
     [InlineData("https://*.example.com/", "https://elsewhere.org?.example.com/a.png", false)]
     [InlineData("https://*.example.com/", "https://elsewhere.org#.example.com/a.png", false)]
     [InlineData("https://example.com/my photos/", "https://example.com/my%20photos/ü.png", true)]
-    public void Covers_AUrl_GoesByWhatWouldBeAskedFor(string allowed, string url, bool isCovered) =>
+    public void Allows_WebUrl_MatchesNormalizedUrl(string allowed, string url, bool isCovered) =>
         Assert.Equal(isCovered, new SourceAllowList([allowed]).Allows(new Uri(url)));
 
     [Theory]
@@ -23,6 +23,6 @@ public sealed class SourceAllowListTests
     [InlineData("s3://photos", "s3://photos-private/a.png", false)]
     [InlineData("s3://", "s3://photos/../private/a.png", false)]
     [InlineData("s3://", "s3://photos/a..b/...png", true)]
-    public void Covers_AStoresPicture_GoesByItsName(string allowed, string source, bool isCovered) =>
+    public void Allows_StoreSource_MatchesName(string allowed, string source, bool isCovered) =>
         Assert.Equal(isCovered, new SourceAllowList([allowed]).Allows(source));
 }

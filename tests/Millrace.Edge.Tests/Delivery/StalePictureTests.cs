@@ -9,7 +9,7 @@ using Millrace.Edge.Tests.Api.Jobs;
 
 namespace Millrace.Edge.Tests.Delivery;
 
-/// <summary>Kept pictures whose sources may have changed since, or are away.</summary>
+/// <summary>Tests cached images whose source may have changed or is unavailable.</summary>
 public sealed class StalePictureTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("millrace-stale-").FullName;
@@ -26,7 +26,7 @@ public sealed class StalePictureTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public async Task Get_WhileItsSourceMayBeAsked_IsTheOldPictureAtOnceAndMadeAnewOnce()
+    public async Task Get_WithinStaleWhileRevalidate_ServesStaleAndRefreshesOnce()
     {
         _terms = "max-age=60, stale-while-revalidate=60";
         await using var origin = await Origin.StartAsync(AnswerAsync);
@@ -48,12 +48,12 @@ public sealed class StalePictureTests : IDisposable
         hold.SetResult();
         while ((await GetAsync(server, origin)).Headers.ETag!.ToString() == tag) await Task.Yield();
         Assert.Equal(made + 1, _made);
-        // It is found before whoever made it has written it down.
+        // The new entry becomes visible before the refresh records its usage.
         while (server.Edge.Usage.Records.Count(record => record.IsBillable) <= made) await Task.Yield();
         Assert.Equal(made + 1, server.Edge.Usage.Records.Count(record => record.IsBillable));
         Assert.Contains(server.Edge.Usage.Records, record => record.Class == UsageClass.Hit);
 
-        // Past both times nobody is shown what may be wrong.
+        // After both periods have elapsed, the stale image is no longer served.
         _width = 42;
         _time.Advance(TimeSpan.FromSeconds(130));
         using var anew = await GetAsync(server, origin);
@@ -61,7 +61,7 @@ public sealed class StalePictureTests : IDisposable
     }
 
     [Fact]
-    public async Task Get_WhileItsSourceIsAway_IsTheOldPictureForADay()
+    public async Task Get_WhenSourceIsUnavailable_ServesStaleForOneDay()
     {
         await using var origin = await Origin.StartAsync(AnswerAsync);
         await using var server = await StartAsync();
@@ -70,7 +70,7 @@ public sealed class StalePictureTests : IDisposable
         _time.Advance(TimeSpan.FromSeconds(90));
         _status = StatusCodes.Status503ServiceUnavailable;
         using var first = await GetAsync(server, origin);
-        // Whoever comes second waits for it no more, even if it hangs.
+        // The second request does not wait for the source, even if the source hangs.
         var hold = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _held = hold.Task;
         using var second = await GetAsync(server, origin);
@@ -84,7 +84,7 @@ public sealed class StalePictureTests : IDisposable
     }
 
     [Fact]
-    public async Task Get_WhatIsGone_IsGoneAlsoWhileItsSourceIsAway()
+    public async Task Get_AfterSourceReturns404_NeverServesStale()
     {
         await using var origin = await Origin.StartAsync(AnswerAsync);
         await using var server = await StartAsync();
@@ -136,7 +136,7 @@ public sealed class StalePictureTests : IDisposable
             var made = _made;
             using var answer = await GetAsync(server, origin);
             if (_made == made) return answer.Headers.ETag!.ToString();
-            Assert.False(patience.IsCancellationRequested, "It is never kept.");
+            Assert.False(patience.IsCancellationRequested, "The image was never cached.");
         }
     }
 

@@ -6,11 +6,11 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Edge.Tests.Delivery;
 
-/// <summary>Pictures of servers that do what servers do.</summary>
+/// <summary>Tests image URLs with HTTP sources, including source servers that misbehave.</summary>
 public sealed class WebSourceTests
 {
     [Fact]
-    public async Task Get_APictureOfTheWeb_PassesItsValidatorsBothWays()
+    public async Task Get_ForwardsValidatorsInBothDirections()
     {
         var sent = 0;
         await using var origin = await Origin.StartAsync(async context =>
@@ -40,7 +40,7 @@ public sealed class WebSourceTests
     }
 
     [Fact]
-    public async Task Get_APictureThatChanges_IsTheNewOneWithAnotherTag()
+    public async Task Get_WhenSourceChanges_ReturnsNewImageAndETag()
     {
         var width = 40;
         await using var origin = await Origin.StartAsync(async context =>
@@ -67,7 +67,7 @@ public sealed class WebSourceTests
     [InlineData("/inside", 404, "source-refused")]
     [InlineData("/broken", 502, "source-failed")]
     [InlineData("/nothing", 404, "source-not-found")]
-    public async Task Get_ASourceThatMisbehaves_IsSaidAndNotKept(string path, int status, string code)
+    public async Task Get_WhenSourceMisbehaves_ReturnsUncacheableError(string path, int status, string code)
     {
         await using var origin = await Origin.StartAsync(MisbehaveAsync);
         await using var server = await PictureServer.StartAsync(
@@ -80,7 +80,7 @@ public sealed class WebSourceTests
     }
 
     [Fact]
-    public async Task Get_APictureThatIsCalledText_IsWhatItsBytesAre()
+    public async Task Get_WithWrongContentType_DetectsFormatFromBytes()
     {
         await using var origin = await Origin.StartAsync(context =>
         {
@@ -95,7 +95,7 @@ public sealed class WebSourceTests
     }
 
     [Fact]
-    public async Task Get_OfAHostThatHangs_IsGivenUpAndTheHostLeftAlone()
+    public async Task Get_WhenHostHangs_TimesOutAndSuspendsHost()
     {
         var isAsked = false;
         await using var origin = await Origin.StartAsync(context =>
@@ -120,7 +120,7 @@ public sealed class WebSourceTests
     }
 
     [Fact]
-    public async Task Get_WhileAHostIsSlow_HoldsNothingOfOthers()
+    public async Task Get_WhileOneHostIsSlow_DoesNotBlockOtherRequests()
     {
         var go = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await using var slow = await Origin.StartAsync(async context =>
@@ -147,7 +147,7 @@ public sealed class WebSourceTests
     }
 
     [Fact]
-    public async Task Get_WhatTheServerMayNotName_IsRefusedAndDialsNothing()
+    public async Task Get_DisallowedSource_IsRejectedWithoutConnecting()
     {
         var asked = 0;
         await using var origin = await Origin.StartAsync(context =>

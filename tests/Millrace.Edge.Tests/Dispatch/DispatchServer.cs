@@ -14,7 +14,7 @@ using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Dispatch;
 
-/// <summary>An edge with dispatcher and internal listener on real Kestrels, before a queue in memory.</summary>
+/// <summary>An edge with a dispatcher and an internal listener, running on Kestrel with an in-memory queue.</summary>
 internal sealed class DispatchServer : IAsyncDisposable
 {
     public const string Secret = "a secret of the whole cluster";
@@ -28,7 +28,7 @@ internal sealed class DispatchServer : IAsyncDisposable
         (App, Queue, Ledger, Log, _secretFile) = (app, queue, ledger, log, secretFile);
         Measured = new Measurements(app.Services);
         Client = new HttpClient { BaseAddress = new Uri(app.Urls.Single()), Timeout = EdgeServer.Patience };
-        // Told by the log, as an operator would read it.
+        // Reads the internal address from the log, as an operator would.
         var told = log.All.Select(line => line.Text)
             .FirstOrDefault(text => text.StartsWith("3045", StringComparison.Ordinal));
         Internal = told is null
@@ -50,14 +50,14 @@ internal sealed class DispatchServer : IAsyncDisposable
 
     public Uri Internal { get; }
 
-    /// <summary>The line of a worker in this process.</summary>
+    /// <summary>The edge link for a worker in the same process.</summary>
     public IEdgeLink Link => App.Services.GetRequiredService<IEdgeLink>();
 
     public static Task<DispatchServer> StartAsync(
         MemoryQueue? queue = null, bool isEmbedded = false, params (string Key, string Value)[] settings) =>
         StartAsync(_ => { }, queue, isEmbedded, settings);
 
-    /// <summary>As the other, with services beside the edge's own.</summary>
+    /// <summary>Starts an edge with additional services.</summary>
     public static async Task<DispatchServer> StartAsync(
         Action<IServiceCollection> services, MemoryQueue? queue = null, bool isEmbedded = false,
         params (string Key, string Value)[] settings)
@@ -82,12 +82,10 @@ internal sealed class DispatchServer : IAsyncDisposable
         return new DispatchServer(app, queue, ledger, log, secretFile);
     }
 
-    /// <summary>Posts an image.</summary>
     public Task<HttpResponseMessage> ConvertAsync(
         byte[]? picture = null, params (string Name, string Value)[] headers) =>
         ConvertAsync(picture, TestContext.Current.CancellationToken, headers);
 
-    /// <summary>Posts an image.</summary>
     public Task<HttpResponseMessage> ConvertAsync(
         byte[]? picture, CancellationToken cancellationToken, params (string Name, string Value)[] headers)
     {

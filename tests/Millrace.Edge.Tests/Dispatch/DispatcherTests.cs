@@ -6,11 +6,11 @@ using Millrace.Imaging.Conversions;
 
 namespace Millrace.Edge.Tests.Dispatch;
 
-/// <summary>The whole way over real sockets, the worker played by the test.</summary>
+/// <summary>Tests dispatch end to end over real sockets. The test acts as the worker.</summary>
 public sealed class DispatcherTests
 {
     [Fact]
-    public async Task Post_WhenAWorkerConverts_AnswersWithItsImage()
+    public async Task Post_WhenWorkerConverts_ReturnsWorkersImage()
     {
         await using var edge = await DispatchServer.StartAsync();
         using var worker = await WireWorker.JoinAsync(edge, 1);
@@ -34,7 +34,7 @@ public sealed class DispatcherTests
     }
 
     [Fact]
-    public async Task Post_WhenTheWorkerDiesBeforeItStarts_IsConvertedByAnotherWithoutBlame()
+    public async Task Post_WhenWorkerCrashesBeforeStart_RetriesWithoutStrike()
     {
         await using var edge = await DispatchServer.StartAsync();
         using var first = await WireWorker.JoinAsync(edge, 1);
@@ -53,7 +53,7 @@ public sealed class DispatcherTests
     }
 
     [Fact]
-    public async Task Post_WhenTheWorkerSaysInItsSessionThatItLeftIt_IsConvertedByAnotherWithoutBlame()
+    public async Task Post_WhenWorkerReleasesClaimInSession_RetriesWithoutStrike()
     {
         await using var edge = await DispatchServer.StartAsync();
         using var first = await WireWorker.JoinAsync(edge, 1);
@@ -72,7 +72,7 @@ public sealed class DispatcherTests
     }
 
     [Fact]
-    public async Task Post_WhenWorkersDieOfIt_IsQuarantinedAtTheSecondAndRefusedFromThenOn()
+    public async Task Post_WhenImageCrashesTwoWorkers_IsQuarantined()
     {
         await using var edge = await DispatchServer.StartAsync();
         using var first = await WireWorker.JoinAsync(edge, 1);
@@ -95,7 +95,7 @@ public sealed class DispatcherTests
     }
 
     [Fact]
-    public async Task Post_WhenWhatAWorkerWasLostWithSucceedsAlone_IsLikeAnyOtherFromThenOn()
+    public async Task Post_AfterAcquittal_HasNoStrikes()
     {
         await using var edge = await DispatchServer.StartAsync();
         using var first = await WireWorker.JoinAsync(edge, 1);
@@ -105,7 +105,7 @@ public sealed class DispatcherTests
         await first.DieOfAsync(await edge.Queue.TakeAsync());
         var again = await edge.Queue.TakeAsync();
         await second.ClaimAsync(again);
-        // As its worker does that has converted it alone.
+        // Records the acquittal that a worker writes after converting the image in a quarantine kernel.
         var loss = Assert.Single(edge.Ledger.GetLiftableStrikes(
             Fingerprint.ForImage(again.ContentHash, DispatchServer.Build),
             Fingerprint.ForRequest(again.ContentHash, DispatchServer.Build, again.Transform)));
@@ -123,7 +123,7 @@ public sealed class DispatcherTests
     }
 
     [Fact]
-    public async Task Post_WhenAWorkerIsLostWithTwoCopies_CountsOneDeath()
+    public async Task Post_WhenWorkerIsLostWithTwoCopies_CountsOneStrike()
     {
         await using var edge = await DispatchServer.StartAsync();
         using var first = await WireWorker.JoinAsync(edge, 1);
@@ -153,7 +153,7 @@ public sealed class DispatcherTests
     }
 
     [Fact]
-    public async Task Post_WhenThreeWorkersAreLost_SaysSo()
+    public async Task Post_WhenThreeWorkersAreLost_ReturnsWorkerLost()
     {
         await using var edge = await DispatchServer.StartAsync();
 
@@ -169,7 +169,7 @@ public sealed class DispatcherTests
     }
 
     [Fact]
-    public async Task Post_WhenTheLedgerIsBroken_StillGoesOn()
+    public async Task Post_WhenLedgerThrows_StillRetries()
     {
         await using var edge = await DispatchServer.StartAsync();
         edge.Ledger.Broken = new IOException("The disk is full.");
@@ -187,7 +187,7 @@ public sealed class DispatcherTests
     }
 
     [Fact]
-    public async Task Post_WhenItTakesLong_IsHedgedOnceAndTheLoserIsRefused()
+    public async Task Post_WhenSlow_IsHedgedOnceAndLateResultIsRejected()
     {
         await using var edge = await DispatchServer.StartAsync(settings:
             [("Edge:Dispatch:HedgeMin", "00:00:00.050"), ("Edge:Dispatch:HedgeShare", "0.5"),
@@ -225,7 +225,7 @@ public sealed class DispatcherTests
     }
 
     [Fact]
-    public async Task Post_WhenNobodyClaimsIt_AnswersInTime()
+    public async Task Post_WhenNoWorkerClaims_ReturnsQueueDeadline()
     {
         await using var edge = await DispatchServer.StartAsync(
             settings: ("Edge:Dispatch:QueueTimeout", "00:00:00.200"));
@@ -239,7 +239,7 @@ public sealed class DispatcherTests
     }
 
     [Fact]
-    public async Task Post_WhenTheQueueIsFull_IsRefused()
+    public async Task Post_WhenQueueIsFull_IsRejected()
     {
         await using var edge = await DispatchServer.StartAsync(new MemoryQueue { IsFull = true });
 
@@ -247,7 +247,7 @@ public sealed class DispatcherTests
     }
 
     [Fact]
-    public async Task Post_WhenTheQueueHasNoLeader_WaitsForItsDeadlineAndSaysSo()
+    public async Task Post_WhenQueueHasNoLeader_ReturnsQueueUnavailable()
     {
         await using var edge = await DispatchServer.StartAsync(
             new MemoryQueue { HasLeader = false }, settings: ("Edge:Convert:RequestTimeout", "00:00:00.500"));
@@ -259,7 +259,7 @@ public sealed class DispatcherTests
     }
 
     [Fact]
-    public async Task Post_WhenTheCallerHangsUp_LaterFetchesFindNothing()
+    public async Task Post_WhenClientDisconnects_LaterFetchReturnsGone()
     {
         await using var edge = await DispatchServer.StartAsync();
         using var worker = await WireWorker.JoinAsync(edge, 1);
@@ -276,7 +276,7 @@ public sealed class DispatcherTests
     }
 
     [Fact]
-    public async Task Post_WhenHundredEqualPillsComeAtOnce_OneGoesOut()
+    public async Task Post_HundredIdenticalPoisonImages_DispatchesOnlyOne()
     {
         await using var edge = await DispatchServer.StartAsync();
         using var worker = await WireWorker.JoinAsync(edge, 1);
@@ -285,7 +285,7 @@ public sealed class DispatcherTests
         var ticket = await edge.Queue.TakeAsync();
         await worker.ClaimAsync(ticket);
         await edge.Measured.UntilGaugeAsync("millrace.dispatch.gate_waiting", 99);
-        // As its worker would have said while it tried twice.
+        // Records the strikes that a worker writes after two crashed attempts.
         edge.Ledger.Quarantine(Fingerprint.ForImage(ticket.ContentHash, DispatchServer.Build));
         (await worker.FailAsync(ticket, ConversionFailure.KernelCrashed, attempts: 2)).Dispose();
         var answers = await Task.WhenAll(posting);
@@ -297,7 +297,7 @@ public sealed class DispatcherTests
     }
 
     [Fact]
-    public async Task Post_WhenEqualsOfAHarmlessImageWait_AllGoOutOnceTheFirstIsDone()
+    public async Task Post_IdenticalHarmlessImages_AreDispatchedAfterFirstSucceeds()
     {
         await using var edge = await DispatchServer.StartAsync();
         using var worker = await WireWorker.JoinAsync(edge, 1);
@@ -319,7 +319,7 @@ public sealed class DispatcherTests
     }
 
     [Fact]
-    public async Task Post_WhenOneOfTwoBuildsMaySurviveIt_GoesOut()
+    public async Task Post_WhenQuarantinedForOnlyOneBuild_IsDispatched()
     {
         await using var edge = await DispatchServer.StartAsync();
         using var old = await WireWorker.JoinAsync(edge, 1, build: "kernel 1");
@@ -344,7 +344,7 @@ public sealed class DispatcherTests
     [InlineData("a b")]
     [InlineData("millrace")]
     [InlineData("")]
-    public async Task Post_WithABadTenant_IsRefusedByTheHeadersName(string tenant)
+    public async Task Post_WithInvalidTenant_NamesHeaderInError(string tenant)
     {
         await using var edge = await DispatchServer.StartAsync();
 
@@ -355,7 +355,7 @@ public sealed class DispatcherTests
     }
 
     [Fact]
-    public async Task Post_WhenTheHeaderIsNotHonoured_IsTheOpenTenants()
+    public async Task Post_WhenTenantHeaderIsDisabled_UsesOpenTenant()
     {
         await using var edge = await DispatchServer.StartAsync(
             settings: ("Edge:Open:HonoursTenantHeader", "false"));
@@ -371,7 +371,7 @@ public sealed class DispatcherTests
     }
 
     [Fact]
-    public async Task Stop_WhileAWorkerConverts_FinishesThroughTheInternalListener()
+    public async Task Stop_DuringConversion_FinishesThroughInternalListener()
     {
         await using var edge = await DispatchServer.StartAsync();
         using var worker = await WireWorker.JoinAsync(edge, 1);

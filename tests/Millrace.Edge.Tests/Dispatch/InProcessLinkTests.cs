@@ -11,7 +11,7 @@ public sealed class InProcessLinkTests
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Deliver_WhenTaken_SharesTheBytesUntilTheAnswerIsSent()
+    public async Task Deliver_WhenAccepted_SharesBufferUntilResponseIsSent()
     {
         await using var edge = await DispatchServer.StartAsync(isEmbedded: true);
         var released = new TaskCompletionSource();
@@ -33,7 +33,7 @@ public sealed class InProcessLinkTests
     }
 
     [Fact]
-    public async Task Deliver_WhenTheCallerHasGone_IsRefusedAndLeavesTheBytesToTheWorker()
+    public async Task Deliver_AfterClientDisconnects_IsRejectedAndWorkerKeepsBuffer()
     {
         await using var edge = await DispatchServer.StartAsync(isEmbedded: true);
         using var hangUp = new CancellationTokenSource();
@@ -57,7 +57,7 @@ public sealed class InProcessLinkTests
     }
 
     [Fact]
-    public async Task GiveUp_ThenFetchAgain_IsGranted()
+    public async Task Fetch_AfterReleaseClaim_IsGranted()
     {
         await using var edge = await DispatchServer.StartAsync(isEmbedded: true);
         var posting = edge.ConvertAsync();
@@ -66,7 +66,7 @@ public sealed class InProcessLinkTests
         (await edge.Link.FetchAsync(ticket, Cancelled)).Dispose();
         await edge.Link.ReleaseClaimAsync(ticket);
         using var again = await edge.Link.FetchAsync(ticket, Cancelled);
-        var damaged = ConversionOutcome.From(ConversionFailure.Damaged, "It ends early.");
+        var damaged = ConversionOutcome.From(ConversionFailure.Damaged, "The image is truncated.");
         await edge.Link.DeliverAsync(ticket, damaged, Cancelled);
 
         Assert.Equal(ClaimStatus.Granted, again.Status);

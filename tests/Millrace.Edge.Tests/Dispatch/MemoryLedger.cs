@@ -2,17 +2,19 @@ using Millrace.Core.Poison;
 
 namespace Millrace.Edge.Tests.Dispatch;
 
-/// <summary>A ledger in memory; two strikes quarantine.</summary>
+/// <summary>An in-memory poison ledger. Two strikes quarantine an image.</summary>
 internal sealed class MemoryLedger : IPoisonLedger
 {
     private readonly Lock _lock = new();
     private volatile PoisonState _state = new(new PoisonRules());
     private int _deaths;
 
-    /// <summary>While it is set, what is added counts and is not stored, as on RabbitMQ.</summary>
+    /// <summary>
+    /// While set, new events take effect locally but the write times out, as when RabbitMQ is unavailable.
+    /// </summary>
     public string? LagReason { get; set; }
 
-    /// <summary>Thrown instead of storing a strike.</summary>
+    /// <summary>The exception to throw instead of storing an event, or null to store events.</summary>
     public Exception? Broken { get; set; }
 
     public string? ReleasedBy { get; private set; }
@@ -36,7 +38,7 @@ internal sealed class MemoryLedger : IPoisonLedger
 
     public IReadOnlyList<PoisonEntry> List() => _state.List(Now);
 
-    /// <summary>As two kernels would have told that died of it, seconds ago.</summary>
+    /// <summary>Quarantines an image by adding the strikes of two recent kernel crashes.</summary>
     public void Quarantine(Fingerprint fingerprint)
     {
         for (var death = 1; death <= 2; death++)

@@ -4,14 +4,14 @@ using Millrace.Core.Tickets;
 
 namespace Millrace.Edge.Tests.Dispatch;
 
-/// <summary>Keeps tickets in the order of their coming; the test takes them as a worker would.</summary>
+/// <summary>An in-memory FIFO queue. The test takes tickets from it as a worker would.</summary>
 internal sealed class MemoryQueue : IJobQueue
 {
     private readonly Channel<Ticket> _tickets = Channel.CreateUnbounded<Ticket>();
 
     public bool IsFull { get; set; }
 
-    /// <summary>While false, an enqueue waits for a leader.</summary>
+    /// <summary>Whether the queue has a leader. If false, an enqueue blocks until it is canceled.</summary>
     public bool HasLeader { get; set; } = true;
 
     public int Cells { get; set; } = 1;
@@ -24,7 +24,7 @@ internal sealed class MemoryQueue : IJobQueue
     {
         if (IsFull) return EnqueueOutcome.Full;
         if (!HasLeader) await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, cancellationToken);
-        // As the wire would carry it.
+        // Round-trips the ticket through the serializer, as a real queue does.
         Add(TicketSerializer.Read(TicketSerializer.Write(ticket)).Ticket!);
         return EnqueueOutcome.Stored;
     }
@@ -33,7 +33,7 @@ internal sealed class MemoryQueue : IJobQueue
 
     public bool IsEmpty => _tickets.Reader.Count == 0;
 
-    /// <summary>The next ticket, waited for.</summary>
+    /// <summary>Waits for the next ticket and removes it.</summary>
     public async Task<Ticket> TakeAsync()
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);

@@ -4,7 +4,7 @@ using Millrace.Core.Usage;
 
 namespace Millrace.Edge.Tests.Dispatch;
 
-/// <summary>A usage ledger for the edge to read: sums that a test has put there, and failures that it wants.</summary>
+/// <summary>A read-only usage ledger with totals and failures that the test configures.</summary>
 internal sealed class MemoryUsage : IUsageLedger, IUsageRows
 {
     private readonly List<UsageSum> _sums = [];
@@ -13,22 +13,22 @@ internal sealed class MemoryUsage : IUsageLedger, IUsageRows
 
     public List<UsageEpoch> Epochs { get; } = [];
 
-    /// <summary>Sums that are told before a reading fails; null: it does not.</summary>
+    /// <summary>The number of totals that a read returns before it fails, or null if reads succeed.</summary>
     public int? FailsAfter { get; set; }
 
-    /// <summary>Whether readings wait until they are cancelled.</summary>
+    /// <summary>Whether reads block until they are canceled.</summary>
     public bool Hangs { get; set; }
 
-    /// <summary>How often epochs were read.</summary>
+    /// <summary>The number of times that the epochs were listed.</summary>
     public int EpochReads { get; private set; }
 
-    /// <summary>Readings that have begun.</summary>
+    /// <summary>The number of reads that have started.</summary>
     public int Reads => Volatile.Read(ref _reads);
 
-    /// <summary>The end of the time that was read, as far as it went.</summary>
+    /// <summary>The end of the time range of the most recent read.</summary>
     public DateTimeOffset ReadUntil { get; private set; }
 
-    /// <summary>The first reading has begun.</summary>
+    /// <summary>Completes when the first read starts.</summary>
     public Task Begun => _begun.Task;
 
     public void Add(
@@ -63,10 +63,10 @@ internal sealed class MemoryUsage : IUsageLedger, IUsageRows
         foreach (var sum in _sums.Where(sum => sum.Tenant == tenant).OrderBy(sum => sum.Minute))
         {
             if (sum.Minute < from || sum.Minute >= until) continue;
-            if (told++ == FailsAfter) throw new UsageLedgerException("As the test wants.");
+            if (told++ == FailsAfter) throw new UsageLedgerException("Injected fault.");
             yield return sum;
         }
-        if (told <= FailsAfter) throw new UsageLedgerException("As the test wants.");
+        if (told <= FailsAfter) throw new UsageLedgerException("Injected fault.");
     }
 
     public async IAsyncEnumerable<UsageRow> ReadRowsAsync(

@@ -16,7 +16,7 @@ public sealed class OpenConversionTests
     private static readonly Guid Bob = new(1, 2, 0, new byte[8]);
 
     [Fact]
-    public async Task OnTime_WhenTheDeadlineIsPast_DoesNotRingAtOnceAgain()
+    public async Task OnTimer_AfterDeadline_DoesNotRearmImmediately()
     {
         var time = new HandTime();
         var all = NoneOpen(time, new MemoryQueue());
@@ -36,7 +36,7 @@ public sealed class OpenConversionTests
     [InlineData(true, 0, true)]
     [InlineData(true, 1, false)]
     [InlineData(false, 0, false)]
-    public async Task OnTime_WhenNobodyHasClaimedIt_RepeatsItIfALaterOneOfItsCellWasClaimed(
+    public async Task OnTimer_WhenUnclaimed_HedgesOnlyIfOvertakenInSameCell(
         bool isClaimed, int cell, bool isRepeated)
     {
         var time = new HandTime();
@@ -60,7 +60,7 @@ public sealed class OpenConversionTests
     }
 
     [Fact]
-    public async Task OnTime_WhenALaterOneIsClaimedOnlyAfterAWhile_LooksAgain()
+    public async Task OnTimer_WhenOvertakenLater_HedgesAtNextCheck()
     {
         var time = new HandTime();
         var queue = new CellQueue();
@@ -82,7 +82,7 @@ public sealed class OpenConversionTests
     }
 
     [Fact]
-    public async Task OnTime_WhenMoreAreHeldUpThanTheirShare_RepeatsNoMore()
+    public async Task OnTimer_WhenHedgeBudgetIsExhausted_StopsHedging()
     {
         var time = new HandTime();
         var queue = new CellQueue();
@@ -99,12 +99,12 @@ public sealed class OpenConversionTests
         time.Now += all.Options.HedgeMin.Ticks;
         rings.ForEach(ring => ring());
 
-        // Ten are saved, and the tickets earn no more beside them.
+        // The hedge budget is capped at ten, and these tickets add nothing beyond the cap.
         Assert.Equal(10, queue.Tickets.Count(ticket => ticket.Hedge));
     }
 
     [Fact]
-    public async Task Deliver_OfAnimationsAndStills_JudgesWorkersByAllPixelsThatWereUsed()
+    public async Task Deliver_AnimationsAndStills_RatesWorkersByTotalPixels()
     {
         var all = NoneOpen(new HandTime(), new CellQueue());
         all.Fleet.Join(new WorkerIdentity("ann", Ann, "build", 1), () => { });
@@ -165,7 +165,7 @@ public sealed class OpenConversionTests
         return services.BuildServiceProvider().GetRequiredService<Dispatcher>();
     }
 
-    /// <summary>Stores tickets at once; only one of its two cells is healthy.</summary>
+    /// <summary>A queue that stores tickets immediately. Only one of its two cells is healthy.</summary>
     private sealed class CellQueue : IJobQueue
     {
         public int Cell { get; set; }
@@ -186,7 +186,7 @@ public sealed class OpenConversionTests
             throw new NotSupportedException();
     }
 
-    /// <summary>Time that is set, and timers that ring by hand.</summary>
+    /// <summary>A time provider whose clock is set and whose timers are fired by the test.</summary>
     private sealed class HandTime : TimeProvider
     {
         private TimerCallback? _ring;
@@ -200,7 +200,7 @@ public sealed class OpenConversionTests
 
         public override long GetTimestamp() => Now;
 
-        /// <summary>Rings the timer that was made last.</summary>
+        /// <summary>An action that fires the most recently created timer.</summary>
         public Action Ring
         {
             get
@@ -226,7 +226,7 @@ public sealed class OpenConversionTests
 
             public void Dispose()
             {
-                // It rings by hand.
+                // There is nothing to stop, because the test fires the timer.
             }
 
             public ValueTask DisposeAsync() => default;

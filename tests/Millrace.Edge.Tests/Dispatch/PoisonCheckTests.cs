@@ -11,7 +11,7 @@ public sealed class PoisonCheckTests
     private static readonly string Hash = new('a', 64);
 
     [Fact]
-    public void OfLoss_OfAnImage_CountsAgainstItAndNamesTheRequest()
+    public void GetLossFingerprints_WithoutWatermark_ReturnsImageAndRequest()
     {
         var (subject, request) = PoisonCheck.GetLossFingerprints(Order("width=1&format=webp", []), "kernel 1");
 
@@ -20,7 +20,7 @@ public sealed class PoisonCheckTests
     }
 
     [Fact]
-    public void OfLoss_WithAWatermark_CountsAgainstTheRequestAndNothingDisprovesIt()
+    public void GetLossFingerprints_WithWatermark_BlamesRequestAndPreventsAcquittal()
     {
         var order = Order("width=1&format=webp&watermark=upload", [1]);
 

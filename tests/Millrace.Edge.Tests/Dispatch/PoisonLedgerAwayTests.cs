@@ -4,16 +4,16 @@ using Millrace.Edge.Dispatch;
 
 namespace Millrace.Edge.Tests.Dispatch;
 
-/// <summary>An edge contains poison by itself while the fleet's ledger stores nothing.</summary>
+/// <summary>An edge contains poison images on its own while the poison ledger is unavailable.</summary>
 public sealed class PoisonLedgerAwayTests
 {
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Post_ThatKillsTwoWorkers_GetsNoThird(bool isOneLeft)
+    public async Task Post_WhenImageCrashesTwoWorkers_IsNotSentToThird(bool isOneLeft)
     {
         await using var edge = await DispatchServer.StartAsync();
-        edge.Ledger.LagReason = "away";
+        edge.Ledger.LagReason = "down";
         using var first = await WireWorker.JoinAsync(edge, 1);
         using var second = await WireWorker.JoinAsync(edge, 2);
         using var third = isOneLeft ? await WireWorker.JoinAsync(edge, 3) : null;
@@ -27,9 +27,9 @@ public sealed class PoisonLedgerAwayTests
     }
 
     [Theory]
-    [InlineData("away", 0)]
+    [InlineData("down", 0)]
     [InlineData(null, 1)]
-    public async Task Post_ThatSucceedsAfterALoss_IsAcquittedByTheEdgeOnlyWhileTheLedgerIsAway(string? behind, int left)
+    public async Task Post_SuccessAfterLoss_IsAcquittedByEdgeOnlyIfLedgerIsDown(string? behind, int left)
     {
         await using var edge = await DispatchServer.StartAsync();
         edge.Ledger.LagReason = behind;
@@ -46,13 +46,13 @@ public sealed class PoisonLedgerAwayTests
     }
 
     [Fact]
-    public void Readiness_WaitsForTheLedgerOnlyAtTheStart()
+    public void Readiness_WaitsForLedgerOnlyAtStartup()
     {
         var time = new FakeTimeProvider();
-        var readiness = new PoisonLedgerReadiness(new MemoryLedger { LagReason = "away" }, time);
+        var readiness = new PoisonLedgerReadiness(new MemoryLedger { LagReason = "down" }, time);
 
         time.Advance(TimeSpan.FromSeconds(14));
-        Assert.Equal("away", readiness.NotReadyReason);
+        Assert.Equal("down", readiness.NotReadyReason);
 
         time.Advance(TimeSpan.FromSeconds(1));
         Assert.Null(readiness.NotReadyReason);

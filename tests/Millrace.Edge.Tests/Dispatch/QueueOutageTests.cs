@@ -20,7 +20,7 @@ public sealed class QueueOutageTests
     [InlineData("worker lost", 19, ClaimStatus.Granted)]
     [InlineData("worker lost", 21, ClaimStatus.Gone)]
     [InlineData("worker signed off", 11, ClaimStatus.Gone)]
-    public async Task Ticket_AfterAFault_WaitsLonger(string fault, int seconds, ClaimStatus expected)
+    public async Task Ticket_AfterOutageOrWorkerLoss_WaitsLonger(string fault, int seconds, ClaimStatus expected)
     {
         var time = new FakeTimeProvider();
         await using var edge = await DispatchServer.StartAsync(services => services.AddSingleton<TimeProvider>(time));

@@ -10,7 +10,9 @@ using Millrace.Imaging.KernelProtocol;
 
 namespace Millrace.Edge.Tests.Dispatch;
 
-/// <summary>A worker as an edge sees it: a session and calls over HTTP.</summary>
+/// <summary>
+/// A fake worker that speaks the worker protocol to an edge, using a WebSocket session and HTTP requests.
+/// </summary>
 internal sealed class WireWorker : IDisposable
 {
     private readonly ClientWebSocket _socket = new();
@@ -29,14 +31,16 @@ internal sealed class WireWorker : IDisposable
 
     public HttpClient Client => _client;
 
-    /// <summary>What all that it asks ends with: begins with a question mark.</summary>
+    /// <summary>
+    /// The query string that is appended to every worker protocol request, including the leading question mark.
+    /// </summary>
     public string Query { get; private init; } = "";
 
     public WebSocket Socket => _socket;
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    /// <summary>A worker without a session yet.</summary>
+    /// <summary>Creates a worker without opening a session.</summary>
     public static WireWorker Make(
         DispatchServer edge, int number, string name = "w", string secret = DispatchServer.Secret,
         string build = DispatchServer.Build, string query = "") =>
@@ -45,7 +49,7 @@ internal sealed class WireWorker : IDisposable
             Query = query,
         };
 
-    /// <summary>A worker that has been welcomed.</summary>
+    /// <summary>Creates a worker, opens a session and waits for the welcome message.</summary>
     public static async Task<WireWorker> JoinAsync(
         DispatchServer edge, int number, string name = "w", string build = DispatchServer.Build, string? store = null,
         string query = "")
@@ -67,7 +71,7 @@ internal sealed class WireWorker : IDisposable
     public Task SayAsync(string text) =>
         _socket.SendAsync(Encoding.UTF8.GetBytes(text), WebSocketMessageType.Text, endOfMessage: true, Cancelled);
 
-    /// <summary>The next message; empty at the end.</summary>
+    /// <summary>Receives the next session message, or an empty string if the session was closed.</summary>
     public async Task<string> HearAsync()
     {
         var buffer = new byte[SessionMessages.LengthMax];
@@ -106,7 +110,7 @@ internal sealed class WireWorker : IDisposable
         return _client.SendAsync(request, Cancelled);
     }
 
-    /// <summary>Fetches a ticket's bytes, which must be granted.</summary>
+    /// <summary>Fetches a ticket's source image and asserts that the claim is granted.</summary>
     public async Task<byte[]> ClaimAsync(Ticket ticket)
     {
         using var response = await FetchAsync(ticket);
@@ -114,16 +118,16 @@ internal sealed class WireWorker : IDisposable
         return await response.Content.ReadAsByteArrayAsync(Cancelled);
     }
 
-    /// <summary>Takes a ticket, gives it to a kernel, and is lost.</summary>
+    /// <summary>Claims a ticket, reports that the conversion has started, and then simulates a crash.</summary>
     public async Task DieOfAsync(Ticket ticket)
     {
         await ClaimAsync(ticket);
         await StartedAsync(ticket);
-        // What was said before is heard before the end.
+        // The edge receives the started message before it sees the connection close.
         Die();
     }
 
-    /// <summary>Dies: its session ends without a word.</summary>
+    /// <summary>Simulates a crash by aborting the session without a close handshake.</summary>
     public void Die() => _socket.Abort();
 
     public static byte[] Reply(byte[] image)

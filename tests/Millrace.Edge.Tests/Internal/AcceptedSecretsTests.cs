@@ -1,6 +1,8 @@
 namespace Millrace.Edge.Tests.Internal;
 
-/// <summary>The file of a region's secrets: two are taken while one is replaced, and remarks are none.</summary>
+/// <summary>
+/// Tests the cluster secret file. Two secrets are accepted during rotation, and other lines are ignored.
+/// </summary>
 public sealed class AcceptedSecretsTests
 {
     [Theory]
@@ -10,7 +12,7 @@ public sealed class AcceptedSecretsTests
     [InlineData("the-first-of-the-region\nmade by hand on Monday", "made by hand on Monday", false)]
     [InlineData("the-first-of-the-region\n\nthe-third-of-the-region", "the-third-of-the-region", false)]
     [InlineData("the-first-of-the-region\n\n", "", false)]
-    public void Have_ByWhatTheFileSays_TakesTwoAtMost(string text, string token, bool isTaken)
+    public void Contains_AcceptsAtMostTwoSecrets(string text, string token, bool isTaken)
     {
         using var file = new SecretFile(text);
 
@@ -20,7 +22,7 @@ public sealed class AcceptedSecretsTests
     [Theory]
     [InlineData("")]
     [InlineData("short\nthe-second-of-the-region")]
-    public void Read_WithoutAFirstOne_SaysHowToMakeIt(string text)
+    public void Read_WithoutValidFirstSecret_ExplainsHowToGenerateOne(string text)
     {
         using var file = new SecretFile(text);
 

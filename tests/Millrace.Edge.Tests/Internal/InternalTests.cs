@@ -16,7 +16,7 @@ public sealed class InternalTests
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Any_WithAWrongSecret_Answers401AndTellsTheLogOnce()
+    public async Task Request_WithWrongSecret_Returns401AndLogsOnce()
     {
         await using var edge = await DispatchServer.StartAsync();
         using var stranger = WireWorker.Make(edge, 1, secret: "not the secret of the cluster");
@@ -35,7 +35,7 @@ public sealed class InternalTests
     [Theory]
     [InlineData(DispatchServer.Secret)]
     [InlineData(DispatchServer.SecondSecret)]
-    public async Task Any_WithEitherSecretOfTheFile_IsLetIn(string secret)
+    public async Task Request_WithEitherSecret_IsAuthorized(string secret)
     {
         await using var edge = await DispatchServer.StartAsync();
         using var worker = WireWorker.Make(edge, 1, secret: secret);
@@ -46,7 +46,7 @@ public sealed class InternalTests
     }
 
     [Fact]
-    public async Task Listeners_Always_AnswerOnlyTheirOwn()
+    public async Task Listeners_ServeOnlyTheirOwnEndpoints()
     {
         await using var edge = await DispatchServer.StartAsync();
         using var worker = await WireWorker.JoinAsync(edge, 1);
@@ -61,7 +61,7 @@ public sealed class InternalTests
     }
 
     [Fact]
-    public async Task Query_OfAWorkerOfALaterRelease_IsPassedOver()
+    public async Task UnknownQuery_FromNewerWorker_IsIgnored()
     {
         await using var edge = await DispatchServer.StartAsync();
         using var worker = await WireWorker.JoinAsync(edge, 1, query: "?later=1");
@@ -81,7 +81,7 @@ public sealed class InternalTests
     }
 
     [Fact]
-    public async Task FetchAndResult_WithoutASession_Answer412()
+    public async Task FetchAndResult_WithoutSession_Return412()
     {
         await using var edge = await DispatchServer.StartAsync();
         using var worker = WireWorker.Make(edge, 1);
@@ -99,7 +99,7 @@ public sealed class InternalTests
     }
 
     [Fact]
-    public async Task Fetch_ByTwoWorkersOfOneName_IsForOneOfThem()
+    public async Task Fetch_ByTwoWorkersWithSameName_IsGrantedToOne()
     {
         await using var edge = await DispatchServer.StartAsync();
         using var first = await WireWorker.JoinAsync(edge, 1, "same");
@@ -127,7 +127,7 @@ public sealed class InternalTests
     [InlineData("garbage that is longer than the sixty-four bytes of the header that should stand there")]
     [InlineData("short image")]
     [InlineData("long image")]
-    public async Task Result_OfGarbage_IsRefusedAndAnotherTries(string kind)
+    public async Task Result_WhenInvalid_IsRejectedAndRetriedOnAnotherWorker(string kind)
     {
         await using var edge = await DispatchServer.StartAsync();
         using var broken = await WireWorker.JoinAsync(edge, 1);
@@ -153,7 +153,7 @@ public sealed class InternalTests
     }
 
     [Fact]
-    public async Task Fetch_ByWhoLimps_IsPutOffWhileOthersAreThere()
+    public async Task Fetch_ByFailingWorker_IsDeferredWhileOthersAreAvailable()
     {
         await using var edge = await DispatchServer.StartAsync();
         using var limping = await WireWorker.JoinAsync(edge, 1);
@@ -177,14 +177,14 @@ public sealed class InternalTests
             (await second.DeliverAsync(ticket)).Dispose();
         }
 
-        // Three failures, perhaps one more chance, then the wait.
+        // After three failures, the worker may get one more attempt and is then told to wait.
         Assert.Equal([HttpStatusCode.OK, HttpStatusCode.OK, HttpStatusCode.OK], statuses[..3]);
         Assert.Contains(HttpStatusCode.TooManyRequests, statuses);
         Assert.All(await Task.WhenAll(posting), answer => Assert.Equal(HttpStatusCode.OK, answer.StatusCode));
     }
 
     [Fact]
-    public async Task Session_OfASilentPeer_EndsByItself()
+    public async Task Session_WhenPeerIgnoresPings_IsClosed()
     {
         await using var edge = await DispatchServer.StartAsync(settings:
             [("Edge:Internal:PingInterval", "00:00:00.100"), ("Edge:Internal:PingTimeout", "00:00:00.300")]);
@@ -204,7 +204,7 @@ public sealed class InternalTests
     }
 
     [Fact]
-    public async Task Session_WithoutAHello_Ends()
+    public async Task Session_WithoutHello_IsClosed()
     {
         await using var edge = await DispatchServer.StartAsync();
         using var worker = WireWorker.Make(edge, 1);
@@ -217,7 +217,7 @@ public sealed class InternalTests
     }
 
     [Fact]
-    public async Task Session_OfTheSameInstance_TakesTheOldOnesPlaceAndItsClaims()
+    public async Task Session_FromSameInstance_ReplacesOldSessionAndKeepsClaims()
     {
         await using var edge = await DispatchServer.StartAsync();
         using var before = await WireWorker.JoinAsync(edge, 1);
@@ -237,7 +237,7 @@ public sealed class InternalTests
     }
 
     [Fact]
-    public async Task Session_ThatIsClosedInOrder_BlamesNoImage()
+    public async Task Session_WhenClosedGracefully_RecordsNoStrike()
     {
         await using var edge = await DispatchServer.StartAsync();
         using var leaving = await WireWorker.JoinAsync(edge, 1);
@@ -257,7 +257,7 @@ public sealed class InternalTests
     }
 
     [Fact]
-    public async Task Edges_OfOneName_AreToldApartByTheirAddress()
+    public async Task Edges_WithSameName_AreDistinguishedByAddress()
     {
         var queue = new MemoryQueue();
         await using var one = await DispatchServer.StartAsync(queue, settings: ("Edge:Dispatch:Name", "same"));
@@ -280,7 +280,7 @@ public sealed class InternalTests
     }
 
     [Fact]
-    public async Task Operator_ListsAndReleases()
+    public async Task Operator_ListsAndReleasesPoisonImages()
     {
         await using var edge = await DispatchServer.StartAsync();
         using var anybody = WireWorker.Make(edge, 1);
@@ -308,7 +308,7 @@ public sealed class InternalTests
     }
 
     [Fact]
-    public async Task Operator_PurgesPictures()
+    public async Task Operator_PurgesCachedImages()
     {
         await using var edge = await DispatchServer.StartAsync();
         using var anybody = WireWorker.Make(edge, 1);
@@ -326,7 +326,7 @@ public sealed class InternalTests
     }
 
     [Fact]
-    public async Task Status_Always_TellsWhatTheEdgeSees()
+    public async Task Status_ReportsWorkersCellsAndOpenConversions()
     {
         await using var edge = await DispatchServer.StartAsync(settings: ("Edge:Dispatch:Name", "edge one"));
         using var worker = await WireWorker.JoinAsync(edge, 1, "w1");
@@ -350,10 +350,10 @@ public sealed class InternalTests
     [InlineData("Edge:Internal:Urls", "nonsense")]
     [InlineData("Edge:Internal:ClientAuthority", "/nonexistent/authority")]
     [InlineData("Edge:Dispatch:QueueTimeout", "00:00:00")]
-    public async Task Options_WhenTheyCannotBe_KeepTheHostFromStarting(string key, string value) =>
+    public async Task Options_WhenInvalid_PreventStartup(string key, string value) =>
         await Assert.ThrowsAsync<OptionsValidationException>(() => DispatchServer.StartAsync(settings: (key, value)));
 
-    // One text frame of a client: its mask of zeros changes nothing.
+    // Builds a client WebSocket text frame. The all-zero mask leaves the payload unchanged.
     private static byte[] Masked(string text)
     {
         var bytes = Encoding.UTF8.GetBytes(text);

@@ -11,7 +11,7 @@ public sealed class MutualTlsTests
     private static readonly DateTimeOffset Until = From.AddYears(100);
 
     [Fact]
-    public async Task Listener_WithAnAuthority_LetsInOnlyWhoHasItsCertificate()
+    public async Task Listener_WithClientAuthority_RequiresCertificateFromThatAuthority()
     {
         using var authority = Authority("the cluster's");
         using var stranger = Authority("another's");
@@ -35,7 +35,7 @@ public sealed class MutualTlsTests
     {
         using var handler = new HttpClientHandler
         {
-            // The test is about the other direction.
+            // This test checks only the client certificate.
             ServerCertificateCustomValidationCallback = HttpClientHandler.DangerousAcceptAnyServerCertificateValidator,
         };
         if (certificate is not null) handler.ClientCertificates.Add(certificate);

@@ -9,13 +9,13 @@ using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Internal;
 
-/// <summary>An edge that promises durable work, and workers that may not have its object store.</summary>
+/// <summary>Tests an edge with durable jobs whose workers may use a different object store.</summary>
 public sealed class WorkerStoreTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Session_OfAWorkerWithAnotherStore_IsToldAndSeenInTheService()
+    public async Task Session_WhenWorkerUsesAnotherStore_IsLoggedAndReported()
     {
         var mine = await MineAsync();
         await using var edge = await DispatchServer.StartAsync(
@@ -30,11 +30,11 @@ public sealed class WorkerStoreTests
 
         Assert.Contains(edge.Log.All, line => line.Text.StartsWith("3047 Worker two", StringComparison.Ordinal));
         Assert.Contains(edge.Log.All, line => line.Text.StartsWith("3046 Worker three", StringComparison.Ordinal));
-        Assert.DoesNotContain(edge.Log.All, line => line.Text.Contains("Worker one has", StringComparison.Ordinal));
+        Assert.DoesNotContain(edge.Log.All, line => line.Text.StartsWith("3046 Worker one", StringComparison.Ordinal));
     }
 
     [Fact]
-    public async Task AJob_ThatNoWorkerHereCouldEnd_IsRefusedAndNotStored()
+    public async Task Submit_WhenNoWorkerUsesEdgesStore_IsRejectedAndNotStored()
     {
         var mine = await MineAsync();
         await using var server = await JobServer.StartAsync(
@@ -57,7 +57,7 @@ public sealed class WorkerStoreTests
         return identity;
     }
 
-    // A worker is welcomed a moment before it counts.
+    // A worker receives the welcome message shortly before the edge registers it.
     private static async Task UntilAsync(DispatchServer edge, string expected)
     {
         var start = TimeProvider.System.GetTimestamp();

@@ -19,14 +19,14 @@ public sealed class IdentitySnapshotFileTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void Read_WhenThereIsNone_IsNothingAndNoFault() =>
+    public void Read_WhenFileIsMissing_ReturnsEmptyResult() =>
         Assert.Equal(new SnapshotFileResult(null, default, ""), _copy.Read());
 
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(2_500)]
-    public async Task Read_WhatWasWritten_IsTheSameTable(int keys)
+    public async Task Read_AfterWrite_ReturnsSameTable(int keys)
     {
         var table = TableOf(keys);
 
@@ -39,7 +39,7 @@ public sealed class IdentitySnapshotFileTests : IDisposable
     }
 
     [Fact]
-    public async Task Read_WhenManagementWasHeardSince_TellsThat()
+    public async Task Read_AfterLastContactIsUpdated_ReturnsNewTime()
     {
         await _copy.WriteAsync(TableOf(3), Heard, Cancel);
 
@@ -49,11 +49,11 @@ public sealed class IdentitySnapshotFileTests : IDisposable
     }
 
     [Fact]
-    public async Task Read_WhereverItIsCutOff_IsRefused()
+    public async Task Read_WhenTruncatedAnywhere_IsRejected()
     {
         await _copy.WriteAsync(TableOf(40), Heard, Cancel);
 
-        // In place: a file that is written again costs a file system more than its bytes, thousands of times.
+        // Truncates in place, because rewriting the file thousands of times is slow.
         for (var length = new FileInfo(_folder.CopyPath).Length - 1; length >= 0; length--)
         {
             Change(file => RandomAccess.SetLength(file, length));
@@ -64,7 +64,7 @@ public sealed class IdentitySnapshotFileTests : IDisposable
     }
 
     [Fact]
-    public async Task Read_WhicheverBitIsFlipped_IsRefused()
+    public async Task Read_WhenAnyByteIsCorrupted_IsRejected()
     {
         await _copy.WriteAsync(TableOf(5), Heard, Cancel);
         var whole = await File.ReadAllBytesAsync(_folder.CopyPath, Cancel);
@@ -80,7 +80,7 @@ public sealed class IdentitySnapshotFileTests : IDisposable
     }
 
     [Fact]
-    public async Task Write_OverAnOlderCopy_LeavesOneFileForItsOwner()
+    public async Task Write_OverExistingFile_ReplacesItWithOwnerOnlyPermissions()
     {
         await _copy.WriteAsync(TableOf(5), Heard, Cancel);
         await _copy.WriteAsync(TableOf(6), Heard, Cancel);
@@ -92,7 +92,7 @@ public sealed class IdentitySnapshotFileTests : IDisposable
     }
 
     [Fact]
-    public async Task Read_WithExtras_HasThemAgain()
+    public async Task Read_WithTenantExtras_RoundTrips()
     {
         var extras = new TenantExtras { SigningPairs = [new("a", "00ff", "ff00")], Hosts = ["img.example.org"] };
         var table = new IdentityTable();
@@ -111,7 +111,7 @@ public sealed class IdentitySnapshotFileTests : IDisposable
         change(file);
     }
 
-    // A plan, a tenant and so many keys.
+    // Creates a table with one plan, one tenant and the given number of keys.
     private static IdentityTable TableOf(int keys)
     {
         var table = new IdentityTable();

@@ -9,7 +9,7 @@ using Millrace.Testing;
 
 namespace Millrace.Identity.Tests.Feed;
 
-/// <summary>The feed's addresses over a real Kestrel, in front of a management in memory.</summary>
+/// <summary>Serves the feed endpoints on Kestrel, backed by an in-memory feed.</summary>
 internal sealed class FeedServer : IAsyncDisposable
 {
     public const string Secret = "a-secret-of-the-whole-cluster";
@@ -22,10 +22,10 @@ internal sealed class FeedServer : IAsyncDisposable
 
     public string Address => _app.Urls.Single();
 
-    /// <summary>After how many bytes a snapshot is cut off; null: never.</summary>
+    /// <summary>The number of bytes after which a snapshot response is aborted, or null to send all of it.</summary>
     public int? CutsAfter { get; set; }
 
-    /// <summary>Whether it takes calls and never answers.</summary>
+    /// <summary>Whether the server accepts requests but never responds.</summary>
     public bool IsSilent { get; set; }
 
     public int Calls { get; private set; }
@@ -42,7 +42,7 @@ internal sealed class FeedServer : IAsyncDisposable
         return server;
     }
 
-    /// <summary>A client of some addresses, in this order.</summary>
+    /// <summary>Creates a feed client that tries the given addresses in order.</summary>
     public static HttpIdentityFeed Client(TemporaryFolder folder, params string[] addresses)
     {
         var file = Path.Combine(folder.Path, "secret");

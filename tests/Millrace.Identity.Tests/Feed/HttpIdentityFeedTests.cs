@@ -18,7 +18,7 @@ public sealed class HttpIdentityFeedTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task Snapshot_OfSeveralPages_IsWhole()
+    public async Task Snapshot_WithSeveralPages_IsComplete()
     {
         await using var server = await FeedServer.StartAsync(Filled(25));
         server.Feed.PageEntries = 10;
@@ -31,7 +31,7 @@ public sealed class HttpIdentityFeedTests : IDisposable
     }
 
     [Fact]
-    public async Task Changes_Keys_AndDigest_AreManagements()
+    public async Task ChangesKeysAndDigest_MatchServer()
     {
         await using var server = await FeedServer.StartAsync(Filled(3));
         using var feed = FeedServer.Client(_folder, server.Address);
@@ -48,13 +48,13 @@ public sealed class HttpIdentityFeedTests : IDisposable
     }
 
     [Fact]
-    public async Task Changes_WhileNothingChanges_WaitsAndIsToldAtOnce()
+    public async Task Changes_WhenNothingChanged_WaitsForNextChange()
     {
         await using var server = await FeedServer.StartAsync(Filled(1));
         using var feed = FeedServer.Client(_folder, server.Address);
 
         var waiting = feed.GetChangesAsync(Edge, 3, TimeSpan.FromSeconds(25), Cancel).AsTask();
-        await Wait.UntilAsync(() => server.Feed.ChangeCalls == 1, "it waits");
+        await Wait.UntilAsync(() => server.Feed.ChangeCalls == 1, "the request reaches the server");
         Assert.False(waiting.IsCompleted);
         server.Feed.Put(Accounts.Key(7, "t"));
 
@@ -62,7 +62,7 @@ public sealed class HttpIdentityFeedTests : IDisposable
     }
 
     [Fact]
-    public async Task Snapshot_CutAnywhere_Throws()
+    public async Task Snapshot_WhenTruncatedAnywhere_Throws()
     {
         await using var server = await FeedServer.StartAsync(Filled(30));
         server.Feed.PageEntries = 10;
@@ -77,7 +77,7 @@ public sealed class HttpIdentityFeedTests : IDisposable
     }
 
     [Fact]
-    public async Task Ask_WhenTheFirstIsGone_TheNextAnswers()
+    public async Task Request_WhenFirstAddressIsDown_UsesNext()
     {
         await using var server = await FeedServer.StartAsync(Filled(1));
         using var feed = FeedServer.Client(_folder, DeadAddress(), server.Address);
@@ -87,7 +87,7 @@ public sealed class HttpIdentityFeedTests : IDisposable
     }
 
     [Fact]
-    public async Task Ask_WhenTheFirstIsSilent_TheNextAnswersAndIsAskedFirstFromThenOn()
+    public async Task Request_WhenFirstAddressHangs_UsesAndThenPrefersNext()
     {
         await using var silent = await FeedServer.StartAsync();
         silent.IsSilent = true;
@@ -101,7 +101,7 @@ public sealed class HttpIdentityFeedTests : IDisposable
     }
 
     [Fact]
-    public async Task Ask_WhenAllAreGone_Throws()
+    public async Task Request_WhenAllAddressesAreDown_Throws()
     {
         using var feed = FeedServer.Client(_folder, DeadAddress(), DeadAddress());
 
@@ -109,7 +109,7 @@ public sealed class HttpIdentityFeedTests : IDisposable
     }
 
     [Fact]
-    public async Task Ask_WithAnotherSecret_SaysSoWithoutIt()
+    public async Task Request_WithWrongSecret_Reports401WithoutSecret()
     {
         await using var server = await FeedServer.StartAsync(Filled(1));
         using var feed = FeedServer.Client(_folder, server.Address);
@@ -130,7 +130,7 @@ public sealed class HttpIdentityFeedTests : IDisposable
     }
 
     [Fact]
-    public async Task Ask_WhenTheCallerGivesUp_IsCancelled()
+    public async Task Request_WhenCallerCancels_IsCanceled()
     {
         await using var server = await FeedServer.StartAsync(Filled(1));
         server.IsSilent = true;

@@ -5,12 +5,12 @@ namespace Millrace.Identity.Tests.Following;
 public sealed class EdgeDeregistrationTests
 {
     [Fact]
-    public async Task Stop_Always_TellsManagementOnceNobodyFollowsAnyMore()
+    public async Task Stop_DeregistersFromManagement()
     {
         var feed = new MemoryFeed();
         feed.Put(Accounts.Plan);
         var follower = await Follower.StartAsync(feed);
-        await Wait.UntilAsync(() => follower.Known.Table is not null && feed.ChangeCalls > 1, "it followed");
+        await Wait.UntilAsync(() => follower.Known.Table is not null && feed.ChangeCalls > 1, "replication is running");
         Assert.Empty(feed.Left);
 
         await follower.DisposeAsync();
@@ -19,7 +19,7 @@ public sealed class EdgeDeregistrationTests
     }
 
     [Fact]
-    public async Task Stop_WhileManagementIsAway_EndsAllTheSame()
+    public async Task Stop_WhileManagementIsDown_StillCompletes()
     {
         var feed = new MemoryFeed();
         var follower = await Follower.StartAsync(feed);

@@ -14,7 +14,7 @@ public sealed class FeedBackoffTests
         _backoff = new FeedBackoff(new Jitter(new Random(1)), Options.Create(new IdentityOptions()), _time);
 
     [Fact]
-    public void Failed_AgainAndAgain_WaitsLongerUpToALimitAndNeverAlike()
+    public void RecordFailure_WhenRepeated_BacksOffWithJitterUpToLimit()
     {
         var waits = Enumerable.Range(0, 50).Select(_ => _backoff.RecordFailure()).ToList();
 
@@ -24,7 +24,7 @@ public sealed class FeedBackoffTests
     }
 
     [Fact]
-    public void MaySnapshot_AfterFailuresOnly_IsTrue()
+    public void IsSnapshotAllowed_AfterOnlyFailures_IsTrue()
     {
         for (var i = 0; i < 50; i++) _backoff.RecordFailure();
 
@@ -32,7 +32,7 @@ public sealed class FeedBackoffTests
     }
 
     [Fact]
-    public void UntilSnapshot_WhileDigestsDoNotMatch_DoublesUpToTenMinutes()
+    public void GetSnapshotDelay_WhileDigestsMismatch_DoublesUpToTenMinutes()
     {
         var waits = new List<double>();
         for (var i = 0; i < 12; i++)

@@ -16,7 +16,7 @@ public sealed class IdentityFollowerTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task Start_WithManagement_KnowsAllByASnapshotAndThenChanges()
+    public async Task Start_WithManagement_LoadsSnapshotThenAppliesChanges()
     {
         await using var follower = await Follower.StartAsync(_feed);
         await follower.UntilAsync(1, KeyStatus.Live);
@@ -33,11 +33,11 @@ public sealed class IdentityFollowerTests : IDisposable
     }
 
     [Fact]
-    public async Task Start_WithoutManagementAndCopy_KnowsNothingUntilManagementIsThere()
+    public async Task Start_WithoutManagementOrSnapshotFile_HasNoDataUntilManagementIsUp()
     {
         _feed.IsDown = true;
         await using var follower = await Follower.StartAsync(_feed);
-        await Wait.UntilAsync(() => _feed.ChangeCalls == 0, "there is nothing to change");
+        await Wait.UntilAsync(() => _feed.ChangeCalls == 0, "no changes have been requested");
         Assert.Equal(IdentityFreshness.Unknown, follower.Known.Freshness);
 
         _feed.IsDown = false;
@@ -51,11 +51,11 @@ public sealed class IdentityFollowerTests : IDisposable
     {
         await using var follower = await Follower.StartAsync(_feed);
         await follower.UntilAsync(1, KeyStatus.Live);
-        _feed.Bug = new InvalidOperationException("no feed should");
+        _feed.Bug = new InvalidOperationException("Injected fault.");
         _feed.Put(Accounts.Key(2, "t"));
         var calls = _feed.ChangeCalls;
 
-        await Wait.UntilAsync(() => follower.IsEnding || _feed.ChangeCalls > calls + 2, "it asks again");
+        await Wait.UntilAsync(() => follower.IsEnding || _feed.ChangeCalls > calls + 2, "the follower retries");
 
         Assert.False(follower.IsEnding);
         Assert.Equal(KeyStatus.Live, follower.Standing(1));
@@ -64,7 +64,7 @@ public sealed class IdentityFollowerTests : IDisposable
     }
 
     [Fact]
-    public async Task Start_WithoutManagementButACopy_KnowsWhatTheCopyHas()
+    public async Task Start_WithoutManagement_LoadsSnapshotFile()
     {
         await using (var first = await Follower.StartAsync(_feed, null, Folder))
         {
@@ -83,7 +83,7 @@ public sealed class IdentityFollowerTests : IDisposable
     }
 
     [Fact]
-    public async Task Start_WithACopyThatIsBroken_FetchesAllAnewAndWritesItAgain()
+    public async Task Start_WithCorruptSnapshotFile_FetchesSnapshotAndRewritesFile()
     {
         await using (var first = await Follower.StartAsync(_feed, null, Folder))
         {
@@ -105,7 +105,7 @@ public sealed class IdentityFollowerTests : IDisposable
     }
 
     [Fact]
-    public async Task Follow_WhenASnapshotBreaksOff_KeepsWhatIsKnownAndReadsItAgain()
+    public async Task Follow_WhenSnapshotIsInterrupted_KeepsCachedDataAndRetries()
     {
         await using var follower = await Follower.StartAsync(_feed);
         await follower.UntilAsync(1, KeyStatus.Live);
@@ -113,7 +113,7 @@ public sealed class IdentityFollowerTests : IDisposable
         var before = _feed.Snapshots;
 
         _feed.ForgottenBelow = long.MaxValue;
-        await Wait.UntilAsync(() => _feed.Snapshots > before, "a snapshot was tried");
+        await Wait.UntilAsync(() => _feed.Snapshots > before, "a snapshot is requested");
         Assert.Equal(KeyStatus.Live, follower.Standing(1));
 
         (_feed.BreaksAfter, _feed.ForgottenBelow) = (null, 0);
@@ -122,7 +122,7 @@ public sealed class IdentityFollowerTests : IDisposable
     }
 
     [Fact]
-    public async Task Follow_WhenAHundredThousandChangeAtOnce_HasThemAll()
+    public async Task Follow_WithHundredThousandChanges_AppliesAll()
     {
         await using var follower = await Follower.StartAsync(_feed);
         await follower.UntilAsync(1, KeyStatus.Live);
@@ -130,18 +130,18 @@ public sealed class IdentityFollowerTests : IDisposable
         _feed.Put(Enumerable.Range(2, 100_000).Select(key => Accounts.Key(key, "t")));
 
         await follower.UntilAsync(100_001, KeyStatus.Live);
-        await Wait.UntilAsync(() => follower.Known.Table!.AppliedRevision == _feed.Revision, "all pages came");
+        await Wait.UntilAsync(() => follower.Known.Table!.AppliedRevision == _feed.Revision, "all pages are applied");
         Assert.Equal(100_003, follower.Known.Table!.Count);
         Assert.Equal(1, _feed.Snapshots);
     }
 
     [Fact]
-    public async Task Follow_WhenTheDigestIsAnother_ReadsASnapshot()
+    public async Task Follow_WhenDigestDiffers_LoadsSnapshot()
     {
         await using var follower = await Follower.StartAsync(_feed);
         await follower.UntilAsync(1, KeyStatus.Live);
 
-        // A key that no change tells of, as after a fault of either side.
+        // Adds a key without a change entry, as a fault on either side could.
         _feed.Corrupt(Accounts.Key(5, "t"));
 
         await follower.UntilAsync(5, KeyStatus.Live);
@@ -149,7 +149,7 @@ public sealed class IdentityFollowerTests : IDisposable
     }
 
     [Fact]
-    public async Task Follow_WhenManagementIsSetBack_KnowsWhatItHas()
+    public async Task Follow_WhenManagementIsRolledBack_DiscardsOldTable()
     {
         await using var follower = await Follower.StartAsync(_feed);
         await follower.UntilAsync(1, KeyStatus.Live);
@@ -157,13 +157,13 @@ public sealed class IdentityFollowerTests : IDisposable
         _feed.Lose();
         _feed.Put(Accounts.Plan, Accounts.Key(9, "t"));
 
-        await Wait.UntilAsync(() => follower.Standing(1) == KeyStatus.Absent, "the old table is gone");
+        await Wait.UntilAsync(() => follower.Standing(1) == KeyStatus.Absent, "the old table is replaced");
     }
 
     [Theory]
     [InlineData("0.5", false)]
     [InlineData("0", true)]
-    public async Task Follow_WhenManagementLacksMostOfWhatIsKnown_BelievesItOnlyWhenTold(string share, bool believes)
+    public async Task Follow_WhenSnapshotIsMuchSmaller_AcceptsItOnlyIfConfigured(string share, bool believes)
     {
         _feed.Put(Enumerable.Range(2, 100).Select(key => Accounts.Key(key, "t")));
         await using var follower = await Follower.StartAsync(_feed, null, ("Identity:SnapshotShareMin", share));
@@ -173,14 +173,14 @@ public sealed class IdentityFollowerTests : IDisposable
         _feed.Lose();
         _feed.Put(Accounts.Plan, Accounts.Tenant("t"), Accounts.Key(1000, "t"));
         await Wait.UntilAsync(
-            () => _feed.Snapshots > before + 1 || follower.Known.Table!.Count < 10, "it was read");
+            () => _feed.Snapshots > before + 1 || follower.Known.Table!.Count < 10, "the snapshot is read");
 
         Assert.Equal(believes ? KeyStatus.Absent : KeyStatus.Live, follower.Standing(101));
         Assert.Equal(believes ? KeyStatus.Live : KeyStatus.Absent, follower.Standing(1000));
     }
 
     [Fact]
-    public async Task Follow_WhileManagementIsNotBelieved_CountsItAsUnheardAndReadsItEverMoreRarely()
+    public async Task Follow_WhileSnapshotsAreRejected_AgesDataAndBacksOff()
     {
         _feed.Put(Enumerable.Range(2, 100).Select(key => Accounts.Key(key, "t")));
         await using var follower = await Follower.StartAsync(_feed, null, ("Identity:Wait", "00:00:00.050"));
@@ -188,22 +188,22 @@ public sealed class IdentityFollowerTests : IDisposable
         var before = _feed.Snapshots;
 
         _feed.Lose();
-        await Wait.UntilAsync(() => follower.Known.Age > TimeSpan.FromSeconds(4), "it is unheard for a while");
+        await Wait.UntilAsync(() => follower.Known.Age > TimeSpan.FromSeconds(4), "the data is four seconds old");
 
         Assert.InRange(_feed.Snapshots - before, 1, 8);
         Assert.Equal(KeyStatus.Live, follower.Standing(101));
     }
 
     [Fact]
-    public async Task Follow_WhileSnapshotsBreakOff_FollowsChangesOn()
+    public async Task Follow_WhileSnapshotsFail_KeepsApplyingChanges()
     {
         await using var follower = await Follower.StartAsync(_feed);
         await follower.UntilAsync(1, KeyStatus.Live);
         _feed.BreaksAfter = 0;
         var before = _feed.Snapshots;
-        // No change tells of it: the digests differ, and a snapshot is wanted.
+        // Adds a key without a change entry, so that the digests differ and a snapshot is needed.
         _feed.Corrupt(Accounts.Key(5, "t"));
-        await Wait.UntilAsync(() => _feed.Snapshots > before, "a snapshot was tried");
+        await Wait.UntilAsync(() => _feed.Snapshots > before, "a snapshot is requested");
 
         _feed.Put(Accounts.Key(2, "t"));
 
@@ -212,14 +212,14 @@ public sealed class IdentityFollowerTests : IDisposable
     }
 
     [Fact]
-    public async Task Follow_WhenManagementThatWasNotBelievedIsMended_FollowsItOn()
+    public async Task Follow_WhenManagementIsRepairedAfterRejectedSnapshot_Resumes()
     {
         _feed.Put(Enumerable.Range(2, 100).Select(key => Accounts.Key(key, "t")));
         await using var follower = await Follower.StartAsync(_feed);
         await follower.UntilAsync(101, KeyStatus.Live);
         var before = _feed.Snapshots;
         _feed.Lose();
-        await Wait.UntilAsync(() => _feed.Snapshots > before + 1, "it was read");
+        await Wait.UntilAsync(() => _feed.Snapshots > before + 1, "the snapshot is read");
 
         _feed.Put(Accounts.Plan, Accounts.Tenant("t"));
         _feed.Put(Enumerable.Range(1, 200).Select(key => Accounts.Key(key, "t")));
@@ -228,27 +228,27 @@ public sealed class IdentityFollowerTests : IDisposable
     }
 
     [Fact]
-    public async Task Follow_WhenManyWereRemoved_BeginsAnewWithoutThem()
+    public async Task Follow_WithTooManyTombstones_LoadsNewSnapshot()
     {
         await using var follower = await Follower.StartAsync(_feed, null, ("Identity:RemovedMax", "10"));
         await follower.UntilAsync(1, KeyStatus.Live);
 
         _feed.Put(Enumerable.Range(10, 20).Select(key => Accounts.Key(key, "t") with { IsRemoved = true }));
 
-        await Wait.UntilAsync(() => _feed.Snapshots >= 2, "a snapshot was read");
-        await Wait.UntilAsync(() => follower.Known.Table!.TombstoneCount == 0, "none is remembered");
+        await Wait.UntilAsync(() => _feed.Snapshots >= 2, "a second snapshot is read");
+        await Wait.UntilAsync(() => follower.Known.Table!.TombstoneCount == 0, "no tombstones remain");
         Assert.Equal(KeyStatus.Live, follower.Standing(1));
     }
 
     [Fact]
-    public async Task Follow_WhenManagementGoesAndComes_ServesWhatIsKnown()
+    public async Task Follow_DuringManagementOutage_ServesCachedData()
     {
         await using var follower = await Follower.StartAsync(_feed, null, ("Identity:Wait", "00:00:00.050"));
         await follower.UntilAsync(1, KeyStatus.Live);
 
         _feed.IsDown = true;
         var calls = _feed.ChangeCalls;
-        await Wait.UntilAsync(() => _feed.ChangeCalls > calls + 3, "it was tried again");
+        await Wait.UntilAsync(() => _feed.ChangeCalls > calls + 3, "the follower retries");
         Assert.Equal(KeyStatus.Live, follower.Standing(1));
 
         _feed.IsDown = false;
@@ -257,7 +257,7 @@ public sealed class IdentityFollowerTests : IDisposable
     }
 
     [Fact]
-    public async Task Start_WhenTheClockWasSetBack_IsNotYoungerThanNew()
+    public async Task Start_WhenClockWasSetBack_HasNonNegativeAge()
     {
         await using (var first = await Follower.StartAsync(_feed, null, Folder))
         {
@@ -273,7 +273,7 @@ public sealed class IdentityFollowerTests : IDisposable
     }
 
     [Fact]
-    public async Task Start_LongAfterTheLastWord_FailsClosedWhereThatIsAsked()
+    public async Task Start_BeyondMaxStaleness_FailsClosed()
     {
         await using (var first = await Follower.StartAsync(_feed, null, Folder))
         {
@@ -288,11 +288,11 @@ public sealed class IdentityFollowerTests : IDisposable
         Assert.Equal(IdentityFreshness.TooOld, follower.Known.Freshness);
 
         _feed.IsDown = false;
-        await Wait.UntilAsync(() => follower.Known.Freshness == IdentityFreshness.Fresh, "management was heard");
+        await Wait.UntilAsync(() => follower.Known.Freshness == IdentityFreshness.Fresh, "the data is fresh");
     }
 
     [Fact]
-    public async Task Age_WhenTheClockSteps_DoesNot()
+    public async Task Age_WhenWallClockJumps_IsUnaffected()
     {
         var time = new ShiftedTime();
         await using var follower = await Follower.StartAsync(_feed, time);

@@ -8,7 +8,7 @@ namespace Millrace.Identity.Tests.Following;
 public sealed class IdentityMetricsTests
 {
     [Fact]
-    public void Snapshots_OfEveryCause_BeginAtZero()
+    public void SnapshotCounter_StartsAtZeroForEveryCause()
     {
         using var services = new ServiceCollection().AddMetrics().BuildServiceProvider();
         var factory = services.GetRequiredService<IMeterFactory>();

@@ -15,7 +15,7 @@ public sealed class KeyLookupTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Ask_ForAKeyThatIsTooNew_FindsIt()
+    public async Task LookUp_KeyNotYetReplicated_FindsKey()
     {
         await using var follower = await FollowerAsync();
         _feed.TellsChanges = false;
@@ -27,7 +27,7 @@ public sealed class KeyLookupTests
     }
 
     [Fact]
-    public async Task Ask_ByManyAtOnce_AsksOnce()
+    public async Task LookUp_WhenConcurrent_SendsOneRequest()
     {
         await using var follower = await FollowerAsync();
         var gate = new TaskCompletionSource();
@@ -42,7 +42,7 @@ public sealed class KeyLookupTests
     }
 
     [Fact]
-    public async Task Ask_AgainForAnUnknownKey_IsRemembered()
+    public async Task LookUp_UnknownKey_CachesNegativeResult()
     {
         await using var follower = await FollowerAsync(("Identity:UnknownKeep", "00:05:00"));
 
@@ -53,7 +53,7 @@ public sealed class KeyLookupTests
     }
 
     [Fact]
-    public async Task Ask_WhenManagementIsSilent_EndsAndFailsForNobody()
+    public async Task LookUp_WhenManagementHangs_TimesOutWithoutThrowing()
     {
         await using var follower = await FollowerAsync(("Identity:AskTimeout", "00:00:00.020"));
         _feed.FindGate = new TaskCompletionSource().Task;
@@ -64,7 +64,7 @@ public sealed class KeyLookupTests
     }
 
     [Fact]
-    public async Task Ask_WhenManagementIsAway_EndsAndFailsForNobody()
+    public async Task LookUp_WhenManagementIsDown_DoesNotThrow()
     {
         await using var follower = await FollowerAsync();
         _feed.IsDown = true;
@@ -75,7 +75,7 @@ public sealed class KeyLookupTests
     }
 
     [Fact]
-    public async Task Ask_ForManyUnknownKeys_AsksForFew()
+    public async Task LookUp_ManyUnknownKeys_IsRateLimited()
     {
         await using var follower = await FollowerAsync(
             ("Identity:AsksPerSecond", "0.1"), ("Identity:AsksAtOnce", "5"));

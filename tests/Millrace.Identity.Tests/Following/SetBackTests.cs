@@ -4,8 +4,8 @@ using Millrace.Testing;
 namespace Millrace.Identity.Tests.Following;
 
 /// <summary>
-/// What is known after management changed while it was read, or has another history than it had. Digests are compared
-/// too rarely here to repair anything.
+/// Tests replication when data changes during a snapshot or the management database is restored from a backup. The
+/// digest interval is too long for a digest check to repair anything in these tests.
 /// </summary>
 public sealed class SetBackTests : IDisposable
 {
@@ -21,7 +21,7 @@ public sealed class SetBackTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task Snapshot_WhenAKeyIsRevokedAfterItsPageWasRead_EndsWithoutTheKey()
+    public async Task Snapshot_WhenKeyIsRevokedAfterItsPageWasRead_AppliesRevocation()
     {
         _feed.PageEntries = 1;
         _feed.AfterPage = page =>
@@ -40,7 +40,7 @@ public sealed class SetBackTests : IDisposable
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(6)]
-    public async Task Follow_WhenABackupWasPlayedBack_KnowsWhatItHasHoweverFarItIs(int changes)
+    public async Task Follow_AfterRestore_LoadsRestoredDataAtAnyRevision(int changes)
     {
         await using var follower = await Follower.StartAsync(_feed, null, NoDigests);
         await follower.UntilAsync(1, KeyStatus.Live);
@@ -54,9 +54,9 @@ public sealed class SetBackTests : IDisposable
     [Theory]
     [InlineData("3-a")]
     [InlineData(null)]
-    public async Task Start_WithACopyFromBeforeABackupWasPlayedBack_KnowsWhatTheBackupHas(string? history)
+    public async Task Start_WithSnapshotFileFromBeforeRestore_LoadsRestoredData(string? history)
     {
-        // Without a history it is a copy of the first release.
+        // A snapshot file without a history marker is one written by the first release.
         _feed.History = history;
         await using (var first = await Follower.StartAsync(_feed, null, Folder, NoDigests))
         {
@@ -71,7 +71,7 @@ public sealed class SetBackTests : IDisposable
     }
 
     [Fact]
-    public async Task Follow_AfterAKeyWasAskedForThatABackupLacks_DoesNotKnowIt()
+    public async Task Follow_WhenRestoreLacksLookedUpKey_RemovesKey()
     {
         _feed.TellsChanges = false;
         await using var follower = await Follower.StartAsync(_feed, null, NoDigests);
@@ -80,7 +80,7 @@ public sealed class SetBackTests : IDisposable
         await follower.Inquiry.LookUpAsync(Accounts.Hash(2), TestContext.Current.CancellationToken);
         Assert.Equal(KeyStatus.Live, follower.Standing(2));
 
-        // As far as the follower has followed, and so a part of the same history.
+        // The backup ends at the follower's last replicated revision, so it belongs to the same history.
         _feed.Lose();
         _feed.Put(Accounts.Plan, Accounts.Tenant("t"), Accounts.Key(1, "t"), Accounts.Key(7, "t"));
         _feed.TellsChanges = true;
@@ -89,7 +89,7 @@ public sealed class SetBackTests : IDisposable
         Assert.Equal(KeyStatus.Live, follower.Standing(1));
     }
 
-    // Another history, of three changes and so many more; there were four before.
+    // Simulates a restore with a new history of three changes plus the given number. The old history had four.
     private void PlayBack(int changes)
     {
         _feed.IsDown = true;

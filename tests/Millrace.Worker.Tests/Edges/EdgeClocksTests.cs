@@ -15,7 +15,7 @@ public sealed class EdgeClocksTests
     private static Ticket Ticket { get; } = LinkedWorker.Ticket(Edge);
 
     [Fact]
-    public void Left_OfAnEdgeNeverHeard_IsUnknown()
+    public void GetRemainingTime_ForUnknownEdge_IsNull()
     {
         Assert.Null(_clocks.GetRemainingTime(Ticket));
     }
@@ -23,7 +23,7 @@ public sealed class EdgeClocksTests
     [Theory]
     [InlineData(-60)]
     [InlineData(60)]
-    public void Left_WhateverThisClockShows_GoesByTheEdges(int seconds)
+    public void GetRemainingTime_UsesEdgesClockInsteadOfLocalClock(int seconds)
     {
         _time.SetUtcNow(Ticket.Deadline.AddSeconds(seconds));
         _clocks.Update(Edge, Ticket.Deadline.AddSeconds(-5));
@@ -34,7 +34,7 @@ public sealed class EdgeClocksTests
     }
 
     [Fact]
-    public void Left_LongAfterTheEdgeWasHeard_IsUnknown()
+    public void GetRemainingTime_AfterMaxAge_IsNull()
     {
         _clocks.Update(Edge, Ticket.Deadline.AddSeconds(1));
         Assert.True(_clocks.GetRemainingTime(Ticket) < TimeSpan.Zero);
@@ -45,7 +45,7 @@ public sealed class EdgeClocksTests
     }
 
     [Fact]
-    public void Left_OfAnEdgeWhoseSessionHasEnded_IsUnknown()
+    public void GetRemainingTime_AfterSessionEnds_IsNull()
     {
         _clocks.Update(Edge, Ticket.Deadline.AddHours(1));
 
@@ -55,7 +55,7 @@ public sealed class EdgeClocksTests
     }
 
     [Fact]
-    public void Heard_OfManyEdges_ForgetsAndLearnsAgain()
+    public void Update_WithManyEdges_StillTracksNewEdge()
     {
         for (var edge = 0; edge < 5000; edge++) _clocks.Update($"http://edge-{edge}", Ticket.Deadline);
 

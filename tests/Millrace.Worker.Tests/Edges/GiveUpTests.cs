@@ -3,7 +3,9 @@ using Millrace.Core.WorkerProtocol;
 
 namespace Millrace.Worker.Tests.Edges;
 
-/// <summary>An edge that does not hear a give-up would take the worker for busy until the caller's end.</summary>
+/// <summary>
+/// Tests releasing a claim. If the edge misses the release, it treats the claim as held until the request times out.
+/// </summary>
 public sealed class GiveUpTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
@@ -13,7 +15,7 @@ public sealed class GiveUpTests
     [Theory]
     [InlineData(null)]
     [InlineData(StatusCodes.Status503ServiceUnavailable)]
-    public async Task GiveUp_ThatTheEdgeDoesNotTake_IsSaidInTheSession(int? status)
+    public async Task ReleaseClaim_WhenHttpRequestFails_IsSentInSession(int? status)
     {
         await using var edge = await WireEdge.StartAsync();
         await using var worker = new LinkedWorker();
@@ -28,7 +30,7 @@ public sealed class GiveUpTests
     }
 
     [Fact]
-    public async Task GiveUp_ThatTheEdgeTakes_IsNotSaidTwice()
+    public async Task ReleaseClaim_WhenHttpRequestSucceeds_IsNotSentInSession()
     {
         await using var edge = await WireEdge.StartAsync();
         await using var worker = new LinkedWorker();

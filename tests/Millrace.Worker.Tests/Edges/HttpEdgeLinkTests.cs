@@ -8,7 +8,7 @@ using Millrace.Worker.Leases;
 
 namespace Millrace.Worker.Tests.Edges;
 
-/// <summary>The link over real sockets, against a server that answers as each test says.</summary>
+/// <summary>Tests the HTTP edge link over real sockets, against a fake edge that each test configures.</summary>
 public sealed class HttpEdgeLinkTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
@@ -17,7 +17,7 @@ public sealed class HttpEdgeLinkTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Fetch_WhenGranted_HasSourceWatermarkAndTime()
+    public async Task Fetch_WhenGranted_ReturnsSourceWatermarkAndRemainingTime()
     {
         await using var edge = await WireEdge.StartAsync();
         await using var worker = new LinkedWorker();
@@ -43,7 +43,7 @@ public sealed class HttpEdgeLinkTests
     [InlineData(StatusCodes.Status410Gone, ClaimStatus.Gone)]
     [InlineData(StatusCodes.Status409Conflict, ClaimStatus.Taken)]
     [InlineData(StatusCodes.Status429TooManyRequests, ClaimStatus.Later)]
-    public async Task Fetch_WhenRefused_SaysHow(int status, ClaimStatus answer)
+    public async Task Fetch_WhenDenied_MapsStatusCode(int status, ClaimStatus answer)
     {
         await using var edge = await WireEdge.StartAsync();
         await using var worker = new LinkedWorker();
@@ -57,7 +57,7 @@ public sealed class HttpEdgeLinkTests
     [Theory]
     [InlineData(1, true)]
     [InlineData(2, false)]
-    public async Task Fetch_WhenTheSessionIsUnknown_OpensAnotherOnce(int refusals, bool granted)
+    public async Task Fetch_WhenSessionIsUnknown_ReconnectsOnce(int refusals, bool granted)
     {
         await using var edge = await WireEdge.StartAsync();
         await using var worker = new LinkedWorker();
@@ -73,7 +73,7 @@ public sealed class HttpEdgeLinkTests
     }
 
     [Fact]
-    public async Task Fetch_ManyAtOnce_ShareOneSession()
+    public async Task Fetch_WhenConcurrent_SharesOneSession()
     {
         await using var edge = await WireEdge.StartAsync();
         await using var worker = new LinkedWorker();
@@ -86,7 +86,7 @@ public sealed class HttpEdgeLinkTests
     }
 
     [Fact]
-    public async Task Secret_WhenWrong_IsRefusedAndToldOnceAMinute()
+    public async Task Secret_WhenWrong_FailsAndLogsOncePerMinute()
     {
         await using var edge = await WireEdge.StartAsync();
         await using var worker = new LinkedWorker(secret: "quite-another-secret");
@@ -106,7 +106,7 @@ public sealed class HttpEdgeLinkTests
     [InlineData("short")]
     [InlineData("with spaces in between")]
     [InlineData("")]
-    public async Task Secret_ThatIsNone_KeepsTheWorkerFromStarting(string secret)
+    public async Task Secret_WhenInvalid_PreventsStartup(string secret)
     {
         await using var worker = new LinkedWorker(secret);
 
@@ -114,7 +114,7 @@ public sealed class HttpEdgeLinkTests
     }
 
     [Fact]
-    public async Task Body_WhenCutShort_IsAFailureAndTheClaimIsGivenUp()
+    public async Task Fetch_WhenBodyIsTruncated_ThrowsAndReleasesClaim()
     {
         await using var edge = await WireEdge.StartAsync();
         await using var worker = new LinkedWorker();
@@ -140,7 +140,7 @@ public sealed class HttpEdgeLinkTests
     [InlineData("-1", 10)]
     [InlineData("nonsense", 10)]
     [InlineData("1", 2000)]
-    public async Task Body_WhoseLengthsCannotBe_IsRefused(string source, int total)
+    public async Task Fetch_WithInvalidLengths_Throws(string source, int total)
     {
         await using var edge = await WireEdge.StartAsync();
         await using var worker = new LinkedWorker(bytesMax: 1000);
@@ -157,7 +157,7 @@ public sealed class HttpEdgeLinkTests
     }
 
     [Fact]
-    public async Task Edge_ThatIsSlow_IsGivenUpAfterItsTime()
+    public async Task Fetch_WhenEdgeHangs_TimesOutAndReleasesClaim()
     {
         await using var edge = await WireEdge.StartAsync();
         await using var worker = new LinkedWorker(
@@ -172,7 +172,7 @@ public sealed class HttpEdgeLinkTests
     }
 
     [Fact]
-    public async Task Fetch_WhenCancelled_GivesTheClaimUp()
+    public async Task Fetch_WhenCanceled_ReleasesClaim()
     {
         await using var edge = await WireEdge.StartAsync();
         await using var worker = new LinkedWorker();
@@ -190,7 +190,7 @@ public sealed class HttpEdgeLinkTests
     }
 
     [Fact]
-    public async Task Edge_ThatIsGone_RefusesConnections()
+    public async Task Fetch_WhenEdgeIsDown_ReportsConnectionRefused()
     {
         var edge = await WireEdge.StartAsync();
         var ticket = LinkedWorker.Ticket(edge.Address);
@@ -206,7 +206,7 @@ public sealed class HttpEdgeLinkTests
     [InlineData("here")]
     [InlineData("ftp://127.0.0.1/")]
     [InlineData("/etc/passwd")]
-    public async Task Source_ThatIsNoAddress_IsGone(string source)
+    public async Task Fetch_WithInvalidEdgeAddress_ReturnsGone(string source)
     {
         await using var worker = new LinkedWorker();
 
@@ -216,7 +216,7 @@ public sealed class HttpEdgeLinkTests
     }
 
     [Fact]
-    public async Task Edges_MoreThanMayBe_AreRefusedUntilOneIsLost()
+    public async Task Fetch_BeyondEdgeLimit_FailsUntilSessionEnds()
     {
         await using var first = await WireEdge.StartAsync();
         await using var second = await WireEdge.StartAsync();
@@ -244,7 +244,7 @@ public sealed class HttpEdgeLinkTests
     [Theory]
     [InlineData(StatusCodes.Status204NoContent, true)]
     [InlineData(StatusCodes.Status410Gone, false)]
-    public async Task Deliver_OfAnImage_IsAKernelsReply(int status, bool taken)
+    public async Task Deliver_Image_SendsKernelReplyFrame(int status, bool taken)
     {
         await using var edge = await WireEdge.StartAsync();
         await using var worker = new LinkedWorker();
@@ -265,21 +265,21 @@ public sealed class HttpEdgeLinkTests
     }
 
     [Fact]
-    public async Task Deliver_OfAFailure_HasItsReason()
+    public async Task Deliver_Failure_IncludesReason()
     {
         await using var edge = await WireEdge.StartAsync();
         await using var worker = new LinkedWorker();
-        var outcome = ConversionOutcome.From(ConversionFailure.Damaged, "It ends early.");
+        var outcome = ConversionOutcome.From(ConversionFailure.Damaged, "The image is truncated.");
 
         Assert.True(await worker.Link.DeliverAsync(LinkedWorker.Ticket(edge.Address), outcome, Cancel));
 
         var body = Assert.Single(edge.Results).Body;
         Assert.Equal((int)ConversionFailure.Damaged, KernelReplyHeader.Read(body, 1000)?.Failure);
-        Assert.Equal("It ends early.", Encoding.UTF8.GetString(body.AsSpan(KernelFrames.ReplyHeaderBytes)));
+        Assert.Equal("The image is truncated.", Encoding.UTF8.GetString(body.AsSpan(KernelFrames.ReplyHeaderBytes)));
     }
 
     [Fact]
-    public async Task Started_IsHeardInTheSession()
+    public async Task NotifyStarted_IsSentInSession()
     {
         await using var edge = await WireEdge.StartAsync();
         await using var worker = new LinkedWorker();
@@ -293,7 +293,7 @@ public sealed class HttpEdgeLinkTests
     }
 
     [Fact]
-    public async Task Session_WhenTheEdgeDropsIt_IsOpenedAgainWithTheNextTicket()
+    public async Task Session_WhenEdgeDropsIt_ReopensForNextTicket()
     {
         await using var edge = await WireEdge.StartAsync();
         await using var worker = new LinkedWorker();
@@ -304,7 +304,7 @@ public sealed class HttpEdgeLinkTests
 
         edge.Drop();
         await UntilAsync(() => Task.FromResult(worker.Paces.Slowest < 2));
-        // Its clock was forgotten before its pace.
+        // The edge's clock is removed before its speed report, so no further wait is needed.
         Assert.Null(worker.Clocks.GetRemainingTime(ticket));
         (await worker.Link.FetchAsync(LinkedWorker.Ticket(edge.Address), Cancel)).Dispose();
 
@@ -312,7 +312,7 @@ public sealed class HttpEdgeLinkTests
     }
 
     [Fact]
-    public async Task Session_WhenTheWorkerEnds_IsLostToTheEdge()
+    public async Task Session_WhenWorkerStops_IsClosed()
     {
         await using var edge = await WireEdge.StartAsync();
         await using (var worker = new LinkedWorker())
@@ -324,7 +324,7 @@ public sealed class HttpEdgeLinkTests
     }
 
     [Fact]
-    public async Task Session_WithoutTicketsForLong_IsClosed()
+    public async Task Session_WhenIdle_IsClosed()
     {
         await using var edge = await WireEdge.StartAsync();
         await using var worker = new LinkedWorker(
@@ -335,7 +335,7 @@ public sealed class HttpEdgeLinkTests
     }
 
     [Fact]
-    public async Task Welcome_TeachesTheEdgesClock()
+    public async Task Welcome_SetsEdgeClock()
     {
         await using var edge = await WireEdge.StartAsync();
         await using var worker = new LinkedWorker();
@@ -349,7 +349,7 @@ public sealed class HttpEdgeLinkTests
     }
 
     [Fact]
-    public async Task Certificates_OfBothSides_AreDemanded()
+    public async Task MutualTls_ValidatesBothCertificates()
     {
         using var authority = new TestAuthority();
         using var stranger = new TestAuthority();

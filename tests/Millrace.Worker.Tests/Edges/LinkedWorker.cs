@@ -11,7 +11,7 @@ using Millrace.Worker.Edges;
 
 namespace Millrace.Worker.Tests.Edges;
 
-/// <summary>The composed link of a worker, without kernels.</summary>
+/// <summary>A worker's HTTP edge link and its dependencies, without any kernels.</summary>
 internal sealed class LinkedWorker : IAsyncDisposable
 {
     private readonly string _secretPath = Path.GetTempFileName();
@@ -64,7 +64,7 @@ internal sealed class LinkedWorker : IAsyncDisposable
     }
 }
 
-/// <summary>Keeps what is logged.</summary>
+/// <summary>A logger that records every entry.</summary>
 internal sealed class RecordingLog : ILoggerProvider, ILogger
 {
     public ConcurrentQueue<(int Event, string Text)> Lines { get; } = [];

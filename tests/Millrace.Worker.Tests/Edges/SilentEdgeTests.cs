@@ -6,7 +6,7 @@ using Millrace.Core.WorkerProtocol;
 
 namespace Millrace.Worker.Tests.Edges;
 
-/// <summary>An edge that is alive and says nothing any more.</summary>
+/// <summary>Tests an edge that keeps the connection open but stops responding.</summary>
 public sealed class SilentEdgeTests
 {
     private const string WebSocketKeyword = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
@@ -15,7 +15,7 @@ public sealed class SilentEdgeTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Session_WhosePingsAreNotAnswered_IsEnded()
+    public async Task Session_WhenPingsTimeOut_IsClosed()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
@@ -30,7 +30,7 @@ public sealed class SilentEdgeTests
 
         await WelcomeAsync(session.GetStream());
 
-        // The worker closes the connection, though nothing was closed here.
+        // The worker closes the connection, although the edge has not closed it.
         await UntilClosedAsync(session.GetStream()).WaitAsync(Patience, Cancel);
         Assert.False(fetch.IsCompletedSuccessfully);
         listener.Stop();
@@ -72,15 +72,15 @@ public sealed class SilentEdgeTests
         {
             while (await stream.ReadAsync(buffer, Cancel) > 0)
             {
-                // Pings, which nobody answers.
+                // Discards the pings without replying.
             }
         }
         catch (IOException)
         {
-            // Reset.
+            // A connection reset also counts as closed.
         }
     }
 
-    [System.Diagnostics.CodeAnalysis.SuppressMessage("Security", "CA5350", Justification = "RFC 6455 demands SHA-1.")]
+    [System.Diagnostics.CodeAnalysis.SuppressMessage("Security", "CA5350", Justification = "RFC 6455 requires SHA-1.")]
     private static byte[] Sha1(byte[] bytes) => SHA1.HashData(bytes);
 }

@@ -5,7 +5,7 @@ namespace Millrace.Worker.Tests.Edges;
 public sealed class StoreTellingTests
 {
     [Fact]
-    public async Task Session_OfAWorkerWithoutAnObjectStore_SaysSo()
+    public async Task Session_WhenWorkerHasNoObjectStore_ReportsNone()
     {
         await using var edge = await WireEdge.StartAsync();
         await using var worker = new LinkedWorker(store: StoreIdentity.CreateNone());

@@ -4,7 +4,9 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Millrace.Worker.Tests.Edges;
 
-/// <summary>An authority for one test, with a certificate for an edge on loopback and one for a worker.</summary>
+/// <summary>
+/// A temporary certificate authority that issues one certificate for a loopback edge and one for a worker.
+/// </summary>
 internal sealed class TestAuthority : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("millrace-tls-");

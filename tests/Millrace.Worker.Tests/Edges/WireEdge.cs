@@ -11,7 +11,7 @@ using Millrace.Core.WorkerProtocol;
 
 namespace Millrace.Worker.Tests.Edges;
 
-/// <summary>A real server that speaks the handover's HTTP and answers as a test says.</summary>
+/// <summary>A fake edge that serves the worker protocol over HTTP, with responses configured by the test.</summary>
 internal sealed class WireEdge : IAsyncDisposable
 {
     public const string Secret = "0123456789abcdef";
@@ -45,27 +45,27 @@ internal sealed class WireEdge : IAsyncDisposable
 
     public string Address => _app.Urls.First();
 
-    /// <summary>Answers a fetch; grants three bytes and no watermark unless told otherwise.</summary>
+    /// <summary>Handles a fetch. By default, grants the claim and returns three bytes without a watermark.</summary>
     public Func<HttpContext, Task> OnFetch { get; set; } = context => GrantAsync(context, [1, 2, 3], []);
 
     public int ResultStatus { get; set; } = StatusCodes.Status204NoContent;
 
-    /// <summary>Answers a give-up; null: never.</summary>
+    /// <summary>The status code for a request that releases a claim, or null to never respond.</summary>
     public int? GiveUpStatus { get; set; } = StatusCodes.Status204NoContent;
 
     public ConcurrentQueue<WorkerIdentity> Hellos { get; } = [];
 
     public ConcurrentQueue<(string Path, string? Header, byte[] Body)> Results { get; } = [];
 
-    /// <summary>Messages after the hello.</summary>
+    /// <summary>The session messages received after the hello message.</summary>
     public System.Threading.Channels.Channel<string> Messages { get; } =
         System.Threading.Channels.Channel.CreateUnbounded<string>();
 
-    /// <summary>One for each session that ended.</summary>
+    /// <summary>Receives one item for each session that ends.</summary>
     public System.Threading.Channels.Channel<bool> Losses { get; } =
         System.Threading.Channels.Channel.CreateUnbounded<bool>();
 
-    /// <summary>One for each claim given up.</summary>
+    /// <summary>Receives the request path of each released claim.</summary>
     public System.Threading.Channels.Channel<string> GivenUp { get; } =
         System.Threading.Channels.Channel.CreateUnbounded<string>();
 
@@ -88,7 +88,7 @@ internal sealed class WireEdge : IAsyncDisposable
     public Task TellAsync(string message) => _session!.SendAsync(
         Encoding.UTF8.GetBytes(message), WebSocketMessageType.Text, true, CancellationToken.None);
 
-    /// <summary>Drops the session without a word.</summary>
+    /// <summary>Aborts the session without a close handshake.</summary>
     public void Drop() => _session!.Abort();
 
     public async ValueTask DisposeAsync() => await _app.DisposeAsync();

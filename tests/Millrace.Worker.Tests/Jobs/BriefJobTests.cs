@@ -4,13 +4,13 @@ using Millrace.Worker.Tests.Leases;
 
 namespace Millrace.Worker.Tests.Jobs;
 
-/// <summary>Jobs whose images are so soon done that quick work may wait for them.</summary>
+/// <summary>Tests jobs whose conversions are so short that interactive work can wait for them.</summary>
 public sealed class BriefJobTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Job_OfABriefImage_MayHaveTheLastKernel()
+    public async Task Job_WithShortConversion_MayUseLastKernel()
     {
         await using var worker = await JobWorker.StartAsync();
         var photo = TestFiles.Photo("p16-fossa.jpg");
@@ -18,7 +18,7 @@ public sealed class BriefJobTests
         await worker.ClaimAsync(first, JobClaimant.Worker, 1);
         var (reached, going) = (new TaskCompletionSource(), new TaskCompletionSource());
 
-        // Of its two puts the second counts its start, when it has a place.
+        // The second write of the claim counts the attempt, and happens after the job has acquired a kernel slot.
         var puts = 0;
         worker.Store.OnPut = key =>
         {

@@ -6,11 +6,11 @@ using Millrace.Worker.Tests.Leases;
 
 namespace Millrace.Worker.Tests.Jobs;
 
-/// <summary>Jobs whose time is over before they have a result.</summary>
+/// <summary>Tests jobs that expire before they have a result.</summary>
 public sealed class JobExpiryTests
 {
     [Fact]
-    public async Task Job_ThatExpiredWhileNobodyWorked_EndsAsExpiredAndUnbilled()
+    public async Task Job_WhenExpiredInQueue_IsExpiredAndNotBillable()
     {
         await using var worker = await JobWorker.StartAsync();
         var record = worker.Accept(
@@ -26,7 +26,7 @@ public sealed class JobExpiryTests
     }
 
     [Fact]
-    public async Task Job_ThatExpiredWhileNobodyWorked_IsNoFaultOfOurs()
+    public async Task Job_WhenExpiredInQueue_DoesNotCountAsServiceFailure()
     {
         await using var worker = await JobWorker.StartAsync();
         var record = worker.Accept(TestFiles.Photo("p16-fossa.jpg"), ["width=100"], keep: TimeSpan.FromDays(-1));
@@ -39,9 +39,9 @@ public sealed class JobExpiryTests
         Assert.Equal(new ResponseCounts(Good: 0, Bad: 0, Shed: 1, Unheard: 0), worker.Answers);
     }
 
-    // The kernel hangs until its deadline, which is after the job's time.
+    // The kernel hangs until its deadline, which is after the job expires.
     [Fact]
-    public async Task Job_ThatExpiresWhileAKernelHasIt_EndsAsExpiredAndUnbilled()
+    public async Task Job_WhenExpiredDuringConversion_IsExpiredAndNotBillable()
     {
         await using var worker = await JobWorker.StartAsync(
             pool: RunningWorker.Faulty with { ConversionTimeout = TimeSpan.FromSeconds(2) });

@@ -17,7 +17,7 @@ public sealed class JobHandlerTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Job_OfManyTransforms_HasTheResultsOfTheInteractiveCalls()
+    public async Task Job_WithManyTransforms_MatchesInteractiveResults()
     {
         await using var worker = await JobWorker.StartAsync();
         var record = worker.Accept(Photo, Three);
@@ -39,7 +39,7 @@ public sealed class JobHandlerTests
     }
 
     [Fact]
-    public async Task Job_ThatEnded_IsRecordedFromItsOutcomeHoweverOften()
+    public async Task Job_WhenRedelivered_RecordsIdenticalUsage()
     {
         await using var worker = await JobWorker.StartAsync();
         var record = worker.Accept(Photo, Three);
@@ -53,7 +53,7 @@ public sealed class JobHandlerTests
     }
 
     [Fact]
-    public async Task Job_WhoseUsageCannotBeRecorded_IsGivenBackAndKeepsItsOutcome()
+    public async Task Job_WhenUsageCannotBeRecorded_IsRequeuedAndKeepsOutcome()
     {
         await using var worker = await JobWorker.StartAsync();
         worker.Usage.IsTaking = false;
@@ -67,7 +67,7 @@ public sealed class JobHandlerTests
     }
 
     [Fact]
-    public async Task Job_WithAWatermark_IsMadeWithIt()
+    public async Task Job_WithWatermark_AppliesWatermark()
     {
         await using var worker = await JobWorker.StartAsync();
         var logo = TestFiles.Photo("other/kodak23.png");
@@ -80,7 +80,7 @@ public sealed class JobHandlerTests
     }
 
     [Fact]
-    public async Task Job_OfADamagedImage_FailsAtOnceAsTheInteractiveCallDoes()
+    public async Task Job_WithDamagedImage_FailsLikeInteractiveRequest()
     {
         await using var worker = await JobWorker.StartAsync();
         var cut = BadImage.Named("cut-jpeg");
@@ -92,7 +92,7 @@ public sealed class JobHandlerTests
     }
 
     [Fact]
-    public async Task Job_OfWhichOneTransformCannotBe_HasTheOthersResults()
+    public async Task Job_WhenOneTransformIsImpossible_KeepsOtherResults()
     {
         await using var worker = await JobWorker.StartAsync();
 
@@ -103,7 +103,7 @@ public sealed class JobHandlerTests
     }
 
     [Fact]
-    public async Task Job_OfAPill_CostsTwoDeathsAndNoMore()
+    public async Task Job_WithPoisonImage_CrashesExactlyTwoKernels()
     {
         await using var worker = await JobWorker.StartAsync();
         var pill = BadImage.Faulty("crash");
@@ -121,7 +121,7 @@ public sealed class JobHandlerTests
     }
 
     [Fact]
-    public async Task Job_ThatWasCancelled_IsNotBegun()
+    public async Task Job_WhenCanceled_IsNotStarted()
     {
         await using var worker = await JobWorker.StartAsync();
         var record = worker.Accept(Photo, Three);
@@ -134,7 +134,7 @@ public sealed class JobHandlerTests
     }
 
     [Fact]
-    public async Task Job_WithoutARecord_LeavesTheQueueAndNothingElse()
+    public async Task Job_WithoutRecord_IsDroppedWithoutSideEffects()
     {
         await using var worker = await JobWorker.StartAsync();
         var record = worker.Accept(Photo, Three);
@@ -147,7 +147,7 @@ public sealed class JobHandlerTests
     }
 
     [Fact]
-    public async Task Job_ThatEndedBefore_IsToldAgainAndDoneNoMore()
+    public async Task Job_WhenAlreadyFinished_OnlyEnqueuesWebhookAgain()
     {
         await using var worker = await JobWorker.StartAsync();
         var record = worker.Accept(Photo, Three);
@@ -162,7 +162,7 @@ public sealed class JobHandlerTests
     }
 
     [Fact]
-    public async Task Job_InTwoHandsAtOnce_HasOneOutcomeAndOnlyItsResults()
+    public async Task Job_WhenProcessedConcurrently_KeepsOneOutcomeAndItsResults()
     {
         await using var worker = await JobWorker.StartAsync();
         for (var round = 0; round < 5; round++)
@@ -180,7 +180,7 @@ public sealed class JobHandlerTests
     }
 
     [Fact]
-    public async Task Job_BegunAsOftenAsMayBe_IsGivenUp()
+    public async Task Job_AtAttemptLimit_FailsPermanently()
     {
         await using var worker = await JobWorker.StartAsync();
         var record = worker.Accept(Photo, Three);
@@ -196,7 +196,7 @@ public sealed class JobHandlerTests
     }
 
     [Fact]
-    public async Task Job_BegunBefore_CountsItsStarts()
+    public async Task Job_WhenStartedBefore_CountsAllAttempts()
     {
         await using var worker = await JobWorker.StartAsync();
         var record = worker.Accept(Photo, Three);
@@ -209,7 +209,7 @@ public sealed class JobHandlerTests
     }
 
     [Fact]
-    public async Task Job_InAWorkerThatIsLostBeforeAKernelHasIt_IsNotCounted()
+    public async Task Job_WhenInterruptedBeforeReachingKernel_DoesNotCountAttempt()
     {
         await using var worker = await JobWorker.StartAsync();
         var record = worker.Accept(Photo, Three);
@@ -217,7 +217,7 @@ public sealed class JobHandlerTests
         worker.Store.Heal();
         worker.Store.Failure = new(2, Happens: false, Lasts: true);
 
-        // The first step is the claim that another has; the second would count a start.
+        // The first store operation finds the existing claim. The second would count a new attempt.
         for (var lost = 0; lost < 6; lost++)
         {
             Assert.NotNull(await worker.LeaseAsync(record, deliveries: 2));
@@ -234,7 +234,7 @@ public sealed class JobHandlerTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Job_WhoseSourceIsNotWhatItWas_FailsForThat(bool isThere)
+    public async Task Job_WhenSourceIsMissingOrModified_FailsWithSourceGone(bool isThere)
     {
         await using var worker = await JobWorker.StartAsync();
         var record = worker.Accept(Photo, Three);
@@ -248,7 +248,7 @@ public sealed class JobHandlerTests
     }
 
     [Fact]
-    public async Task Job_WhoseWebhookFindsNoRoom_StaysInTheQueueUntilItDoes()
+    public async Task Job_WhenWebhookCannotBeEnqueued_IsRequeued()
     {
         await using var worker = await JobWorker.StartAsync();
         var record = worker.Accept(Photo, Three);
@@ -266,7 +266,7 @@ public sealed class JobHandlerTests
     }
 
     [Fact]
-    public async Task Job_WhileTheStoreIsAway_ComesAgainLaterAndLater()
+    public async Task Job_WhileStoreIsUnavailable_RetriesWithBackoff()
     {
         await using var worker = await JobWorker.StartAsync();
         var record = worker.Accept(Photo, Three);
@@ -289,7 +289,7 @@ public sealed class JobHandlerTests
     }
 
     [Fact]
-    public async Task Job_WhoseRecordCannotBeRead_IsNotMadeNewAgainAndAgain()
+    public async Task Job_WithUnreadableRecord_GetsNoReplacementTicket()
     {
         await using var worker = await JobWorker.StartAsync();
         var record = worker.Accept(Photo, Three);
@@ -301,7 +301,7 @@ public sealed class JobHandlerTests
     }
 
     [Fact]
-    public async Task Stop_WhileJobsWait_GivesThemBackUncounted()
+    public async Task Stop_WhileJobsWait_RequeuesThemWithoutCountingAttempt()
     {
         var pool = RunningWorker.Faulty with { ConversionTimeout = TimeSpan.FromSeconds(2) };
         var worker = await JobWorker.StartAsync(new JobOptions { HeldMax = 1 }, pool);
@@ -338,7 +338,7 @@ public sealed class JobHandlerTests
             var failed = worker.Store.Steps >= step;
             worker.Store.Heal();
 
-            // A completed ticket is an ended and told job, whatever failed on the way.
+            // A completed ticket implies a finished job with an enqueued webhook, regardless of earlier failures.
             for (var deliveries = 2; lease is not null && deliveries < 8; deliveries++)
                 lease = await worker.LeaseAsync(record, deliveries);
             Assert.Null(lease);
@@ -352,19 +352,19 @@ public sealed class JobHandlerTests
     private static async Task CheckAsync(JobWorker worker, JobRecord record, int step)
     {
         var outcome = await worker.OutcomeAsync(record);
-        Assert.True(outcome is not null, $"No outcome after step {step}.");
+        Assert.True(outcome is not null, $"The job has no outcome after a failure at step {step}.");
         Assert.All(outcome.Transforms, transform => Assert.NotNull(transform.Result));
         Assert.All(outcome.Transforms, transform =>
             Assert.Equal(transform.Result!.Bytes, worker.Store.Bytes(transform.Result.Key)!.Length));
         Assert.Contains(worker.Queue.Enqueued, ticket => ticket.Lane == Lane.Webhook && ticket.Id == record.Id);
 
-        // A late copy of the ticket changes nothing.
+        // A late duplicate of the ticket changes nothing.
         Assert.Null(await worker.LeaseAsync(record, deliveries: 9));
         Assert.Equal(outcome.Attempt, (await worker.OutcomeAsync(record))!.Attempt);
     }
 
     [Fact]
-    public async Task Job_IsToldOnlyWhenItsOutcomeIsStored()
+    public async Task Job_EnqueuesWebhookOnlyAfterOutcomeIsStored()
     {
         await using var worker = await JobWorker.StartAsync();
         var record = worker.Accept(Photo, Three);

@@ -6,7 +6,7 @@ using Millrace.Worker.Tests.Leases;
 
 namespace Millrace.Worker.Tests.Jobs;
 
-/// <summary>What uses up a job's tries: what it does itself, and no fault of ours.</summary>
+/// <summary>Tests which failures count toward a job's attempt limit. Failures caused by the service do not.</summary>
 public sealed class JobTriesTests
 {
     private static readonly byte[] Photo = TestFiles.Photo("p16-fossa.jpg");
@@ -14,9 +14,9 @@ public sealed class JobTriesTests
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    // It stands still for less than a kernel may, and has a kernel for longer than a busy machine lets anybody.
+    // The kernel exceeds the elapsed time limit but not the stall limit, which is how CPU starvation appears.
     [Fact]
-    public async Task Job_WhoseKernelsGetNoProcessor_LosesNoTry()
+    public async Task Job_WhenKernelIsStarvedOfCpu_DoesNotCountAttempt()
     {
         await using var worker = await JobWorker.StartAsync(
             new JobOptions { StartsMax = 1 }, RunningWorker.Faulty with { ConversionElapsedMax = Moment });
@@ -31,12 +31,12 @@ public sealed class JobTriesTests
     }
 
     [Fact]
-    public async Task Job_WhoseResultsFindNoStore_LosesNoTry()
+    public async Task Job_WhenResultsCannotBeStored_DoesNotCountAttempt()
     {
         await using var worker = await JobWorker.StartAsync(new JobOptions { StartsMax = 1 });
         var record = worker.Accept(Photo, ["width=100"]);
         worker.Store.OnPut = key => JobObject.Parse(key) is { Part: JobPart.Result }
-            ? throw new ObjectStoreException(ObjectStoreFault.Unavailable, "It is away.")
+            ? throw new ObjectStoreException(ObjectStoreFault.Unavailable, "The store is unavailable.")
             : Task.CompletedTask;
 
         for (var deliveries = 1; deliveries <= 3; deliveries++)
@@ -49,7 +49,7 @@ public sealed class JobTriesTests
     }
 
     [Fact]
-    public async Task Job_InAKernelWhenItsWorkerStops_LosesNoTry()
+    public async Task Job_WhenWorkerStopsDuringConversion_DoesNotCountAttempt()
     {
         await using var worker = await JobWorker.StartAsync(pool: RunningWorker.Faulty with { DrainTimeout = Moment });
         var record = worker.Accept(BadImage.Faulty("hang"), ["width=100"]);
@@ -62,11 +62,11 @@ public sealed class JobTriesTests
         Assert.Equal(0, await StartsAsync(worker, record));
     }
 
-    // Its time is over when it is to be ended: in one case a kernel has worked all the while.
+    // The hold timeout fires just as the outcome is being stored. Only the spinning kernel has used CPU time.
     [Theory]
     [InlineData("spin", 1)]
     [InlineData("hang", 0)]
-    public async Task Job_ThatIsHeldForTooLong_LosesATryIfItsOwnWorkWasWhy(string fault, int starts)
+    public async Task Job_AfterHoldTimeout_CountsAttemptOnlyIfItUsedCpu(string fault, int starts)
     {
         var hold = TimeSpan.FromMilliseconds(501);
         var time = new HeldTime(hold);
@@ -88,7 +88,10 @@ public sealed class JobTriesTests
     private static async Task<int> StartsAsync(JobWorker worker, JobRecord record) =>
         (await worker.Objects.ClaimAsync(record.Tenant, record.Id, Cancel))!.Starts;
 
-    /// <summary>The time as it is, but for one timeout, which ends when it is told to.</summary>
+    /// <summary>
+    /// Uses the system time, except that the timer with the given due time fires only when the test calls
+    /// <see cref="End"/>.
+    /// </summary>
     private sealed class HeldTime(TimeSpan held) : TimeProvider
     {
         private Action _end = () => { };

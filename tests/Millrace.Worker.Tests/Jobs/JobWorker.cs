@@ -22,7 +22,9 @@ using Millrace.Worker.Tests.Leases;
 
 namespace Millrace.Worker.Tests.Jobs;
 
-/// <summary>A composed worker with durable jobs on real kernels; store, queue and ledger in memory.</summary>
+/// <summary>
+/// A worker that processes durable jobs on real kernels, with an in-memory store, queue and poison ledger.
+/// </summary>
 internal sealed class JobWorker : IAsyncDisposable
 {
     private readonly IHost _host;
@@ -57,7 +59,7 @@ internal sealed class JobWorker : IAsyncDisposable
 
     public KernelPool Pool => _host.Services.GetRequiredService<KernelPool>();
 
-    /// <summary>What was counted of it so far.</summary>
+    /// <summary>The worker's availability counts so far.</summary>
     public ResponseCounts Answers =>
         _host.Services.GetRequiredService<ResponseCounters>().GetCounter(ServiceDefinition.Worker).Read()[^1].Counts;
 
@@ -74,7 +76,7 @@ internal sealed class JobWorker : IAsyncDisposable
         return running;
     }
 
-    /// <summary>Stores a job as an edge does.</summary>
+    /// <summary>Stores a job as an edge would.</summary>
     public JobRecord Accept(
         byte[] source, string[] transforms, byte[]? watermark = null, string tenant = "tenant", TimeSpan? keep = null)
     {
@@ -94,11 +96,13 @@ internal sealed class JobWorker : IAsyncDisposable
         return record;
     }
 
-    /// <summary>Hands a job's ticket out; the end of its lease.</summary>
+    /// <summary>
+    /// Delivers a job's ticket to the worker. Returns null if the lease is completed, or the delay if it is released.
+    /// </summary>
     public Task<TimeSpan?> LeaseAsync(JobRecord record, int deliveries = 1) =>
         Queue.Put(JobTickets.CreateBulk(record, 0, TimeProvider.System.GetUtcNow()), deliveries).End;
 
-    /// <summary>Has a job done whose lease must be completed.</summary>
+    /// <summary>Processes a job, asserts that its lease is completed, and returns the outcome.</summary>
     public async Task<JobOutcome> EndAsync(JobRecord record)
     {
         Assert.Null(await LeaseAsync(record));
@@ -111,7 +115,7 @@ internal sealed class JobWorker : IAsyncDisposable
     public Task<JobClaim> ClaimAsync(JobRecord record, JobClaimant by, int starts) => Objects.ClaimAsync(
         record.Tenant, new JobClaim(record.Id, by, "somebody", TimeProvider.System.GetUtcNow(), starts), Cancel);
 
-    /// <summary>What a caller who waits would get.</summary>
+    /// <summary>Converts an image as an interactive request would.</summary>
     public Task<ConversionOutcome> InteractiveAsync(byte[] source, string transform) =>
         Pool.ConvertAsync(TestKernel.Request(source, transform), Cancel);
 
@@ -136,7 +140,9 @@ internal sealed class JobWorker : IAsyncDisposable
     }
 }
 
-/// <summary>A queue whose leases the test puts; what the worker enqueues is kept for it to look at.</summary>
+/// <summary>
+/// A queue that delivers leases created by the test and records the tickets that the worker enqueues.
+/// </summary>
 internal sealed class JobQueue : IJobQueue
 {
     private readonly Channel<MemoryLease> _leases = Channel.CreateUnbounded<MemoryLease>();

@@ -5,7 +5,7 @@ using Millrace.Worker.Tests.Leases;
 
 namespace Millrace.Worker.Tests.Jobs;
 
-/// <summary>Jobs of which several results are made in one kernel, of one decode.</summary>
+/// <summary>Tests jobs in which one kernel produces several results from a single decode.</summary>
 public sealed class SharedDecodeJobTests
 {
     private static readonly byte[] Photo = TestFiles.Photo("p16-fossa.jpg");
@@ -13,7 +13,7 @@ public sealed class SharedDecodeJobTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Job_OfOneDecode_HasTheResultsOfTheInteractiveCalls()
+    public async Task Job_WithSharedDecode_MatchesInteractiveResults()
     {
         await using var worker = await JobWorker.StartAsync();
         string[] formats = ["width=300&format=webp", "width=9", "width=300", "width=300&format=png", "width=280"];
@@ -30,7 +30,7 @@ public sealed class SharedDecodeJobTests
     [Theory]
     [InlineData("next-crash", null)]
     [InlineData("next-hang", ConversionFailure.KernelDeadline)]
-    public async Task Job_OfWhichAFurtherTransformKills_KeepsTheOthersAndIsStruckOnce(
+    public async Task Job_WhenLaterTransformKillsKernel_KeepsOtherResultsWithOneStrike(
         string fault, ConversionFailure? failure)
     {
         await using var worker = await JobWorker.StartAsync(
@@ -39,7 +39,8 @@ public sealed class SharedDecodeJobTests
 
         var outcome = await worker.EndAsync(record);
 
-        // The first that a kernel is asked for is harmless: a crash may have been somebody's kill, and is tried alone.
+        // The fault never affects a kernel's first transform. A crash may be an external kill, so the transform is
+        // retried alone and then succeeds.
         Assert.Equal([null, failure, null], outcome.Transforms.Select(transform => transform.Failure?.Failure));
         var (hash, build) = (record.Source.ContentHash, worker.Pool.Build);
         Assert.Equal(
@@ -48,10 +49,10 @@ public sealed class SharedDecodeJobTests
     }
 
     [Fact]
-    public async Task Job_OfWhichAFurtherTransformKills_WhileTheLedgerIsAway_IsNotTriedAgain()
+    public async Task Job_WhenLaterTransformCrashesWhileLedgerIsDown_IsNotRetried()
     {
         await using var worker = await JobWorker.StartAsync();
-        worker.Ledger.Away = new IOException("The ledger is away.");
+        worker.Ledger.Away = new IOException("The ledger is unavailable.");
 
         var outcome = await worker.EndAsync(worker.Accept(BadImage.Faulty("next-crash"), ["width=100", "width=99"]));
 
@@ -60,7 +61,7 @@ public sealed class SharedDecodeJobTests
     }
 
     [Fact]
-    public async Task Job_OfWhichOneTransformIsQuarantined_DoesNotMakeItWithTheOthers()
+    public async Task Job_WithQuarantinedTransform_ExcludesItFromSharedDecode()
     {
         await using var worker = await JobWorker.StartAsync();
         var record = worker.Accept(BadImage.Faulty("next-crash"), ["width=100", "width=99"]);

@@ -18,7 +18,7 @@ public sealed class ConversionTimeTrackerTests
     [InlineData(0.001, 21, KernelTerminationCause.Deadline)]
     [InlineData(0.0, 21, KernelTerminationCause.Deadline)]
     [InlineData(2.0, 11, KernelTerminationCause.Deadline)]
-    public void Exceeds_OnAShareOfAProcessor_CountsWhatTheKernelHad(double share, int seconds, object? expected)
+    public void CheckLimits_WithFractionOfCpu_CountsOnlyCpuTimeUsed(double share, int seconds, object? expected)
     {
         var time = Looked(share, seconds);
 
@@ -26,7 +26,7 @@ public sealed class ConversionTimeTrackerTests
     }
 
     [Fact]
-    public void Exceeds_AfterTheMachineStoodStill_DoesNotCountThat()
+    public void CheckLimits_AfterMachinePause_IgnoresPause()
     {
         var time = Looked(share: 0.5, seconds: 5);
 
@@ -36,7 +36,7 @@ public sealed class ConversionTimeTrackerTests
     }
 
     [Fact]
-    public void Exceeds_WhenItStopsWorkingMidway_CountsFromThen()
+    public void CheckLimits_WhenKernelStallsMidway_MeasuresFromStartOfStall()
     {
         var time = Looked(share: 1, seconds: 15);
 

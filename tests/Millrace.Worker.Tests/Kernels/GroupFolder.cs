@@ -4,7 +4,7 @@ using Millrace.Worker.Kernels;
 
 namespace Millrace.Worker.Tests.Kernels;
 
-/// <summary>A control group of version 2 as a container sees its own, in files of the test's.</summary>
+/// <summary>Simulates a container's cgroup v2 files in a temporary directory.</summary>
 internal sealed class GroupFolder : IDisposable
 {
     private readonly string _root = Directory.CreateTempSubdirectory("millrace-group-").FullName;
@@ -29,7 +29,7 @@ internal sealed class GroupFolder : IDisposable
     {
         var path = Path.Combine(_root, file);
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        // In place, as the system does it: who has it open reads the new text.
+        // Writes in place, so that a reader that has the file open sees the new content, as with real cgroup files.
         using var stream = new FileStream(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite);
         stream.Write(Encoding.ASCII.GetBytes(text));
     }

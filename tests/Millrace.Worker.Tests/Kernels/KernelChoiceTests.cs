@@ -11,10 +11,10 @@ public sealed class KernelChoiceTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
-    public void Fastest_WithOneBuild_IsThatOne() => Assert.Equal(Kernel, KernelProgram.SelectBuildForCpu(Kernel));
+    public void SelectBuild_WithOneBuild_ReturnsIt() => Assert.Equal(Kernel, KernelProgram.SelectBuildForCpu(Kernel));
 
     [Fact]
-    public void Fastest_WithBothBuilds_IsWhatTheProcessorHas()
+    public void SelectBuild_WithBothBuilds_MatchesCpuFeatures()
     {
         File.WriteAllText(Kernel + ".avx2", "");
         var hasAvx2 = File.ReadAllText("/proc/cpuinfo").Contains(" avx2 ", StringComparison.Ordinal);

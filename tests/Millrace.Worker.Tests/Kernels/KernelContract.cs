@@ -8,7 +8,7 @@ using Millrace.Worker.Kernels;
 namespace Millrace.Worker.Tests.Kernels;
 
 /// <summary>
-/// What every build of the kernel does: it converts, it survives bad images, and nothing gets out of it.
+/// Tests that every kernel build must pass: it converts images, survives invalid images and cannot escape its sandbox.
 /// </summary>
 public abstract class KernelContract : IAsyncLifetime
 {
@@ -34,7 +34,7 @@ public abstract class KernelContract : IAsyncLifetime
     }
 
     [Fact]
-    public void Start_WhenReady_LeadsAProcessGroupOfItsOwn()
+    public void Start_WhenReady_LeadsItsOwnProcessGroup()
     {
         const int group = 2;
         var stat = File.ReadAllText($"/proc/{_kernel.ProcessId}/stat");
@@ -45,7 +45,7 @@ public abstract class KernelContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Start_WhenReady_HoldsTwoSocketsAndNoSecrets()
+    public async Task Start_WhenReady_HasTwoSocketsAndNoSecrets()
     {
         await ConvertAsync(TestFiles.Photo("p16-fossa.jpg"), "width=50");
 
@@ -63,7 +63,7 @@ public abstract class KernelContract : IAsyncLifetime
 
     [Theory]
     [MemberData(nameof(Formats))]
-    public async Task Convert_ToAndFromEachFormat_KeepsShape(string format)
+    public async Task Convert_ToAndFromEachFormat_PreservesAspectRatio(string format)
     {
         using var there = await ConvertAsync(TestFiles.Photo("exif6-seeding.jpg"), "width=160&format=" + format);
         using var back = await ConvertAsync(there.Bytes.ToArray(), "width=80&format=png");
@@ -105,7 +105,7 @@ public abstract class KernelContract : IAsyncLifetime
 
     [Theory]
     [MemberData(nameof(BadImages))]
-    public async Task Convert_WhenTheImageIsBad_FailsByNameAndTheNextIsServed(string name, ConversionFailure expected)
+    public async Task Convert_InvalidImage_ReportsFailureAndServesNextImage(string name, ConversionFailure expected)
     {
         var bad = await _kernel.ConvertAsync(TestKernel.Request(BadImage.Named(name)));
         using var next = await ConvertAsync(TestFiles.Photo("p16-fossa.jpg"), "width=50");
@@ -116,7 +116,7 @@ public abstract class KernelContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Crash_IsReportedAsASignal()
+    public async Task Crash_IsReportedAsSignal()
     {
         var answer = await _kernel.ConvertAsync(TestKernel.Request(BadImage.Faulty("crash")));
 
@@ -125,7 +125,7 @@ public abstract class KernelContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Babble_IsKilledAsBrokenProtocol()
+    public async Task InvalidReply_IsReportedAsProtocolViolation()
     {
         var answer = await _kernel.ConvertAsync(TestKernel.Request(BadImage.Faulty("babble")));
 
@@ -133,7 +133,7 @@ public abstract class KernelContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Flood_OfStderr_NeitherBlocksNorIsKept()
+    public async Task StderrFlood_DoesNotBlockAndIsTruncated()
     {
         var flooded = await _kernel.ConvertAsync(TestKernel.Request(BadImage.Faulty("flood")));
         flooded.Outcome?.Image?.Dispose();
@@ -144,7 +144,7 @@ public abstract class KernelContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Memory_WhenRefusedByItsOwnLimit_DiesOfMemory()
+    public async Task Allocation_BeyondMemoryLimit_IsReportedAsOutOfMemory()
     {
         var answer = await _kernel.ConvertAsync(TestKernel.Request(BadImage.Faulty("memory")));
 
@@ -152,7 +152,7 @@ public abstract class KernelContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Kill_WhileItSpins_EndsItAtOnce()
+    public async Task Kill_WhileKernelSpins_TerminatesImmediately()
     {
         var answer = _kernel.ConvertAsync(TestKernel.Request(BadImage.Faulty("spin")));
         _kernel.Kill(KernelTerminationCause.Deadline);
@@ -169,13 +169,13 @@ public abstract class KernelContract : IAsyncLifetime
     }
 }
 
-/// <summary>The kernel as an ordinary .NET process, as a plain build makes it.</summary>
+/// <summary>Runs the contract tests against the kernel as a regular .NET process.</summary>
 public sealed class ManagedKernelTests : KernelContract
 {
     protected override string Path => TestFiles.ManagedFaultyKernel;
 }
 
-/// <summary>The kernel as Native AOT, as it is published.</summary>
+/// <summary>Runs the contract tests against the Native AOT kernel, which is the published form.</summary>
 public sealed class NativeKernelTests : KernelContract
 {
     protected override string Path => TestFiles.NativeFaultyKernel;

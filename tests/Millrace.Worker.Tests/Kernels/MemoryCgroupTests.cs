@@ -11,7 +11,7 @@ public sealed class MemoryCgroupTests : IDisposable
     [InlineData("990", 0, 0, true)]
     [InlineData("990", 500, 0, false)]
     [InlineData("990", 500, 490, true)]
-    public void IsNearlyFull_CountsAllButCachedFiles(string used, int files, int shared, bool expected)
+    public void IsNearlyFull_ExcludesPageCache(string used, int files, int shared, bool expected)
     {
         _folder.Write("memory.current", used);
         _folder.Write("memory.stat", FormattableString.Invariant($"anon 1\nfile {files}\nshmem {shared}\n"));
@@ -20,7 +20,7 @@ public sealed class MemoryCgroupTests : IDisposable
     }
 
     [Fact]
-    public void Group_WhoseParentHasTheLimit_IsAsFullAsThat()
+    public void Cgroup_WhenParentHasLimit_UsesParentsUsage()
     {
         _folder.Write("groups", "1:name=systemd:/\n0::/system.slice/millrace.service\n");
         _folder.Write("system.slice/millrace.service/memory.max", "max\n");
@@ -33,7 +33,7 @@ public sealed class MemoryCgroupTests : IDisposable
     }
 
     [Fact]
-    public void Group_OfTheFirstVersion_IsReadAtTheRootThatAContainerSees()
+    public void Cgroup_V1InContainer_IsReadAtMountRoot()
     {
         _folder.Write("groups", "5:cpu,cpuacct:/docker/1f\n4:memory:/docker/1f\n0::/\n");
         _folder.Write("memory/memory.limit_in_bytes", "1000\n");
@@ -50,7 +50,7 @@ public sealed class MemoryCgroupTests : IDisposable
     [InlineData("")]
     [InlineData("0::/\n")]
     [InlineData("4:memory:/../../elsewhere\n")]
-    public void Group_WithoutALimit_IsNeverFull(string groups)
+    public void Cgroup_WithoutLimit_IsNeverFull(string groups)
     {
         _folder.Write("groups", groups);
         _folder.Write("memory.max", "max\n");

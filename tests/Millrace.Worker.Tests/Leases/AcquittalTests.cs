@@ -6,7 +6,7 @@ using Millrace.Worker.Leases;
 
 namespace Millrace.Worker.Tests.Leases;
 
-/// <summary>What a picture that lost a worker has to show until it is like any other, on real kernels.</summary>
+/// <summary>Tests, on real kernels, when the strike against an image for a lost worker is lifted.</summary>
 public sealed class AcquittalTests
 {
     private static readonly byte[] Good = TestFiles.Photo("p16-fossa.jpg");
@@ -14,7 +14,7 @@ public sealed class AcquittalTests
     private int _losses;
 
     [Fact]
-    public async Task Success_OfWhatAWorkerWasLostWith_BringsItBackToOrdinaryKernels()
+    public async Task Success_AfterWorkerLoss_ReturnsImageToRegularKernels()
     {
         await using var worker = await RunningWorker.StartAsync();
         var alone = WatchKernels(worker);
@@ -34,7 +34,7 @@ public sealed class AcquittalTests
     }
 
     [Fact]
-    public async Task Success_WhileOthersOfItsKindWaitInTheLine_BringsThemToOrdinaryKernels()
+    public async Task Success_WhileIdenticalRequestsWait_MovesThemToRegularKernels()
     {
         await using var worker = await RunningWorker.StartAsync();
         var alone = WatchKernels(worker);
@@ -43,13 +43,13 @@ public sealed class AcquittalTests
         var tickets = Enumerable.Range(0, 8).Select(_ => worker.Ticket(Good)).ToList();
         var outcomes = await Task.WhenAll(tickets.Select(ticket => worker.ConvertAsync(ticket)));
 
-        // The second may begin before the first's acquittal is stored.
+        // The second conversion may start before the first one's acquittal is stored.
         Assert.All(outcomes, outcome => Assert.Null(outcome.Failure));
         Assert.InRange(alone.Distinct().Count(), 1, 3);
     }
 
     [Fact]
-    public async Task Place_OfOneThatSucceeded_IsTheNextOnesOnceThatIsKnown()
+    public async Task QuarantineSlot_AfterSuccess_IsHeldUntilAcquittalIsStored()
     {
         await using var worker = await RunningWorker.StartAsync();
         var (line, known) = (worker.Places.Quarantine, new TaskCompletionSource());
@@ -65,7 +65,7 @@ public sealed class AcquittalTests
     }
 
     [Fact]
-    public async Task Refusal_OfAFullLine_IsToldOnceTheTicketMayNotGoBack()
+    public async Task FullQuarantineQueue_FailsOnlyOnLastDelivery()
     {
         var pool = RunningWorker.Faulty with { QuarantineQueueMax = 0, ConversionTimeout = TimeSpan.FromSeconds(8) };
         await using var worker = await RunningWorker.StartAsync(pool, new LeaseOptions { DeliveriesMax = 2 });
@@ -84,7 +84,7 @@ public sealed class AcquittalTests
     }
 
     [Fact]
-    public async Task Success_OfAnotherTransform_AcquitsNothing()
+    public async Task Success_WithAnotherTransform_DoesNotAcquit()
     {
         await using var worker = await RunningWorker.StartAsync();
         var alone = WatchKernels(worker);
@@ -97,12 +97,12 @@ public sealed class AcquittalTests
         await acquitted;
         await worker.ConvertAsync(worker.Ticket(Good, "width=50"));
 
-        // Three times alone: had the other transform acquitted it, it would have been once.
+        // Three conversions ran in quarantine. If the other transform had lifted the strike, only one would have.
         Assert.Equal(3, alone.Count);
     }
 
     [Fact]
-    public async Task Success_AfterAKernelsOwnDeath_AcquitsNothing()
+    public async Task Success_AfterKernelCrash_DoesNotAcquit()
     {
         await using var worker = await RunningWorker.StartAsync();
         var death = LossOf(worker, worker.Ticket(Good)) with { Cause = CrashCause.Signal };
@@ -114,14 +114,14 @@ public sealed class AcquittalTests
         await worker.ConvertAsync(worker.Ticket(Other));
         await acquitted;
 
-        // Told in order: what the first had told would have been heard before.
+        // Acquittals are written in order, so one for the first image would already have been stored.
         Assert.Null(outcome.Failure);
         Assert.Equal([loss.Id], worker.Ledger.Acquitted);
         Assert.Equal(death.Fingerprint, Assert.Single(worker.Ledger.List()).Fingerprint);
     }
 
     [Fact]
-    public async Task Success_OfATry_LeavesWhatWasStruckWhileItRan()
+    public async Task Success_DoesNotLiftStrikesAddedDuringAttempt()
     {
         await using var worker = await RunningWorker.StartAsync();
         var ticket = worker.Ticket(Good);
@@ -140,7 +140,7 @@ public sealed class AcquittalTests
     }
 
     [Fact]
-    public async Task Pill_ThatKillsItsQuarantineKernel_IsQuarantined()
+    public async Task PoisonImage_WhenQuarantineKernelCrashes_IsQuarantined()
     {
         await using var worker = await RunningWorker.StartAsync();
         var pill = BadImage.Faulty("crash");
@@ -156,12 +156,12 @@ public sealed class AcquittalTests
     }
 
     [Fact]
-    public async Task Acquittal_WhileTheLedgerIsAway_HoldsUpNobodyAndIsStoredOnceItIsBack()
+    public async Task Acquittal_WhileLedgerIsDown_DoesNotBlockAndIsStoredLater()
     {
         await using var worker = await RunningWorker.StartAsync();
         var loss = await LoseAsync(worker, worker.Ticket(Good));
         var acquitted = WhenAcquitted(worker, loss.Id);
-        worker.Ledger.Away = new IOException("The ledger is away.");
+        worker.Ledger.Away = new IOException("The ledger is unavailable.");
 
         var outcome = await worker.ConvertAsync(worker.Ticket(Good));
         worker.Ledger.Away = null;
@@ -171,7 +171,7 @@ public sealed class AcquittalTests
         Assert.Empty(worker.Ledger.List());
     }
 
-    /// <summary>Kernels beside the pool's own, as they are given images.</summary>
+    /// <summary>Returns a list that collects the process IDs of quarantine kernels as conversions start.</summary>
     private static List<int> WatchKernels(RunningWorker worker)
     {
         var (ordinary, alone) = (worker.Pool.ProcessIds.ToHashSet(), new List<int>());
@@ -192,7 +192,7 @@ public sealed class AcquittalTests
         return heard.Task.WaitAsync(Doubles.Patience, TestContext.Current.CancellationToken);
     }
 
-    /// <summary>An edge tells that a worker was lost with this ticket in a kernel.</summary>
+    /// <summary>Adds the strike that an edge reports when a worker is lost while converting the ticket.</summary>
     private async Task<Strike> LoseAsync(RunningWorker worker, Ticket ticket)
     {
         var loss = LossOf(worker, ticket);

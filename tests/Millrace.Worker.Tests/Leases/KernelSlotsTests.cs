@@ -11,7 +11,7 @@ using Millrace.Worker.Pool;
 
 namespace Millrace.Worker.Tests.Leases;
 
-/// <summary>Who holds a kernel's place and who frees it, without kernels.</summary>
+/// <summary>Tests how kernel slots are acquired and released, without starting kernels.</summary>
 public sealed class KernelSlotsTests : IDisposable
 {
     private const int Kernels = 2;
@@ -32,7 +32,7 @@ public sealed class KernelSlotsTests : IDisposable
     public void Dispose() => _services.Dispose();
 
     [Fact]
-    public async Task HoldBytes_OfOneMoreThanThereAreKernels_WaitsForTheNextEnd()
+    public async Task AcquireMemorySlot_WhenAllAreInUse_WaitsForRelease()
     {
         var held = Enumerable.Range(0, Full).Select(_ => NewPlace()).ToList();
         foreach (var place in held) await place.AcquireMemorySlotAsync();
@@ -47,7 +47,7 @@ public sealed class KernelSlotsTests : IDisposable
     }
 
     [Fact]
-    public async Task Quarantine_LeavesTheOthersAndLetsTheWorkerTakeOneTicketMore()
+    public async Task Quarantine_ReleasesRegularSlotAndAddsLeaseCredit()
     {
         var suspect = NewPlace();
         await suspect.AcquireMemorySlotAsync();
@@ -64,7 +64,7 @@ public sealed class KernelSlotsTests : IDisposable
     }
 
     [Fact]
-    public async Task Quarantine_WhenTheLineIsFull_IsRefused()
+    public async Task Quarantine_WhenQueueIsFull_IsRejected()
     {
         using var first = NewPlace();
         await first.TryEnterQuarantineAsync();
@@ -77,7 +77,7 @@ public sealed class KernelSlotsTests : IDisposable
     }
 
     [Fact]
-    public async Task Dispose_OfOneOfAJob_LeavesTheJobItsPlaceUnlessItWentToQuarantine()
+    public async Task BorrowedSlot_IsReleasedByQuarantineButNotByDispose()
     {
         var limiter = new LaneLimiter(1);
         var lent = await limiter.EnterAsync(Lane.Bulk, Cancel);
@@ -92,7 +92,7 @@ public sealed class KernelSlotsTests : IDisposable
     }
 
     [Fact]
-    public async Task HoldKernel_OutOfPatience_IsGivenUpAndPausesDoNotCount()
+    public async Task AcquireKernelSlot_TimesOutExcludingPausedTime()
     {
         var most = TimeSpan.FromSeconds(2);
         for (var kernel = 0; kernel < Kernels; kernel++)

@@ -23,7 +23,7 @@ public sealed class LaneLimiterTests
     }
 
     [Fact]
-    public async Task Enter_ForWhatIsBegun_GoesBeforeTheOthersOfItsLane()
+    public async Task Enter_ForStartedWork_HasPriorityInItsLane()
     {
         var gate = new LaneLimiter(2);
         var held = await gate.EnterAsync(Lane.Bulk, Cancel);
@@ -38,7 +38,7 @@ public sealed class LaneLimiterTests
     }
 
     [Fact]
-    public async Task Enter_WithSlowWorkWaiting_KeepsOnePlaceFree()
+    public async Task Enter_WithSlowWorkWaiting_KeepsOneSlotFree()
     {
         var gate = new LaneLimiter(3);
         var slow = Enumerable.Range(0, 5).Select(_ => gate.EnterAsync(Lane.Heavy, Cancel)).ToList();
@@ -49,7 +49,7 @@ public sealed class LaneLimiterTests
     }
 
     [Fact]
-    public async Task Enter_WithBriefWorkInASlowLane_MayHaveEveryPlace()
+    public async Task Enter_WithBriefWorkInSlowLane_MayUseEverySlot()
     {
         var gate = new LaneLimiter(2);
         var slow = Enumerable.Range(0, 2).Select(_ => gate.EnterAsync(Lane.Heavy, Cancel)).ToList();
@@ -62,13 +62,13 @@ public sealed class LaneLimiterTests
         brief.Dispose();
         (await quick).Dispose();
 
-        // It was not counted as slow: the other slow one has not come into its place.
+        // The brief work did not count as slow, so the second slow request did not take its slot.
         using var next = await gate.EnterAsync(Lane.Interactive, Cancel).WaitAsync(Doubles.Patience, Cancel);
         Assert.False(slow[1].IsCompleted);
     }
 
     [Fact]
-    public async Task Enter_WhenCancelled_LeavesTheLine()
+    public async Task Enter_WhenCanceled_LeavesQueue()
     {
         var gate = new LaneLimiter(1);
         var held = await gate.EnterAsync(Lane.Interactive, Cancel);
@@ -84,7 +84,7 @@ public sealed class LaneLimiterTests
     }
 
     [Fact]
-    public async Task Place_DisposedTwice_IsFreedOnce()
+    public async Task Slot_WhenDisposedTwice_IsReleasedOnce()
     {
         var gate = new LaneLimiter(1);
         var first = await gate.EnterAsync(Lane.Interactive, Cancel);
@@ -98,7 +98,7 @@ public sealed class LaneLimiterTests
     }
 
     [Fact]
-    public async Task Enter_WhateverComesAndGoes_HoldsItsBoundsAndServesAll()
+    public async Task Enter_InAnyHistory_StaysWithinLimitAndServesAll()
     {
         var lanes = Gen.Select(Gen.Int[1, 5], Gen.Int[0, 2].Array[0, 60]);
         await lanes.SampleAsync(async drawn =>

@@ -8,21 +8,21 @@ using Millrace.Worker.Pool;
 
 namespace Millrace.Worker.Tests.Leases;
 
-/// <summary>What becomes of leases, on real kernels.</summary>
+/// <summary>Tests how a worker with real kernels completes and releases leases.</summary>
 public sealed class LeaseLoopTests
 {
     private const string Slow = "width=800&format=avif&effort=4";
     private static readonly TimeSpan Blink = TimeSpan.FromMilliseconds(5);
     private static readonly byte[] Good = TestFiles.Photo("p16-fossa.jpg");
 
-    // For images that never end.
+    // A short drain timeout, for tests whose conversions never finish.
     private static readonly KernelPoolOptions Brief = RunningWorker.Faulty with
     {
         DrainTimeout = TimeSpan.FromMilliseconds(50),
     };
 
     [Fact]
-    public async Task Lease_OfAGoodImage_IsDeliveredAndCompleted()
+    public async Task Lease_WithValidImage_IsDeliveredAndCompleted()
     {
         await using var worker = await RunningWorker.StartAsync();
 
@@ -34,7 +34,7 @@ public sealed class LeaseLoopTests
     }
 
     [Fact]
-    public async Task Leases_ThatHaveEnded_AreCountedByWhoseDoingTheirEndIs()
+    public async Task Leases_AreCountedByCauseOfOutcome()
     {
         await using var worker = await RunningWorker.StartAsync();
         await worker.ConvertAsync(worker.Ticket(Good));
@@ -57,7 +57,7 @@ public sealed class LeaseLoopTests
     [InlineData("width=nonsense")]
     [InlineData("%%%")]
     [InlineData("width=100&format=auto")]
-    public async Task Lease_WhoseTransformIsGarbage_IsAnsweredAsAFailure(string transform)
+    public async Task Lease_WithInvalidTransform_DeliversFailure(string transform)
     {
         await using var worker = await RunningWorker.StartAsync();
 
@@ -67,7 +67,7 @@ public sealed class LeaseLoopTests
     }
 
     [Fact]
-    public async Task Lease_PastItsDeadlineByTheEdgesClock_IsDroppedUnfetched()
+    public async Task Lease_PastDeadlineOnEdgesClock_IsDroppedWithoutFetch()
     {
         await using var worker = await RunningWorker.StartAsync();
         var ticket = worker.Ticket(Good);
@@ -80,7 +80,7 @@ public sealed class LeaseLoopTests
     }
 
     [Fact]
-    public async Task Lease_LateByThisClockButNotByItsEdges_IsConverted()
+    public async Task Lease_PastDeadlineOnlyOnLocalClock_IsConverted()
     {
         await using var worker = await RunningWorker.StartAsync();
         var ticket = worker.Ticket(Good) with
@@ -95,7 +95,7 @@ public sealed class LeaseLoopTests
     }
 
     [Fact]
-    public async Task Lease_WhoseCallerStopsWaitingInTheLine_IsDroppedWithItsClaim()
+    public async Task Lease_WhenDeadlinePassesWhileWaiting_IsDroppedAndReleasesClaim()
     {
         await using var worker = await RunningWorker.StartAsync(Brief with { Kernels = 1 });
         var slow = worker.Ticket(BadImage.Faulty("hang"));
@@ -112,7 +112,7 @@ public sealed class LeaseLoopTests
     }
 
     [Fact]
-    public async Task Lease_WhoseBytesWaitForAKernelWhenTheWorkerStops_IsGivenBackWithItsClaim()
+    public async Task Lease_WhenWorkerStopsWhileWaiting_IsRequeuedAndReleasesClaim()
     {
         await using var worker = await RunningWorker.StartAsync(Brief with { Kernels = 1 });
         var slow = worker.Ticket(BadImage.Faulty("hang"));
@@ -131,7 +131,7 @@ public sealed class LeaseLoopTests
     [Theory]
     [InlineData(ClaimStatus.Gone)]
     [InlineData(ClaimStatus.Taken)]
-    public async Task Lease_ThatNobodyHereNeeds_IsCompleted(ClaimStatus answer)
+    public async Task Lease_WhenClaimIsGoneOrTaken_IsCompleted(ClaimStatus answer)
     {
         await using var worker = await RunningWorker.StartAsync();
         worker.Edge.Answer = answer;
@@ -140,7 +140,7 @@ public sealed class LeaseLoopTests
     }
 
     [Fact]
-    public async Task Lease_ThatIsBetterDoneLater_GoesBackForAWhile()
+    public async Task Lease_WhenEdgeDefersClaim_IsRequeuedWithDelay()
     {
         await using var worker = await RunningWorker.StartAsync();
         worker.Edge.Answer = ClaimStatus.Later;
@@ -151,7 +151,7 @@ public sealed class LeaseLoopTests
     }
 
     [Fact]
-    public async Task Lease_WhoseEdgeRefusesConnections_IsCompletedAfterAnotherTry()
+    public async Task Lease_WhenEdgeRefusesConnections_IsCompletedAfterOneRetry()
     {
         await using var worker = await RunningWorker.StartAsync();
         worker.Edge.Unreachable = MemoryEdge.Refused();
@@ -163,10 +163,10 @@ public sealed class LeaseLoopTests
     [Theory]
     [InlineData(1, true)]
     [InlineData(5, false)]
-    public async Task Lease_WhoseEdgeHangs_GoesBackSoManyTimes(int deliveries, bool released)
+    public async Task Lease_WhenEdgeHangs_IsRequeuedUpToDeliveryLimit(int deliveries, bool released)
     {
         await using var worker = await RunningWorker.StartAsync();
-        worker.Edge.Unreachable = new IOException("The edge did not answer.");
+        worker.Edge.Unreachable = new IOException("The edge did not respond.");
 
         var end = await worker.Queue.Put(worker.Ticket(Good), deliveries).End;
 
@@ -174,7 +174,7 @@ public sealed class LeaseLoopTests
     }
 
     [Fact]
-    public async Task Lease_WhoseBytesComeSlowly_IsConverted_AsAnotherWorkerWouldWaitAsLong()
+    public async Task Lease_WithSlowFetch_IsConvertedInsteadOfRequeued()
     {
         var leases = new LeaseOptions { TurnPatience = TimeSpan.FromSeconds(1) };
         await using var worker = await RunningWorker.StartAsync(leases: leases);
@@ -187,7 +187,7 @@ public sealed class LeaseLoopTests
     }
 
     [Fact]
-    public async Task Result_ThatGetsLostOnItsWay_IsSentAgain()
+    public async Task Result_WhenDeliveryFails_IsSentAgain()
     {
         await using var worker = await RunningWorker.StartAsync();
         worker.Edge.DeliveriesLost = 3;
@@ -198,7 +198,7 @@ public sealed class LeaseLoopTests
     }
 
     [Fact]
-    public async Task Result_ThatNobodyTakesInTime_IsDropped()
+    public async Task Result_WhenNotDeliveredInTime_IsDropped()
     {
         await using var worker = await RunningWorker.StartAsync();
         worker.Edge.DeliveriesLost = int.MaxValue;
@@ -208,7 +208,7 @@ public sealed class LeaseLoopTests
     }
 
     [Fact]
-    public async Task Result_WhoseCallerHungUp_IsThrownAway()
+    public async Task Result_WhenClientDisconnected_IsDiscarded()
     {
         await using var worker = await RunningWorker.StartAsync();
         worker.Edge.IsDeserted = true;
@@ -217,7 +217,7 @@ public sealed class LeaseLoopTests
     }
 
     [Fact]
-    public async Task Lease_OfADurableLane_GoesBackUntouched()
+    public async Task Lease_InUnsupportedLane_IsRequeuedWithoutFetch()
     {
         await using var worker = await RunningWorker.StartAsync();
 
@@ -228,7 +228,7 @@ public sealed class LeaseLoopTests
     }
 
     [Fact]
-    public async Task QuickWork_WhileSlowWorkIsHeld_PassesIt()
+    public async Task InteractiveWork_IsNotBlockedByHeavyWork()
     {
         await using var worker = await RunningWorker.StartAsync(
             Brief, new LeaseOptions { TurnPatience = TimeSpan.FromMinutes(1) });
@@ -243,7 +243,7 @@ public sealed class LeaseLoopTests
     }
 
     [Fact]
-    public async Task Fetches_AreNoMoreThanOneAheadOfTheKernels()
+    public async Task Fetches_AreAtMostOneAheadOfKernels()
     {
         await using var worker = await RunningWorker.StartAsync(Brief);
         var tickets = Enumerable.Range(0, 10).Select(_ => worker.Ticket(BadImage.Faulty("hang"))).ToList();
@@ -256,7 +256,7 @@ public sealed class LeaseLoopTests
     }
 
     [Fact]
-    public async Task Stop_UnderLoad_FinishesWhatKernelsHoldAndGivesBackTheRest()
+    public async Task Stop_UnderLoad_FinishesRunningConversionsAndRequeuesRest()
     {
         await using var worker = await RunningWorker.StartAsync();
         var tickets = Enumerable.Range(0, 12).Select(_ => worker.Ticket(Good, Slow)).ToList();
@@ -269,12 +269,12 @@ public sealed class LeaseLoopTests
         Assert.Equal(worker.Edge.Delivered.Count, ends.Count(end => end is null));
         Assert.InRange(worker.Edge.Delivered.Count, 2, 11);
         Assert.All(ends.Where(end => end is not null), end => Assert.Equal(TimeSpan.Zero, end));
-        Assert.Equal("It is stopping.", worker.Health.NotReadyReason);
+        Assert.Equal("The worker is shutting down.", worker.Health.NotReadyReason);
         Assert.Empty(worker.Pool.ProcessIds);
     }
 
     [Fact]
-    public async Task Stop_PastTheDrainTimeout_GivesBackWhatKernelsHold()
+    public async Task Stop_AfterDrainTimeout_RequeuesRunningConversions()
     {
         await using var worker = await RunningWorker.StartAsync(Brief);
         var ticket = worker.Ticket(BadImage.Faulty("hang"));
@@ -289,7 +289,7 @@ public sealed class LeaseLoopTests
     }
 
     [Fact]
-    public async Task Stream_ThatBreaks_IsOpenedAgain()
+    public async Task LeaseStream_AfterFailure_IsReopened()
     {
         await using var worker = await RunningWorker.StartAsync(prepare: worker => worker.Queue.Break(streams: 2));
 
@@ -300,16 +300,16 @@ public sealed class LeaseLoopTests
     }
 
     [Fact]
-    public async Task Health_WhileTheStreamIsBroken_IsUnready()
+    public async Task Health_WhileLeaseStreamFails_IsNotReady()
     {
         await using var worker = await RunningWorker.StartAsync(
             prepare: worker => worker.Queue.Break(streams: int.MaxValue));
 
-        await UntilAsync(() => worker.Health.NotReadyReason == "The stream of leases broke.");
+        await UntilAsync(() => worker.Health.NotReadyReason == "The lease stream failed.");
     }
 
     [Fact]
-    public async Task Health_WhenNoCellCanBeReached_SaysWhy()
+    public async Task Health_WhenNoCellIsReachable_ReportsReason()
     {
         await using var worker = await RunningWorker.StartAsync();
         worker.Queue.Health = [new CellHealth(0, false, "No leader.", [])];
@@ -318,7 +318,7 @@ public sealed class LeaseLoopTests
     }
 
     [Fact]
-    public async Task Credit_WhileEdgesFindTheWorkerSlow_Shrinks()
+    public async Task Credit_WhileEdgesReportWorkerAsSlow_Shrinks()
     {
         await using var worker = await RunningWorker.StartAsync(RunningWorker.Faulty with { Kernels = 5 });
         worker.Paces.Update("http://edge", 3);
@@ -337,7 +337,7 @@ public sealed class LeaseLoopTests
     [InlineData(false, 2.1, true)]
     [InlineData(true, 1.5, true)]
     [InlineData(true, 1.4, false)]
-    public void IsSlow_ChangesOnlyPastItsBounds(bool before, double pace, bool isSlow)
+    public void IsSlow_HasHysteresis(bool before, double pace, bool isSlow)
     {
         Assert.Equal(isSlow, KernelSlots.IsSlow(before, pace));
     }

@@ -6,23 +6,23 @@ using Millrace.Imaging.Conversions;
 
 namespace Millrace.Worker.Tests.Leases;
 
-/// <summary>An edge that holds bytes, and records what it is told.</summary>
+/// <summary>An in-memory edge link that serves source images and records the worker's calls.</summary>
 internal sealed class MemoryEdge : IEdgeLink
 {
     private readonly ConcurrentDictionary<Guid, Waiting> _waiting = new();
 
     public ClaimStatus Answer { get; set; } = ClaimStatus.Granted;
 
-    /// <summary>What a fetch throws.</summary>
+    /// <summary>The exception that a fetch throws, or null if fetches succeed.</summary>
     public Exception? Unreachable { get; set; }
 
-    /// <summary>How long a fetch takes.</summary>
+    /// <summary>The duration of each fetch.</summary>
     public TimeSpan FetchTime { get; set; }
 
-    /// <summary>Deliveries that fail before one succeeds.</summary>
+    /// <summary>The number of result deliveries that fail before one succeeds.</summary>
     public int DeliveriesLost { get; set; }
 
-    /// <summary>Whether callers have hung up.</summary>
+    /// <summary>Whether clients have disconnected, so that results are not accepted.</summary>
     public bool IsDeserted { get; set; }
 
     public TimeSpan Remaining { get; set; } = Doubles.Patience;
@@ -33,7 +33,7 @@ internal sealed class MemoryEdge : IEdgeLink
 
     public ConcurrentQueue<Guid> Delivered { get; } = [];
 
-    /// <summary>Called when a kernel gets an image.</summary>
+    /// <summary>Called when a conversion starts in a kernel.</summary>
     public Action<Ticket>? OnStarted { get; set; }
 
     public void Hold(Ticket ticket, byte[] source, byte[]? watermark = null) =>
@@ -68,7 +68,7 @@ internal sealed class MemoryEdge : IEdgeLink
     public Task<bool> DeliverAsync(Ticket ticket, ConversionOutcome outcome, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        if (DeliveriesLost-- > 0) throw new IOException("The edge broke off.");
+        if (DeliveriesLost-- > 0) throw new IOException("The connection to the edge was interrupted.");
         if (IsDeserted) return Task.FromResult(false);
         Delivered.Enqueue(ticket.Id);
         _waiting[ticket.Id].Outcome.TrySetResult(outcome);

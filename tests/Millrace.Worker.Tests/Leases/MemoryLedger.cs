@@ -3,7 +3,7 @@ using Millrace.Core.Poison;
 
 namespace Millrace.Worker.Tests.Leases;
 
-/// <summary>A ledger in memory, that can be away.</summary>
+/// <summary>An in-memory poison ledger that can simulate an outage.</summary>
 internal sealed class MemoryLedger : IPoisonLedger
 {
     private readonly Lock _lock = new();
@@ -11,13 +11,13 @@ internal sealed class MemoryLedger : IPoisonLedger
 
     public ConcurrentQueue<Strike> Strikes { get; } = [];
 
-    /// <summary>Strikes that were lifted.</summary>
+    /// <summary>The IDs of the strikes that were lifted.</summary>
     public ConcurrentQueue<Guid> Acquitted { get; } = [];
 
-    /// <summary>What storing throws; null when it stores.</summary>
+    /// <summary>The exception that writes throw, or null if writes succeed.</summary>
     public Exception? Away { get; set; }
 
-    /// <summary>A tenant past its budget of deaths.</summary>
+    /// <summary>A tenant that is treated as having exceeded its crash budget.</summary>
     public string? Overdrawn { get; set; }
 
     /// <summary>Called when a strike is stored.</summary>

@@ -5,7 +5,7 @@ using Millrace.Core.Tickets;
 
 namespace Millrace.Worker.Tests.Leases;
 
-/// <summary>A queue that gives out whatever is put into it, beyond any credit.</summary>
+/// <summary>An in-memory queue that delivers every ticket immediately, ignoring the lease credit.</summary>
 internal sealed class MemoryQueue : IJobQueue
 {
     private readonly Channel<MemoryLease> _leases = Channel.CreateUnbounded<MemoryLease>();
@@ -17,7 +17,7 @@ internal sealed class MemoryQueue : IJobQueue
 
     public IReadOnlyList<CellHealth> Health { get; set; } = [new CellHealth(0, true, "", [])];
 
-    /// <summary>The next streams throw at their first lease.</summary>
+    /// <summary>Makes the given number of subsequent lease streams throw before their first lease.</summary>
     public void Break(int streams) => Volatile.Write(ref _breaks, streams);
 
     public MemoryLease Put(Ticket ticket, int deliveries = 1)
@@ -37,12 +37,14 @@ internal sealed class MemoryQueue : IJobQueue
         IReadOnlyList<Lane> lanes, LeaseCredit credit, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         Credit = credit;
-        if (Interlocked.Decrement(ref _breaks) >= 0) throw new InvalidOperationException("The broker has gone.");
+        if (Interlocked.Decrement(ref _breaks) >= 0) throw new InvalidOperationException("The broker is unreachable.");
         await foreach (var lease in _leases.Reader.ReadAllAsync(cancellationToken)) yield return lease;
     }
 }
 
-/// <summary>A lease whose end can be awaited: null when completed, else the delay of its release.</summary>
+/// <summary>
+/// A lease whose result can be awaited. The result is null if the lease is completed, or the delay if it is released.
+/// </summary>
 internal sealed class MemoryLease(Ticket ticket, int deliveries, ConcurrentQueue<string> ends) : ILease
 {
     private readonly TaskCompletionSource<TimeSpan?> _end = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -12,7 +12,7 @@ public sealed class PendingStrikesTests
     private const int BudgetSpent = 2026;
 
     [Fact]
-    public async Task Tell_WhenATenantsBudgetIsSpent_SaysSoOnce()
+    public async Task AddToLedger_WhenTenantExceedsCrashBudget_LogsOnce()
     {
         using var log = new RecordingLog();
         using var loggers = LoggerFactory.Create(builder => builder.AddProvider(log));

@@ -6,7 +6,7 @@ using Millrace.Worker.Leases;
 
 namespace Millrace.Worker.Tests.Leases;
 
-/// <summary>Which deaths count against a tenant's budget.</summary>
+/// <summary>Tests which kernel terminations count against a tenant's crash budget.</summary>
 public sealed class PoisonSuspectTests
 {
     private const int Killed = 9;
@@ -27,7 +27,7 @@ public sealed class PoisonSuspectTests
 
     [Theory]
     [MemberData(nameof(Deaths))]
-    public void Blames_ADeath_TheWorkThatAnHonestImageWouldSurvive(
+    public void GetChargedWorkKind_ChargesOnlyFailuresThatValidImageWouldNotCause(
         string cause, int signal, string transform, string expected)
     {
         var request = TestKernel.Request(Photo, transform);

@@ -8,7 +8,7 @@ using Millrace.Worker.Tests.Kernels;
 
 namespace Millrace.Worker.Tests.Leases;
 
-/// <summary>What images that kill kernels cost a worker on real kernels, and what their callers are told.</summary>
+/// <summary>Tests, on real kernels, how a worker contains poison images and which failures it reports.</summary>
 public sealed partial class PoisonTests
 {
     private const int SignalKill = 9;
@@ -19,7 +19,8 @@ public sealed partial class PoisonTests
     [InlineData("crash", ConversionFailure.KernelCrashed, 1)]
     [InlineData("exit", ConversionFailure.KernelCrashed, 1)]
     [InlineData("babble", ConversionFailure.KernelProtocol, 2)]
-    public async Task Pill_SentInTurn_CostsTwoDeathsAndIsQuarantined(string fault, ConversionFailure first, int killers)
+    public async Task PoisonImage_WhenRepeated_IsQuarantinedAfterTwoCrashes(
+        string fault, ConversionFailure first, int killers)
     {
         await using var worker = await RunningWorker.StartAsync();
         var pill = BadImage.Faulty(fault);
@@ -40,7 +41,7 @@ public sealed partial class PoisonTests
     [Theory]
     [InlineData("hang", 1, ConversionFailure.KernelDeadline, CrashCause.Deadline)]
     [InlineData("memory", 30, ConversionFailure.KernelOutOfMemory, CrashCause.Memory)]
-    public async Task DeadlineAndMemory_AreFinal_AndCountAgainstTheRequest(
+    public async Task DeadlineAndMemory_AreNotRetriedAndCountAgainstRequest(
         string fault, int seconds, ConversionFailure failure, CrashCause cause)
     {
         var pool = RunningWorker.Faulty with
@@ -60,7 +61,7 @@ public sealed partial class PoisonTests
     }
 
     [Fact]
-    public async Task Image_OnAMachineTooBusyForIt_GoesBackAndNothingIsHeldAgainstIt()
+    public async Task Image_WhenKernelIsStarvedOfCpu_IsRequeuedWithoutStrike()
     {
         await using var worker = await RunningWorker.StartAsync(
             RunningWorker.Faulty with { ConversionElapsedMax = TimeSpan.FromSeconds(1) });
@@ -74,7 +75,7 @@ public sealed partial class PoisonTests
     }
 
     [Fact]
-    public async Task Image_WhoseKernelTheSystemEndedForWantOfMemory_GoesBackAndNothingIsHeldAgainstIt()
+    public async Task Image_WhenKernelIsOomKilled_IsRequeuedWithoutStrike()
     {
         using var memory = new GroupFolder();
         await using var worker = await RunningWorker.StartAsync(RunningWorker.Faulty with { Group = memory.Group });
@@ -83,7 +84,7 @@ public sealed partial class PoisonTests
         var ticket = worker.Ticket(BadImage.Faulty("spin"));
         var lease = worker.Queue.Put(ticket);
 
-        // Only one that has the image takes so much time.
+        // Only the kernel that is converting the image uses this much CPU time.
         Assert.True(SpinWait.SpinUntil(
             () => kernels.Max(kernel => kernel.Read()) > idle + TimeSpan.FromSeconds(1), Doubles.Patience));
         memory.Kills = 1;
@@ -95,7 +96,7 @@ public sealed partial class PoisonTests
     }
 
     [Fact]
-    public async Task Image_ThatTakesTheMost_GoesBeforeAContainerIsFull_AndNotForEver()
+    public async Task Image_WhenContainerMemoryIsNearlyFull_IsRequeuedUpToDeliveryLimit()
     {
         using var memory = new GroupFolder();
         await using var worker = await RunningWorker.StartAsync(
@@ -113,7 +114,7 @@ public sealed partial class PoisonTests
     }
 
     [Fact]
-    public async Task Copies_AtOnce_CostNoMoreThanThePlacesAreMany()
+    public async Task PoisonImage_WithConcurrentCopies_CrashesAtMostOneKernelPerSlot()
     {
         await using var worker = await RunningWorker.StartAsync(RunningWorker.Faulty with { QuarantineQueueMax = 30 });
 
@@ -127,7 +128,7 @@ public sealed partial class PoisonTests
     }
 
     [Fact]
-    public async Task Bystanders_WhilePillsAreSent_AllSucceed()
+    public async Task ValidImages_WhilePoisonImagesAreSent_AllSucceed()
     {
         await using var worker = await RunningWorker.StartAsync();
 
@@ -138,7 +139,7 @@ public sealed partial class PoisonTests
     }
 
     [Fact]
-    public async Task Image_BehindKernelsThatAllHang_GoesBackForAnotherWorker_WhileItMay()
+    public async Task Image_WhenAllKernelsHang_IsRequeuedUpToDeliveryLimit()
     {
         var leases = new LeaseOptions { TurnPatience = TimeSpan.FromSeconds(2), DeliveriesMax = 2 };
         var pool = RunningWorker.Faulty with { ConversionTimeout = TimeSpan.FromSeconds(8) };
@@ -148,8 +149,8 @@ public sealed partial class PoisonTests
         var hanging = pills.ConvertAll(pill => worker.ConvertAsync(pill));
         await Task.WhenAll(pills.Select(worker.Edge.StartOf));
 
-        // More than have their bytes here at once: each waits from its lease on. From its turn to be fetched on, the
-        // last of them would wait until kernels are free again.
+        // Queues more tickets than can be fetched concurrently. The wait limit must start when a ticket is leased. If
+        // it started at the fetch, the last tickets would wait until the kernels are free again.
         var behind = Enumerable.Range(0, 12).Select(_ => worker.Queue.Put(worker.Ticket(Good), deliveries: 1)).ToList();
         var released = await Task.WhenAll(behind.Select(lease => lease.End));
         var stillHang = hanging.All(pill => !pill.IsCompleted);
@@ -162,7 +163,7 @@ public sealed partial class PoisonTests
     }
 
     [Fact]
-    public async Task OutsidersKill_OfAnInnocentsKernel_IsForgivenInAQuarantineKernel()
+    public async Task ExternalKill_IsAcquittedInQuarantineKernel()
     {
         await using var worker = await RunningWorker.StartAsync();
         var ticket = worker.Ticket(Good, "width=800&format=avif&effort=4");
@@ -176,14 +177,15 @@ public sealed partial class PoisonTests
         Assert.Null(outcome.Failure);
         Assert.Null(next.Failure);
 
-        // A kill from outside is held against it no longer than until it succeeds alone, and against no kind of work.
+        // An external kill counts against the image only until it succeeds in quarantine, and is not charged to any
+        // kind of work.
         Assert.All(worker.Ledger.Strikes, strike => Assert.Equal(
             (CrashCause.Worker, WorkKind.None), (strike.Cause, strike.Work)));
         Assert.Equal(worker.Ledger.Strikes.Select(strike => strike.Id), worker.Ledger.Acquitted);
     }
 
     [Fact]
-    public async Task Watermark_InARequestThatKills_SavesTheImageFromTheBan()
+    public async Task Crash_WithWatermark_CountsAgainstRequestInsteadOfImage()
     {
         await using var worker = await RunningWorker.StartAsync();
         const string transform = "width=100&watermark=upload";
@@ -210,7 +212,7 @@ public sealed partial class PoisonTests
 
     [Theory]
     [MemberData(nameof(Suspicions))]
-    public async Task Suspect_WhateverTheReason_HasAKernelOfItsOwn(string tenant, int strikes, int deliveries)
+    public async Task Suspect_ForAnyReason_RunsInQuarantineKernel(string tenant, int strikes, int deliveries)
     {
         await using var worker = await RunningWorker.StartAsync();
         worker.Ledger.Overdrawn = "overdrawn";
@@ -227,7 +229,7 @@ public sealed partial class PoisonTests
     }
 
     [Fact]
-    public async Task HandedOutAgain_ByABrokerThatLostItsLeader_IsNoSuspectYet()
+    public async Task Ticket_WhenRedeliveredOnce_IsNotSuspect()
     {
         await using var worker = await RunningWorker.StartAsync();
         var ordinary = worker.Pool.ProcessIds.ToHashSet();
@@ -241,7 +243,7 @@ public sealed partial class PoisonTests
     }
 
     [Fact]
-    public async Task Suspects_MoreThanMayWait_GoBackAndOthersAreServed()
+    public async Task Suspects_BeyondQueueLimit_AreRequeuedWhileOthersAreServed()
     {
         await using var worker = await RunningWorker.StartAsync(
             RunningWorker.Faulty with { QuarantineQueueMax = 1 },
@@ -259,10 +261,10 @@ public sealed partial class PoisonTests
     }
 
     [Fact]
-    public async Task Ledger_WhenAway_CallerIsAnsweredAndThePillStillCostsTwo()
+    public async Task PoisonImage_WhileLedgerIsDown_IsQuarantinedAfterTwoCrashes()
     {
         await using var worker = await RunningWorker.StartAsync();
-        worker.Ledger.Away = new IOException("The ledger is away.");
+        worker.Ledger.Away = new IOException("The ledger is unavailable.");
 
         var first = await worker.ConvertAsync(worker.Ticket(Pill));
         var second = await worker.ConvertAsync(worker.Ticket(Pill));
@@ -283,11 +285,11 @@ public sealed partial class PoisonTests
     }
 
     [Fact]
-    public async Task Ledger_WhenAway_ARequestThatHangsEveryKernelStillCostsTwo()
+    public async Task HangingRequest_WhileLedgerIsDown_IsQuarantinedAfterTwoTimeouts()
     {
         await using var worker = await RunningWorker.StartAsync(
             RunningWorker.Faulty with { ConversionTimeout = TimeSpan.FromSeconds(1) });
-        worker.Ledger.Away = new IOException("The ledger is away.");
+        worker.Ledger.Away = new IOException("The ledger is unavailable.");
         var hanging = BadImage.Faulty("hang");
 
         var first = await worker.ConvertAsync(worker.Ticket(hanging));
@@ -301,7 +303,7 @@ public sealed partial class PoisonTests
     }
 
     [Fact]
-    public async Task Pills_OfOneKindOfWork_SendThatKindAloneToQuarantine()
+    public async Task Crashes_OfOneWorkKind_QuarantineOnlyThatKind()
     {
         await using var worker = await RunningWorker.StartAsync();
         for (byte variant = 0; variant < 3; variant++)
@@ -322,7 +324,7 @@ public sealed partial class PoisonTests
     }
 
     [Fact]
-    public async Task Strike_IsStored_BeforeTheCallerIsAnswered()
+    public async Task Strike_IsStoredBeforeResultIsDelivered()
     {
         await using var worker = await RunningWorker.StartAsync();
         var ticket = worker.Ticket(Pill);

@@ -14,13 +14,13 @@ using Millrace.Worker.Pool;
 
 namespace Millrace.Worker.Tests.Leases;
 
-/// <summary>What the doubles have in common.</summary>
+/// <summary>Settings shared by the test doubles.</summary>
 internal static class Doubles
 {
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 }
 
-/// <summary>A composed worker on real kernels, with a queue, an edge and a ledger in memory.</summary>
+/// <summary>A worker with real kernels and an in-memory queue, edge and poison ledger.</summary>
 internal sealed class RunningWorker : IAsyncDisposable
 {
     private readonly IHost _host;
@@ -46,7 +46,7 @@ internal sealed class RunningWorker : IAsyncDisposable
 
     public KernelPool Pool => _host.Services.GetRequiredService<KernelPool>();
 
-    /// <summary>What was counted of it so far.</summary>
+    /// <summary>The worker's availability counts so far.</summary>
     public ResponseCounts Answers =>
         _host.Services.GetRequiredService<ResponseCounters>().GetCounter(ServiceDefinition.Worker).Read()[^1].Counts;
 
@@ -69,7 +69,7 @@ internal sealed class RunningWorker : IAsyncDisposable
         return running;
     }
 
-    /// <summary>A ticket whose bytes the edge holds.</summary>
+    /// <summary>Creates a ticket and registers its source image with the edge.</summary>
     public Ticket Ticket(
         byte[] source, string transform = "width=100", byte[]? watermark = null, string tenant = "tenant",
         Lane lane = Lane.Interactive)
@@ -91,7 +91,7 @@ internal sealed class RunningWorker : IAsyncDisposable
         return ticket;
     }
 
-    /// <summary>Puts it into the queue and waits for its outcome at the edge, and for the end of its lease.</summary>
+    /// <summary>Enqueues a ticket, then waits until the edge has the outcome and the lease is completed.</summary>
     public async Task<ConversionOutcome> ConvertAsync(Ticket ticket, int deliveries = 1)
     {
         var lease = Queue.Put(ticket, deliveries);
@@ -100,7 +100,7 @@ internal sealed class RunningWorker : IAsyncDisposable
         return outcome;
     }
 
-    /// <summary>Waits until every ordinary kernel that died is replaced.</summary>
+    /// <summary>Waits until every terminated regular kernel has been replaced.</summary>
     public async Task WholeAsync()
     {
         using var impatient = new CancellationTokenSource(Doubles.Patience);

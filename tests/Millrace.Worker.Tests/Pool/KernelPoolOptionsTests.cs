@@ -8,7 +8,7 @@ public sealed class KernelPoolOptionsTests
     private const long GiB = 1L << 30;
 
     [Fact]
-    public void Allowance_ByDefault_SufficesForTheLargestImageThatIsAllowed() => Assert.InRange(
+    public void MemoryLimit_ByDefault_FitsLargestAllowedImage() => Assert.InRange(
         KernelPoolOptions.GetMemoryForLargestImage(new ImageLimits()),
         GiB,
         new KernelPoolOptions().GetKernelLimits(isLarge: true).MemoryBytes);
@@ -18,11 +18,11 @@ public sealed class KernelPoolOptionsTests
     [InlineData(4, 1)]
     [InlineData(8, 2)]
     [InlineData(64, 8)]
-    public void LargeResults_AtTheSameTime_FitIntoTheMemory(int total, int places) => Assert.Equal(
+    public void LargeResultsMax_FitsTotalMemory(int total, int places) => Assert.Equal(
         places, new KernelPoolOptions { Kernels = 8, TotalMemoryBytesMax = total * GiB }.LargeResultsMax);
 
     [Fact]
-    public void Allowance_OnASmallMachine_IsNoMoreThanItHas()
+    public void MemoryLimit_OnSmallMachine_IsCappedAtTotalMemory()
     {
         var options = new KernelPoolOptions { TotalMemoryBytesMax = 3 * GiB / 2 };
 
@@ -39,7 +39,7 @@ public sealed class KernelPoolOptionsTests
     [InlineData(GiB / 2, 2 * GiB, GiB / 2, 2 * GiB)]
     [InlineData(null, 5 * GiB, GiB, 5 * GiB)]
     [InlineData(2 * GiB, GiB, 2 * GiB, 2 * GiB)]
-    public void Allowance_OfMemory_IsWhatWasSet(long? most, long? large, long usual, long forLarge)
+    public void MemoryLimit_UsesConfiguredValues(long? most, long? large, long usual, long forLarge)
     {
         var options = new KernelPoolOptions { LargeMemoryBytesMax = large, TotalMemoryBytesMax = 16 * GiB };
         if (most is { } set) options = options with { MemoryBytesMax = set };

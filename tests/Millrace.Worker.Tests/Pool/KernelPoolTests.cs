@@ -6,7 +6,7 @@ using Millrace.Worker.Pool;
 
 namespace Millrace.Worker.Tests.Pool;
 
-/// <summary>The pool on real kernels: what its callers see while kernels die.</summary>
+/// <summary>Tests the pool with real kernels, including the outcomes that callers get when kernels crash.</summary>
 public sealed partial class KernelPoolTests
 {
     private const int SignalKill = 9;
@@ -19,7 +19,7 @@ public sealed partial class KernelPoolTests
     private static KernelPoolOptions Faulty => TestKernel.Options(TestFiles.FaultyKernel);
 
     [Fact]
-    public async Task Convert_ManyAtOnce_AllSucceed()
+    public async Task Convert_ManyConcurrentImages_AllSucceed()
     {
         await using var running = await RunningPool.StartAsync(Faulty);
 
@@ -88,7 +88,7 @@ public sealed partial class KernelPoolTests
     }
 
     [Fact]
-    public async Task Convert_OfLargeResultsOnASmallMachine_IsDoneInTurn()
+    public async Task Convert_LargeResultsOnSmallMachine_RunSequentially()
     {
         const string large = "width=5000&height=3000&fit=fill&enlarge=true&format=jpeg";
         var options = Faulty with
@@ -104,16 +104,16 @@ public sealed partial class KernelPoolTests
         var wasFirstUnderWay = !first.IsCompleted;
         var second = await running.ConvertAsync(Good, large);
 
-        Assert.True(first.IsCompleted, "Two large results were made at the same time.");
-        Assert.True(wasFirstUnderWay, "A small one waited for a large one.");
+        Assert.True(first.IsCompleted, "Two large conversions ran concurrently.");
+        Assert.True(wasFirstUnderWay, "A small conversion waited for a large one.");
         Assert.Equal((null, null), (small.Failure, second.Failure));
         Assert.Equal(ConversionFailure.KernelDeadline, (await first).Failure);
     }
 
     [Fact]
-    public async Task Convert_OnAKernelThatWasKilledThisMoment_IsADeathByASignal()
+    public async Task Convert_OnJustKilledKernel_ReportsSignal()
     {
-        // Chance has it whether the send sees it first or the pending read: of so many, some are of each kind.
+        // Either the send or the pending read can detect the kill first. Repeating the test covers both cases.
         for (var time = 0; time < 12; time++)
         {
             await using var kernel = await TestKernel.StartAsync(TestFiles.FaultyKernel, Cancel);
@@ -128,7 +128,7 @@ public sealed partial class KernelPoolTests
     }
 
     [Fact]
-    public async Task Convert_WhenTheQueueIsFull_IsRefusedAtOnce()
+    public async Task Convert_WhenQueueIsFull_IsRejectedImmediately()
     {
         await using var running = await RunningPool.StartAsync(Faulty with { Kernels = 1, QueueMax = 2 });
         var held = Enumerable.Range(0, 3)
@@ -142,7 +142,7 @@ public sealed partial class KernelPoolTests
     }
 
     [Fact]
-    public async Task Convert_WhenNoKernelBecomesFreeInTime_IsRefused()
+    public async Task Convert_WhenNoKernelBecomesFreeInTime_IsRejected()
     {
         var options = Faulty with
         {
@@ -163,7 +163,7 @@ public sealed partial class KernelPoolTests
     }
 
     [Fact]
-    public async Task Convert_WhenCancelledInTheQueue_GivesUpItsPlace()
+    public async Task Convert_WhenCanceledInQueue_ReleasesSlot()
     {
         await using var running = await RunningPool.StartAsync(Faulty with { Kernels = 1, QueueMax = 1 });
         var held = running.ConvertAsync(Good, "width=800&format=avif&effort=4");
@@ -179,7 +179,7 @@ public sealed partial class KernelPoolTests
     }
 
     [Fact]
-    public async Task Convert_PastItsAge_KernelIsReplacedAndNobodyWaits()
+    public async Task Convert_AfterRecycleLimit_ReplacesKernelWithoutFailures()
     {
         await using var running = await RunningPool.StartAsync(Faulty with { Kernels = 1, RecycleAfter = 5 });
         var before = running.Pool.ProcessIds.ToHashSet();
@@ -191,7 +191,7 @@ public sealed partial class KernelPoolTests
     }
 
     [Fact]
-    public async Task Stop_WaitsForWhatKernelsHold_AndRefusesWhatComes()
+    public async Task Stop_FinishesRunningConversionsAndRejectsNewOnes()
     {
         await using var running = await RunningPool.StartAsync(Faulty);
         var held = running.ConvertAsync(Good, "width=800&format=avif&effort=4");
@@ -206,16 +206,16 @@ public sealed partial class KernelPoolTests
     }
 
     [Fact]
-    public async Task Start_WhenAProductionKernelIsGivenTheFaultSwitch_SaysSo()
+    public async Task Start_ProductionKernelWithFaultInjection_FailsWithReason()
     {
         var exception = await Assert.ThrowsAsync<KernelStartException>(
             () => RunningPool.StartAsync(Faulty with { KernelPath = TestFiles.ProductionKernel }));
 
-        Assert.Contains("refuses the fault switch", exception.Message, StringComparison.Ordinal);
+        Assert.Contains("fault injection is not available", exception.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Start_WhenThereIsNoKernel_SaysWhatToDo()
+    public async Task Start_WhenKernelIsMissing_ExplainsHowToBuildIt()
     {
         var exception = await Assert.ThrowsAsync<FileNotFoundException>(
             () => RunningPool.StartAsync(Faulty with { KernelPath = "/nowhere/kernel" }));
@@ -229,7 +229,7 @@ public sealed partial class KernelPoolTests
         while (!condition()) await Task.Delay(Blink, TimeProvider.System, impatient.Token);
     }
 
-    // Dead with all its threads, the last of which closes its socket; not reaped yet.
+    // Checks that the process is a zombie and that all of its threads have exited. The last thread closes the socket.
     private static bool IsGone(int process) =>
         File.ReadAllText($"/proc/{process}/stat").Contains(") Z ", StringComparison.Ordinal)
         && Directory.EnumerateDirectories($"/proc/{process}/task").Count() == 1;

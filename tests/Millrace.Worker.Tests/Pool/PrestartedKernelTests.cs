@@ -5,7 +5,7 @@ using Millrace.Worker.Pool;
 
 namespace Millrace.Worker.Tests.Pool;
 
-/// <summary>The kernel that is there before there is a suspect image for it.</summary>
+/// <summary>Tests the quarantine kernel that is started before a suspect image arrives.</summary>
 public sealed class PrestartedKernelTests
 {
     private static readonly TimeSpan Blink = TimeSpan.FromMilliseconds(2);
@@ -16,7 +16,7 @@ public sealed class PrestartedKernelTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Take_WhenPrepared_GivesOneOutOnce()
+    public async Task Take_WhenPrepared_ReturnsKernelOnce()
     {
         _ahead.Prepare(StartAsync);
         _ahead.Prepare(StartAsync);
@@ -36,7 +36,7 @@ public sealed class PrestartedKernelTests
     }
 
     [Fact]
-    public async Task TakeDead_OfOneThatWasKilled_HasItBuriedAndNobodyGetsIt()
+    public async Task TakeDead_AfterKill_ReturnsKernelAndTakeDoesNot()
     {
         _ahead.Prepare(StartAsync);
         var waiting = await WaitingAsync();
@@ -50,7 +50,7 @@ public sealed class PrestartedKernelTests
     }
 
     [Fact]
-    public async Task Prepare_AfterAStartThatFailed_TriesAgain()
+    public async Task Prepare_AfterFailedStart_Retries()
     {
         _ahead.Prepare(() => Task.FromException<KernelProcess>(new KernelStartException("No memory.")));
         Assert.Null(_ahead.Take());
@@ -62,7 +62,7 @@ public sealed class PrestartedKernelTests
     }
 
     [Fact]
-    public async Task Close_WhileOneStarts_GivesItToBeEndedAndStartsNoMore()
+    public async Task Close_DuringStart_ReturnsKernelAndPreventsFurtherStarts()
     {
         _ahead.Prepare(StartAsync);
 

@@ -10,7 +10,7 @@ public sealed class ReapingTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
-    public async Task Deaths_WhileNoReplacementStarts_AreAllReaped()
+    public async Task KilledKernels_WhenReplacementsCannotStart_AreAllReaped()
     {
         var link = Directory.CreateSymbolicLink(
             Path.Combine(_folder.FullName, "kernel"), Path.GetDirectoryName(TestFiles.ProductionKernel)!);

@@ -22,7 +22,7 @@ public sealed class AdmissionStateTests
         (kind, after, bytes, pick, converted) => new Event(kind, after, bytes, pick, converted)).Array[0, 200];
 
     [Fact]
-    public void AnyHistory_Always_StaysWithinTheLimitsAndBalances() => Histories.Sample(history =>
+    public void AnyHistory_StaysWithinLimitsAndKeepsAccurateCounts() => Histories.Sample(history =>
     {
         var state = default(AdmissionState);
         var now = TimeSpan.Zero;
@@ -43,7 +43,7 @@ public sealed class AdmissionStateTests
     });
 
     [Fact]
-    public void Arrive_WhenRequestsAreFull_Refuses()
+    public void Arrive_WhenRequestLimitIsReached_Rejects()
     {
         var state = Filled(Limits.RequestsMax, bytes: 1);
 
@@ -54,7 +54,7 @@ public sealed class AdmissionStateTests
     }
 
     [Fact]
-    public void Arrive_WhenBytesAreFull_RefusesWhatDoesNotFit()
+    public void Arrive_WhenBytesExceedLimit_Rejects()
     {
         var state = Filled(1, bytes: 600);
 
@@ -65,7 +65,7 @@ public sealed class AdmissionStateTests
     }
 
     [Fact]
-    public void Arrive_WhenThoseBeforeTakeLongerThanItsDeadline_Refuses()
+    public void Arrive_WhenExpectedWaitExceedsDeadline_Rejects()
     {
         var taught = Filled(1, 1).Finish(TimeSpan.Zero, 1, TimeSpan.FromSeconds(10));
         var state = taught;
@@ -79,7 +79,7 @@ public sealed class AdmissionStateTests
     }
 
     [Fact]
-    public void RetryAfter_Always_IsTheBacklogOverTheRecentRateWithinBounds()
+    public void RetryAfter_IsBacklogDividedByRecentRateWithinBounds()
     {
         var steady = Filled(8, 1);
         var now = TimeSpan.Zero;
@@ -89,14 +89,14 @@ public sealed class AdmissionStateTests
             steady = steady.Finish(now, 1, TimeSpan.Zero).Arrive(Limits, now, 1, Patient).State;
         }
 
-        // 8 in flight, 2 a second.
+        // Eight requests are in flight, and two finish per second.
         Assert.InRange(steady.RetryAfter(now), TimeSpan.FromSeconds(4), TimeSpan.FromSeconds(5));
         Assert.Equal(AdmissionState.RetryAfterMax, steady.RetryAfter(now + TimeSpan.FromMinutes(5)));
         Assert.Equal(AdmissionState.RetryAfterMin, default(AdmissionState).RetryAfter(now));
     }
 
     [Fact]
-    public void Finish_WhenNoKernelWasReached_TeachesNothing()
+    public void Finish_WhenNoKernelWasUsed_LeavesMeanUnchanged()
     {
         var taught = Filled(2, 1).Finish(TimeSpan.Zero, 1, TimeSpan.FromSeconds(1));
 

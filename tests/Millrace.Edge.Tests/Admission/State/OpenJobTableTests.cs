@@ -6,7 +6,7 @@ namespace Millrace.Edge.Tests.Admission.State;
 public sealed class OpenJobTableTests
 {
     [Fact]
-    public void AnyHistory_Always_CountsTheLatestThatHaveNotEnded() => Gen.Select(
+    public void AnyHistory_CountsMostRecentUnfinishedJobs() => Gen.Select(
         Gen.Int[0, 3], Gen.Int[0, 30], Gen.Bool).Array[0, 200].Sample(history =>
         {
             const int Max = 8;
@@ -35,7 +35,7 @@ public sealed class OpenJobTableTests
         });
 
     [Fact]
-    public void Look_Again_ComesToAllJobsInTurn()
+    public void TakeJobsToCheck_WhenRepeated_CyclesThroughAllJobs()
     {
         var table = new OpenJobTable();
         for (var i = 1; i <= 20; i++) table.Add("a", Id(i));

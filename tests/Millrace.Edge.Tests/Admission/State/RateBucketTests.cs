@@ -12,7 +12,7 @@ public sealed class RateBucketTests
         (rate, burst, inFlight, jobs) => Limits(rate, burst, inFlight, jobs));
 
     [Fact]
-    public void Take_InAnyHistory_LetsThroughNoMoreThanBurstAndRate() => Gen.Select(
+    public void Take_InAnyHistory_NeverExceedsBurstAndRate() => Gen.Select(
         AnyLimits, Gen.Int[0, 5_000].Array[1, 300]).Sample((limits, gaps) =>
         {
             var share = TenantQuota.From(limits, 1);
@@ -37,7 +37,7 @@ public sealed class RateBucketTests
         });
 
     [Fact]
-    public void Take_AfterQuiet_LetsTheWholeBurstThroughAndNoMore() => AnyLimits.Sample(limits =>
+    public void Take_AfterIdlePeriod_AllowsExactlyOneBurst() => AnyLimits.Sample(limits =>
     {
         var share = TenantQuota.From(limits, 1);
         var bucket = default(RateBucket);
@@ -55,7 +55,7 @@ public sealed class RateBucketTests
     });
 
     [Fact]
-    public void Take_WhenTheShareHasShrunk_WaitsNoLongerThanAnEmptyBucketOfTheNewOne()
+    public void Take_AfterQuotaShrinks_WaitsAtMostOneNewInterval()
     {
         var bucket = default(RateBucket);
         var large = TenantQuota.From(Limits(1, 600), 1);
@@ -68,7 +68,7 @@ public sealed class RateBucketTests
     }
 
     [Fact]
-    public void Share_OfAnyEdges_AddsUpToTheLimitsAndLeavesNobodyWithout() => Gen.Select(
+    public void Quota_ForAnyEdgeCount_SumsToLimitsAndIsNeverZero() => Gen.Select(
         AnyLimits, Gen.Int[1, 50]).Sample((limits, edges) =>
         {
             var share = TenantQuota.From(limits, edges);
@@ -85,7 +85,7 @@ public sealed class RateBucketTests
     [InlineData(1e12, int.MaxValue)]
     [InlineData(double.MaxValue, 1)]
     [InlineData(double.Epsilon, 1)]
-    public void Take_OfTheMostExtremeLimits_Counts(double rate, int burst)
+    public void Take_WithExtremeLimits_Succeeds(double rate, int burst)
     {
         var step = default(RateBucket).Take(TenantQuota.From(Limits(rate, burst), 1), TimeSpan.FromDays(1));
 

@@ -5,7 +5,7 @@ using Millrace.Edge.Admission.State;
 
 namespace Millrace.Edge.Tests.Admission.State;
 
-/// <summary>Any history, held against a plain count of who has what.</summary>
+/// <summary>Compares random event sequences with a simple model that counts the slots of each tenant.</summary>
 public sealed class TenantPlacesHistoryTests
 {
     private const int IdleMax = 3;
@@ -33,7 +33,7 @@ public sealed class TenantPlacesHistoryTests
         .Array[0, 300];
 
     [Fact]
-    public void AnyHistory_Always_HoldsWhatIsPromised() => Histories.Sample(history =>
+    public void AnyHistory_PreservesInvariants() => Histories.Sample(history =>
     {
         var now = TimeSpan.Zero;
         var model = new Model();
@@ -108,7 +108,7 @@ public sealed class TenantPlacesHistoryTests
             if (step.Place is { } place) _held.Add(place);
         }
 
-        // What was promised, by who had what before.
+        // Runs one step and checks the fairness guarantees against the state before the step.
         private SlotStep Check(string tenant, int requests, long bytes, Func<SlotStep> act)
         {
             var (state, loads) = (Places.State, Loads(tenant, requests));
@@ -118,17 +118,17 @@ public sealed class TenantPlacesHistoryTests
 
             var step = act();
 
-            // Nobody is refused, and nobody shed, while there is room.
+            // No request is rejected or shed while there is free capacity.
             if (HasRoom(state, requests) && HasBytes(state, bytes))
                 Assert.Equal((AdmissionVerdict.Admitted, 0), (step.Verdict, step.Shed?.Count ?? 0));
-            // One within its share is not refused for a place that can be taken from somebody above.
+            // A tenant within its quota is admitted if a slot can be taken from a tenant above its quota.
             if (isWithin && canBeShed && HasBytes(state, bytes) && HasPatience(state))
                 Assert.Equal(AdmissionVerdict.Admitted, step.Verdict);
             step.Shed?.ToList().ForEach(shed => Lose(shed, tenant, isWithin, loads));
             return step;
         }
 
-        // Slow images make an edge full for whoever cannot wait that long.
+        // Slow conversions reduce the effective capacity for requests with a short deadline.
         private static double RequestsMax(AdmissionState state, TimeSpan patience) =>
             state.MeanConversion == TimeSpan.Zero
                 ? Limits.RequestsMax
@@ -147,7 +147,7 @@ public sealed class TenantPlacesHistoryTests
             var owner = Tenant(shed);
             Assert.True(isWithin && owner != tenant && shed.IsShed && !_settled.Contains(shed));
             Assert.True(IsAbove(loads, owner) && loads[owner].Requests > 1);
-            // The latest first.
+            // The newest request is shed first.
             Assert.Same(_held.Last(place => Tenant(place) == owner && !_settled.Contains(place)), shed);
             var (requests, bytes) = loads[owner];
             loads[owner] = (requests - 1, bytes - shed.Bytes);
@@ -160,7 +160,7 @@ public sealed class TenantPlacesHistoryTests
             name => IsAbove(loads, name) && loads[name].Requests > 1
                 && _held.Any(place => Tenant(place) == name && !_settled.Contains(place)));
 
-        // With the asking tenant among them: it counts as active.
+        // Includes the requesting tenant, which counts as active.
         private Dictionary<string, (int Requests, long Bytes)> Loads(string asking, int requests)
         {
             var loads = _held.GroupBy(Tenant).ToDictionary(

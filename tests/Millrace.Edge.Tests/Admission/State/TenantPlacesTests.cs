@@ -11,7 +11,7 @@ public sealed class TenantPlacesTests
     private readonly TenantSlots _places = new(Limits);
 
     [Fact]
-    public void Arrive_WhenOneTenantFillsTheEdge_TakesItsLatestPlaceForAnother()
+    public void Arrive_WhenOneTenantFillsEdge_ShedsItsNewestSlot()
     {
         var hog = Fill("hog", 8);
 
@@ -24,14 +24,14 @@ public sealed class TenantPlacesTests
     }
 
     [Fact]
-    public void Arrive_UntilAllHaveTheirShares_TakesFromWhoeverIsFurthestAbove()
+    public void Arrive_UntilQuotasAreMet_ShedsFromTenantFurthestAboveQuota()
     {
         Fill("hog", 6);
         Fill("other", 2);
 
         for (var i = 0; i < 2; i++) Assert.NotNull(_places.Arrive(Requested("third"), TimeSpan.Zero).Place);
 
-        // Eight places of three tenants are two and two thirds each.
+        // With eight slots and three tenants, each tenant's quota is two and two thirds.
         Assert.Equal(AdmissionVerdict.RequestsFull, _places.Arrive(Requested("third"), TimeSpan.Zero).Verdict);
         Assert.Equal(AdmissionVerdict.RequestsFull, _places.Arrive(Requested("hog"), TimeSpan.Zero).Verdict);
         Assert.Equal(4, _places.InFlight("hog", Lane.Interactive));
@@ -40,7 +40,7 @@ public sealed class TenantPlacesTests
     }
 
     [Fact]
-    public void Arrive_OfATenantOfGreaterWeight_HasTheGreaterShare()
+    public void Arrive_WithHigherWeight_GetsLargerQuota()
     {
         Fill("hog", 8);
 
@@ -51,7 +51,7 @@ public sealed class TenantPlacesTests
     }
 
     [Fact]
-    public void Arrive_WhenNothingCanBeTaken_IsRefused()
+    public void Arrive_WhenNoSlotCanBeShed_IsRejected()
     {
         foreach (var place in Fill("hog", 8)) Assert.True(_places.Pin(place));
 
@@ -62,7 +62,7 @@ public sealed class TenantPlacesTests
     }
 
     [Fact]
-    public void Arrive_WhenTheFurthestAboveHasSettled_TakesFromTheNext()
+    public void Arrive_WhenBusiestTenantsSlotsArePinned_ShedsFromNextTenant()
     {
         foreach (var place in Fill("settled", 5)) Assert.True(_places.Pin(place));
         var other = Fill("other", 3);
@@ -74,7 +74,7 @@ public sealed class TenantPlacesTests
     }
 
     [Fact]
-    public void Arrive_WhenTakingIsNotEnough_TakesNothing()
+    public void Arrive_WhenSheddingWouldNotFreeEnough_ShedsNothing()
     {
         var hog = Fill("hog", 2, bytes: 300);
         Fill("other", 1, bytes: 400);
@@ -88,7 +88,7 @@ public sealed class TenantPlacesTests
     }
 
     [Fact]
-    public void Arrive_WhenTheWaitWouldBeTooLong_TakesAsManyPlacesAsItNeeds()
+    public void Arrive_WhenWaitWouldBeTooLong_ShedsAsManySlotsAsNeeded()
     {
         var taught = Fill("hog", 1)[0];
         _places.Finish(taught, TimeSpan.Zero, TimeSpan.FromSeconds(20));
@@ -101,7 +101,7 @@ public sealed class TenantPlacesTests
     }
 
     [Fact]
-    public void Arrive_BesideATenantThatNeverStopsAsking_IsNeverRefused()
+    public void Arrive_WhileAnotherTenantFloodsEdge_IsNeverRejected()
     {
         var random = new Random(7);
         var held = new List<AdmissionSlot>();
@@ -126,7 +126,7 @@ public sealed class TenantPlacesTests
     }
 
     [Fact]
-    public void Arrive_WhenTheTenantsLaneIsFull_IsRefusedForThatAlone()
+    public void Arrive_WhenTenantsLaneIsFull_RejectsOnlyThatTenantAndLane()
     {
         for (var i = 0; i < 3; i++)
             Assert.NotNull(_places.Arrive(Requested("a") with { LaneMax = 3 }, TimeSpan.Zero).Place);
@@ -142,7 +142,7 @@ public sealed class TenantPlacesTests
     }
 
     [Fact]
-    public void Switch_WhenTheOtherLaneIsFull_StaysInItsLane()
+    public void SwitchLane_WhenTargetLaneIsFull_KeepsCurrentLane()
     {
         var place = _places.Arrive(Requested("a"), TimeSpan.Zero).Place!;
         _places.Arrive(Requested("a") with { Lane = Lane.Heavy }, TimeSpan.Zero);
@@ -156,7 +156,7 @@ public sealed class TenantPlacesTests
     }
 
     [Fact]
-    public void Ask_OfManyTenants_RemembersOnlyThoseWhoseBucketIsNotFull()
+    public void TakeToken_WithManyTenants_EvictsTenantsWithFullBuckets()
     {
         var share = new TenantQuota(10, 10, 1, 1);
         for (var i = 0; i < 1_000; i++) _places.TakeToken($"t{i}", share, TimeSpan.Zero);
@@ -168,7 +168,7 @@ public sealed class TenantPlacesTests
     }
 
     [Fact]
-    public void Ask_BeyondTheMostThatAreRemembered_ForgetsWhoIsFullSoonest()
+    public void TakeToken_BeyondIdleLimit_EvictsTenantWhoseBucketRefillsFirst()
     {
         var places = new TenantSlots(Limits, idleMax: 10);
         for (var i = 0; i < 100; i++)

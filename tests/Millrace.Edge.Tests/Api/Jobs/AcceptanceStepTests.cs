@@ -5,7 +5,7 @@ using Millrace.Edge.Api.Jobs;
 
 namespace Millrace.Edge.Tests.Api.Jobs;
 
-/// <summary>The edge's store fails at each step of an acceptance in turn, in each way.</summary>
+/// <summary>Injects each kind of object store failure at each step of job acceptance.</summary>
 public sealed class AcceptanceStepTests
 {
     private const int StepsMax = 20;
@@ -22,7 +22,7 @@ public sealed class AcceptanceStepTests
     [InlineData(false, true, true)]
     [InlineData(true, false, true)]
     [InlineData(true, true, true)]
-    public async Task Post_WhateverStepFails_IsAcceptedOnlyWhenItWillBeDone(bool happens, bool lasts, bool isKeyed)
+    public async Task Post_WhenAnyStepFails_AcceptsOnlyCompleteJobs(bool happens, bool lasts, bool isKeyed)
     {
         var steps = 0;
         for (var step = 1; step <= StepsMax; step++)
@@ -44,13 +44,13 @@ public sealed class AcceptanceStepTests
         Assert.InRange(steps, isKeyed ? 4 : 2, StepsMax - 1);
     }
 
-    // Accepted: ticket, record and source are there, and nobody has cancelled it. Not: if a worker gets its ticket all
-    // the same, it finds a whole job, or none.
+    // An accepted job has a ticket, a record and a source image, and is not canceled. If a rejected job still has a
+    // ticket, the worker must find a complete job, a canceled job or no job.
     private static async Task CheckAsync(JobServer server, HttpResponseMessage response, Ticket? ticket, int step)
     {
         var isAccepted = response.StatusCode == HttpStatusCode.Accepted;
         Assert.Equal(isAccepted ? HttpStatusCode.Accepted : HttpStatusCode.ServiceUnavailable, response.StatusCode);
-        Assert.True(!isAccepted || ticket is not null, $"Accepted without a ticket at step {step}.");
+        Assert.True(!isAccepted || ticket is not null, $"The job was accepted without a ticket at step {step}.");
         if (ticket is not null) await CheckAsync(server, isAccepted, ticket, step);
     }
 
@@ -59,8 +59,8 @@ public sealed class AcceptanceStepTests
         var record = await server.Objects.GetRecordAsync(ticket.Tenant, ticket.Id, Cancel);
         var claim = await server.ClaimAsync(ticket);
         var isWhole = record is not null && server.Store.Bytes(record.Source.Key) is not null;
-        if (isAccepted) Assert.True(isWhole && claim.By == JobClaimant.Worker, $"Accepted and not whole, step {step}.");
-        else Assert.True(record is null || isWhole || claim.By == JobClaimant.Caller, $"Half a job, step {step}.");
+        if (isAccepted) Assert.True(isWhole && claim.By == JobClaimant.Worker, $"Incomplete job, step {step}.");
+        else Assert.True(record is null || isWhole || claim.By == JobClaimant.Caller, $"Partial job, step {step}.");
         if (isWhole && claim.By == JobClaimant.Worker) await server.EndAsync(ticket);
     }
 
@@ -76,7 +76,7 @@ public sealed class AcceptanceStepTests
         Assert.Equal("succeeded", await (await server.GetAsync(again.Headers.Location!.ToString())).StateAsync());
     }
 
-    // Whatever is left ends, and is gone when its time is over.
+    // Sweeps must finish any remaining job and delete its objects after they expire.
     private static async Task CheckSweptAsync(JobServer server)
     {
         var sweep = (JobSweep)server.App.Services.GetService(typeof(JobSweep))!;

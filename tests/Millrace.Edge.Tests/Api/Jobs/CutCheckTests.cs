@@ -3,10 +3,10 @@ using Millrace.Imaging.Conversions;
 
 namespace Millrace.Edge.Tests.Api.Jobs;
 
-/// <summary>An image that ends early is refused as a job as it is by the interactive call.</summary>
+/// <summary>Job submission rejects a truncated image, as the interactive endpoint does.</summary>
 public sealed class CutCheckTests
 {
-    // Its thumbnail has an end mark of its own.
+    // The embedded thumbnail has its own end-of-image marker.
     private static readonly byte[] Jpeg =
     [
         0xFF, 0xD8, 0xFF, 0xE1, 0, 6, 0xFF, 0xD8, 0xFF, 0xD9,
@@ -19,7 +19,7 @@ public sealed class CutCheckTests
     [Theory]
     [InlineData("", 422, 1)]
     [InlineData("&on-damage=keep", 202, 0)]
-    public async Task Post_AnImageThatEndsEarly_IsRefused(string more, int status, int asked)
+    public async Task Post_TruncatedImage_IsRejectedUnlessDamageIsAllowed(string more, int status, int asked)
     {
         await using var server = await StartAsync(ConversionFailure.Damaged);
 
@@ -32,7 +32,7 @@ public sealed class CutCheckTests
     }
 
     [Fact]
-    public async Task Post_AnImageWithItsEnd_IsAcceptedWithoutAKernel()
+    public async Task Post_ImageWithEndMarker_IsAcceptedWithoutKernel()
     {
         await using var server = await StartAsync(ConversionFailure.Damaged);
 
@@ -44,7 +44,7 @@ public sealed class CutCheckTests
     }
 
     [Fact]
-    public async Task Post_WhenNoKernelCanTell_IsAccepted()
+    public async Task Post_WhenNoKernelIsAvailableToCheck_IsAccepted()
     {
         await using var server = await StartAsync(ConversionFailure.QueueFull);
 

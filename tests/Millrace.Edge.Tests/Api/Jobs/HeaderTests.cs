@@ -17,7 +17,7 @@ public sealed class HeaderTests
     [InlineData("wait=-1", false, null)]
     [InlineData("wait=ten, handling=lenient", false, null)]
     [InlineData("wait=999999", false, 86_400)]
-    public void Prefer_AsRfc7240HasIt_IsRead(string text, bool respondAsync, int? wait)
+    public void Prefer_IsParsedAccordingToRfc7240(string text, bool respondAsync, int? wait)
     {
         var request = new DefaultHttpContext().Request;
         request.Headers["Prefer"] = text;
@@ -39,11 +39,11 @@ public sealed class HeaderTests
     [InlineData("\"a\\n\"", null)]
     [InlineData("\"ü\"", null)]
     [InlineData("\"a\";x=1", null)]
-    public void IdempotencyKey_AQuotedString_IsRead(string text, string? key) =>
+    public void IdempotencyKey_AcceptsOnlyQuotedStrings(string text, string? key) =>
         Assert.Equal(key, IdempotencyKey.Unquote(text));
 
     [Fact]
-    public void IdempotencyKey_OfPrintableCharacters_IsReadAsItWas() =>
+    public void IdempotencyKey_WithPrintableCharacters_RoundTrips() =>
         Gen.String[Gen.Char[' ', '~'], 1, 255].Sample(key =>
         {
             var escaped = key.Replace("\\", "\\\\", StringComparison.Ordinal)

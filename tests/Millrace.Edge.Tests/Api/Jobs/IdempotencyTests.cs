@@ -8,7 +8,7 @@ public sealed class IdempotencyTests
     private static readonly (string, string) Key = ("Idempotency-Key", "\"k\"");
 
     [Fact]
-    public async Task Post_TheSameAgain_AnswersWithTheSameJob()
+    public async Task Post_WhenRepeated_ReturnsSameJob()
     {
         await using var server = await JobServer.StartAsync();
 
@@ -25,7 +25,7 @@ public sealed class IdempotencyTests
     }
 
     [Fact]
-    public async Task Post_SomethingElseWithTheKey_IsRefused()
+    public async Task Post_DifferentRequestWithSameKey_IsRejected()
     {
         await using var server = await JobServer.StartAsync();
         await server.SubmitAsync(headers: Key);
@@ -37,7 +37,7 @@ public sealed class IdempotencyTests
     }
 
     [Fact]
-    public async Task Post_WithAnotherTenantsKey_IsANewJob()
+    public async Task Post_SameKeyFromAnotherTenant_CreatesNewJob()
     {
         await using var server = await JobServer.StartAsync();
 
@@ -48,7 +48,7 @@ public sealed class IdempotencyTests
     }
 
     [Fact]
-    public async Task Post_WithAKeyThatIsNone_IsRefused()
+    public async Task Post_WithInvalidKey_IsRejected()
     {
         await using var server = await JobServer.StartAsync();
 
@@ -56,7 +56,7 @@ public sealed class IdempotencyTests
     }
 
     [Fact]
-    public async Task Post_ADayLater_IsANewJob()
+    public async Task Post_AfterKeyExpires_CreatesNewJob()
     {
         await using var server = await JobServer.StartAsync();
 
@@ -69,11 +69,11 @@ public sealed class IdempotencyTests
     }
 
     [Fact]
-    public async Task Post_WhileTheFirstIsBeingAccepted_WaitsAndThenTakesOver()
+    public async Task Post_WhileFirstRequestIsPending_ConflictsThenTakesOver()
     {
         var parts = new JobServerParts();
         await using var server = await JobServer.StartAsync(parts);
-        // The first edge died when it had stored the key's entry and the source.
+        // The first edge fails after storing the idempotency entry and the source image.
         await using var dying = await JobServer.StartAsync(parts);
         parts.Store.Failure = new(3, Happens: false, Lasts: true);
         await (await dying.SubmitAsync(headers: Key)).ProblemAsync(503, "store-unavailable");
@@ -92,7 +92,7 @@ public sealed class IdempotencyTests
     }
 
     [Fact]
-    public async Task Post_AfterARefusalForAFaultOfOurs_GoesOnAtOnceWithTheSameJob()
+    public async Task Post_AfterServerError_ResumesSameJobImmediately()
     {
         var parts = new JobServerParts();
         parts.Queue.IsFull = true;

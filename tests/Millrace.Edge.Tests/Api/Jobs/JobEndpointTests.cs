@@ -9,10 +9,10 @@ namespace Millrace.Edge.Tests.Api.Jobs;
 
 public sealed class JobEndpointTests
 {
-    private static readonly JobFailure Damaged = new(ConversionFailure.Damaged, "It ends early.");
+    private static readonly JobFailure Damaged = new(ConversionFailure.Damaged, "The image is truncated.");
 
     [Fact]
-    public async Task Get_AJobOnItsWay_TellsEachState()
+    public async Task Get_AsJobProgresses_ReturnsEachState()
     {
         await using var server = await JobServer.StartAsync();
         var (address, ticket) = await SubmitAsync(server);
@@ -32,7 +32,7 @@ public sealed class JobEndpointTests
     }
 
     [Fact]
-    public async Task Get_AnEndedJobOfOneResult_LeadsToItUnlessJsonIsAskedFor()
+    public async Task Get_FinishedJobWithOneResult_RedirectsUnlessJsonIsRequested()
     {
         await using var server = await JobServer.StartAsync();
         var (address, ticket) = await SubmitAsync(server);
@@ -46,7 +46,7 @@ public sealed class JobEndpointTests
     }
 
     [Fact]
-    public async Task Get_WithPreferWait_IsHeldUntilTheEnd()
+    public async Task Get_WithPreferWait_WaitsUntilJobFinishes()
     {
         await using var server = await JobServer.StartAsync();
         var (address, ticket) = await SubmitAsync(server);
@@ -60,7 +60,7 @@ public sealed class JobEndpointTests
     }
 
     [Fact]
-    public async Task Get_AJobThatFailedInPart_HasTheProblemsOfTheInteractiveCall()
+    public async Task Get_PartiallyFailedJob_ReportsSameProblemsAsInteractiveEndpoint()
     {
         await using var server = await JobServer.StartAsync();
         var ticket = await SubmitManyAsync(server);
@@ -78,12 +78,12 @@ public sealed class JobEndpointTests
         Assert.Equal(ticket.Id.ToString(), problem.GetProperty("job").GetString());
         Assert.Equal("the result of width=10", await good.TextAsync());
         var told = (await bad.ProblemAsync(422, "damaged")).Detail();
-        Assert.StartsWith("It ends early. ", told, StringComparison.Ordinal);
+        Assert.StartsWith("The image is truncated. ", told, StringComparison.Ordinal);
         await unnamed.ProblemAsync(404, "result-not-found");
     }
 
     [Fact]
-    public async Task GetResult_Always_HasItsTagAndItsTime()
+    public async Task GetResult_HasETagAndMaxAge()
     {
         await using var server = await JobServer.StartAsync();
         var (address, ticket) = await SubmitAsync(server);
@@ -110,7 +110,7 @@ public sealed class JobEndpointTests
     [InlineData("bytes=33-99", 206, "p", "bytes 33-33/34")]
     [InlineData("bytes=0-1,4-5", 200, "the result of width=20&format=webp", null)]
     [InlineData("lines=0-1", 200, "the result of width=20&format=webp", null)]
-    public async Task GetResult_WithARange_AnswersThatPart(string range, int status, string text, string? part)
+    public async Task GetResult_WithRange_ReturnsRequestedBytes(string range, int status, string text, string? part)
     {
         await using var server = await JobServer.StartAsync();
         var (address, ticket) = await SubmitAsync(server);
@@ -126,7 +126,7 @@ public sealed class JobEndpointTests
     [Theory]
     [InlineData("bytes=34-")]
     [InlineData("bytes=-0")]
-    public async Task GetResult_WithARangePastTheEnd_IsRefused(string range)
+    public async Task GetResult_WithUnsatisfiableRange_Returns416(string range)
     {
         await using var server = await JobServer.StartAsync();
         var (address, ticket) = await SubmitAsync(server);
@@ -139,7 +139,7 @@ public sealed class JobEndpointTests
     }
 
     [Fact]
-    public async Task GetResult_WithARangeOfAnotherResult_AnswersTheWhole()
+    public async Task GetResult_WhenIfRangeDoesNotMatch_ReturnsFullResult()
     {
         await using var server = await JobServer.StartAsync();
         var (address, ticket) = await SubmitAsync(server);
@@ -151,7 +151,7 @@ public sealed class JobEndpointTests
     }
 
     [Fact]
-    public async Task GetResult_BeforeTheEnd_SaysWhenToComeAgain()
+    public async Task GetResult_BeforeJobFinishes_ReturnsRetryAfter()
     {
         await using var server = await JobServer.StartAsync();
         var (address, _) = await SubmitAsync(server);
@@ -163,7 +163,7 @@ public sealed class JobEndpointTests
     }
 
     [Fact]
-    public async Task GetResult_AfterItsTime_IsGone()
+    public async Task GetResult_AfterExpiration_Returns410()
     {
         await using var server = await JobServer.StartAsync();
         var (address, ticket) = await SubmitAsync(server);
@@ -175,7 +175,7 @@ public sealed class JobEndpointTests
     }
 
     [Fact]
-    public async Task AnyAddress_OfAnotherTenantsJob_DoesNotExist()
+    public async Task AnyEndpoint_ForAnotherTenantsJob_Returns404()
     {
         await using var server = await JobServer.StartAsync();
         var (address, _) = await SubmitAsync(server);
@@ -188,7 +188,7 @@ public sealed class JobEndpointTests
     }
 
     [Fact]
-    public async Task Delete_BeforeAWorkerHasIt_CancelsForGood()
+    public async Task Delete_BeforeWorkerClaimsJob_CancelsPermanently()
     {
         await using var server = await JobServer.StartAsync();
         var (address, ticket) = await SubmitAsync(server, "?webhook=here");
@@ -205,7 +205,7 @@ public sealed class JobEndpointTests
     }
 
     [Fact]
-    public async Task Delete_OnceAWorkerHasIt_SaysThatItIsTooLate()
+    public async Task Delete_AfterWorkerClaimsJob_Returns409()
     {
         await using var server = await JobServer.StartAsync();
         var (address, ticket) = await SubmitAsync(server);
@@ -217,7 +217,7 @@ public sealed class JobEndpointTests
     }
 
     [Fact]
-    public async Task List_PageByPage_HasAllJobsNewestFirst()
+    public async Task List_WithPaging_ReturnsAllJobsNewestFirst()
     {
         await using var server = await JobServer.StartAsync();
         var ids = new List<string>();
@@ -248,7 +248,7 @@ public sealed class JobEndpointTests
     [InlineData("?limit=101")]
     [InlineData("?limit=x")]
     [InlineData("?cursor=x")]
-    public async Task List_WithAWrongParameter_IsRefused(string query)
+    public async Task List_WithInvalidParameter_IsRejected(string query)
     {
         await using var server = await JobServer.StartAsync();
 
@@ -256,7 +256,7 @@ public sealed class JobEndpointTests
     }
 
     [Fact]
-    public async Task AnyAddress_WhileTheStoreIsAway_SaysSo()
+    public async Task AnyEndpoint_WhenStoreIsUnavailable_Returns503()
     {
         await using var server = await JobServer.StartAsync();
         var (address, _) = await SubmitAsync(server);
@@ -273,7 +273,7 @@ public sealed class JobEndpointTests
     [Theory]
     [InlineData("text/html", 415, "unsupported-media-type")]
     [InlineData("multipart/form-data; boundary=x", 400, "bad-multipart")]
-    public async Task Upload_OfAnotherType_IsRefused(string type, int status, string code)
+    public async Task Upload_WithInvalidContentType_IsRejected(string type, int status, string code)
     {
         await using var server = await JobServer.StartAsync();
 
@@ -283,7 +283,7 @@ public sealed class JobEndpointTests
     }
 
     [Fact]
-    public async Task Upload_AsAForm_IsNamedLikeAnyOther()
+    public async Task Upload_AsMultipartForm_CanBeUsedAsSource()
     {
         await using var server = await JobServer.StartAsync();
         using var file = new ByteArrayContent(Pictures.Png());
@@ -300,7 +300,7 @@ public sealed class JobEndpointTests
     }
 
     [Fact]
-    public async Task Upload_WithAWatermark_IsRefused()
+    public async Task Upload_WithWatermark_IsRejected()
     {
         await using var server = await JobServer.StartAsync();
         using var file = new ByteArrayContent(Pictures.Png());
@@ -313,7 +313,7 @@ public sealed class JobEndpointTests
     }
 
     [Fact]
-    public async Task Upload_WithoutItsLength_IsRefused()
+    public async Task Upload_WithoutContentLength_IsRejected()
     {
         await using var server = await JobServer.StartAsync();
 
@@ -323,7 +323,7 @@ public sealed class JobEndpointTests
     }
 
     [Fact]
-    public async Task Document_WithJobs_DescribesTheirAddresses()
+    public async Task OpenApiDocument_WithJobsEnabled_ListsJobEndpoints()
     {
         await using var server = await JobServer.StartAsync();
 

@@ -25,7 +25,9 @@ using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Api.Jobs;
 
-/// <summary>An edge with durable jobs, an object store and a queue in memory; the test is the worker.</summary>
+/// <summary>
+/// An edge with durable jobs, an in-memory object store and an in-memory queue. The test acts as the worker.
+/// </summary>
 internal sealed class JobServer : IAsyncDisposable
 {
     public const string Path = "/v1/jobs";
@@ -89,7 +91,6 @@ internal sealed class JobServer : IAsyncDisposable
         return new JobServer(app, log, parts);
     }
 
-    /// <summary>Sends a request about jobs.</summary>
     public Task<HttpResponseMessage> SendAsync(
         HttpMethod method, string address, HttpContent? content = null, params (string Name, string Value)[] headers)
     {
@@ -101,13 +102,13 @@ internal sealed class JobServer : IAsyncDisposable
     public Task<HttpResponseMessage> GetAsync(string address, params (string Name, string Value)[] headers) =>
         SendAsync(HttpMethod.Get, address, null, headers);
 
-    /// <summary>Submits an image as the body.</summary>
+    /// <summary>Submits a job with the image as the request body.</summary>
     public Task<HttpResponseMessage> SubmitAsync(
         string query = "?width=20&format=webp", HttpContent? content = null,
         params (string Name, string Value)[] headers) =>
         SendAsync(HttpMethod.Post, Path + query, content ?? Pictures.Body(), headers);
 
-    /// <summary>Submits JSON.</summary>
+    /// <summary>Submits a job with a JSON body.</summary>
     public Task<HttpResponseMessage> SubmitJsonAsync(object json, params (string Name, string Value)[] headers)
     {
         var content = json is string text
@@ -116,7 +117,7 @@ internal sealed class JobServer : IAsyncDisposable
         return SendAsync(HttpMethod.Post, Path, content, headers);
     }
 
-    /// <summary>Ends a job as a worker would: a result for each transform, or a failure.</summary>
+    /// <summary>Finishes a job as a worker would, with a result or a failure for each transform.</summary>
     public async Task<JobOutcome> EndAsync(Ticket ticket, Func<JobTransform, JobFailure?>? fails = null)
     {
         var record = (await Objects.GetRecordAsync(ticket.Tenant, ticket.Id, Cancel))!;
@@ -141,7 +142,7 @@ internal sealed class JobServer : IAsyncDisposable
         await App.DisposeAsync();
     }
 
-    // Whoever tests keys waits for no worker.
+    // API key tests have no worker, so they use a fake converter.
     private static void AddKeys(IServiceCollection services, MemoryFeed feed)
     {
         services.AddSingleton<IIdentityFeed>(feed).AddEdgeIdentity(seed: 1);
@@ -158,7 +159,7 @@ internal sealed class JobServer : IAsyncDisposable
     }
 }
 
-/// <summary>What outlives an edge.</summary>
+/// <summary>The dependencies of a <see cref="JobServer"/>, which can outlive the server.</summary>
 internal sealed class JobServerParts
 {
     public JobServerParts() => Store = new MemoryObjectStore(Time);
@@ -173,14 +174,14 @@ internal sealed class JobServerParts
 
     public MemoryUsage Usage { get; } = new();
 
-    /// <summary>Services in place of the edge's own.</summary>
+    /// <summary>Registers services that replace the edge's defaults.</summary>
     public Action<IServiceCollection>? Services { get; init; }
 
-    /// <summary>Who tells of keys; null: everybody is served.</summary>
+    /// <summary>The identity feed that supplies API keys, or null to disable authentication.</summary>
     public MemoryFeed? Feed { get; init; }
 }
 
-/// <summary>Looks into answers about jobs.</summary>
+/// <summary>Helpers for reading the responses of the job endpoints.</summary>
 internal static class JobAnswers
 {
     public static async Task<JsonElement> JsonAsync(this HttpResponseMessage response) =>

@@ -11,7 +11,7 @@ public sealed class JobSweepTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Sweep_AnExpiredJob_LosesItsBytesAndStaysKnownForAWhile()
+    public async Task Sweep_ExpiredJob_DeletesImagesBeforeRecords()
     {
         await using var server = await JobServer.StartAsync();
         var ticket = await SubmitAsync(server);
@@ -31,7 +31,7 @@ public sealed class JobSweepTests
     }
 
     [Fact]
-    public async Task Sweep_AJobThatNobodyEnds_GivesItUpAndTells()
+    public async Task Sweep_UnfinishedJob_AbandonsJobAndEnqueuesWebhook()
     {
         await using var server = await JobServer.StartAsync();
         var ticket = await SubmitAsync(server, "?webhook=here&keepSeconds=172800");
@@ -45,7 +45,7 @@ public sealed class JobSweepTests
     }
 
     [Fact]
-    public async Task Sweep_AJobWhoseOwnTimeIsOver_EndsItAsExpiredAndTells()
+    public async Task Sweep_UnfinishedJobPastRetention_ExpiresJobAndEnqueuesWebhook()
     {
         await using var server = await JobServer.StartAsync();
         var ticket = await SubmitAsync(server, "?webhook=here&keepSeconds=3600");
@@ -58,7 +58,7 @@ public sealed class JobSweepTests
     }
 
     [Fact]
-    public async Task Dead_OnTheInternalListener_ListsWhatWasGivenUp()
+    public async Task GetDead_OnInternalListener_ListsAbandonedJobs()
     {
         var secret = Path.GetTempFileName();
         await File.WriteAllTextAsync(secret, "a secret of operators\n".Replace(' ', '-'), Cancel);
@@ -74,12 +74,12 @@ public sealed class JobSweepTests
 
         var dead = Assert.Single((await response.JsonAsync()).EnumerateArray());
         Assert.Equal(ticket.Id.ToString(), dead.GetProperty("id").GetString());
-        Assert.Equal("No worker ended it in time.", dead.GetProperty("reason").GetString());
+        Assert.Equal("No worker finished the job in time.", dead.GetProperty("reason").GetString());
         File.Delete(secret);
     }
 
     [Fact]
-    public async Task Sweep_ManyTenants_ReachesAllOfThem()
+    public async Task Sweep_WithManyTenants_CoversAllTenants()
     {
         await using var server = await JobServer.StartAsync();
         foreach (var tenant in new[] { "a", "a-b", "ab", "b" })
@@ -94,7 +94,7 @@ public sealed class JobSweepTests
     }
 
     [Fact]
-    public async Task Sweep_PastItsMost_GoesOnWhereItEnded()
+    public async Task Sweep_AfterObjectLimit_ResumesAtSamePosition()
     {
         await using var server = await JobServer.StartAsync(null, ("Edge:Jobs:SweepObjectsMax", "5"));
         for (var i = 0; i < 6; i++) await server.EndAsync(await SubmitAsync(server));
@@ -107,7 +107,7 @@ public sealed class JobSweepTests
     }
 
     [Fact]
-    public async Task Sweep_ByItself_ComesAgainAndAgain()
+    public async Task Sweep_RunsPeriodically()
     {
         await using var server = await JobServer.StartAsync(null, ("Edge:Jobs:SweepInterval", "00:00:01"));
         await server.EndAsync(await SubmitAsync(server));
@@ -119,9 +119,9 @@ public sealed class JobSweepTests
     }
 
     [Fact]
-    public async Task Sweep_ThatDidNotComeToTheEnd_IsFollowedAtOnce()
+    public async Task Sweep_WhenIncomplete_ContinuesImmediately()
     {
-        // At one sweep a second, this would take three times as long as anybody waits here.
+        // At one sweep per second, this would take three times as long as the test timeout.
         await using var server = await JobServer.StartAsync(
             null, ("Edge:Jobs:SweepInterval", "00:00:01"), ("Edge:Jobs:SweepObjectsMax", "1"));
         for (var i = 0; i < 60; i++) await server.EndAsync(await SubmitAsync(server));
@@ -133,7 +133,7 @@ public sealed class JobSweepTests
     }
 
     [Fact]
-    public async Task Sweep_WithMoreJobsThanItsMost_ReachesUploadsAndKeysToo()
+    public async Task Sweep_WhenJobsExceedObjectLimit_StillCoversUploadsAndIdempotencyKeys()
     {
         await using var server = await JobServer.StartAsync(null, ("Edge:Jobs:SweepObjectsMax", "5"));
         for (var i = 0; i < 6; i++) await server.EndAsync(await SubmitAsync(server));
@@ -147,7 +147,7 @@ public sealed class JobSweepTests
     }
 
     [Fact]
-    public async Task Sweep_OfJobsThatWantNothing_ReadsNoneOfThemAgain()
+    public async Task Sweep_WhenNoJobIsDue_DoesNotRereadJobs()
     {
         await using var server = await JobServer.StartAsync();
         for (var i = 0; i < 6; i++) await server.EndAsync(await SubmitAsync(server));
@@ -163,9 +163,9 @@ public sealed class JobSweepTests
     }
 
     [Fact]
-    public async Task Sweep_AfterEachHour_LeavesWhatAFirstLookWouldLeave()
+    public async Task Sweep_WhenRunHourly_DeletesEveryExpiredSource()
     {
-        // What it remembers must not keep anything longer: each job has its own time.
+        // The index of swept ranges must not delay a deletion, even though each job has its own expiration time.
         await using var server = await JobServer.StartAsync();
         for (var hours = 1; hours <= 48; hours++)
         {
@@ -182,7 +182,7 @@ public sealed class JobSweepTests
     }
 
     [Fact]
-    public async Task Sweep_Uploads_GoWithTheirTime()
+    public async Task Sweep_ExpiredUpload_IsDeleted()
     {
         await using var server = await JobServer.StartAsync();
         await server.SendAsync(HttpMethod.Post, "/v1/uploads", Pictures.Body());

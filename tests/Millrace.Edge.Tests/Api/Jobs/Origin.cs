@@ -6,14 +6,14 @@ using Microsoft.Extensions.Logging;
 
 namespace Millrace.Edge.Tests.Api.Jobs;
 
-/// <summary>A server of a tenant's own, from which images are fetched.</summary>
+/// <summary>A loopback HTTP server from which the edge fetches source images.</summary>
 internal sealed class Origin : IAsyncDisposable
 {
     private readonly WebApplication _app;
 
     private Origin(WebApplication app) => _app = app;
 
-    /// <summary>What lets an edge dial it.</summary>
+    /// <summary>The settings that allow an edge to connect to this server.</summary>
     public static (string Key, string Value)[] Loopback =>
         [("Outbound:AllowHttp", "true"), ("Outbound:AllowedNetworks:0", "127.0.0.1/32")];
 
@@ -30,7 +30,7 @@ internal sealed class Origin : IAsyncDisposable
         return new Origin(app);
     }
 
-    /// <summary>A text with its port in place of <c>{0}</c>.</summary>
+    /// <summary>Replaces <c>{0}</c> in the text with the server's port.</summary>
     public string Of(string text) =>
         text.Replace("{0}", Port.ToString(CultureInfo.InvariantCulture), StringComparison.Ordinal);
 

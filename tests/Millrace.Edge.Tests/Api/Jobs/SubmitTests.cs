@@ -11,7 +11,7 @@ public sealed class SubmitTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Post_AnImage_IsStoredAndQueuedBeforeItIsAccepted()
+    public async Task Post_Image_IsStoredAndQueuedBeforeAcceptance()
     {
         await using var server = await JobServer.StartAsync(null, ("Webhooks:Endpoints:0:Tenant", "acme"));
 
@@ -40,7 +40,7 @@ public sealed class SubmitTests
     [InlineData("?webhook=a%20b", 400, "bad-job")]
     [InlineData("?webhook=", 400, "bad-job")]
     [InlineData("?watermark=upload", 400, "watermark-mismatch")]
-    public async Task Post_WhenTheQueryIsWrong_RefusesItByName(string query, int status, string code)
+    public async Task Post_WithInvalidQuery_ReturnsErrorCode(string query, int status, string code)
     {
         await using var server = await JobServer.StartAsync();
 
@@ -53,7 +53,7 @@ public sealed class SubmitTests
     [Theory]
     [InlineData("?webhook=here&keepSeconds=7200", "webhook")]
     [InlineData("?width=5", "width")]
-    public async Task Post_JsonWithAQuery_IsRefusedAsNobodyReadsIt(string query, string name)
+    public async Task Post_JsonWithQueryParameters_IsRejected(string query, string name)
     {
         await using var server = await JobServer.StartAsync();
         var json = JsonContent.Create(new { source = "upload:" + Guid.Empty, transform = "width=20" });
@@ -62,14 +62,14 @@ public sealed class SubmitTests
 
         var problem = await response.ProblemAsync(400, "bad-parameter");
         Assert.Equal(name, problem.GetProperty("parameter").GetString());
-        Assert.Contains("body", problem.Detail(), StringComparison.Ordinal);
+        Assert.Contains("JSON body", problem.GetProperty("allowed").GetString(), StringComparison.Ordinal);
     }
 
     [Theory]
     [InlineData("""{ "sorce": "x" }""", "Did you mean 'source'?")]
     [InlineData("""{ "source": "x", "transform": "width=5", "keepSecond": 5 }""", "Did you mean 'keepSeconds'?")]
-    [InlineData("""{ "source": "x", "transform": { "widht": 5 } }""", "did you mean 'width'?")]
-    public async Task Post_JsonWithAFieldThatNobodyReads_IsRefusedWithTheNearest(string json, string nearest)
+    [InlineData("""{ "source": "x", "transform": { "widht": 5 } }""", "Did you mean 'width'?")]
+    public async Task Post_JsonWithUnknownField_SuggestsNearestName(string json, string nearest)
     {
         await using var server = await JobServer.StartAsync();
 
@@ -80,7 +80,7 @@ public sealed class SubmitTests
     }
 
     [Fact]
-    public async Task Post_AFormWithAFieldThatNobodyReads_IsRefusedWithTheNearest()
+    public async Task Post_FormWithUnknownField_SuggestsNearestName()
     {
         await using var server = await JobServer.StartAsync();
 
@@ -94,17 +94,17 @@ public sealed class SubmitTests
     [Theory]
     [InlineData("?webhook=here&webhook=there")]
     [InlineData("?keepSeconds=7200&keepSeconds=7201")]
-    public async Task Post_WithAParameterTwice_IsRefused(string query)
+    public async Task Post_WithDuplicateParameter_IsRejected(string query)
     {
         await using var server = await JobServer.StartAsync();
 
         var problem = await (await server.SubmitAsync(query)).ProblemAsync(400, "bad-job");
 
-        Assert.Equal("it once", problem.GetProperty("allowed").GetString());
+        Assert.Equal("a single value", problem.GetProperty("allowed").GetString());
     }
 
     [Fact]
-    public async Task Post_ThatWaitsWhileTheServerStops_IsAnsweredWithWhatThereIs()
+    public async Task Post_WhenServerStopsDuringWait_ReturnsCurrentState()
     {
         await using var server = await JobServer.StartAsync();
         var waiting = server.SubmitAsync(headers: ("Prefer", "wait=60"));
@@ -116,7 +116,7 @@ public sealed class SubmitTests
     }
 
     [Fact]
-    public async Task Post_WhenTheImageIsBad_AnswersAtOnceAndStoresNothing()
+    public async Task Post_InvalidImage_IsRejectedAndStoresNothing()
     {
         await using var server = await JobServer.StartAsync();
 
@@ -130,7 +130,7 @@ public sealed class SubmitTests
     }
 
     [Fact]
-    public async Task Post_WithAWatermark_StoresItBesideTheSource()
+    public async Task Post_WithWatermark_StoresWatermarkWithSource()
     {
         await using var server = await JobServer.StartAsync();
 
@@ -146,7 +146,7 @@ public sealed class SubmitTests
     }
 
     [Fact]
-    public async Task Post_JsonOfManyTransforms_KeepsTheirNamesAndOrder()
+    public async Task Post_JsonWithManyTransforms_PreservesNamesAndOrder()
     {
         await using var server = await JobServer.StartAsync();
         var source = await UploadAsync(server);
@@ -185,7 +185,7 @@ public sealed class SubmitTests
     [InlineData("""{"source":"upload:x","transform":"","keepSeconds":1}""", "bad-job")]
     [InlineData("""{"source":"upload:x","transform":"","webhook":""}""", "bad-job")]
     [InlineData("""{"source":"ftp://x","transform":""}""", "bad-job")]
-    public async Task Post_WhenTheJsonIsWrong_RefusesItByName(string json, string code)
+    public async Task Post_WithInvalidJson_ReportsAllowedValues(string json, string code)
     {
         await using var server = await JobServer.StartAsync();
 
@@ -197,7 +197,7 @@ public sealed class SubmitTests
     }
 
     [Fact]
-    public async Task Post_MoreTransformsThanMayBe_RefusesTheFirstTooMany()
+    public async Task Post_WithTooManyTransforms_NamesFirstExtraTransform()
     {
         await using var server = await JobServer.StartAsync();
         var transforms = Enumerable.Range(0, 17).ToDictionary(n => $"t{n}", n => $"width={n + 1}");
@@ -216,7 +216,7 @@ public sealed class SubmitTests
     [InlineData("s3://mine/sources/open/b.png", 404, "source-not-found")]
     [InlineData("upload:nothing", 404, "source-not-found")]
     [InlineData("upload:0192d3b0-6d3f-7c55-a1f4-3c9f4f0a7b11", 404, "source-not-found")]
-    public async Task Post_ASourceThatMayNotBeNamed_RefusesItByName(string source, int status, string code)
+    public async Task Post_WithDisallowedOrMissingSource_ReturnsErrorCode(string source, int status, string code)
     {
         await using var server = await JobServer.StartAsync(null, ("Edge:Jobs:SourceBucket", "mine"));
 
@@ -226,7 +226,7 @@ public sealed class SubmitTests
     }
 
     [Fact]
-    public async Task Post_ASourceOfTheTenantsOwnFolder_IsTaken()
+    public async Task Post_WithSourceInTenantsDirectory_IsAccepted()
     {
         await using var server = await JobServer.StartAsync(null, ("Edge:Jobs:SourceBucket", "mine"));
         server.Store.Set(Core.Objects.ObjectKey.Parse("sources/open/a/b.png"), Pictures.Png());
@@ -238,7 +238,7 @@ public sealed class SubmitTests
     }
 
     [Fact]
-    public async Task Post_AnotherTenantsUpload_DoesNotExist()
+    public async Task Post_WithAnotherTenantsUpload_Returns404()
     {
         await using var server = await JobServer.StartAsync();
         var source = await UploadAsync(server);
@@ -250,7 +250,7 @@ public sealed class SubmitTests
     }
 
     [Fact]
-    public async Task Post_WithPreferWait_AnswersWithTheEndedJob()
+    public async Task Post_WithPreferWait_ReturnsFinishedJob()
     {
         await using var server = await JobServer.StartAsync();
 
@@ -264,7 +264,7 @@ public sealed class SubmitTests
     }
 
     [Fact]
-    public async Task Post_WithPreferWaitPastItsEnd_AnswersThatItIsAccepted()
+    public async Task Post_WhenPreferWaitTimesOut_Returns202()
     {
         await using var server = await JobServer.StartAsync(null, ("Edge:Jobs:WaitMax", "00:00:00"));
 
@@ -274,7 +274,7 @@ public sealed class SubmitTests
     }
 
     [Fact]
-    public async Task Convert_WhenTheCallerPrefersNotToWait_BecomesAJob()
+    public async Task Convert_WithPreferRespondAsync_CreatesJob()
     {
         await using var server = await JobServer.StartAsync();
 
@@ -287,7 +287,7 @@ public sealed class SubmitTests
     }
 
     [Fact]
-    public async Task Post_WhenTheQueueIsFull_AnswersSoAndLeavesNothing()
+    public async Task Post_WhenQueueIsFull_Returns503AndStoresNothing()
     {
         var parts = new JobServerParts();
         parts.Queue.IsFull = true;
@@ -301,7 +301,7 @@ public sealed class SubmitTests
     }
 
     [Fact]
-    public async Task Post_WhenTheQueueHasNoLeader_AnswersSoAndLeavesOnlyTheClaim()
+    public async Task Post_WhenQueueHasNoLeader_Returns503AndLeavesOnlyClaim()
     {
         var parts = new JobServerParts();
         parts.Queue.HasLeader = false;
@@ -314,7 +314,7 @@ public sealed class SubmitTests
     }
 
     [Fact]
-    public async Task Post_WhenTheStoreIsFull_AnswersSo()
+    public async Task Post_WhenStoreIsFull_Returns503()
     {
         var parts = new JobServerParts();
         parts.Store.Failure = new(1, false, true, Core.Objects.ObjectStoreFault.Full);
@@ -324,7 +324,7 @@ public sealed class SubmitTests
     }
 
     [Fact]
-    public async Task Post_AnImageInQuarantine_IsRefusedAtOnce()
+    public async Task Post_QuarantinedImage_IsRejectedImmediately()
     {
         var parts = new JobServerParts();
         var hash = System.Convert.ToHexStringLower(System.Security.Cryptography.SHA256.HashData(Pictures.Png()));

@@ -11,7 +11,7 @@ public sealed class SweptRangeIndexTests
     private static readonly DateTimeOffset Now = DateTimeOffset.UnixEpoch.AddYears(60);
 
     [Fact]
-    public void Leap_AfterAnyNotes_PassesOverNothingThatIsDue()
+    public void SkipNotDue_AfterAnyRecords_NeverSkipsDueKeys()
     {
         var note = Gen.Select(Gen.Int[0, Keys - 1], Gen.Int[1, 20], Gen.Int[1, 800], Gen.Int[-5, 5]);
         note.Array[0, 30].Sample(notes =>
@@ -35,7 +35,7 @@ public sealed class SweptRangeIndexTests
     }
 
     [Fact]
-    public void Leap_OverRangesThatTouch_GoesBehindAllThatAreQuiet()
+    public void SkipNotDue_WithAdjacentRanges_SkipsAllThatAreNotDue()
     {
         var seen = new SweptRangeIndex();
         seen.Record(new SweptRange(Key(20), Key(30), SweptRangeIndex.RangeObjects, Now.AddHours(1)));
@@ -50,7 +50,7 @@ public sealed class SweptRangeIndexTests
     }
 
     [Fact]
-    public void Note_SmallRangesThatTouch_JoinsThemAndWakesWithTheFirst()
+    public void Record_SmallAdjacentRanges_MergesThemWithEarliestDueTime()
     {
         var seen = new SweptRangeIndex();
         for (var i = 30; i > 0; i--) seen.Record(new SweptRange(Key(i), Key(i + 1), 5, Now.AddHours(i)));
@@ -61,7 +61,7 @@ public sealed class SweptRangeIndexTests
     }
 
     [Fact]
-    public void Note_PastTheMost_ForgetsAllAndGoesOn()
+    public void Record_BeyondRangeLimit_ClearsIndexAndContinues()
     {
         var seen = new SweptRangeIndex(rangesMax: 10);
         for (var i = 0; i < Keys; i++)

@@ -6,13 +6,13 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Edge.Tests.Api.Jobs;
 
-/// <summary>Images that jobs name by URL, of a server that does what servers do.</summary>
+/// <summary>Tests jobs whose source image is fetched from a URL, including source servers that misbehave.</summary>
 public sealed class UrlSourceTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Post_AUrlOfAnAllowedSource_IsCopiedAtAcceptance()
+    public async Task Post_AllowedUrl_CopiesImageAtAcceptance()
     {
         await using var origin = await Origin.StartAsync(context => SendAsync(context, Pictures.Png()));
         await using var server = await StartAsync(origin);
@@ -31,7 +31,7 @@ public sealed class UrlSourceTests
     [InlineData(403, 502, "source-failed")]
     [InlineData(204, 502, "source-failed")]
     [InlineData(500, 502, "source-failed")]
-    public async Task Post_AUrlWhoseServerAnswersOtherwise_IsToldOfIt(int answered, int status, string code)
+    public async Task Post_WhenSourceReturnsUnexpectedStatus_ReportsError(int answered, int status, string code)
     {
         await using var origin = await Origin.StartAsync(context =>
         {
@@ -53,7 +53,7 @@ public sealed class UrlSourceTests
     [InlineData("http://127.0.0.1@127.0.0.1:{0}/a.png")]
     [InlineData("http://127.1:{0}/a.png")]
     [InlineData("http://127.0.0.2:{0}/a.png")]
-    public async Task Post_AUrlOfAnotherSource_IsRefusedAndDialsNothing(string url)
+    public async Task Post_DisallowedUrl_IsRejectedWithoutConnecting(string url)
     {
         var asked = 0;
         await using var origin = await Origin.StartAsync(context =>
@@ -71,7 +71,7 @@ public sealed class UrlSourceTests
     }
 
     [Fact]
-    public async Task Post_AUrlThatLeadsElsewhere_IsFollowedWithinTheSourcesOnly()
+    public async Task Post_RedirectingUrl_FollowsOnlyAllowedSources()
     {
         await using var origin = await Origin.StartAsync(context =>
         {
@@ -92,7 +92,7 @@ public sealed class UrlSourceTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Post_AUrlOfTooManyBytes_IsRefusedWhetherItSaysSoOrNot(bool says)
+    public async Task Post_OversizedSource_IsRejectedWithOrWithoutContentLength(bool says)
     {
         await using var origin = await Origin.StartAsync(async context =>
         {
@@ -110,7 +110,7 @@ public sealed class UrlSourceTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Post_AUrlWhoseServerHangs_IsGivenUpInTime(bool afterItsHead)
+    public async Task Post_WhenSourceHangs_TimesOut(bool afterItsHead)
     {
         await using var origin = await Origin.StartAsync(async context =>
         {
@@ -126,7 +126,7 @@ public sealed class UrlSourceTests
     }
 
     [Fact]
-    public async Task Post_AUrlThatBreaksOff_IsNoImage()
+    public async Task Post_WhenDownloadIsInterrupted_Returns502()
     {
         await using var origin = await Origin.StartAsync(async context =>
         {
@@ -144,7 +144,7 @@ public sealed class UrlSourceTests
     }
 
     [Fact]
-    public async Task Post_AUrlAgainWithTheSameKey_IsTheSameJobThoughItsImageChanged()
+    public async Task Post_SameUrlAndKey_ReturnsSameJobEvenIfImageChanged()
     {
         var sides = 40;
         await using var origin = await Origin.StartAsync(context => SendAsync(context, Pictures.Png(sides++)));
@@ -162,7 +162,7 @@ public sealed class UrlSourceTests
     [InlineData("ftp", "example.org")]
     [InlineData("https", "Example.org")]
     [InlineData("https", ".")]
-    public async Task Start_WithASourceThatIsNone_SaysSo(string scheme, string host)
+    public async Task Start_WithInvalidUrlSource_FailsValidation(string scheme, string host)
     {
         var refusal = await Assert.ThrowsAsync<OptionsValidationException>(() => JobServer.StartAsync(
             null, ("Edge:Jobs:UrlSources:0:Scheme", scheme), ("Edge:Jobs:UrlSources:0:HostSuffix", host)));

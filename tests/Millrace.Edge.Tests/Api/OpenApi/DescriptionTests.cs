@@ -9,7 +9,7 @@ namespace Millrace.Edge.Tests.Api.OpenApi;
 public sealed class DescriptionTests
 {
     [Fact]
-    public async Task Document_Always_NamesEveryParameterOfTheCatalogue()
+    public async Task Document_ListsEveryTransformParameter()
     {
         await using var server = await EdgeServer.StartAsync();
 
@@ -21,7 +21,7 @@ public sealed class DescriptionTests
     }
 
     [Fact]
-    public async Task Document_Always_IsOpenApi31WithBothBodiesAndEveryAnswer()
+    public async Task Document_IsOpenApi31WithAllBodiesAndResponses()
     {
         await using var server = await EdgeServer.StartAsync();
 
@@ -42,9 +42,9 @@ public sealed class DescriptionTests
         Assert.True(document.GetProperty("components").GetProperty("schemas").TryGetProperty("Problem", out _));
     }
 
-    /// <summary>What linters and generators of clients stumble over.</summary>
+    /// <summary>Checks omissions that break OpenAPI linters and client generators.</summary>
     [Fact]
-    public async Task Document_Always_TellsWhatListsHoldAndWhoMayCall()
+    public async Task Document_DeclaresArrayItemsAndSecurity()
     {
         await using var server = await EdgeServer.StartAsync();
 
@@ -57,7 +57,7 @@ public sealed class DescriptionTests
     }
 
     [Fact]
-    public async Task Document_Always_ExemplifiesARequestThatIsTaken()
+    public async Task Document_ExamplesFormValidRequest()
     {
         await using var server = await EdgeServer.StartAsync();
         var examples = Convert(await DocumentAsync(server)).GetProperty("parameters").EnumerateArray()
@@ -70,7 +70,7 @@ public sealed class DescriptionTests
     }
 
     [Fact]
-    public async Task Docs_Always_LoadNothingFromElsewhere()
+    public async Task Docs_LoadNoExternalResources()
     {
         await using var server = await EdgeServer.StartAsync();
 
@@ -81,7 +81,7 @@ public sealed class DescriptionTests
     }
 
     [Fact]
-    public async Task FrontPage_Always_LeadsToTheDocs()
+    public async Task FrontPage_LinksToDocs()
     {
         await using var server = await EdgeServer.StartAsync();
 
@@ -92,7 +92,7 @@ public sealed class DescriptionTests
     }
 
     [Fact]
-    public async Task ApiPage_Always_ListsEveryProblem()
+    public async Task ApiPage_ListsEveryProblem()
     {
         var page = await File.ReadAllTextAsync(
             Path.Combine(AppContext.BaseDirectory, "api.md"), TestContext.Current.CancellationToken);

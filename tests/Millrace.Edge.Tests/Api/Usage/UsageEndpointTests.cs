@@ -30,7 +30,7 @@ public sealed class UsageEndpointTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Get_ByHour_SumsTheMinutesOfTheCallersTenant()
+    public async Task Get_ByHour_SumsMinutesOfCallersTenant()
     {
         Usage.Add("open", Start, 1);
         Usage.Add("open", Start.AddMinutes(59), 2);
@@ -59,7 +59,7 @@ public sealed class UsageEndpointTests : IAsyncDisposable
     [InlineData("minute", "?from=2026-11-24T10:30Z&to=2026-11-24T10:45:30Z", "10:30:00", "10:46:00")]
     [InlineData("hour", "?from=2026-11-24T10:30:00Z&to=2026-11-24T12:45:00%2B00:30", "10:00:00", "13:00:00")]
     [InlineData("day", "?from=2026-11-24T10:30:00.5Z&to=2026-11-24T12:45:00Z", "00:00:00", "00:00:00")]
-    public async Task Get_OfATimeWithinPeriods_IsOfWholePeriods(
+    public async Task Get_WithUnalignedRange_RoundsToWholePeriods(
         string granularity, string query, string from, string to)
     {
         var answer = await JsonAsync($"{query}&granularity={granularity}");
@@ -69,7 +69,7 @@ public sealed class UsageEndpointTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Get_PageByPage_TellsEverythingOnce()
+    public async Task Get_WithPaging_ReturnsEachRowOnce()
     {
         for (var minute = 0; minute < 10; minute++)
         {
@@ -92,7 +92,7 @@ public sealed class UsageEndpointTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Get_APage_ReadsNoMoreThanItShows()
+    public async Task Get_OnePage_ReadsOnlyNeededRange()
     {
         for (var minute = 0; minute < 24 * 60; minute++) Usage.Add("open", Start.AddMinutes(minute), 1);
 
@@ -104,7 +104,7 @@ public sealed class UsageEndpointTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Get_APageOfATimeWithLittle_FindsAllOfIt()
+    public async Task Get_WithSparseUsage_FindsAllRows()
     {
         Usage.Add("open", Start.AddHours(3), 1);
         Usage.Add("open", Start.AddHours(23), 2);
@@ -119,7 +119,7 @@ public sealed class UsageEndpointTests : IAsyncDisposable
     [InlineData("?format=csv", null)]
     [InlineData("?limit=1", "text/csv")]
     [InlineData("?limit=1", "application/json;q=0.5, text/csv")]
-    public async Task Get_AsCsv_HasAllLines(string query, string? accept)
+    public async Task Get_AsCsv_ReturnsAllRows(string query, string? accept)
     {
         Usage.Add("open", Start, 3);
         Usage.Add("open", Start.AddHours(1), 4, Lane.Heavy, UsageClass.Animation);
@@ -137,7 +137,7 @@ public sealed class UsageEndpointTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Get_WhenARecorderIsBehind_SaysUntilWhenItIsCompleteAndNoMachinesName()
+    public async Task Get_WhenRecorderIsBehind_ReportsFreshnessWithoutRecorderNames()
     {
         var now = _parts.Time.GetUtcNow();
         Usage.Epochs.Add(Epoch("edge-1", now.AddSeconds(-5)));
@@ -156,7 +156,7 @@ public sealed class UsageEndpointTests : IAsyncDisposable
     [Theory]
     [InlineData("00:05:00", 1)]
     [InlineData("00:00:00", 3)]
-    public async Task Get_AgainAtOnce_AsksForRecordersAsOftenAsMayBe(string age, int reads)
+    public async Task Get_WhenRepeated_CachesFreshnessForConfiguredAge(string age, int reads)
     {
         await StartAsync(("Edge:Usage:FreshnessAge", age));
 
@@ -181,7 +181,7 @@ public sealed class UsageEndpointTests : IAsyncDisposable
     [InlineData("?cursor=2026-11-24", "cursor")]
     [InlineData(Day + "&cursor=2026-11-25", "cursor")]
     [InlineData(Day + "&cursor=2026-11-24T00:30Z", "cursor")]
-    public async Task Get_WithAParameterThatIsNotAllowed_SaysWhich(string query, string parameter)
+    public async Task Get_WithInvalidParameter_NamesParameter(string query, string parameter)
     {
         using var answer = await GetAsync(query);
 
@@ -191,7 +191,7 @@ public sealed class UsageEndpointTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Get_WhenTheLedgerIsAway_Answers503()
+    public async Task Get_WhenLedgerIsUnavailable_Returns503()
     {
         Usage.FailsAfter = 0;
         Usage.Add("open", Start, 3);
@@ -204,7 +204,7 @@ public sealed class UsageEndpointTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Get_WhenTheLedgerGoesAwayMeanwhile_IsCutOff()
+    public async Task Get_WhenLedgerFailsDuringResponse_AbortsConnection()
     {
         Usage.FailsAfter = 2;
         for (var hour = 0; hour < 4; hour++) Usage.Add("open", Start.AddHours(hour), 3);
@@ -213,7 +213,7 @@ public sealed class UsageEndpointTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Get_WhenAsManyAreUnderWayAsMayBe_Answers503()
+    public async Task Get_WhenConcurrentReadLimitIsReached_Returns503()
     {
         Usage.Hangs = true;
         var server = await StartAsync(("Edge:Usage:ReadsMax", "1"));
@@ -229,7 +229,7 @@ public sealed class UsageEndpointTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task OperatorsGet_OfATenantOrOfEverybody_TellsIt()
+    public async Task OperatorGet_ForOneOrAllTenants_ReturnsUsage()
     {
         Usage.Add("a", Start.AddMinutes(5), 1);
         Usage.Add("b", Start.AddMinutes(6), 2);

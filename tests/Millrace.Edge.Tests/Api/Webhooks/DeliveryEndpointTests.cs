@@ -12,7 +12,7 @@ public sealed class DeliveryEndpointTests
     private const string Path = "/v1/webhooks/deliveries";
 
     [Fact]
-    public async Task List_OfATenant_GivesItsOwnNewestFirstInPages()
+    public async Task List_ReturnsTenantsDeliveriesNewestFirstInPages()
     {
         await using var server = await JobServer.StartAsync();
         var ids = new List<Guid>();
@@ -30,7 +30,7 @@ public sealed class DeliveryEndpointTests
     }
 
     [Fact]
-    public async Task Get_ADelivery_TellsItsTries()
+    public async Task Get_ReturnsDeliveryAttempts()
     {
         await using var server = await JobServer.StartAsync();
         var delivery = await StoreAsync(server, "open", 1);
@@ -43,7 +43,7 @@ public sealed class DeliveryEndpointTests
     }
 
     [Fact]
-    public async Task Replay_ADelivery_StoresATryThatIsDue()
+    public async Task Replay_SchedulesImmediateAttempt()
     {
         await using var server = await JobServer.StartAsync();
         var delivery = await StoreAsync(server, "open", 1);
@@ -69,7 +69,7 @@ public sealed class DeliveryEndpointTests
     [InlineData("GET", "?limit=0", 400)]
     [InlineData("GET", "?limit=101", 400)]
     [InlineData("GET", "?cursor=x", 400)]
-    public async Task Ask_ForWhatIsNot_IsRefused(string method, string address, int status)
+    public async Task Request_ForUnknownDeliveryOrInvalidParameter_IsRejected(string method, string address, int status)
     {
         await using var server = await JobServer.StartAsync();
 
@@ -79,7 +79,7 @@ public sealed class DeliveryEndpointTests
     }
 
     [Fact]
-    public async Task Ask_ForAnothersDelivery_IsRefused()
+    public async Task Request_ForAnotherTenantsDelivery_Returns404()
     {
         await using var server = await JobServer.StartAsync();
         var delivery = await StoreAsync(server, "other", 1);
@@ -96,7 +96,7 @@ public sealed class DeliveryEndpointTests
     [InlineData("?webhook=https%3A%2F%2Fexample.org%2Fending", 400)]
     [InlineData("?webhook=http%3A%2F%2Fexample.org%2Fend", 400)]
     [InlineData("?webhook=https%3A%2F%2F127.0.0.1%2F", 400)]
-    public async Task Submit_AJobWithAWebhook_TakesTheTenantsOwnAlone(string query, int status)
+    public async Task Submit_WithWebhook_AcceptsOnlyTenantsEndpoints(string query, int status)
     {
         await using var server = await JobServer.StartAsync();
 
@@ -106,7 +106,7 @@ public sealed class DeliveryEndpointTests
     }
 
     [Fact]
-    public void FailureCodes_InMessages_AreThoseOfTheAnswers() => Assert.All(
+    public void FailureCodes_InWebhooks_MatchProblemTypes() => Assert.All(
         Enum.GetValues<ConversionFailure>(),
         failure => Assert.Equal(ProblemKinds.FromFailure(failure).Type, FailureCode.GetTypeUri(failure)));
 
@@ -124,7 +124,7 @@ public sealed class DeliveryEndpointTests
             State = DeliveryState.Pending,
             BegunAt = at,
         };
-        delivery = delivery.WithAttempt(new WebhookAttempt(at, 12, 500, "It did not answer with 2xx."));
+        delivery = delivery.WithAttempt(new WebhookAttempt(at, 12, 500, "The endpoint did not return a 2xx status."));
         await new WebhookObjects(server.Store).PutAsync(delivery, TestContext.Current.CancellationToken);
         return delivery;
     }

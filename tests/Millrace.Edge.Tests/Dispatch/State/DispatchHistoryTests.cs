@@ -6,13 +6,13 @@ using Millrace.Imaging.Conversions;
 
 namespace Millrace.Edge.Tests.Dispatch.State;
 
-/// <summary>Random histories: whatever happens in whichever order, these hold.</summary>
+/// <summary>Checks the invariants of the dispatch state machine against random event sequences.</summary>
 public sealed class DispatchHistoryTests
 {
     private const int EventKinds = 13;
 
     [Fact]
-    public void Any_History_IsAnsweredOnceByAtMostThreeTicketsAndOneHedge() =>
+    public void AnyHistory_EndsAtMostOnceWithAtMostThreeTicketsAndOneHedge() =>
         Gen.Select(Gen.Int[0, EventKinds - 1], Gen.Int[1, 4]).Array[0, 60].Sample(events =>
         {
             var life = new Life();
@@ -25,7 +25,7 @@ public sealed class DispatchHistoryTests
         });
 
     [Fact]
-    public void Any_History_ThatStillWaits_CanBeFinishedByAnHonestWorker() =>
+    public void AnyUnfinishedHistory_CanBeFinishedByHealthyWorker() =>
         Gen.Select(Gen.Int[0, EventKinds - 1], Gen.Int[1, 4]).Array[0, 60].Sample(events =>
         {
             var life = new Life();
@@ -38,7 +38,7 @@ public sealed class DispatchHistoryTests
             Assert.True(life.State.Fetch(honest, isHedge: false).State.Delivered(honest).IsTaken);
         });
 
-    /// <summary>Plays events, and holds each step against the rules.</summary>
+    /// <summary>Applies events to one conversion and checks the invariants after each step.</summary>
     private sealed class Life
     {
         public Life() => Take(DispatchState.Begin(strikes: 0));
@@ -76,7 +76,7 @@ public sealed class DispatchHistoryTests
             }
         }
 
-        // What ends a history is rare, so that most go on for long.
+        // Events that end a conversion are rare, so that most histories are long.
         private void EdgeSees(int kind, Guid worker)
         {
             var latest = new TicketCopy(State.Attempt, State.Strikes, IsHedge: false);

@@ -12,7 +12,7 @@ public sealed class DispatchStateTests
     private static readonly Guid Cid = new(3, 0, 0, new byte[8]);
 
     [Fact]
-    public void Begin_Always_SendsTheFirstTicketWithItsStrikes()
+    public void Begin_EnqueuesFirstTicketWithStrikes()
     {
         var step = DispatchState.Begin(strikes: 1);
 
@@ -20,11 +20,11 @@ public sealed class DispatchStateTests
     }
 
     [Fact]
-    public void Fetch_WhenAnotherHasIt_IsTaken() =>
+    public void Fetch_WhenClaimedByAnotherWorker_ReturnsTaken() =>
         Assert.Equal(ClaimStatus.Taken, Claimed(Ann).Fetch(Bob, isHedge: false).Answer);
 
     [Fact]
-    public void Fetch_WhenTheSameAsksAgain_RenewsItsClaim()
+    public void Fetch_BySameWorker_RenewsClaim()
     {
         var again = Claimed(Ann).Fetch(Ann, isHedge: false);
 
@@ -35,7 +35,7 @@ public sealed class DispatchStateTests
     }
 
     [Fact]
-    public void Fetch_OfAHedge_IsForOneOtherWorker()
+    public void Fetch_Hedge_IsGrantedToOneOtherWorker()
     {
         var hedged = Claimed(Ann).HedgeDue();
 
@@ -48,7 +48,7 @@ public sealed class DispatchStateTests
     }
 
     [Fact]
-    public void Fetch_WhenTheHedgesWorkerAsksAgain_RenewsItsClaim()
+    public void Fetch_ByHedgeHolder_RenewsClaim()
     {
         var second = Claimed(Ann).HedgeDue().State.Fetch(Bob, isHedge: true);
 
@@ -59,7 +59,7 @@ public sealed class DispatchStateTests
     }
 
     [Fact]
-    public void Overtaken_WhileNobodyHasIt_SendsOneTicketMoreOfWhichOneIsWorkedOn()
+    public void Overtaken_WhileUnclaimed_EnqueuesOneHedgeAndGrantsOneClaim()
     {
         var waiting = DispatchState.Begin(strikes: 0).State.Stored(new TicketCopy(1, 0, IsHedge: false));
 
@@ -77,7 +77,7 @@ public sealed class DispatchStateTests
     }
 
     [Fact]
-    public void Overtaken_WhenItIsNotStoredOrClaimedOrOverOrASuspect_SendsNothing()
+    public void Overtaken_WhenUnstoredClaimedEndedOrSuspect_EnqueuesNothing()
     {
         var unstored = DispatchState.Begin(strikes: 0).State;
         var suspect = DispatchState.Begin(strikes: 1).State.Stored(new TicketCopy(1, 1, IsHedge: false));
@@ -89,7 +89,7 @@ public sealed class DispatchStateTests
     }
 
     [Fact]
-    public void Delivered_ByBothOfAHedge_CountsOnce()
+    public void Delivered_ByOriginalAndHedge_CountsOnce()
     {
         var both = Claimed(Ann).HedgeDue().State.Fetch(Bob, isHedge: true).State;
 
@@ -103,7 +103,7 @@ public sealed class DispatchStateTests
     }
 
     [Fact]
-    public void WorkerLost_WhenItHadNotStarted_EnqueuesAtOnceAndBlamesNobody()
+    public void WorkerLost_BeforeStart_RetriesImmediatelyWithoutStrike()
     {
         var step = Claimed(Ann).WorkerLost(Ann);
 
@@ -112,7 +112,7 @@ public sealed class DispatchStateTests
     }
 
     [Fact]
-    public void WorkerLost_WhenItHadStarted_CountsTheDeathBeforeAnybodyGoesOn()
+    public void WorkerLost_AfterStart_RecordsStrikeBeforeRetry()
     {
         var lost = Claimed(Ann).Started(Ann).WorkerLost(Ann);
 
@@ -125,7 +125,7 @@ public sealed class DispatchStateTests
     }
 
     [Fact]
-    public void WorkerLost_WhenTheHedgeHasIt_EnqueuesNothing()
+    public void WorkerLost_WhileHedgeIsClaimed_EnqueuesNothing()
     {
         var both = Claimed(Ann).HedgeDue().State.Fetch(Bob, isHedge: true).State;
 
@@ -137,7 +137,7 @@ public sealed class DispatchStateTests
     }
 
     [Fact]
-    public void WorkerLost_ForTheThirdTime_Ends()
+    public void WorkerLost_ThirdTime_Fails()
     {
         var second = Claimed(Ann).WorkerLost(Ann).State.Fetch(Bob, isHedge: false).State;
         var third = second.WorkerLost(Bob).State.Fetch(Cid, isHedge: false).State;
@@ -146,7 +146,7 @@ public sealed class DispatchStateTests
     }
 
     [Fact]
-    public void Refused_WhenItsLeaseIsOutAlready_EndsNothing()
+    public void Rejected_WhenAlreadyClaimed_DoesNotFail()
     {
         var copy = new TicketCopy(1, 0, IsHedge: false);
 
@@ -155,7 +155,7 @@ public sealed class DispatchStateTests
     }
 
     [Fact]
-    public void DeadlinePassed_SaysWhetherTheQueueOrTheWorkersWereSlow()
+    public void DeadlinePassed_DistinguishesSlowQueueFromSlowWorkers()
     {
         var fresh = DispatchState.Begin(0).State;
 
@@ -166,7 +166,7 @@ public sealed class DispatchStateTests
     }
 
     [Fact]
-    public void Unclaimed_WhenSomebodyHasIt_EndsNothing()
+    public void Unclaimed_WhenClaimed_DoesNotFail()
     {
         Assert.Null(Claimed(Ann).Unclaimed().End);
         Assert.Equal(
@@ -174,7 +174,7 @@ public sealed class DispatchStateTests
     }
 
     [Fact]
-    public void Delivered_ByWhoWasTakenForLost_CountsWhileTheCallerWaits()
+    public void Delivered_ByWorkerPresumedLost_IsAcceptedWhileClientWaits()
     {
         var lost = Claimed(Ann).WorkerLost(Ann).State;
 

@@ -9,7 +9,7 @@ public sealed class HedgeTimerTests
     private static readonly HedgeRules Rules = new(0.02, 3, TimeSpan.FromMilliseconds(500));
 
     [Fact]
-    public void After_WhenTooLittleIsKnown_IsNever()
+    public void GetDelay_WithTooFewSamples_ReturnsNull()
     {
         var clock = new HedgeTimer(Rules);
         for (var i = 0; i < 99; i++) clock.RecordLatency(Lane.Interactive, TimeSpan.FromSeconds(1));
@@ -18,7 +18,7 @@ public sealed class HedgeTimerTests
     }
 
     [Fact]
-    public void After_WhenEnoughIsKnown_IsAMultipleOfTheSlowOnesOfItsLane()
+    public void GetDelay_WithEnoughSamples_IsMultipleOfLanesP95()
     {
         var clock = new HedgeTimer(Rules);
         for (var i = 1; i <= 100; i++) clock.RecordLatency(Lane.Heavy, TimeSpan.FromMilliseconds(10 * i));
@@ -28,7 +28,7 @@ public sealed class HedgeTimerTests
     }
 
     [Fact]
-    public void After_WhenAllIsQuick_IsNoEarlierThanTheLeast()
+    public void GetDelay_WhenConversionsAreFast_ReturnsMinimum()
     {
         var clock = new HedgeTimer(Rules);
         for (var i = 0; i < 200; i++) clock.RecordLatency(Lane.Interactive, TimeSpan.FromMilliseconds(5));
@@ -37,7 +37,7 @@ public sealed class HedgeTimerTests
     }
 
     [Fact]
-    public void After_WhenSwitchedOff_IsNever()
+    public void GetDelay_WhenDisabled_ReturnsNull()
     {
         var clock = new HedgeTimer(Rules with { Share = 0 });
         for (var i = 0; i < 200; i++) clock.RecordLatency(Lane.Interactive, TimeSpan.FromSeconds(1));
@@ -48,7 +48,7 @@ public sealed class HedgeTimerTests
     }
 
     [Fact]
-    public void TryTake_WhateverHappens_StaysWithinTheShareOfTraffic() =>
+    public void TryTake_InAnyHistory_StaysWithinHedgeFraction() =>
         Gen.Bool.Array[1, 3000].Sample(events =>
         {
             var clock = new HedgeTimer(Rules);

@@ -6,11 +6,11 @@ namespace Millrace.Edge.Tests.Dispatch.State;
 public sealed class LaneProgressTests
 {
     [Fact]
-    public void HasPassed_WhenNothingWasClaimed_IsFalse() =>
+    public void IsOvertaken_WhenNothingWasClaimed_IsFalse() =>
         Assert.False(new LaneProgress().IsOvertaken(Lane.Interactive, 0, 1));
 
     [Fact]
-    public void HasPassed_OfAnotherLaneOrCell_IsFalse()
+    public void IsOvertaken_ForAnotherLaneOrCell_IsFalse()
     {
         var progress = new LaneProgress();
         progress.RecordClaim(Lane.Interactive, 0, 10);
@@ -21,7 +21,7 @@ public sealed class LaneProgressTests
     }
 
     [Fact]
-    public void HasPassed_OfWhatWasStoredAtOnceOrLater_IsFalse()
+    public void IsOvertaken_WhenStoredAtSameTimeOrLater_IsFalse()
     {
         var progress = new LaneProgress();
         progress.RecordClaim(Lane.Interactive, 0, 10);

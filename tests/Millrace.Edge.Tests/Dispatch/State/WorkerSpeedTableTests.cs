@@ -9,7 +9,7 @@ public sealed class WorkerSpeedTableTests
     private static readonly TimeSpan Now = TimeSpan.FromMinutes(1);
 
     [Fact]
-    public void Ratio_WhenOneIsThreeTimesAsSlow_IsThree()
+    public void GetRatio_WhenWorkerIsThreeTimesSlower_IsThree()
     {
         var table = Fleet(3);
         Learn(table, 0, ImageFormat.Jpeg, 30);
@@ -22,7 +22,7 @@ public sealed class WorkerSpeedTableTests
     }
 
     [Fact]
-    public void Ratio_OverFormats_IsTheirGeometricMean()
+    public void GetRatio_AcrossFormats_IsGeometricMean()
     {
         var table = Fleet(3);
         foreach (var format in new[] { ImageFormat.Jpeg, ImageFormat.Avif })
@@ -37,7 +37,7 @@ public sealed class WorkerSpeedTableTests
     }
 
     [Fact]
-    public void Ratio_OfALoneWorker_IsUnknown()
+    public void GetRatio_WithOneWorker_IsNull()
     {
         var table = Fleet(1);
         Learn(table, 0, ImageFormat.Jpeg, 30);
@@ -47,7 +47,7 @@ public sealed class WorkerSpeedTableTests
     }
 
     [Fact]
-    public void Limps_WithTwoWorkers_NobodyDoes()
+    public void IsSkipped_WithTwoWorkers_IsFalse()
     {
         var table = Fleet(2);
         Learn(table, 0, ImageFormat.Jpeg, 90);
@@ -59,7 +59,7 @@ public sealed class WorkerSpeedTableTests
     }
 
     [Fact]
-    public void Told_WhoLimps_IsTheWholeRatio()
+    public void GetReportedRatio_ForSkippedWorker_IsNotCapped()
     {
         var table = Fleet(3);
         foreach (var worker in new[] { 0, 1, 2 }) Learn(table, worker, ImageFormat.Jpeg, worker == 0 ? 90 : 10);
@@ -68,7 +68,7 @@ public sealed class WorkerSpeedTableTests
     }
 
     [Fact]
-    public void Ratio_WhenAFewImagesTookTenTimesAsLong_IsHardlyMoved()
+    public void GetRatio_WithFewOutliers_BarelyChanges()
     {
         var table = Fleet(2);
         for (var i = 0; i < 50; i++)
@@ -82,7 +82,7 @@ public sealed class WorkerSpeedTableTests
     }
 
     [Fact]
-    public void Admits_WhoLimps_NowAndThen()
+    public void TryAdmit_ForSkippedWorker_SucceedsPeriodically()
     {
         var table = Fleet(3);
         for (var i = 0; i < 3; i++) table.RecordFailure(Worker(0), Now);
@@ -94,7 +94,7 @@ public sealed class WorkerSpeedTableTests
     }
 
     [Fact]
-    public void Limps_WhenFailuresAreOld_NoLonger()
+    public void IsSkipped_AfterFailuresDecay_IsFalse()
     {
         var table = Fleet(3);
         for (var i = 0; i < 3; i++) table.RecordFailure(Worker(0), Now);
@@ -104,7 +104,7 @@ public sealed class WorkerSpeedTableTests
     }
 
     [Fact]
-    public void Join_AfterAWhile_RemembersFailures()
+    public void Join_AfterLeaving_RetainsFailures()
     {
         var table = Fleet(3);
         for (var i = 0; i < 3; i++) table.RecordFailure(Worker(0), Now);
@@ -115,7 +115,7 @@ public sealed class WorkerSpeedTableTests
     }
 
     [Fact]
-    public void Limps_WhateverHappens_IsNeverMoreThanAThird() =>
+    public void IsSkipped_InAnyHistory_AffectsAtMostOneThirdOfWorkers() =>
         Gen.Select(Gen.Int[0, 3], Gen.Int[0, 8], Gen.Int[1, 1000]).Array[0, 200].Sample(events =>
         {
             var table = new WorkerSpeedTable();

@@ -8,7 +8,7 @@ namespace Millrace.Edge.Tests.Http.Callers;
 public sealed class ApiKeyCallerSourceTests
 {
     [Fact]
-    public async Task Convert_WithAKey_IsTheKeysTenantAndTellsTheTime()
+    public async Task Convert_WithValidKey_ReturnsAuthTimingAndSecurityHeaders()
     {
         await using var server = await KeyServer.StartAsync();
 
@@ -30,7 +30,7 @@ public sealed class ApiKeyCallerSourceTests
     [InlineData("Bearer ", "key-missing")]
     [InlineData("Bearer mr_short", "key-unknown")]
     [InlineData("Bearer {mistyped}", "key-unknown")]
-    public async Task Convert_WithoutAKeyThatCanBeOne_IsRefusedWithoutAsking(string? header, string code)
+    public async Task Convert_WithMissingOrMalformedKey_IsRejectedWithoutLookup(string? header, string code)
     {
         await using var server = await KeyServer.StartAsync();
         var mistyped = Accounts.KeyText(KeyServer.Own).Replace('k', 'j');
@@ -45,7 +45,7 @@ public sealed class ApiKeyCallerSourceTests
     }
 
     [Fact]
-    public async Task Look_WithManyKeysOverOneConnection_IsEachTimeItsOwn()
+    public async Task List_WithManyKeysOnOneConnection_AuthenticatesEachRequest()
     {
         await using var server = await KeyServer.StartAsync();
         await server.FillAsync();
@@ -63,7 +63,7 @@ public sealed class ApiKeyCallerSourceTests
     }
 
     [Fact]
-    public async Task Convert_WithTwoKeys_IsRefused()
+    public async Task Request_WithTwoAuthorizationHeaders_IsRejected()
     {
         await using var server = await KeyServer.StartAsync();
         var key = "Bearer " + Accounts.KeyText(KeyServer.Own);
@@ -77,7 +77,7 @@ public sealed class ApiKeyCallerSourceTests
     }
 
     [Fact]
-    public async Task Convert_AsManagementChangesThings_SeesThem()
+    public async Task Convert_WhenTenantOrKeyChanges_AppliesChange()
     {
         await using var server = await KeyServer.StartAsync();
         await server.UntilAsync(KeyServer.Own, HttpStatusCode.OK);
@@ -91,7 +91,7 @@ public sealed class ApiKeyCallerSourceTests
     }
 
     [Fact]
-    public async Task Convert_WithAKeyThatIsTooNew_AsksAndWaitsForNothing()
+    public async Task Convert_WithKeyNotYetReplicated_LooksUpKey()
     {
         await using var server = await KeyServer.StartAsync();
         server.Feed.TellsChanges = false;
@@ -104,7 +104,7 @@ public sealed class ApiKeyCallerSourceTests
     }
 
     [Fact]
-    public async Task Convert_WithAnUnknownKeyWhileManagementIsAway_IsUnknownAndOthersAreServed()
+    public async Task Convert_WhileManagementIsDown_RejectsOnlyUnknownKeys()
     {
         await using var server = await KeyServer.StartAsync();
         server.Feed.IsDown = true;
@@ -117,7 +117,7 @@ public sealed class ApiKeyCallerSourceTests
     }
 
     [Fact]
-    public async Task Convert_AfterTooManyWrongKeys_IsSlowedButNotForKnownOnes()
+    public async Task Convert_AfterTooManyInvalidKeys_ThrottlesOnlyUnknownKeys()
     {
         await using var server = await KeyServer.StartAsync(
             ("Edge:Keys:WrongAtOnce", "3"), ("Edge:Keys:WrongPerMinute", "1"));
@@ -139,7 +139,7 @@ public sealed class ApiKeyCallerSourceTests
     }
 
     [Fact]
-    public async Task Start_WithoutAnyTable_IsNotReadyAndServesNobodyUntilThereIsOne()
+    public async Task Start_WithoutTenantData_IsNotReadyUntilDataIsLoaded()
     {
         var feed = KeyServer.Filled();
         feed.IsDown = true;
@@ -157,7 +157,7 @@ public sealed class ApiKeyCallerSourceTests
     }
 
     [Fact]
-    public async Task Convert_WhenWhatIsKnownIsTooOld_FailsClosed()
+    public async Task Convert_WhenTenantDataIsTooStale_FailsClosed()
     {
         await using var server = await KeyServer.StartAsync(
             ("Identity:MaxStaleness", "00:00:01"), ("Identity:Wait", "00:00:00.100"));
@@ -171,7 +171,7 @@ public sealed class ApiKeyCallerSourceTests
     }
 
     [Fact]
-    public async Task Convert_WhenTheKeysTimeIsOver_IsUnknown()
+    public async Task Convert_WithExpiredKey_IsRejected()
     {
         await using var server = await KeyServer.StartAsync();
         var end = server.Server.Parts.Time.GetUtcNow().AddHours(1);
@@ -185,7 +185,7 @@ public sealed class ApiKeyCallerSourceTests
     }
 
     [Fact]
-    public async Task Document_OfAnEdgeWithKeys_DemandsOne()
+    public async Task OpenApiDocument_WithKeysEnabled_RequiresBearerKey()
     {
         await using var server = await KeyServer.StartAsync();
 
@@ -198,7 +198,7 @@ public sealed class ApiKeyCallerSourceTests
     }
 
     [Fact]
-    public async Task Service_Always_TellsTheAgeAndNothingOfTenants()
+    public async Task Service_ReportsIdentityAgeButNoTenantData()
     {
         await using var server = await KeyServer.StartAsync(("Identity:MaxStaleness", "02:00:00"));
 
@@ -212,7 +212,7 @@ public sealed class ApiKeyCallerSourceTests
     }
 
     [Fact]
-    public async Task Keys_WhateverIsAnswered_StandInNoLogAndNoAnswer()
+    public async Task Keys_NeverAppearInLogsOrResponses()
     {
         await using var server = await KeyServer.StartAsync();
         int[] keys = [KeyServer.Own, KeyServer.Nobodys, KeyServer.Revoked, KeyServer.OfSuspended];

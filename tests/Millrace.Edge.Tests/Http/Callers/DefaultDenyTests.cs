@@ -10,7 +10,7 @@ public sealed class DefaultDenyTests
     [InlineData("/v1/forgotten", HttpStatusCode.InternalServerError)]
     [InlineData("/v1/public", HttpStatusCode.OK)]
     [InlineData("/v1/unmapped", HttpStatusCode.NotFound)]
-    public async Task Route_IsServedOnlyIfItSaysToWhom(string path, HttpStatusCode expected)
+    public async Task Route_IsServedOnlyWithAccessPolicy(string path, HttpStatusCode expected)
     {
         await using var server = await EdgeServer.StartAsync(services =>
             services.AddSingleton<Action<WebApplication>>(app =>

@@ -9,15 +9,18 @@ using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Http.Callers;
 
-/// <summary>Every address and verb against every kind of caller: nobody gets, changes or hears of another's.</summary>
+/// <summary>
+/// Tests every endpoint and method with every kind of caller. No caller may read, change or learn about another
+/// tenant's data.
+/// </summary>
 public sealed class ForeignAccessTests
 {
     private const string AnyJob = "/v1/jobs/{id}";
 
-    // Whom an operator is to a data plane: somebody with a secret that is no key.
+    // To the edge's public API, an operator is a caller whose bearer token is not an API key.
     private const string Operator = "Bearer a-secret-of-the-whole-cluster";
 
-    /// <summary>Each address as it is mapped, with what it demands and how its owner calls it.</summary>
+    /// <summary>Every mapped endpoint, with its required scope and the URL that the owner requests.</summary>
     private static readonly Call[] Calls =
     [
         new("POST", "/v1/images:convert", KeyScopes.Convert, _ => "/v1/images:convert?width=20"),
@@ -44,7 +47,7 @@ public sealed class ForeignAccessTests
     private static readonly HttpStatusCode[] NotLetIn = [HttpStatusCode.Unauthorized, HttpStatusCode.Forbidden];
 
     [Fact]
-    public async Task Addresses_AllThatAreMapped_AreInTheMatrixOrEverybodys()
+    public async Task Endpoints_AreAllInMatrixOrPublic()
     {
         await using var server = await KeyServer.StartAsync();
 
@@ -68,7 +71,7 @@ public sealed class ForeignAccessTests
     [InlineData(KeyServer.Ended, HttpStatusCode.Unauthorized)]
     [InlineData(KeyServer.OfDeleted, HttpStatusCode.Unauthorized)]
     [InlineData(KeyServer.OfSuspended, HttpStatusCode.Forbidden)]
-    public async Task Call_OfWhomIsNotServed_IsRefusedEverywhere(object? caller, HttpStatusCode expected)
+    public async Task Call_ByUnauthorizedCaller_IsRejectedEverywhere(object? caller, HttpStatusCode expected)
     {
         await using var server = await KeyServer.StartAsync(("Edge:Keys:WrongAtOnce", "1000"));
         await server.FillAsync();
@@ -86,7 +89,7 @@ public sealed class ForeignAccessTests
     }
 
     [Fact]
-    public async Task Call_OfAnotherTenant_FindsNothingOfTheOwners()
+    public async Task Call_ByAnotherTenant_RevealsNothingAboutOwner()
     {
         await using var server = await KeyServer.StartAsync();
         await server.FillAsync();
@@ -104,7 +107,7 @@ public sealed class ForeignAccessTests
     }
 
     [Fact]
-    public async Task Call_OfTheOwner_IsLetIn()
+    public async Task Call_ByOwner_IsAuthorized()
     {
         await using var server = await KeyServer.StartAsync();
         await server.FillAsync();
@@ -121,7 +124,7 @@ public sealed class ForeignAccessTests
     [Theory]
     [InlineData(KeyServer.ConvertOnly, KeyScopes.Convert)]
     [InlineData(KeyServer.JobsOnly, KeyScopes.Jobs)]
-    public async Task Call_WithoutTheScope_IsRefusedByItsName(int key, KeyScopes scope)
+    public async Task Call_WithoutScope_ReportsInsufficientScope(int key, KeyScopes scope)
     {
         await using var server = await KeyServer.StartAsync();
         await server.FillAsync();
@@ -138,7 +141,7 @@ public sealed class ForeignAccessTests
     }
 
     [Fact]
-    public async Task Convert_ThatPrefersNotToWait_NeedsTheScopeOfJobsToo()
+    public async Task Convert_WithPreferRespondAsync_AlsoRequiresJobsScope()
     {
         await using var server = await KeyServer.StartAsync();
 
@@ -150,7 +153,7 @@ public sealed class ForeignAccessTests
     }
 
     [Fact]
-    public async Task Job_OfAnothersUpload_FindsNoSource()
+    public async Task Submit_WithAnotherTenantsUpload_Returns404()
     {
         await using var server = await KeyServer.StartAsync();
         await server.FillAsync();
@@ -164,7 +167,7 @@ public sealed class ForeignAccessTests
     }
 
     [Fact]
-    public async Task Call_WithTheHeaderOfOpenServers_IsStillItsKeys()
+    public async Task Call_WithTenantHeader_StillUsesKeysTenant()
     {
         await using var server = await KeyServer.StartAsync();
         await server.FillAsync();

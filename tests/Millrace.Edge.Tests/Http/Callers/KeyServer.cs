@@ -8,7 +8,10 @@ using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Http.Callers;
 
-/// <summary>An edge that demands keys, with tenants of every standing; one of them has what can be stolen.</summary>
+/// <summary>
+/// An edge that requires API keys, with tenants and keys in every state. One tenant owns data that the others must not
+/// access.
+/// </summary>
 internal sealed class KeyServer : IAsyncDisposable
 {
     public const int Own = 1;
@@ -34,10 +37,10 @@ internal sealed class KeyServer : IAsyncDisposable
     /// <summary>A finished job of <see cref="Tenant"/>.</summary>
     public string Job { get; private set; } = "";
 
-    /// <summary>An upload of it.</summary>
+    /// <summary>The ID of an upload that belongs to <see cref="Tenant"/>.</summary>
     public string Upload { get; private set; } = "";
 
-    /// <summary>A delivery of it.</summary>
+    /// <summary>The ID of a webhook delivery that belongs to <see cref="Tenant"/>.</summary>
     public string Delivery { get; private set; } = "";
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -54,11 +57,11 @@ internal sealed class KeyServer : IAsyncDisposable
         var server = await JobServer.StartAsync(new JobServerParts { Feed = feed, Services = services }, [
             ("Identity:Pause", "00:00:00"), ("Identity:BackoffMax", "00:00:00.100"), .. settings]);
         var keys = new KeyServer(server, feed);
-        if (!feed.IsDown) await UntilAsync(() => keys.Known.Table is not null, "there is a table");
+        if (!feed.IsDown) await UntilAsync(() => keys.Known.Table is not null, "the identity table is loaded");
         return keys;
     }
 
-    /// <summary>Gives <see cref="Tenant"/> a job, an upload and a delivery.</summary>
+    /// <summary>Creates a job, an upload and a webhook delivery for <see cref="Tenant"/>.</summary>
     public async Task FillAsync()
     {
         using var accepted = await SendAsync(HttpMethod.Post, "/v1/jobs?width=20&format=webp", Own, Pictures.Body());
@@ -85,7 +88,7 @@ internal sealed class KeyServer : IAsyncDisposable
     public Task<HttpResponseMessage> ConvertAsync(int key) =>
         SendAsync(HttpMethod.Post, EdgeServer.ConvertPath + "?width=20", key, Pictures.Body());
 
-    /// <summary>Asks again until the answer has this status.</summary>
+    /// <summary>Repeats a conversion request until the response has the given status.</summary>
     public async Task UntilAsync(int key, HttpStatusCode status)
     {
         var last = default(HttpStatusCode);
@@ -93,7 +96,7 @@ internal sealed class KeyServer : IAsyncDisposable
         {
             using var response = await ConvertAsync(key);
             return (last = response.StatusCode) == status;
-        }, () => $"key {key} is answered with {status}, not {last}");
+        }, () => $"key {key} gets status {status} (last status: {last})");
     }
 
     public static Task UntilAsync(Func<bool> holds, string what) =>
@@ -101,7 +104,7 @@ internal sealed class KeyServer : IAsyncDisposable
 
     public ValueTask DisposeAsync() => Server.DisposeAsync();
 
-    /// <summary>A webhook endpoint, as management tells edges of it.</summary>
+    /// <summary>Creates tenant settings with one webhook endpoint, as the feed sends them to edges.</summary>
     public static TenantExtras Told(string name) => new()
     {
         Endpoints = [new TenantEndpoint(name, "https://example.org/end", [], [])],
@@ -127,7 +130,8 @@ internal sealed class KeyServer : IAsyncDisposable
         var start = TimeProvider.System.GetTimestamp();
         while (!await holds())
         {
-            Assert.True(TimeProvider.System.GetElapsedTime(start) < EdgeServer.Patience, $"Still not so: {what()}.");
+            Assert.True(
+                TimeProvider.System.GetElapsedTime(start) < EdgeServer.Patience, $"Timed out waiting until {what()}.");
             await Task.Delay(TimeSpan.FromMilliseconds(5), TimeProvider.System, Cancel);
         }
     }
@@ -145,7 +149,7 @@ internal sealed class KeyServer : IAsyncDisposable
             State = DeliveryState.Pending,
             BegunAt = at,
         };
-        delivery = delivery.WithAttempt(new WebhookAttempt(at, 12, 500, "It did not answer with 2xx."));
+        delivery = delivery.WithAttempt(new WebhookAttempt(at, 12, 500, "The endpoint did not return a 2xx status."));
         await new WebhookObjects(Server.Store).PutAsync(delivery, Cancel);
         return delivery.Id.ToString();
     }

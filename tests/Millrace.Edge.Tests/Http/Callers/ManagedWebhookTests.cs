@@ -3,11 +3,11 @@ using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Http.Callers;
 
-/// <summary>Jobs name the webhook endpoints that management tells of.</summary>
+/// <summary>Tests jobs that use webhook endpoints configured in the management service.</summary>
 public sealed class ManagedWebhookTests
 {
     [Fact]
-    public async Task Submit_WithAnEndpointThatManagementTellsOf_IsAccepted()
+    public async Task Submit_WithManagedEndpoint_IsAccepted()
     {
         await using var server = await KeyServer.StartAsync();
 
@@ -19,7 +19,7 @@ public sealed class ManagedWebhookTests
     [Theory]
     [InlineData(KeyServer.Own, "there")]
     [InlineData(KeyServer.Other, "here")]
-    public async Task Submit_WithNoneOfTheTenantsOwn_IsRefused(int key, string webhook)
+    public async Task Submit_WithUnknownOrAnotherTenantsEndpoint_IsRejected(int key, string webhook)
     {
         await using var server = await KeyServer.StartAsync();
 
@@ -29,13 +29,13 @@ public sealed class ManagedWebhookTests
     }
 
     [Fact]
-    public async Task Submit_AfterManagementChangedTheEndpoints_GoesByWhatItTells()
+    public async Task Submit_AfterEndpointsChange_UsesNewEndpoints()
     {
         await using var server = await KeyServer.StartAsync();
 
         server.Feed.Put(Accounts.Tenant(KeyServer.Tenant) with { Extras = KeyServer.Told("there") });
         await KeyServer.UntilAsync(
-            () => server.Known.GetExtras(KeyServer.Tenant)?.Endpoints.Single().Name == "there", "it was told");
+            () => server.Known.GetExtras(KeyServer.Tenant)?.Endpoints.Single().Name == "there", "the change arrives");
         using var before = await SubmitAsync(server, KeyServer.Own, "here");
         using var after = await SubmitAsync(server, KeyServer.Own, "there");
 

@@ -7,11 +7,11 @@ using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Http.Callers;
 
-/// <summary>Images that jobs name by URL, where management says which.</summary>
+/// <summary>Tests jobs with source URLs when the allowed sources are configured in the management service.</summary>
 public sealed class TenantSourcesTests
 {
     [Fact]
-    public async Task Post_AUrlWithAKey_GoesByTheTenantsOwnSources()
+    public async Task Post_UrlWithApiKey_UsesTenantsAllowedSources()
     {
         await using var origin = await Origin.StartAsync(
             context => context.Response.Body.WriteAsync(Pictures.Png()).AsTask());
@@ -29,12 +29,12 @@ public sealed class TenantSourcesTests
     }
 
     [Fact]
-    public async Task Start_WithSourcesInTheSettingsAndKeys_SaysWhereTheyBelong()
+    public async Task Start_WithUrlSourcesAndApiKeys_PointsToManagementService()
     {
         var refusal = await Assert.ThrowsAsync<OptionsValidationException>(() => KeyServer.StartAsync(
             ("Edge:Jobs:UrlSources:0:Scheme", "https"), ("Edge:Jobs:UrlSources:0:HostSuffix", "example.org")));
 
-        Assert.Contains("in management", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("/v1/account/sources", refusal.Message, StringComparison.Ordinal);
     }
 
     private static StringContent Json(string json) => new(json, new MediaTypeHeaderValue("application/json"));

@@ -5,7 +5,7 @@ using Millrace.Imaging.Conversions;
 
 namespace Millrace.Edge.Tests.Http.Health;
 
-/// <summary>What an edge tells at <c>/v1/service</c> of how it answered.</summary>
+/// <summary>Tests the response counts that an edge reports at <c>/v1/service</c>.</summary>
 public sealed class AnswerCountingTests
 {
     public static TheoryData<ConversionFailure, ResponseKind> Failures { get; } =
@@ -17,7 +17,7 @@ public sealed class AnswerCountingTests
         })));
 
     [Fact]
-    public async Task Service_AfterAnswers_TellsThemButNotItsOwnNorHealths()
+    public async Task Service_CountsApiResponsesButNotServiceOrHealth()
     {
         await using var server = await EdgeServer.StartAsync();
 
@@ -32,23 +32,23 @@ public sealed class AnswerCountingTests
     }
 
     [Fact]
-    public async Task Service_ReadInATerminal_HasQuotesThatAreQuotes()
+    public void Service_DoesNotEscapeQuotes()
     {
-        await using var server = await EdgeServer.StartAsync();
+        var definition = ServiceDefinition.Edge with { Tenancy = "one tenant's images" };
 
-        var text = await server.Client.GetStringAsync("/v1/service", TestContext.Current.CancellationToken);
+        var json = ServiceInfoSerializer.Serialize(definition, new ResponseCounters(TimeProvider.System));
 
-        Assert.Contains("a picture's URL", text, StringComparison.Ordinal);
+        Assert.Contains("tenant's images", System.Text.Encoding.UTF8.GetString(json.Span), StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Service_AfterPictures_TellsThoseWhoseUrlsMayBeServed()
+    public async Task Service_CountsOnlyAuthorizedImageUrls()
     {
         await using var server = await PictureServer.StartAsync();
 
         using var shown = await server.GetAsync("/unsafe/w:3/plain/local:///photo.png");
         using var missing = await server.GetAsync("/unsafe/w:3/plain/local:///none.png");
-        server.Originals.Fault = new IOException("As the test wants.");
+        server.Originals.Fault = new IOException("Injected fault.");
         using var failed = await server.GetAsync("/unsafe/w:3/plain/local:///photo.png");
         using var scanned = await server.GetAsync("/wp-admin/setup.php");
 
@@ -58,7 +58,7 @@ public sealed class AnswerCountingTests
     }
 
     [Theory, MemberData(nameof(Failures))]
-    public async Task Service_AfterAFailure_CountsItByWhoseFaultItIs(ConversionFailure failure, ResponseKind kind)
+    public async Task Service_AfterFailure_CountsByFailureKind(ConversionFailure failure, ResponseKind kind)
     {
         await using var server = await EdgeServer.StartAsync(Converters.Failing(failure));
 
@@ -68,7 +68,7 @@ public sealed class AnswerCountingTests
     }
 
     [Fact]
-    public async Task Service_AfterABug_CountsItAsBad()
+    public async Task Service_AfterException_CountsAsBad()
     {
         await using var server = await EdgeServer.StartAsync((_, _) => throw new InvalidOperationException("a bug"));
 
@@ -78,7 +78,7 @@ public sealed class AnswerCountingTests
     }
 
     [Fact]
-    public async Task Service_WhenFull_CountsWhatItRefusesApart()
+    public async Task Service_WhenOverloaded_CountsRejectionsAsShed()
     {
         var held = new HeldConverter();
         await using var server = await EdgeServer.StartAsync(
@@ -94,7 +94,7 @@ public sealed class AnswerCountingTests
     }
 
     [Fact]
-    public async Task Service_AfterAClientThatWent_CountsItAsUnheard()
+    public async Task Service_AfterClientDisconnects_CountsAsUnheard()
     {
         var held = new HeldConverter();
         using var leaving = new CancellationTokenSource();
@@ -109,7 +109,7 @@ public sealed class AnswerCountingTests
     }
 
     [Fact]
-    public async Task Description_Always_HasEveryMemberOfTheAnswer()
+    public async Task OpenApiDocument_DescribesEveryServiceProperty()
     {
         await using var server = await EdgeServer.StartAsync();
         var token = TestContext.Current.CancellationToken;
@@ -125,7 +125,10 @@ public sealed class AnswerCountingTests
             member => Assert.True(described.TryGetProperty(member.Name, out _), member.Name));
     }
 
-    /// <summary>What is counted once there are so many: an answer is counted when its client may have it.</summary>
+    /// <summary>
+    /// Waits until the given number of responses has been counted, and returns the counts. A client can receive a
+    /// response before the server counts it.
+    /// </summary>
     private static async Task<ResponseCounts> CountsAsync(EdgeServer server, int answers = 1)
     {
         var start = TimeProvider.System.GetTimestamp();

@@ -15,7 +15,7 @@ public sealed class HealthTests
     [Theory]
     [InlineData("/health/live")]
     [InlineData("/health")]
-    public async Task Live_WhileTheProcessAnswers_Is200(string address)
+    public async Task Live_WhileProcessResponds_Returns200(string address)
     {
         await using var server = await EdgeServer.StartAsync(Converters.Failing(ConversionFailure.NoKernel));
 
@@ -25,7 +25,7 @@ public sealed class HealthTests
     }
 
     [Fact]
-    public async Task Ready_WhenATinyConversionWorks_Is200ForASecond()
+    public async Task Ready_WhenTestConversionSucceeds_CachesResultForOneSecond()
     {
         var sources = new List<byte[]>();
         await using var server = await EdgeServer.StartAsync(
@@ -46,7 +46,7 @@ public sealed class HealthTests
     }
 
     [Fact]
-    public async Task Ready_WhenATinyConversionFails_Is503WithTheReason()
+    public async Task Ready_WhenTestConversionFails_Returns503WithReason()
     {
         await using var server = await EdgeServer.StartAsync(
             Converters.Failing(ConversionFailure.NoKernel, "No sandbox."));
@@ -57,7 +57,7 @@ public sealed class HealthTests
     }
 
     [Fact]
-    public async Task Ready_WhenATinyConversionHangs_Is503AfterItsTime()
+    public async Task Ready_WhenTestConversionHangs_Returns503AfterTimeout()
     {
         var held = new HeldConverter();
         await using var server = await EdgeServer.StartAsync(
@@ -69,7 +69,7 @@ public sealed class HealthTests
     }
 
     [Fact]
-    public async Task Ready_WhenAskedByManyAtOnce_RunsOneTrial()
+    public async Task Ready_WithConcurrentRequests_RunsOneTestConversion()
     {
         var held = new HeldConverter();
         var conversions = 0;
@@ -89,7 +89,7 @@ public sealed class HealthTests
     }
 
     [Fact]
-    public async Task Ready_WhenCallersConversionsSucceed_RunsNoTrial()
+    public async Task Ready_AfterSuccessfulConversion_SkipsTestConversion()
     {
         var conversions = 0;
         await using var server = await EdgeServer.StartAsync(
@@ -107,7 +107,7 @@ public sealed class HealthTests
     }
 
     [Fact]
-    public async Task Ready_WhenWorkIsUnderWayAndNoneEnds_Is503()
+    public async Task Ready_WhenConversionsAreStalled_Returns503()
     {
         var held = new HeldConverter();
         await using var server = await EdgeServer.StartAsync(held.ConvertAsync, _time);
@@ -125,21 +125,21 @@ public sealed class HealthTests
     }
 
     [Fact]
-    public async Task Ready_WhileDeathsAreUnread_Is503WithTheReason()
+    public async Task Ready_WhilePoisonLedgerLags_Returns503WithReason()
     {
         await using var server = await DispatchServer.StartAsync();
-        server.Ledger.LagReason = "The log of deaths is not being read.";
+        server.Ledger.LagReason = "The poison ledger is not being read.";
 
         var response = await server.Client.GetAsync("/health/ready", TestContext.Current.CancellationToken);
 
         var problem = await response.ProblemAsync(503, "part-not-ready");
-        Assert.Contains("The log of deaths is not being read.", problem.Detail(), StringComparison.Ordinal);
+        Assert.Contains("The poison ledger is not being read.", problem.Detail(), StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Ready_WhileAPartIsMissing_Is503UntilItIsThere()
+    public async Task Ready_WhileDependencyIsNotReady_Returns503()
     {
-        string? missing = "The bucket is away.";
+        string? missing = "The bucket is unreachable.";
         await using var server = await EdgeServer.StartAsync(
             services => services.AddSingleton<IReadinessCheck>(new FakeCheck(() => missing)));
 
@@ -147,7 +147,7 @@ public sealed class HealthTests
         missing = null;
         var after = await GetAsync(server, "/health/ready");
 
-        Assert.Contains("The bucket is away.", (await before.ProblemAsync(503, "part-not-ready")).Detail());
+        Assert.Contains("The bucket is unreachable.", (await before.ProblemAsync(503, "part-not-ready")).Detail());
         Assert.Equal(HttpStatusCode.OK, after.StatusCode);
     }
 

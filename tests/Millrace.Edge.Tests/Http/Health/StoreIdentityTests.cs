@@ -8,7 +8,7 @@ public sealed class StoreIdentityTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Read_WhenItsObjectWasDeleted_GivesTheStoreTheNameThatItHad()
+    public async Task Read_WhenIdentityObjectWasDeleted_RestoresPreviousIdentity()
     {
         var store = new MemoryObjectStore();
         var (running, started) = (StoreIdentity.CreateUnread(), StoreIdentity.CreateUnread());
@@ -22,7 +22,7 @@ public sealed class StoreIdentityTests
     }
 
     [Fact]
-    public async Task Read_WhenTheStoreGotAnotherName_KeepsTheOneThatEdgesWereTold()
+    public async Task Read_WhenStoreHasNewIdentity_KeepsReportedIdentity()
     {
         var store = new MemoryObjectStore();
         var (running, started) = (StoreIdentity.CreateUnread(), StoreIdentity.CreateUnread());

@@ -16,7 +16,7 @@ public sealed class WorkerStoresTests
     [InlineData("differs", false, Mine, "4567")]
     [InlineData("differs", false, null, StoreIdentity.None)]
     [InlineData("differs", true, "4567", StoreIdentity.None)]
-    public async Task Workers_BySayingWhichStoreTheyHave_AreTrustedWithJobs(
+    public async Task State_DependsOnStoresReportedByWorkers(
         string state, bool isRefused, params string?[] told)
     {
         var stores = new WorkerStores(await MineAsync(), () => told);
@@ -26,7 +26,7 @@ public sealed class WorkerStoresTests
     }
 
     [Fact]
-    public void Workers_WhileTheEdgesOwnStoreIsNotRead_AreTakenForFit()
+    public void MismatchError_BeforeEdgesStoreIsRead_IsNull()
     {
         var stores = new WorkerStores(StoreIdentity.CreateUnread(), () => ["4567"]);
 

@@ -16,7 +16,7 @@ public sealed class BlockPoolTests : IDisposable
     public void Dispose() => _services.Dispose();
 
     [Fact]
-    public void Rent_OfLessThanABlock_GivesABlock()
+    public void Rent_LessThanBlockSize_ReturnsFullBlock()
     {
         using var block = Pool.Rent(1);
 
@@ -24,11 +24,11 @@ public sealed class BlockPoolTests : IDisposable
     }
 
     [Fact]
-    public void Rent_OfMoreThanABlock_Throws() =>
+    public void Rent_MoreThanBlockSize_Throws() =>
         Assert.Throws<ArgumentOutOfRangeException>(() => Pool.Rent(BlockBytes + 1));
 
     [Fact]
-    public void Rent_AfterMoreCameBackThanMayBeKept_GivesOnlyTheKeptOnesAgain()
+    public void Rent_AfterReturnsBeyondLimit_ReusesOnlyRetainedBlocks()
     {
         var first = RentMany();
         first.ForEach(block => block.Dispose());

@@ -8,14 +8,14 @@ namespace Millrace.Edge.Tests.Http.Serving;
 public sealed class DrainingTests
 {
     [Fact]
-    public async Task Stop_BeforeTheDelayIsOver_ServesEverybodyAndOnlyReadinessSaysNo()
+    public async Task Stop_DuringDrainDelay_ServesRequestsButFailsReadiness()
     {
         var held = new HeldConverter();
         await using var server = await EdgeServer.StartAsync(held.ConvertAsync);
         var inFlight = server.ConvertAsync();
         await held.CameAsync();
 
-        // The signal alone: what waits for it in the executable, and stops the listener, does not run here.
+        // Only raises the stop signal. The host code that would then close the listener does not run in this test.
         server.App.Lifetime.StopApplication();
         var ready = await server.Client.GetAsync("/health/ready", TestContext.Current.CancellationToken);
         var live = await server.Client.GetAsync("/health/live", TestContext.Current.CancellationToken);
@@ -27,12 +27,12 @@ public sealed class DrainingTests
         Assert.Equal(HttpStatusCode.OK, live.StatusCode);
         Assert.Equal((HttpStatusCode.OK, HttpStatusCode.OK), ((await inFlight).StatusCode, (await late).StatusCode));
 
-        // Its next request finds another edge.
+        // Closing the connection sends the client's next request to another edge.
         Assert.True((await late).Headers.ConnectionClose);
     }
 
     [Fact]
-    public async Task Stop_WhileTheDelayLasts_KeepsTheListenerOpen()
+    public async Task Stop_DuringDrainDelay_KeepsListenerOpen()
     {
         await using var server = await EdgeServer.StartAsync(settings: ("Edge:Serving:DrainDelay", "00:01:00"));
         using var hurry = new CancellationTokenSource();
@@ -47,7 +47,7 @@ public sealed class DrainingTests
     }
 
     [Fact]
-    public async Task Stop_WithoutDelay_StillLetsTheRequestInFlightEnd()
+    public async Task Stop_WithoutDelay_FinishesRequestInFlight()
     {
         var held = new HeldConverter();
         await using var server = await EdgeServer.StartAsync(held.ConvertAsync);
@@ -62,7 +62,7 @@ public sealed class DrainingTests
     }
 
     [Fact]
-    public async Task Stop_WhenTheLimitPasses_EndsAnyway()
+    public async Task Stop_AfterDrainTimeout_AbortsRequests()
     {
         var held = new HeldConverter();
         await using var server = await EdgeServer.StartAsync(
@@ -77,7 +77,7 @@ public sealed class DrainingTests
     }
 
     [Fact]
-    public async Task Options_Always_SetTheHostsTimeout()
+    public async Task Options_SetHostShutdownTimeout()
     {
         await using var server = await EdgeServer.StartAsync(settings:
             [("Edge:Serving:DrainDelay", "00:00:00.500"), ("Edge:Serving:DrainTimeout", "00:00:07")]);
@@ -92,7 +92,7 @@ public sealed class DrainingTests
     [InlineData("Edge:Admission:Lanes", "0")]
     [InlineData("Edge:Convert:BodyTimeout", "01:00:00")]
     [InlineData("Edge:Health:StallTimeout", "00:00:00")]
-    public async Task Options_WhenOutOfRange_KeepTheHostFromStarting(string key, string value)
+    public async Task Options_WhenOutOfRange_PreventStartup(string key, string value)
     {
         var failure = await Assert.ThrowsAsync<OptionsValidationException>(
             () => EdgeServer.StartAsync(settings: (key, value)));

@@ -12,7 +12,7 @@ public sealed class IdleConnectionsTests
     [InlineData("Proxies:Trusted:0", 3900)]
     [InlineData("Proxies:PathBase", 130)]
     [InlineData("Proxies:Trusted:0 Edge:Serving:KeepAliveTimeout", 130)]
-    public void KeepAlive_BehindNamedProxies_IsLongerThanTheirs(string given, int seconds)
+    public void KeepAlive_BehindTrustedProxies_IsExtendedUnlessConfigured(string given, int seconds)
     {
         var settings = new ConfigurationBuilder()
             .AddInMemoryCollection(given.Split(' ').ToDictionary(key => key, _ => (string?)"x")).Build();

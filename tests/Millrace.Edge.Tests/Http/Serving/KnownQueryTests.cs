@@ -7,13 +7,13 @@ using Millrace.Edge.Tests.Api.Jobs;
 
 namespace Millrace.Edge.Tests.Http.Serving;
 
-/// <summary>What nobody reads is refused, at every address of the edge.</summary>
+/// <summary>Every endpoint of the edge rejects unknown query parameters.</summary>
 public sealed class KnownQueryTests
 {
     private const string Operators = "a-secret-of-operators";
 
     [Fact]
-    public async Task Address_Whichever_SaysWhatItReads()
+    public async Task EveryEndpoint_DeclaresItsQueryParameters()
     {
         await using var server = await JobServer.StartAsync();
 
@@ -39,7 +39,7 @@ public sealed class KnownQueryTests
     [InlineData("POST", "/v1/jobs?width=20&webook=here", "webook", "webhook")]
     [InlineData("POST", "/v1/jobs?widht=20", "widht", "width")]
     [InlineData("POST", "/v1/images:convert?widht=20", "widht", "width")]
-    public async Task Parameter_ThatNobodyReads_IsRefusedWithTheNearest(
+    public async Task Parameter_WhenUnknown_IsRejectedWithNearestName(
         string method, string address, string name, string? nearest)
     {
         await using var server = await JobServer.StartAsync();
@@ -55,13 +55,14 @@ public sealed class KnownQueryTests
     }
 
     [Fact]
-    public async Task Parameter_GivenTwice_IsRefused()
+    public async Task Parameter_WhenDuplicated_IsRejected()
     {
         await using var server = await JobServer.StartAsync();
 
         var response = await server.GetAsync("/v1/jobs?limit=5&limit=6");
 
-        Assert.Equal("it once", (await response.ProblemAsync(400, "bad-parameter")).GetProperty("allowed").GetString());
+        var problem = await response.ProblemAsync(400, "bad-parameter");
+        Assert.Equal("a single value", problem.GetProperty("allowed").GetString());
     }
 
     [Theory]
@@ -69,11 +70,11 @@ public sealed class KnownQueryTests
     [InlineData("/docs/?x=1")]
     [InlineData("/health/live?x=1")]
     [InlineData("/health/ready?x=1&x=2")]
-    public async Task Parameter_OfThatNameInOtherLetters_OrOfAPageOrProbe_IsTaken(string address)
+    public async Task Parameter_InOtherCaseOrOnDocsOrHealth_IsAccepted(string address)
     {
         await using var server = await JobServer.StartAsync();
 
-        // No kernel is here, so that the server is not ready: what it says is not of the query.
+        // The readiness check fails because there is no kernel, so this only checks that the query is not rejected.
         Assert.NotEqual(HttpStatusCode.BadRequest, (await server.GetAsync(address)).StatusCode);
     }
 
@@ -81,7 +82,7 @@ public sealed class KnownQueryTests
     [InlineData("poison?limt=5", "limt")]
     [InlineData("status?limit=5", "limit")]
     [InlineData("usage?tennant=a", "tennant")]
-    public async Task Parameter_OfOperators_IsRefusedToo(string address, string name)
+    public async Task Parameter_WhenUnknownOnOperatorEndpoint_IsRejected(string address, string name)
     {
         var secret = Path.GetTempFileName();
         await File.WriteAllTextAsync(secret, Operators, TestContext.Current.CancellationToken);

@@ -10,7 +10,7 @@ public sealed class PublicMetricsTests
     [InlineData("x{node=\"10.0.0.3:5672\"} 1", "x{node=\"2\"} 1")]
     [InlineData("x{node=\"0.0.0.1:5672\"} 1", "x{node=\"other\"} 1")]
     [InlineData("x{lane=\"bulk\"} 1", "x{lane=\"bulk\"} 1")]
-    public void Hide_OfAPage_HasNumbersInPlaceOfNodes(string page, string expected)
+    public void Redact_ReplacesNodeAddressesWithNumbers(string page, string expected)
     {
         var hiding = new PublicMetrics(["amqp://10.0.0.1:5672", "amqp://10.0.0.2:5672", "amqp://10.0.0.3"]);
 

@@ -3,11 +3,11 @@ using Microsoft.Extensions.Logging;
 
 namespace Millrace.Edge.Tests.Http.Telemetry;
 
-/// <summary>Why was this request refused, or slow? The line with the id of its answer says it.</summary>
+/// <summary>Tests the request log, which explains why the request with a given ID was rejected or slow.</summary>
 public sealed class RequestLogTests
 {
     [Fact]
-    public async Task ARequest_ThatWasConverted_HasALineByItsId()
+    public async Task Request_WhenConverted_IsLoggedWithItsId()
     {
         await using var server = await EdgeServer.StartAsync();
 
@@ -15,11 +15,13 @@ public sealed class RequestLogTests
 
         var line = await LineAsync(server, answer);
         Assert.Matches(
-            "of acme: POST /v1/images:convert 200 ok; 200 bytes in, 11 out; .* ms, 2 waiting, 20 converting", line);
+            "tenant acme: POST /v1/images:convert 200 ok; 200 bytes in, 11 bytes out; "
+            + ".* ms total, 2 ms queued, 20 ms converting",
+            line);
     }
 
     [Fact]
-    public async Task ARequest_ThatWasRefused_HasALineWithTheReasonAndNothingOfItsQuery()
+    public async Task Request_WhenRejected_IsLoggedWithReasonButWithoutQuery()
     {
         await using var server = await EdgeServer.StartAsync(
             settings: ("Telemetry:SuccessShare", "0"));
@@ -33,7 +35,7 @@ public sealed class RequestLogTests
     }
 
     [Fact]
-    public async Task ARequest_OfABrokenEdge_HasALineToo()
+    public async Task Request_WhenConverterThrows_IsLogged()
     {
         await using var server = await EdgeServer.StartAsync((_, _) => throw new InvalidOperationException("a bug"));
 
@@ -43,20 +45,20 @@ public sealed class RequestLogTests
     }
 
     [Fact]
-    public async Task Successes_WithoutAShare_HaveNoLine()
+    public async Task Request_WhenSuccessShareIsZero_DoesNotLogSuccesses()
     {
         await using var server = await EdgeServer.StartAsync(settings: ("Telemetry:SuccessShare", "0"));
 
         using var fine = await server.ConvertAsync();
         using var refused = await server.ConvertAsync("?width=none");
 
-        // Lines come in the order of the requests: with the second there, the first will not come.
+        // Entries are written in request order, so once the second appears, the first will never be written.
         await LineAsync(server, refused);
         Assert.Null(Find(server, fine));
     }
 
     [Fact]
-    public async Task AFlood_OfRequests_IsToldInOneLine()
+    public async Task Requests_BeyondLogRate_AreSummarizedInOneLine()
     {
         var time = new Microsoft.Extensions.Time.Testing.FakeTimeProvider();
         await using var server = await EdgeServer.StartAsync(
@@ -73,11 +75,11 @@ public sealed class RequestLogTests
 
     private static async Task<string> LineAsync(EdgeServer server, HttpResponseMessage answer)
     {
-        // The answer may be heard before its request has ended.
+        // The client can receive the response before the server finishes the request.
         var start = TimeProvider.System.GetTimestamp();
         while (Find(server, answer) is null && TimeProvider.System.GetElapsedTime(start) < EdgeServer.Patience)
             await Task.Delay(TimeSpan.FromMilliseconds(10), TimeProvider.System, TestContext.Current.CancellationToken);
-        return Find(server, answer) ?? throw new TimeoutException("There is no line of this request.");
+        return Find(server, answer) ?? throw new TimeoutException("The request was not logged.");
     }
 
     private static string? Find(EdgeServer server, HttpResponseMessage answer)

@@ -5,7 +5,7 @@ namespace Millrace.Edge.Tests.Http.Telemetry;
 public sealed class TelemetryTests
 {
     [Fact]
-    public async Task Metrics_AfterAConversion_TellOfIt()
+    public async Task Metrics_AfterConversion_RecordCountsAndDurations()
     {
         await using var server = await EdgeServer.StartAsync();
 
@@ -19,7 +19,7 @@ public sealed class TelemetryTests
     }
 
     [Fact]
-    public async Task Metrics_AfterARefusal_TellTheReason()
+    public async Task Metrics_AfterRejection_RecordReason()
     {
         await using var server = await EdgeServer.StartAsync();
 
@@ -30,7 +30,7 @@ public sealed class TelemetryTests
     }
 
     [Fact]
-    public async Task Metrics_WhenTheConverterIsBroken_CountTheFailure()
+    public async Task Metrics_WhenConverterThrows_CountFailure()
     {
         await using var server = await EdgeServer.StartAsync((_, _) => throw new InvalidOperationException("a bug"));
 
@@ -40,7 +40,7 @@ public sealed class TelemetryTests
     }
 
     [Fact]
-    public async Task MetricsPage_Always_HoldsEdgeServerAndRuntime()
+    public async Task MetricsPage_IncludesEdgeKestrelAndRuntimeMetrics()
     {
         await using var server = await EdgeServer.StartAsync();
         await server.ConvertAsync();
@@ -60,7 +60,7 @@ public sealed class TelemetryTests
     }
 
     [Fact]
-    public async Task Log_Always_HoldsNoQuery()
+    public async Task Log_NeverContainsQueryString()
     {
         await using var server = await EdgeServer.StartAsync();
 

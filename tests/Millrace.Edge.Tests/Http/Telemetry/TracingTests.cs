@@ -9,7 +9,7 @@ public sealed class TracingTests
     private const string TraceId = "0af7651916cd43dd8448eb211c80319c";
 
     [Fact]
-    public async Task Spans_Always_StandInTheCallersTrace()
+    public async Task Spans_BelongToCallersTrace()
     {
         var spans = new ConcurrentQueue<Activity>();
         using var listener = new ActivityListener
@@ -28,7 +28,7 @@ public sealed class TracingTests
     }
 
     [Fact]
-    public async Task Export_WhenTheCollectorIsAway_HurtsNobody()
+    public async Task Export_WhenCollectorIsUnreachable_DoesNotAffectRequests()
     {
         await using var server = await EdgeServer.StartAsync(
             settings: ("OTEL_EXPORTER_OTLP_ENDPOINT", "http://127.0.0.1:1"));

@@ -14,7 +14,7 @@ public sealed class MultipartTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Form_WithFileAndWatermark_ReachesTheConverterWhole(bool watermarkFirst)
+    public async Task Form_WithFileAndWatermark_ReachesConverterUnchanged(bool watermarkFirst)
     {
         var (source, mark, transform) = (Array.Empty<byte>(), Array.Empty<byte>(), "");
         await using var server = await EdgeServer.StartAsync(Look);
@@ -38,7 +38,7 @@ public sealed class MultipartTests
     }
 
     [Fact]
-    public async Task Form_WithFileAlone_Converts()
+    public async Task Form_WithOnlyFile_Converts()
     {
         await using var server = await EdgeServer.StartAsync();
 
@@ -48,7 +48,7 @@ public sealed class MultipartTests
     }
 
     [Fact]
-    public async Task Form_WithLargeFile_ReachesTheConverterWhole()
+    public async Task Form_WithLargeFile_ReachesConverterInFull()
     {
         var length = 0;
         await using var server = await EdgeServer.StartAsync((request, _) =>
@@ -63,11 +63,11 @@ public sealed class MultipartTests
     }
 
     [Theory]
-    [InlineData("The field file is missing", "watermark")]
-    [InlineData("The field file came twice", "file", "file")]
-    [InlineData("The field watermark came twice", "watermark", "file", "watermark")]
-    [InlineData("'other' is no known field", "file", "other")]
-    public async Task Form_WithOtherFields_Answers400ByName(string found, params string[] fields)
+    [InlineData("The field 'file' is missing", "watermark")]
+    [InlineData("The field 'file' occurs more than once", "file", "file")]
+    [InlineData("The field 'watermark' occurs more than once", "watermark", "file", "watermark")]
+    [InlineData("Unknown form field 'other'", "file", "other")]
+    public async Task Form_WithInvalidFields_Returns400WithFieldName(string found, params string[] fields)
     {
         await using var server = await EdgeServer.StartAsync();
         var form = Pictures.Form([.. fields.Select(f => (f, Picture))]);
@@ -84,7 +84,7 @@ public sealed class MultipartTests
     [InlineData("multipart/form-data; boundary=x", "--x\r\nContent-Disposition: form-data; name=file\r\n\r\nabc")]
     [InlineData("multipart/form-data; boundary=x", "--x\r\nContent-Disposition: form-data\r\n\r\nabc\r\n--x--\r\n")]
     [InlineData("multipart/form-data; boundary=x", "--x\r\nbroken header\r\n\r\nabc\r\n--x--\r\n")]
-    public async Task Form_WhenFramingIsBroken_Answers400(string type, string body)
+    public async Task Form_WithInvalidFraming_Returns400(string type, string body)
     {
         await using var server = await EdgeServer.StartAsync();
 
@@ -94,7 +94,7 @@ public sealed class MultipartTests
     }
 
     [Fact]
-    public async Task Form_WhenFileIsOverTheLimit_Answers413()
+    public async Task Form_WhenFileExceedsLimit_Returns413()
     {
         await using var server = await EdgeServer.StartAsync(limits: new ImageLimits { BytesMax = 100_000 });
 
@@ -104,7 +104,7 @@ public sealed class MultipartTests
     }
 
     [Fact]
-    public async Task Watermark_WhenNamedByItsHash_MustBeTheUploadedOne()
+    public async Task Watermark_WhenSpecifiedByHash_MustMatchUpload()
     {
         await using var server = await EdgeServer.StartAsync();
         var form = () => Pictures.Form(("file", Picture), ("watermark", Mark));
@@ -117,7 +117,7 @@ public sealed class MultipartTests
     }
 
     [Fact]
-    public async Task Watermark_WhenMissingOrUnasked_Answers400AndSaysWhatToDo()
+    public async Task Watermark_WhenMissingOrUnused_Returns400WithAdvice()
     {
         await using var server = await EdgeServer.StartAsync();
 
@@ -125,14 +125,14 @@ public sealed class MultipartTests
         var missing = await server.ConvertAsync("?watermark=upload", Pictures.Form(("file", Picture)));
         var unasked = await server.ConvertAsync("", Pictures.Form(("file", Picture), ("watermark", Mark)));
 
-        Assert.Contains("multipart field watermark",
+        Assert.Contains("multipart field named watermark",
             (await raw.ProblemAsync(400, "watermark-mismatch")).Detail(), StringComparison.Ordinal);
         await missing.ProblemAsync(400, "watermark-mismatch");
         await unasked.ProblemAsync(400, "watermark-mismatch");
     }
 
     [Fact]
-    public async Task Watermark_WhenABomb_IsRefusedWithoutTheConverter()
+    public async Task Watermark_DecompressionBomb_IsRejectedBeforeConversion()
     {
         await using var server = await EdgeServer.StartAsync();
 

@@ -16,7 +16,7 @@ public sealed class UploadTests
     [InlineData("image/jpeg")]
     [InlineData("IMAGE/anything; quality=high")]
     [InlineData("application/x-www-form-urlencoded")]
-    public async Task Raw_WhenTypeIsTaken_Converts(string? type)
+    public async Task Raw_WithSupportedContentType_Converts(string? type)
     {
         await using var server = await EdgeServer.StartAsync();
 
@@ -29,7 +29,7 @@ public sealed class UploadTests
     [InlineData("text/plain")]
     [InlineData("application/json")]
     [InlineData("multipart/mixed; boundary=x")]
-    public async Task Raw_WhenTypeIsNotTaken_Answers415(string type)
+    public async Task Raw_WithUnsupportedContentType_Returns415(string type)
     {
         await using var server = await EdgeServer.StartAsync();
 
@@ -39,7 +39,7 @@ public sealed class UploadTests
     }
 
     [Fact]
-    public async Task Raw_WhenBodyIsCoded_Answers415()
+    public async Task Raw_WithContentEncoding_Returns415()
     {
         await using var server = await EdgeServer.StartAsync();
         var body = Pictures.Body();
@@ -51,7 +51,7 @@ public sealed class UploadTests
     }
 
     [Fact]
-    public async Task Raw_WhenBodyIsEmpty_Answers400()
+    public async Task Raw_WithEmptyBody_Returns400()
     {
         await using var server = await EdgeServer.StartAsync();
 
@@ -69,7 +69,7 @@ public sealed class UploadTests
     [InlineData(false, 199_999, 200)]
     [InlineData(false, 200_000, 200)]
     [InlineData(false, 200_001, 413)]
-    public async Task Raw_AtTheByteLimit_IsTakenToTheByte(bool declared, int bytes, int status)
+    public async Task Raw_AtByteLimit_EnforcesLimitExactly(bool declared, int bytes, int status)
     {
         await using var server = await EdgeServer.StartAsync(limits: Small);
         var picture = Pictures.Png(bytes: bytes);
@@ -82,7 +82,7 @@ public sealed class UploadTests
     }
 
     [Fact]
-    public async Task Raw_FarOverTheLimitWithoutALength_IsRefusedWhileItComes()
+    public async Task Raw_ChunkedBodyFarOverLimit_IsRejectedDuringUpload()
     {
         await using var server = await EdgeServer.StartAsync(limits: Small);
         using var client = await RawClient.ConnectAsync(server);
@@ -96,14 +96,14 @@ public sealed class UploadTests
         }
         catch (IOException)
         {
-            // The server has answered and closed before it had all of it.
+            // The server responded and closed the connection before the whole body was sent.
         }
 
         Assert.StartsWith("HTTP/1.1 413 ", await answer, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Raw_WhenLengthIsOverTheLimit_IsRefusedBeforeTheBody()
+    public async Task Raw_WhenContentLengthExceedsLimit_IsRejectedBeforeBodyIsRead()
     {
         await using var server = await EdgeServer.StartAsync();
         using var client = await RawClient.ConnectAsync(server);
@@ -118,7 +118,7 @@ public sealed class UploadTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Raw_WhateverTheLength_ReachesTheConverterUnchanged(bool declared)
+    public async Task Raw_WithOrWithoutContentLength_ReachesConverterUnchanged(bool declared)
     {
         ConversionRequest? seen = null;
         var copy = Array.Empty<byte>();
@@ -137,7 +137,7 @@ public sealed class UploadTests
     }
 
     [Fact]
-    public async Task Body_WhenNotCompleteInTime_Answers408()
+    public async Task Body_WhenNotReceivedInTime_Returns408()
     {
         await using var server = await EdgeServer.StartAsync(settings: ("Edge:Convert:BodyTimeout", "00:00:00.300"));
         using var client = await RawClient.ConnectAsync(server);
@@ -151,7 +151,7 @@ public sealed class UploadTests
     }
 
     [Fact]
-    public async Task Body_WhenSlowerThanTheRate_Answers408()
+    public async Task Body_WhenBelowMinimumRate_Returns408()
     {
         await using var server = await EdgeServer.StartAsync(settings: ("Edge:Serving:RateGrace", "00:00:01.100"));
         using var client = await RawClient.ConnectAsync(server);
@@ -167,7 +167,7 @@ public sealed class UploadTests
     [InlineData("Content-Length: 5000\r\n\r\nabc", "hung_up")]
     [InlineData("Content-Type: multipart/form-data; boundary=x\r\nContent-Length: 5000\r\n\r\n--x\r\nabc", "hung_up")]
     [InlineData("Transfer-Encoding: chunked\r\n\r\n5000\r\nabc", "")]
-    public async Task Body_WhenTheClientHangsUpWithinIt_IsCountedAndLogsNothing(string rest, string outcome)
+    public async Task Body_WhenClientDisconnects_IsCountedWithoutWarning(string rest, string outcome)
     {
         await using var server = await EdgeServer.StartAsync();
         var client = await RawClient.ConnectAsync(server);
@@ -182,7 +182,7 @@ public sealed class UploadTests
     }
 
     [Fact]
-    public async Task Body_WhenOnlyItsDirectionIsClosedWithinIt_NeverAnswers200()
+    public async Task Body_WhenClientHalfCloses_NeverSucceeds()
     {
         await using var server = await EdgeServer.StartAsync();
         using var client = await RawClient.ConnectAsync(server);
@@ -203,7 +203,7 @@ public sealed class UploadTests
     [InlineData("Transfer-Encoding: chunked\r\n\r\nzz\r\nabc\r\n0\r\n\r\n")]
     [InlineData("Transfer-Encoding: chunked\r\n\r\nffffffffffffffff\r\nabc")]
     [InlineData("Transfer-Encoding: chunked\r\n\r\n3\r\nabcXX0\r\n\r\n")]
-    public async Task Body_WhenItsEndIsOpenToDispute_Answers400AndCloses(string rest)
+    public async Task Body_WithAmbiguousFraming_Returns400AndCloses(string rest)
     {
         await using var server = await EdgeServer.StartAsync();
         using var client = await RawClient.ConnectAsync(server);
