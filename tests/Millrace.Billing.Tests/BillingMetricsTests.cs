@@ -36,7 +36,7 @@ public sealed class BillingMetricsTests : IDisposable
     }
 
     [Fact]
-    public async Task UnsealedAge_WhileARecorderIsBehind_GrowsFromWhenTheHourWasDue()
+    public async Task UnsealedAge_WhileARecorderIsBehind_GrowsFromTheDueTime()
     {
         var metrics = new BillingMetrics(Factory, _office.Time);
         using var billing = NewBilling();

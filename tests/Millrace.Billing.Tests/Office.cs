@@ -9,10 +9,13 @@ using Millrace.Testing;
 
 namespace Millrace.Billing.Tests;
 
-/// <summary>Everything that bills, over a store in memory and a clock that tests set.</summary>
+/// <summary>Billing components backed by an in-memory object store and a fake clock.</summary>
 internal sealed class Office : IDisposable
 {
-    /// <summary>One euro a result after the first ten, which ten euros a month cover.</summary>
+    /// <summary>
+    /// Plan file. The basic plan costs 10 EUR per month, includes 10 results and charges 1 EUR for each additional
+    /// result.
+    /// </summary>
     public const string Plans = """
         { "plans": {
             "basic": [ { "from": "2020-01-01T00:00:00Z", "currency": "EUR", "monthlyMicros": 10000000, "charges": [
@@ -43,7 +46,7 @@ internal sealed class Office : IDisposable
     public static DateTimeOffset At(string time) => DateTimeOffset.Parse(
         time, System.Globalization.CultureInfo.InvariantCulture, System.Globalization.DateTimeStyles.AssumeUniversal);
 
-    /// <summary>A new process: nothing is known but what is stored.</summary>
+    /// <summary>Creates a sealer with no in-memory state, as after a process restart.</summary>
     public Sealer NewSealer() => new(Store, Ledger, Plan(), Options, Time);
 
     public IPlanHistory Plan() => PlanFile.Parse(Encoding.UTF8.GetBytes(PlansText), "plans");
@@ -77,7 +80,7 @@ internal sealed class Office : IDisposable
         return log;
     }
 
-    /// <summary>All invoices that are stored, by key.</summary>
+    /// <summary>Returns the Base64-encoded content of all stored invoices, by object key.</summary>
     public SortedDictionary<string, string> StoredInvoices() => new(
         Store.Keys.Where(key => key.StartsWith("billing/invoices/", StringComparison.Ordinal))
             .ToDictionary(key => key, key => Convert.ToBase64String(Store.Bytes(ObjectKey.Parse(key))!)),

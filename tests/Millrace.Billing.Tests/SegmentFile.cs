@@ -4,7 +4,7 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Billing.Tests;
 
-/// <summary>Raw segments as recorders write them, made by DuckDB: another writer than theirs.</summary>
+/// <summary>Writes raw segments in the recorders' format, using DuckDB as an independent Parquet writer.</summary>
 internal static class SegmentFile
 {
     private const string Columns =
@@ -13,9 +13,10 @@ internal static class SegmentFile
         + "billable BOOLEAN, recorder VARCHAR, epoch BIGINT, sequence BIGINT, shift_ms BIGINT, avif_results INTEGER, "
         + "animation_results INTEGER";
 
-    /// <summary>Writes one.</summary>
-    /// <param name="records">What is in it.</param>
-    /// <param name="columns">Those that its build knew.</param>
+    /// <summary>Returns a Parquet segment that contains the records.</summary>
+    /// <param name="columns">
+    /// SQL select list of the columns to write. Omit columns to simulate an earlier build.
+    /// </param>
     public static byte[] Write(IEnumerable<MarkedUsage> records, string columns = "*")
     {
         using var folder = new TestFolder();

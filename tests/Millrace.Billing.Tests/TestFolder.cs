@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Millrace.Billing.Tests;
 
-/// <summary>A folder of one test, removed with it.</summary>
+/// <summary>A temporary directory for one test, deleted on disposal.</summary>
 internal sealed class TestFolder : IDisposable
 {
     private static int Count;

@@ -7,7 +7,7 @@ using Millrace.Testing;
 
 namespace Millrace.Billing.Tests;
 
-/// <summary>One epoch of a recorder, which ships what a test lets it record.</summary>
+/// <summary>Simulates one epoch of a recorder that ships the records a test gives it.</summary>
 internal sealed class TestRecorder(string name, DateTimeOffset began, string region = "local")
 {
     private readonly List<MarkedUsage> _open = [];
@@ -15,15 +15,15 @@ internal sealed class TestRecorder(string name, DateTimeOffset began, string reg
 
     public string Name => name;
 
-    /// <summary>Columns of its segments: an earlier build has fewer.</summary>
+    /// <summary>SQL select list of the segment columns. Omit columns to simulate an earlier build.</summary>
     public string Columns { get; init; } = "*";
 
     public long Epoch { get; } = began.ToUnixTimeMilliseconds();
 
-    /// <summary>Everything that was recorded, shipped or not.</summary>
+    /// <summary>All records, whether shipped or not.</summary>
     public List<MarkedUsage> All { get; } = [];
 
-    /// <summary>Records, and does not ship yet.</summary>
+    /// <summary>Adds a record without shipping it.</summary>
     public TestRecorder Record(
         string tenant, DateTimeOffset at, int results = 1, Func<UsageRecord, UsageRecord>? with = null)
     {
@@ -51,7 +51,7 @@ internal sealed class TestRecorder(string name, DateTimeOffset began, string reg
         return this;
     }
 
-    /// <summary>A number of records, evenly over a span of time.</summary>
+    /// <summary>Adds records that are evenly spaced over a time span.</summary>
     public TestRecorder Records(string tenant, DateTimeOffset from, TimeSpan span, int count)
     {
         for (var i = 0; i < count; i++)
@@ -62,15 +62,15 @@ internal sealed class TestRecorder(string name, DateTimeOffset began, string reg
         return this;
     }
 
-    /// <summary>Loses what is recorded and not shipped.</summary>
+    /// <summary>Discards the records that have not been shipped.</summary>
     public TestRecorder Lose()
     {
         _open.Clear();
         return this;
     }
 
-    /// <summary>Ships what is recorded, a segment an hour.</summary>
-    /// <returns>The keys of its segments.</returns>
+    /// <summary>Ships the pending records as one segment per hour.</summary>
+    /// <returns>The object keys of the segments.</returns>
     public List<ObjectKey> Ship(MemoryObjectStore store)
     {
         var keys = _open.GroupBy(each => each.Record.At.ToUnixTimeSeconds() / 3600)
@@ -79,11 +79,11 @@ internal sealed class TestRecorder(string name, DateTimeOffset began, string reg
         return keys;
     }
 
-    /// <summary>Ships records as one segment, whatever was shipped before.</summary>
+    /// <summary>Ships the given records as one segment, even if they have already been shipped.</summary>
     public void Reship(MemoryObjectStore store, List<MarkedUsage> records) =>
         Put(store, DateTimeOffset.FromUnixTimeSeconds(records[0].Record.At.ToUnixTimeSeconds() / 3600 * 3600), records);
 
-    /// <summary>Ships what is recorded and says how far it is.</summary>
+    /// <summary>Ships the pending records and writes a checkpoint.</summary>
     public List<ObjectKey> ShipAndTell(MemoryObjectStore store, DateTimeOffset reaches, bool ended = false)
     {
         var keys = Ship(store);
@@ -97,7 +97,7 @@ internal sealed class TestRecorder(string name, DateTimeOffset began, string reg
     public UsageEpoch Word(DateTimeOffset reaches, bool ended) =>
         new(name, Epoch, DateTimeOffset.FromUnixTimeMilliseconds(Epoch), _next - 1, reaches, ended);
 
-    /// <summary>All records as one batch for a ledger.</summary>
+    /// <summary>Returns all records as one usage ledger batch.</summary>
     public UsageBatch ToBatch() => new()
     {
         Recorder = name,

@@ -1,5 +1,5 @@
 using Xunit.Sdk;
 using Xunit.v3;
 
-// One test at a time: they share an engine, and some of them harm it.
+// Tests run sequentially because they share one server, which some of them kill or pause.
 [assembly: Parallelization(Mode = ParallelMode.None)]

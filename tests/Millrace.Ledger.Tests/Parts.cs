@@ -3,7 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Millrace.Ledger.Tests;
 
-/// <summary>What ledgers need that tests do not look at.</summary>
+/// <summary>Ledger dependencies that the tests do not inspect.</summary>
 internal static class Parts
 {
     private static readonly ServiceProvider Services = new ServiceCollection().AddMetrics().BuildServiceProvider();

@@ -4,7 +4,7 @@ using Millrace.Management.Tenants;
 
 namespace Millrace.Management.Tests;
 
-/// <summary>The way of a tenant, from its plan to its end, as operators, edges and the audit see it.</summary>
+/// <summary>Tests a tenant's lifecycle as seen by operators, edges and the audit log.</summary>
 public sealed class ManagementAppTests : IDisposable
 {
     private static readonly IdentityReader Edge = new("edge-1", IdentityRole.Edge);
@@ -15,7 +15,7 @@ public sealed class ManagementAppTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public async Task Tenant_FromPlanToRevokedKey_IsToldToEdgesAndAudited()
+    public async Task TenantLifecycle_IsPublishedToEdgesAndAudited()
     {
         await using var app = await TestApp.OpenAsync(TestApp.Sqlite(_folder));
 

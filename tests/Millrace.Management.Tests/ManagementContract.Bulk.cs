@@ -4,15 +4,18 @@ namespace Millrace.Management.Tests;
 
 public abstract partial class ManagementContract
 {
-    /// <summary>Tenants of one import. 50,000: half of a region's, as each costs a third of a millisecond.</summary>
+    /// <summary>
+    /// Number of tenants to import. The default is half of a region's tenants, to limit the run time (about 0.3 ms per
+    /// tenant).
+    /// </summary>
     protected virtual int Many => 50_000;
 
     [Fact]
-    public async Task Tenants_ByTheTenThousand_AreImportedListedAndTold()
+    public async Task Tenants_InBulk_AreImportedListedAndPublished()
     {
         var app = await OpenWithPlanAsync();
         var start = TimeProvider.System.GetTimestamp();
-        void Tell(string what)
+        void LogElapsed(string what)
         {
             var seconds = TimeProvider.System.GetElapsedTime(start).TotalSeconds;
             TestContext.Current.TestOutputHelper!.WriteLine(FormattableString.Invariant($"{what}: {seconds:F1} s"));
@@ -22,14 +25,14 @@ public abstract partial class ManagementContract
         {
             Done(await app.Tenants.CreateAsync(TestApp.Actor, Batch(made), Token));
         }
-        Tell("imported");
+        LogElapsed("imported");
 
         var listed = await ListAllAsync(app);
-        Tell("listed");
+        LogElapsed("listed");
         var changes = await FollowAsync(app);
-        Tell("told as changes");
+        LogElapsed("read as changes");
         var snapshot = await SnapshotAsync(app);
-        Tell("told as a snapshot");
+        LogElapsed("read as a snapshot");
 
         Assert.Equal(Many, listed.Distinct(StringComparer.Ordinal).Count());
         Assert.Equal(Many, listed.Count);

@@ -13,7 +13,7 @@ public abstract partial class ManagementContract
     private static TenantEndpoint Endpoint { get; } = new("ends", "https://hooks.example.com/m", [], [Secret]);
 
     [Fact]
-    public async Task Extras_AreToldWithEndpointSecretsToSendersOnly()
+    public async Task Extras_InTheFeed_IncludeEndpointSecretsOnlyForSenders()
     {
         var app = await OpenWithPlanAsync();
         var tenant = await TenantAsync(app);
@@ -34,7 +34,7 @@ public abstract partial class ManagementContract
     }
 
     [Fact]
-    public async Task Extras_StandSealedInTheDatabase()
+    public async Task Extras_AreEncryptedInTheDatabase()
     {
         var app = await OpenWithPlanAsync();
         var tenant = await TenantAsync(app);
@@ -49,7 +49,7 @@ public abstract partial class ManagementContract
     }
 
     [Fact]
-    public async Task Extras_OfOneTenantInAnothersRow_DoNotOpen()
+    public async Task Extras_CopiedToAnotherTenantsRow_CannotBeDecrypted()
     {
         var app = await OpenWithPlanAsync();
         var (tenant, thief) = (await TenantAsync(app), await TenantAsync(app, "Thief"));
@@ -69,7 +69,7 @@ public abstract partial class ManagementContract
     }
 
     [Fact]
-    public async Task Presets_AreKeptInCanonicalText()
+    public async Task Presets_AreStoredInCanonicalForm()
     {
         var app = await OpenWithPlanAsync();
         var tenant = await TenantAsync(app);
@@ -84,7 +84,7 @@ public abstract partial class ManagementContract
     }
 
     [Fact]
-    public async Task Host_IsOneTenants()
+    public async Task Host_BelongsToOneTenantAtATime()
     {
         var app = await OpenWithPlanAsync();
         var (one, two) = (await TenantAsync(app), await TenantAsync(app, "Two"));
@@ -126,7 +126,7 @@ public abstract partial class ManagementContract
 
     [Theory]
     [MemberData(nameof(Wrong))]
-    public async Task Extras_ThatCannotBe_AreRefused(string what, TenantExtras extras)
+    public async Task Extras_WhenInvalid_AreRejected(string what, TenantExtras extras)
     {
         Assert.NotEmpty(what);
         var app = await OpenWithPlanAsync();
@@ -139,7 +139,7 @@ public abstract partial class ManagementContract
     }
 
     [Fact]
-    public async Task Extras_BeyondTheirBytes_AreRefused()
+    public async Task Extras_OverTheSizeLimit_AreRejected()
     {
         var app = await OpenWithPlanAsync();
         var tenant = await TenantAsync(app);
@@ -154,7 +154,7 @@ public abstract partial class ManagementContract
         Refused(ManagementErrorCode.Limit, outcome);
     }
 
-    // A host of 247 characters.
+    // Returns a host name of 247 characters.
     private static string Label(int number) =>
         string.Join('.', Enumerable.Repeat(new string('a', 60), 4)) + FormattableString.Invariant($".e{number:D2}");
 

@@ -6,7 +6,7 @@ namespace Millrace.Management.Tests;
 public abstract partial class ManagementContract
 {
     [Fact]
-    public async Task Changes_WhileWaiting_ComeWithOwnCommits()
+    public async Task Changes_WhileWaiting_ReturnOnALocalCommitWithoutPolling()
     {
         var app = await OpenWithPlanAsync(settings: ("PollInterval", "00:00:10"));
         var head = (await FollowAsync(app)).AppliedRevision;
@@ -21,7 +21,7 @@ public abstract partial class ManagementContract
     }
 
     [Fact]
-    public async Task Changes_WhenNothingChanges_AreAnEmptyPageAfterTheWait()
+    public async Task Changes_WhenNothingChanges_ReturnAnEmptyPageAfterTheWait()
     {
         var app = await OpenWithPlanAsync();
         var head = (await FollowAsync(app)).AppliedRevision;
@@ -33,7 +33,7 @@ public abstract partial class ManagementContract
     }
 
     [Fact]
-    public async Task Changes_AfterARevisionThatIsNone_NeedASnapshot()
+    public async Task Changes_AfterAnUnknownRevision_RequireASnapshot()
     {
         var app = await OpenWithPlanAsync();
 
@@ -44,7 +44,7 @@ public abstract partial class ManagementContract
     }
 
     [Fact]
-    public async Task Changes_OfAnotherHistory_NeedASnapshotAtOnce()
+    public async Task Changes_WithADifferentHistoryId_RequireASnapshotImmediately()
     {
         var app = await OpenWithPlanAsync();
         var tenant = await TenantAsync(app);
@@ -65,7 +65,7 @@ public abstract partial class ManagementContract
     }
 
     [Fact]
-    public async Task Changes_WhenRemovalsWereForgotten_NeedASnapshot()
+    public async Task Changes_AfterRemovalsWerePurged_RequireASnapshot()
     {
         var app = await OpenWithPlanAsync(Time, ("RemovalsKept", "01:00:00"));
         var tenant = await TenantAsync(app);
@@ -87,7 +87,7 @@ public abstract partial class ManagementContract
     }
 
     [Fact]
-    public async Task Pages_OfManyEntries_EndAnywhereAndLoseNone()
+    public async Task Changes_AcrossSeveralPages_IncludeEveryEntry()
     {
         var app = await OpenWithPlanAsync();
         for (var batch = 0; batch < 3; batch++)
@@ -109,7 +109,7 @@ public abstract partial class ManagementContract
     }
 
     [Fact]
-    public async Task Plan_OfManyWithTheirOwnLimits_IsToldInPagesThatTravel()
+    public async Task PlanChange_AffectingManyTenantsWithOverrides_IsPublishedInBoundedPages()
     {
         var app = await OpenWithPlanAsync();
         var tenants = new List<TenantView>();
@@ -139,7 +139,7 @@ public abstract partial class ManagementContract
     }
 
     [Fact]
-    public async Task LiveEdges_AreCountedWhateverReplicaTheyAsk()
+    public async Task LiveEdges_AreCountedAcrossReplicas()
     {
         var (one, two) = (await OpenWithPlanAsync(Time), await OpenAsync(Time));
         async Task<int> AskAsync(TestApp app, string edge) => (await app.Feed.GetChangesAsync(
@@ -158,7 +158,7 @@ public abstract partial class ManagementContract
     }
 
     [Fact]
-    public async Task LiveEdges_OneThatHasLeft_IsCountedNoMoreByAnyReplica()
+    public async Task LiveEdges_AfterAnEdgeLeaves_ExcludeItOnEveryReplica()
     {
         var (one, two) = (await OpenWithPlanAsync(Time), await OpenAsync(Time));
         var stays = new IdentityReader("edge-a", IdentityRole.Edge);
@@ -171,7 +171,7 @@ public abstract partial class ManagementContract
         await AskAsync(two, leaves with { IsLeaving = true });
         var alone = await AskAsync(two, stays);
 
-        // A question of before that is still being answered does not bring it back.
+        // An earlier request that is still in flight must not register the edge again.
         await AskAsync(two, leaves);
         Time.Advance(TimeSpan.FromSeconds(10));
 

@@ -6,7 +6,7 @@ namespace Millrace.Management.Tests;
 public abstract partial class ManagementContract
 {
     [Fact]
-    public async Task Create_Key_IsShownOnceAndKnownAtOnce()
+    public async Task CreateKey_RevealsTheKeyOnceAndPublishesItImmediately()
     {
         var app = await OpenWithPlanAsync();
         var tenant = await TenantAsync(app);
@@ -22,7 +22,7 @@ public abstract partial class ManagementContract
     }
 
     [Fact]
-    public async Task Create_WhenThereAreAsManyKeysAsMayBe_IsRefusedUntilOneIsRevoked()
+    public async Task CreateKey_AtTheKeyLimit_IsRejectedUntilAKeyIsRevokedOrExpires()
     {
         var app = await OpenWithPlanAsync(Time, ("KeysMax", "2"));
         var tenant = await TenantAsync(app);
@@ -44,7 +44,7 @@ public abstract partial class ManagementContract
     }
 
     [Fact]
-    public async Task Rotate_Key_LetsTheOldOneEndAfterTheOverlap()
+    public async Task RotateKey_ExpiresTheOldKeyAfterTheOverlap()
     {
         var app = await OpenWithPlanAsync(Time);
         var tenant = await TenantAsync(app);
@@ -63,7 +63,7 @@ public abstract partial class ManagementContract
     }
 
     [Fact]
-    public async Task Rotate_KeyThatEndsBeforeTheOverlap_LetsItEndWhenItWasTo()
+    public async Task RotateKey_WhenTheKeyExpiresBeforeTheOverlapEnds_KeepsItsExpiration()
     {
         var app = await OpenWithPlanAsync(Time);
         var tenant = await TenantAsync(app);
@@ -81,7 +81,7 @@ public abstract partial class ManagementContract
     }
 
     [Fact]
-    public async Task Revoke_Key_IsToldAsRemovedAndAgainIsHarmless()
+    public async Task RevokeKey_PublishesTheRemovalAndIsIdempotent()
     {
         var app = await OpenWithPlanAsync();
         var tenant = await TenantAsync(app);
@@ -115,7 +115,7 @@ public abstract partial class ManagementContract
     }
 
     [Fact]
-    public async Task Create_KeyThatCannotBe_IsRefused()
+    public async Task CreateKey_WithAnInvalidRequest_IsRejected()
     {
         var app = await OpenWithPlanAsync(Time);
         var tenant = await TenantAsync(app);

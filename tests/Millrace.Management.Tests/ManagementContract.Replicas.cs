@@ -9,7 +9,7 @@ namespace Millrace.Management.Tests;
 public abstract partial class ManagementContract
 {
     [Fact]
-    public async Task Model_HasNoChangeThatNoMigrationHas()
+    public async Task Model_HasNoPendingMigrations()
     {
         var app = await OpenAsync();
 
@@ -19,7 +19,7 @@ public abstract partial class ManagementContract
     }
 
     [Fact]
-    public async Task Open_ByManyAtOnce_MigratesOnce()
+    public async Task Open_Concurrently_MigratesOnce()
     {
         var apps = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => Task.Run(() => OpenAsync(), Token)));
 
@@ -29,7 +29,7 @@ public abstract partial class ManagementContract
     }
 
     [Fact]
-    public async Task Open_WhenANewerBuildHasBeenThere_IsRefused()
+    public async Task Open_AfterANewerBuildMigrated_Throws()
     {
         var app = await OpenAsync();
         await using (var db = app.Proxy.Open())
@@ -44,7 +44,7 @@ public abstract partial class ManagementContract
     }
 
     [Fact]
-    public async Task Open_WithAnotherSealFile_IsRefused()
+    public async Task Open_WithADifferentSealFile_Throws()
     {
         await OpenAsync();
 
@@ -55,7 +55,7 @@ public abstract partial class ManagementContract
     }
 
     [Fact]
-    public async Task Change_OfOneTenantByTwoReplicas_IsDoneByOneOfThemEachTime()
+    public async Task UpdateTenant_ConcurrentlyOnTwoReplicas_LosesNoUpdates()
     {
         var apps = new[] { await OpenWithPlanAsync(), await OpenAsync() };
         var tenant = await TenantAsync(apps[0]);
@@ -75,14 +75,14 @@ public abstract partial class ManagementContract
             return won;
         }, Token))));
 
-        // Each that was done counted on from the one before it: none was lost beneath another.
+        // Each successful update incremented the previous value, so the final value shows that no update was lost.
         var last = Done(await apps[1].Tenants.FindAsync(tenant.Id, Token));
         Assert.Equal(FormattableString.Invariant($"{won.Sum()}"), last.Name);
         await AssertSoundAsync(apps[0]);
     }
 
     [Fact]
-    public async Task Changes_OfTwoReplicas_AppearInTheOrderOfTheirRevisions()
+    public async Task Changes_FromTwoReplicas_AppearInRevisionOrder()
     {
         var apps = new[] { await OpenWithPlanAsync(), await OpenAsync() };
         using var done = new CancellationTokenSource();
@@ -100,13 +100,13 @@ public abstract partial class ManagementContract
         await reading;
         await FollowAsync(apps[1], table);
 
-        // Had a revision appeared behind a reader, the reader would lack it for good.
+        // If a revision had been committed behind the reader's position, the reader would never have seen it.
         Assert.Equal(101, table.Count);
         Assert.Equal(await apps[0].Feed.GetDigestAsync(Edge, Token), table.Digest);
     }
 
     [Fact]
-    public async Task Host_WantedByManyAtOnce_IsOneTenants()
+    public async Task Host_RequestedConcurrently_IsAssignedToOneTenant()
     {
         var apps = new[] { await OpenWithPlanAsync(), await OpenAsync() };
         var tenants = new List<TenantView>();
@@ -122,7 +122,7 @@ public abstract partial class ManagementContract
     }
 
     [Fact]
-    public async Task Audit_TellsWhoDidWhatToWhom()
+    public async Task Audit_CanBeFilteredByTenantActorTimeActionAndSubject()
     {
         var app = await OpenWithPlanAsync(Time);
         var (tenant, other) = (await TenantAsync(app), await TenantAsync(app, "Other"));
@@ -145,7 +145,7 @@ public abstract partial class ManagementContract
     [Theory]
     [InlineData("UPDATE audit SET \"Actor\" = 'nobody'")]
     [InlineData("DELETE FROM audit")]
-    public async Task Audit_IsOnlyAddedTo(string sql)
+    public async Task Audit_IsAppendOnly(string sql)
     {
         var app = await OpenWithPlanAsync();
         await TenantAsync(app);
@@ -162,7 +162,7 @@ public abstract partial class ManagementContract
     }
 
     [Fact]
-    public async Task AuditPages_LoseAndRepeatNone()
+    public async Task Audit_AcrossPages_ListsEachEntryOnce()
     {
         var app = await OpenWithPlanAsync();
         Done(await app.Tenants.CreateAsync(

@@ -7,7 +7,7 @@ namespace Millrace.Management.Tests;
 public abstract partial class ManagementContract
 {
     [Fact]
-    public async Task Create_Tenant_GetsAnIdThatNobodyGuesses()
+    public async Task CreateTenant_AssignsAnUnguessableId()
     {
         var app = await OpenWithPlanAsync();
 
@@ -20,7 +20,7 @@ public abstract partial class ManagementContract
     }
 
     [Fact]
-    public async Task PlanChoices_OfAllTenants_AreWhatEachHadAndSinceWhenAlsoOfThoseThatAreGone()
+    public async Task PlanHistory_IncludesPlanChangesAndDeletedTenants()
     {
         var app = await OpenWithPlanAsync(Time);
         Done(await app.Plans.PutAsync(TestApp.Actor, "other", TestApp.Terms(), null, Token));
@@ -51,13 +51,13 @@ public abstract partial class ManagementContract
     [InlineData("   ")]
     [InlineData("a\0b")]
     [InlineData("a\nb")]
-    [InlineData("half a pair")]
-    public async Task Create_WhenNameIsNoPlainText_IsRefused(string name)
+    [InlineData("lone surrogate")]
+    public async Task CreateTenant_WithAnInvalidName_IsRejected(string name)
     {
         var app = await OpenWithPlanAsync();
 
-        // Test data is kept as UTF-8, which has no half pairs.
-        var given = name == "half a pair" ? "a\uD800b" : name;
+        // Test data is serialized as UTF-8, which cannot represent a lone surrogate.
+        var given = name == "lone surrogate" ? "a\uD800b" : name;
         var outcome = await app.Tenants.CreateAsync(TestApp.Actor, new NewTenant(given, Plan), Token);
 
         Refused(ManagementErrorCode.Invalid, outcome);
@@ -65,7 +65,7 @@ public abstract partial class ManagementContract
     }
 
     [Fact]
-    public async Task Create_WhenOneOfManyIsWrong_MakesNone()
+    public async Task CreateTenants_WhenOneIsInvalid_CreatesNone()
     {
         var app = await OpenWithPlanAsync();
         var before = await app.Feed.GetDigestAsync(Edge, Token);
@@ -79,7 +79,7 @@ public abstract partial class ManagementContract
     }
 
     [Fact]
-    public async Task Change_WithTheRevisionThatWasSeen_IsDoneOnce()
+    public async Task UpdateTenant_TwiceWithTheSameRevision_SucceedsOnce()
     {
         var app = await OpenWithPlanAsync();
         var tenant = await TenantAsync(app);
@@ -96,7 +96,7 @@ public abstract partial class ManagementContract
     }
 
     [Fact]
-    public async Task Tenant_FromSuspensionToItsEnd_IsToldAtEachStep()
+    public async Task Tenant_WhenSuspendedDeletedOrResumed_PublishesEachState()
     {
         var app = await OpenWithPlanAsync(Time);
         var tenant = await TenantAsync(app);
@@ -119,7 +119,7 @@ public abstract partial class ManagementContract
     }
 
     [Fact]
-    public async Task Resume_OfOneDeletedWhileSuspended_LeavesItSuspended()
+    public async Task ResumeTenant_WhenDeletedWhileSuspended_LeavesItSuspended()
     {
         var app = await OpenWithPlanAsync();
         var tenant = await TenantAsync(app);
@@ -133,7 +133,7 @@ public abstract partial class ManagementContract
     }
 
     [Fact]
-    public async Task Purge_WhenTheGraceIsOver_EndsKeysHostsAndSecrets()
+    public async Task Purge_AfterTheGracePeriod_RemovesKeysHostsAndSecrets()
     {
         var app = await OpenWithPlanAsync(Time);
         var tenant = await TenantAsync(app);
@@ -157,7 +157,7 @@ public abstract partial class ManagementContract
     }
 
     [Fact]
-    public async Task Purge_WhenTheCalendarHasJumped_Waits()
+    public async Task Purge_AfterAClockJump_IsPostponed()
     {
         var time = new TurnedTime(Time);
         var app = await OpenWithPlanAsync(time, ("ClockRest", "01:00:00"));
@@ -180,7 +180,7 @@ public abstract partial class ManagementContract
     }
 
     [Fact]
-    public async Task Change_OfAPlan_IsMergedIntoTheLimitsOfThoseWithTheirOwn()
+    public async Task UpdatePlan_RepublishesTheLimitsOfTenantsWithOverrides()
     {
         var app = await OpenWithPlanAsync();
         var own = await TenantAsync(app);

@@ -6,7 +6,8 @@ using Millrace.Management.Tenants;
 namespace Millrace.Management.Tests;
 
 /// <summary>
-/// What management does, on either database; one subclass an engine. The other files of this class hold its features.
+/// Contract tests for the management store, with one subclass per database engine. The tests are grouped by feature in
+/// the other files of this partial class.
 /// </summary>
 public abstract partial class ManagementContract : IAsyncLifetime
 {
@@ -24,8 +25,8 @@ public abstract partial class ManagementContract : IAsyncLifetime
 
     protected FakeTimeProvider Time { get; } = new(new DateTimeOffset(2026, 11, 25, 12, 0, 0, TimeSpan.Zero));
 
-    /// <summary>Settings of an empty database.</summary>
-    /// <param name="folder">Of this test; removed after it.</param>
+    /// <summary>Returns the settings for a new, empty database.</summary>
+    /// <param name="folder">Temporary directory that is deleted after the test.</param>
     protected abstract Task<Dictionary<string, string?>> NewStoreAsync(string folder);
 
     public async ValueTask InitializeAsync() => _settings = await NewStoreAsync(_folder);
@@ -37,7 +38,7 @@ public abstract partial class ManagementContract : IAsyncLifetime
         GC.SuppressFinalize(this);
     }
 
-    /// <summary>One more process over this test's database.</summary>
+    /// <summary>Opens another management instance on this test's database.</summary>
     protected async Task<TestApp> OpenAsync(TimeProvider? time = null, params (string Name, string Value)[] settings)
     {
         var all = new Dictionary<string, string?>(_settings);
@@ -47,7 +48,7 @@ public abstract partial class ManagementContract : IAsyncLifetime
         return app;
     }
 
-    /// <summary>A process over this test's database, which has a plan.</summary>
+    /// <summary>Opens a management instance on this test's database and creates a plan.</summary>
     protected async Task<TestApp> OpenWithPlanAsync(
         TimeProvider? time = null, params (string Name, string Value)[] settings)
     {
@@ -62,14 +63,14 @@ public abstract partial class ManagementContract : IAsyncLifetime
     protected static async Task<NewKey> KeyAsync(TestApp app, string tenant, DateTimeOffset? expiresAt = null) =>
         Done(await app.Keys.CreateAsync(TestApp.Actor, tenant, new KeyRequest("", KeyScopes.All, expiresAt), Token));
 
-    /// <summary>The value of what must not be refused.</summary>
+    /// <summary>Asserts that the operation succeeded and returns its value.</summary>
     protected static T Done<T>(Outcome<T> outcome)
     {
         Assert.Null(outcome.Error);
         return outcome.Value!;
     }
 
-    /// <summary>That it was refused, and why.</summary>
+    /// <summary>Asserts that the operation was rejected with the given error code.</summary>
     protected static void Refused<T>(ManagementErrorCode code, Outcome<T> outcome)
     {
         Assert.NotNull(outcome.Error);
@@ -77,7 +78,7 @@ public abstract partial class ManagementContract : IAsyncLifetime
         Assert.EndsWith(".", outcome.Error.Message, StringComparison.Ordinal);
     }
 
-    /// <summary>A reader that knows all that management tells now.</summary>
+    /// <summary>Applies all pending feed changes to an identity table and returns the table.</summary>
     protected static async Task<IdentityTable> FollowAsync(TestApp app, IdentityTable? table = null)
     {
         table ??= new IdentityTable();
@@ -90,7 +91,7 @@ public abstract partial class ManagementContract : IAsyncLifetime
         }
     }
 
-    /// <summary>That feed, digest, counter and audit tell one story.</summary>
+    /// <summary>Asserts that the feed, digest, revision counter and audit log are consistent.</summary>
     protected static async Task AssertSoundAsync(TestApp app)
     {
         var table = await FollowAsync(app);

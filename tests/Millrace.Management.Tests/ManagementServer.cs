@@ -14,7 +14,7 @@ using Millrace.Management.Tenants;
 
 namespace Millrace.Management.Tests;
 
-/// <summary>Management on a real Kestrel on a free loopback port.</summary>
+/// <summary>Hosts the management API in Kestrel on a free loopback port.</summary>
 internal sealed class ManagementServer : IAsyncDisposable
 {
     public const string Secret = "a-secret-of-the-whole-cluster";
@@ -62,7 +62,7 @@ internal sealed class ManagementServer : IAsyncDisposable
         return new ManagementServer(app, folder);
     }
 
-    /// <summary>A token of an operator with this role.</summary>
+    /// <summary>Creates an operator token with the given role.</summary>
     public async Task<string> TokenAsync(OperatorRole role)
     {
         var tokens = App.Services.GetRequiredService<OperatorTokens>();
@@ -70,7 +70,7 @@ internal sealed class ManagementServer : IAsyncDisposable
         return (await tokens.CreateAsync(TestApp.Actor, name, role, TestContext.Current.CancellationToken)).Value!;
     }
 
-    /// <summary>A tenant, and a key of it.</summary>
+    /// <summary>Creates a tenant with one API key.</summary>
     public async Task<(string Tenant, string Key, string KeyId)> TenantAsync(
         string name, KeyScopes scopes = KeyScopes.All)
     {
@@ -83,7 +83,7 @@ internal sealed class ManagementServer : IAsyncDisposable
         return (tenant.Value.Id, key, id);
     }
 
-    /// <summary>A key.</summary>
+    /// <summary>Creates an API key for a tenant.</summary>
     public async Task<(string Key, string Id)> KeyAsync(string tenant, KeyScopes scopes)
     {
         var made = await App.Services.GetRequiredService<KeyRepository>().CreateAsync(
@@ -91,7 +91,7 @@ internal sealed class ManagementServer : IAsyncDisposable
         return (made.Value!.Text, made.Value.Key.Id);
     }
 
-    /// <summary>Sends JSON, and reads what comes back.</summary>
+    /// <summary>Sends a request with an optional JSON body and reads the response.</summary>
     public async Task<Told> TellAsync(
         HttpMethod method, string path, string? token = Owner, string? json = null, string? match = null)
     {
@@ -125,10 +125,10 @@ internal sealed class ManagementServer : IAsyncDisposable
     }
 }
 
-/// <summary>An answer.</summary>
+/// <summary>A buffered management API response.</summary>
 internal sealed record Told(int Status, JsonNode? Json, string? Tag, string Text)
 {
-    /// <summary>The stable name of a problem.</summary>
+    /// <summary>The error code from the problem details body, or null if there is none.</summary>
     public string? Problem => Json?["type"]?.GetValue<string>()["urn:millrace:problem:".Length..];
 
     public string Field(string name) => Json![name]!.GetValue<string>();

@@ -12,7 +12,7 @@ using Millrace.Management.Tenants;
 
 namespace Millrace.Management.Tests;
 
-/// <summary>Management over one database, as a process has it.</summary>
+/// <summary>The management services of one process, backed by one database.</summary>
 public sealed class TestApp : IAsyncDisposable
 {
     public const string Actor = "tests";
@@ -40,10 +40,10 @@ public sealed class TestApp : IAsyncDisposable
     internal Millrace.Management.Feed.Housekeeping Housekeeping =>
         _services.GetRequiredService<Millrace.Management.Feed.Housekeeping>();
 
-    /// <summary>Opens it, and the database with it.</summary>
-    /// <param name="settings">Where the database is, and what else differs from the defaults.</param>
-    /// <param name="time">Null: the system's.</param>
-    /// <param name="watchers">Who sees each statement, and may do harm.</param>
+    /// <summary>Builds the services and migrates the database.</summary>
+    /// <param name="settings">The database location and any other non-default settings.</param>
+    /// <param name="time">The clock, or null to use the system clock.</param>
+    /// <param name="watchers">Interceptors that observe each statement and may inject faults.</param>
     public static async Task<TestApp> OpenAsync(
         Dictionary<string, string?> settings, TimeProvider? time = null, params IInterceptor[] watchers)
     {

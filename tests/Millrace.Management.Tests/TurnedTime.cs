@@ -1,6 +1,6 @@
 namespace Millrace.Management.Tests;
 
-/// <summary>A clock whose calendar can be turned while its steady clock goes on as before.</summary>
+/// <summary>A time provider whose wall clock can jump without affecting its monotonic clock.</summary>
 internal sealed class TurnedTime(TimeProvider steady) : TimeProvider
 {
     private TimeSpan _turned;
@@ -14,6 +14,6 @@ internal sealed class TurnedTime(TimeProvider steady) : TimeProvider
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
         steady.CreateTimer(callback, state, dueTime, period);
 
-    /// <summary>Sets the calendar on, or back.</summary>
+    /// <summary>Moves the wall clock forward or backward.</summary>
     public void Turn(TimeSpan by) => _turned += by;
 }

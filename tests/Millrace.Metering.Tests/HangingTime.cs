@@ -2,20 +2,20 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Millrace.Metering.Tests;
 
-/// <summary>A clock that, once it is told to, keeps the next who asks for the time waiting.</summary>
+/// <summary>A fake clock that can block the next caller that reads the time.</summary>
 internal sealed class HangingTime(DateTimeOffset at) : FakeTimeProvider(at)
 {
     private readonly TaskCompletionSource _hangs = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _goOn = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _next;
 
-    /// <summary>Done when somebody waits.</summary>
+    /// <summary>Completes when a caller is blocked.</summary>
     public Task Hangs => _hangs.Task;
 
-    /// <summary>The next who asks waits.</summary>
+    /// <summary>Blocks the next call to <see cref="GetUtcNow"/>.</summary>
     public void Hang() => Volatile.Write(ref _next, 1);
 
-    /// <summary>Waits no longer.</summary>
+    /// <summary>Releases the blocked caller.</summary>
     public void GoOn() => _goOn.TrySetResult();
 
     /// <inheritdoc/>

@@ -11,7 +11,7 @@ using Millrace.Testing;
 
 namespace Millrace.Metering.Tests;
 
-/// <summary>A recorder under a clock that the test sets, with both stores in memory.</summary>
+/// <summary>A metering pipeline with a fake clock, for use with in-memory stores.</summary>
 internal sealed class Recorder : IDisposable
 {
     public const string Name = "edge-1";
@@ -35,7 +35,7 @@ internal sealed class Recorder : IDisposable
 
     public static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    /// <summary>A record like no other.</summary>
+    /// <summary>Creates a unique usage record.</summary>
     public static UsageRecord Of(string tenant, DateTimeOffset at, Lane lane = Lane.Interactive)
     {
         var number = Interlocked.Increment(ref Ids);
@@ -58,7 +58,7 @@ internal sealed class Recorder : IDisposable
         };
     }
 
-    /// <summary>Records so many, of three tenants, at the clock's time.</summary>
+    /// <summary>Writes records for three tenants at the clock's current time.</summary>
     public List<UsageRecord> Record(int count)
     {
         var records = Enumerable.Range(0, count)
@@ -67,7 +67,7 @@ internal sealed class Recorder : IDisposable
         return records;
     }
 
-    /// <summary>One round of every loop, each after the other.</summary>
+    /// <summary>Runs each shipping loop once, in sequence.</summary>
     public async Task ShipAsync()
     {
         foreach (var loop in Recording.Loops) await loop.TryRunOnceAsync(Cancel);

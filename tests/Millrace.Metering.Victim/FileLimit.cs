@@ -3,22 +3,22 @@ using System.Runtime.InteropServices;
 
 namespace Millrace.Metering.Victim;
 
-/// <summary>Has the operating system refuse writes past a size of files, as a full disk does.</summary>
+/// <summary>Simulates a full disk by setting the process's file size limit (RLIMIT_FSIZE).</summary>
 internal static partial class FileLimit
 {
     private const int FileSize = 1;
     private const int SignalFileSize = 25;
     private const ulong Unlimited = ulong.MaxValue;
 
-    /// <summary>No file takes a byte behind this many.</summary>
+    /// <summary>Makes writes beyond the given file offset fail.</summary>
     public static void Set(ulong bytes)
     {
-        // Ignored, so that a write fails instead of killing.
+        // Ignore SIGXFSZ, so that a write fails instead of killing the process.
         SetSignal(SignalFileSize, 1);
         Set(new Limits(bytes, Unlimited));
     }
 
-    /// <summary>Files grow again.</summary>
+    /// <summary>Removes the limit.</summary>
     public static void Lift() => Set(new Limits(Unlimited, Unlimited));
 
     private static unsafe void Set(Limits limits)

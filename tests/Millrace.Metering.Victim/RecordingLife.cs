@@ -9,7 +9,7 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Metering.Victim;
 
-/// <summary>Records, and says on stdout the id of each record once it was acknowledged.</summary>
+/// <summary>Writes usage records and prints the ID of each acknowledged record to standard output.</summary>
 internal sealed class RecordingLife : IDisposable
 {
     private const int Threads = 4;
@@ -38,8 +38,8 @@ internal sealed class RecordingLife : IDisposable
     })));
 
     /// <summary>
-    /// The disk takes no more from the first record on; says how many were kept in memory, and what it refuses with;
-    /// then the disk takes all again, and it says how many are written.
+    /// Records while the disk is full. Prints the record count when new work is first rejected and when the buffer is
+    /// full, then lifts the limit and prints the number of records written.
     /// </summary>
     public async Task FillAsync()
     {
@@ -87,7 +87,7 @@ internal sealed class RecordingLife : IDisposable
 
     private static void Say(string line) => Console.Out.WriteLine(line);
 
-    /// <summary>Meters that nobody listens to, without the time that a container takes to start.</summary>
+    /// <summary>A minimal meter factory that avoids the startup cost of a dependency injection container.</summary>
     private sealed class NoMeters : IMeterFactory
     {
         public Meter Create(MeterOptions options) => new(options);

@@ -4,7 +4,9 @@ using Millrace.Testing;
 
 namespace Millrace.Tests;
 
-/// <summary>The executable as a process, with what it says. Disposed, it and every kernel of it are gone.</summary>
+/// <summary>
+/// A running millrace process with captured output. Disposal kills the process and waits for its kernels to exit.
+/// </summary>
 internal sealed class MillraceProcess : IAsyncDisposable
 {
     private readonly Process _process;
@@ -43,7 +45,7 @@ internal sealed class MillraceProcess : IAsyncDisposable
 
     public string OutputText => Encoding.UTF8.GetString(Output);
 
-    /// <summary>Process ids of the kernels that live now.</summary>
+    /// <summary>Returns the process IDs of the running kernels and tracks them for disposal.</summary>
     public IReadOnlyList<int> Kernels()
     {
         var kernels = Signals.ChildrenOf(Id);
@@ -63,7 +65,7 @@ internal sealed class MillraceProcess : IAsyncDisposable
         return new MillraceProcess(Process.Start(start)!);
     }
 
-    /// <summary>Runs it to its end.</summary>
+    /// <summary>Runs the executable to completion.</summary>
     public static async Task<(int ExitCode, byte[] Output, string Errors)> RunAsync(
         IEnumerable<string> arguments, byte[]? input = null, params (string Name, string Value)[] environment)
     {
@@ -72,7 +74,9 @@ internal sealed class MillraceProcess : IAsyncDisposable
         return (await process.ExitAsync(), process.Output, process.Errors);
     }
 
-    /// <summary>Its exit code, once all that it said has been read.</summary>
+    /// <summary>
+    /// Waits until the process has exited and all its output has been read, and returns the exit code.
+    /// </summary>
     public async Task<int> ExitAsync()
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
@@ -90,7 +94,7 @@ internal sealed class MillraceProcess : IAsyncDisposable
             Signals.Send(Id, Signals.Kill);
             await _process.WaitForExitAsync(CancellationToken.None);
         }
-        await Wait.UntilAsync(() => !_kernels.Any(Signals.Lives), "the kernels were gone");
+        await Wait.UntilAsync(() => !_kernels.Any(Signals.Lives), "all kernels have exited");
         _process.Dispose();
         await _output.DisposeAsync();
     }
@@ -104,7 +108,7 @@ internal sealed class MillraceProcess : IAsyncDisposable
         }
         catch (IOException)
         {
-            // It ended without reading all.
+            // The process exited without reading all of its input.
         }
     }
 

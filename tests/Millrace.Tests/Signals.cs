@@ -2,19 +2,19 @@ using System.Runtime.InteropServices;
 
 namespace Millrace.Tests;
 
-/// <summary>Signals to single processes, and a look at who their children are.</summary>
+/// <summary>Sends signals to individual processes and reads their state from /proc.</summary>
 internal static partial class Signals
 {
     public const int Kill = 9;
     public const int Terminate = 15;
 
-    /// <summary>Sends a signal; false when there is no such process.</summary>
+    /// <summary>Sends a signal. Returns false if the process does not exist.</summary>
     public static bool Send(int process, int signal) => kill(process, signal) == 0;
 
-    /// <summary>Whether the process is there and not a zombie.</summary>
+    /// <summary>Returns whether the process exists and is not a zombie.</summary>
     public static bool Lives(int process) => Stat(process) is { } stat && stat.State != 'Z';
 
-    /// <summary>The oldest first, also after process ids have wrapped around.</summary>
+    /// <summary>Returns the running child processes, oldest first, even if process IDs have wrapped around.</summary>
     public static IReadOnlyList<int> ChildrenOf(int parent) =>
     [
         .. Directory.EnumerateDirectories("/proc")
@@ -23,7 +23,7 @@ internal static partial class Signals
             .OrderBy(process => Stat(process)?.Started ?? long.MaxValue),
     ];
 
-    /// <summary>Processor time used so far, in hundredths of a second.</summary>
+    /// <summary>Returns the CPU time used so far, in hundredths of a second.</summary>
     public static long CpuTicks(int process) => Stat(process)?.Ticks ?? 0;
 
     private static (char State, int Parent, long Ticks, long Started)? Stat(int process)

@@ -1,11 +1,11 @@
 namespace Millrace.Tests;
 
-/// <summary>A folder that is gone after the test.</summary>
+/// <summary>A temporary directory that is deleted on disposal.</summary>
 internal sealed class TemporaryFolder : IDisposable
 {
     public string Path { get; } = Directory.CreateTempSubdirectory("millrace-test-").FullName;
 
-    /// <summary>Every file in it, relative, in ordinal order.</summary>
+    /// <summary>Relative paths of all files in the directory, in ordinal order.</summary>
     public IReadOnlyList<string> Files =>
     [
         .. Directory.EnumerateFiles(Path, "*", SearchOption.AllDirectories)
@@ -14,7 +14,7 @@ internal sealed class TemporaryFolder : IDisposable
 
     public string this[string name] => System.IO.Path.Combine(Path, name);
 
-    /// <summary>Writes a file, in folders that are made if need be.</summary>
+    /// <summary>Writes a file, creating its parent directories if necessary, and returns its path.</summary>
     public string Write(string name, byte[] bytes)
     {
         Directory.CreateDirectory(System.IO.Path.GetDirectoryName(this[name])!);

@@ -1,9 +1,9 @@
 namespace Millrace.Tests;
 
-/// <summary>Waits for conditions, and not for ever.</summary>
+/// <summary>Polls a condition until it is true or a timeout expires.</summary>
 internal static class Wait
 {
-    /// <summary>Longest wait for anything that a test waits for.</summary>
+    /// <summary>Default timeout for all waits in these tests.</summary>
     public static readonly TimeSpan Longest = TimeSpan.FromSeconds(60);
 
     private static readonly TimeSpan Blink = TimeSpan.FromMilliseconds(10);
@@ -17,7 +17,7 @@ internal static class Wait
         while (!await condition())
         {
             var waited = TimeProvider.System.GetElapsedTime(start);
-            Assert.True(waited < (longest ?? Longest), "Waited in vain until " + what);
+            Assert.True(waited < (longest ?? Longest), $"Timed out waiting until {what}.");
             await Task.Delay(Blink, TimeProvider.System, TestContext.Current.CancellationToken);
         }
     }

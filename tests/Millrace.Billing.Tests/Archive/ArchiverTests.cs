@@ -18,14 +18,14 @@ public sealed class ArchiverTests : IDisposable
     public void Dispose() => _office.Dispose();
 
     [Fact]
-    public async Task Days_OldAndBilled_ArePackedVerifiedAndGone_AndComeBackTheSame()
+    public async Task Archive_WhenDaysAreOldAndBilled_RemovesThemAndRestoresIdenticalData()
     {
         await FillAsync();
         var before = Raw();
         var invoices = _office.StoredInvoices();
 
         var run = await ArchiveAsync();
-        Assert.Equal(2, run.Lines.Count(line => line.Contains("keep until", StringComparison.Ordinal)));
+        Assert.Equal(2, run.Lines.Count(line => line.Contains("retain until", StringComparison.Ordinal)));
         Assert.Empty(run.Failures);
         Assert.Empty(Raw());
         Assert.Empty((await NewOffice().VerifyAsync(null, Cancel)).Failures);
@@ -38,14 +38,14 @@ public sealed class ArchiverTests : IDisposable
     }
 
     [Fact]
-    public async Task Restored_BilledFromNothing_IsTheSameInvoice()
+    public async Task Bill_FromRestoredUsageOnly_ProducesTheSameInvoices()
     {
         await FillAsync();
         var invoices = _office.StoredInvoices();
         await ArchiveAsync();
         await NewOffice().RestoreAsync("2026-11-29", "2026-11-30", Cancel);
 
-        // All that billing had decided is lost; raw usage and the epochs' words are not.
+        // Delete all billing state, but keep the raw usage and the epoch checkpoints.
         foreach (var key in _office.Store.Keys.Where(key => key.StartsWith("billing/", StringComparison.Ordinal)))
             await _office.Store.DeleteAsync(ObjectKey.Parse(key), Cancel);
         await _office.SealAsync();
@@ -55,7 +55,7 @@ public sealed class ArchiverTests : IDisposable
     }
 
     [Fact]
-    public async Task Days_NotBilledYet_AreLeftAndNamed()
+    public async Task Archive_WhenMonthIsNotBilled_SkipsAndReportsTheDay()
     {
         Ship();
         await _office.SealAsync();
@@ -63,12 +63,12 @@ public sealed class ArchiverTests : IDisposable
 
         var run = await ArchiveAsync(advance: false);
 
-        Assert.Contains("2026-11-29 is left: 2026-11 is not billed", run.Failures);
+        Assert.Contains("2026-11-29 was not archived: 2026-11 has not been billed", run.Failures);
         Assert.NotEmpty(Raw());
     }
 
     [Fact]
-    public async Task FlippedByte_AnywhereInAVolume_IsFound_AndNamesItsFile()
+    public async Task Verify_WhenAnyVolumeByteIsFlipped_ReportsTheVolume()
     {
         await FillAsync();
         await ArchiveAsync();
@@ -89,7 +89,7 @@ public sealed class ArchiverTests : IDisposable
     }
 
     [Fact]
-    public async Task ManifestMissingOrAltered_AlsoTheLastOne_IsFound()
+    public async Task Verify_WhenAnyManifestIsMissingOrAltered_ReportsIt()
     {
         await FillAsync();
         await ArchiveAsync();
@@ -102,13 +102,13 @@ public sealed class ArchiverTests : IDisposable
                 fault.Contains(key.ToString(), StringComparison.Ordinal));
             await _cold.DeleteAsync(key, Cancel);
             Assert.Contains((await NewOffice().VerifyAsync(null, Cancel)).Failures, fault =>
-                fault == $"'{key}' is missing.");
+                fault == $"The manifest '{key}' is missing.");
             _cold.Set(key, bytes);
         }
     }
 
     [Fact]
-    public async Task Crash_AtEachStep_ThenResumed_LosesNothing()
+    public async Task Archive_WhenResumedAfterACrashAtEachStep_LosesNothing()
     {
         await FillAsync();
         var (store, before) = (_office.Store, Raw());
@@ -133,7 +133,7 @@ public sealed class ArchiverTests : IDisposable
     }
 
     [Fact]
-    public async Task Restored_StaysForItsTime_ThenGoesWithoutANewVolume()
+    public async Task Archive_WhenRestoredDataExpires_RemovesItWithoutANewVolume()
     {
         await FillAsync();
         await ArchiveAsync();
@@ -157,7 +157,7 @@ public sealed class ArchiverTests : IDisposable
         }
         catch (ObjectStoreException)
         {
-            // As good as dead.
+            // The injected store failure simulates a crash.
         }
     }
 
@@ -197,6 +197,6 @@ public sealed class ArchiverTests : IDisposable
         return copy;
     }
 
-    // Copies are as old as what they are of.
+    // A clock in the past, so that copied objects appear as old as the originals.
     private readonly Microsoft.Extensions.Time.Testing.FakeTimeProvider _old = new(First);
 }

@@ -15,7 +15,7 @@ public sealed class SealedHoursTests : IDisposable
     public void Dispose() => _office.Dispose();
 
     [Fact]
-    public async Task Rows_OfSealedHours_AreOneForEachTenantHourAndKindAndNeverChange()
+    public async Task ReadRows_ForSealedHours_ReturnsStableRowsPerTenantHourAndClass()
     {
         Make("edge-1").Records("acme", Ten, TimeSpan.FromMinutes(110), 22)
             .Records("quiet", Ten, TimeSpan.FromHours(1), 3)
@@ -42,7 +42,7 @@ public sealed class SealedHoursTests : IDisposable
     }
 
     [Fact]
-    public async Task Complete_IsUntilTheFirstHourThatIsNotSealed()
+    public async Task GetCompleteUntil_ReturnsTheFirstUnsealedHour()
     {
         var hours = Open();
         Assert.Null(await hours.GetCompleteUntilAsync(Ten, Cancel));

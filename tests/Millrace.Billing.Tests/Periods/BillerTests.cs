@@ -14,7 +14,7 @@ public sealed class BillerTests : IDisposable
     public void Dispose() => _office.Dispose();
 
     [Fact]
-    public async Task Month_Billed_IsTheUseAtThePlansPrices()
+    public async Task Bill_ChargesUsageAtPlanPrices()
     {
         await SealMonthAsync("2026-11-01", "2026-12-01", edge => edge
             .Records("acme", Office.At("2026-11-03T10:00:00Z"), TimeSpan.FromDays(20), 25));
@@ -31,7 +31,7 @@ public sealed class BillerTests : IDisposable
     [Theory]
     [InlineData(false, "25.00")]
     [InlineData(true, "25.30")]
-    public async Task Month_WithPicturesOutOfTheCache_HasThemOnlyWhereTheyHaveAPrice(bool isPriced, string total)
+    public async Task Bill_WithCacheHits_ListsThemOnlyIfThePlanPricesThem(bool isPriced, string total)
     {
         const string Price = """{ "unit": "CacheHits", "perUnits": 100, "tiers": [ { "priceMicros": 1000000 } ] }, """;
         if (isPriced)
@@ -60,14 +60,14 @@ public sealed class BillerTests : IDisposable
     }
 
     [Fact]
-    public async Task Month_BilledTwice_IsTheSameBytes()
+    public async Task Bill_WhenRunTwice_ProducesIdenticalBytes()
     {
         await SealMonthAsync("2026-11-01", "2026-12-01", edge => edge
             .Records("acme", Office.At("2026-11-03T10:00:00Z"), TimeSpan.FromDays(20), 25));
         await _office.BillAsync("2026-11");
         var first = _office.StoredInvoices();
 
-        // What was true of the month stays true of it: prices of today are not its prices.
+        // A later price change must not affect a month that has already been billed.
         _office.PlansText = _office.PlansText.Replace("1000000 }", "9000000 }", StringComparison.Ordinal);
         var (outcome, made) = await _office.BillAsync("2026-11");
 
@@ -77,36 +77,36 @@ public sealed class BillerTests : IDisposable
     }
 
     [Fact]
-    public async Task Month_NotOverOrNotSealedOrOutOfTurn_IsRefusedAndSaysWhy()
+    public async Task Bill_WhenMonthIsUnfinishedUnsealedOrOutOfOrder_IsRejectedWithTheReason()
     {
         _office.Time.SetUtcNow(Office.At("2026-12-02T00:00:00Z"));
-        Assert.Contains("No hour is sealed", await RefusalAsync("2026-11"), StringComparison.Ordinal);
+        Assert.Contains("No hours have been sealed", await RefusalAsync("2026-11"), StringComparison.Ordinal);
         await SealMonthAsync("2026-11-01", "2026-12-01", edge =>
             edge.Record("acme", Office.At("2026-11-03T10:00:00Z")));
-        Assert.Contains("No usage was told of before", await RefusalAsync("2026-10"), StringComparison.Ordinal);
+        Assert.Contains("No usage was recorded before", await RefusalAsync("2026-10"), StringComparison.Ordinal);
         _office.Time.SetUtcNow(Office.At("2031-01-02T00:00:00Z"));
-        Assert.Contains("2026-11 is the next one", await RefusalAsync("2026-12"), StringComparison.Ordinal);
+        Assert.Contains("next month to bill is 2026-11", await RefusalAsync("2026-12"), StringComparison.Ordinal);
         await _office.BillAsync("2026-11");
         Assert.Contains("hours of 2026-12 are not sealed: 2026-12-03T23Z", await RefusalAsync("2026-12"),
             StringComparison.Ordinal);
-        Assert.Contains("is not over", await RefusalAsync("2031-01"), StringComparison.Ordinal);
+        Assert.Contains("has not ended yet", await RefusalAsync("2031-01"), StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Month_WithoutUse_HasTheMonthlyPriceAloneAndNoEmptyInvoice()
+    public async Task Bill_WithoutUsage_ChargesOnlyTheMonthlyPriceAndSkipsEmptyInvoices()
     {
         await SealMonthAsync("2028-02-01", "2028-03-01", edge => edge);
 
         var (_, made) = await _office.BillAsync("2028-02");
 
-        // The tenant "quiet" pays nothing a month and used nothing.
+        // The tenant "quiet" has no monthly fee and no usage, so it gets no invoice.
         var invoice = Assert.Single(made).Invoice;
         Assert.Equal(("acme", "10.00"), (invoice.Tenant, invoice.Total));
         Assert.Equal(LineKind.Monthly, Assert.Single(invoice.Lines).Kind);
     }
 
     [Fact]
-    public async Task LeapDayAndYearEnd_AreBilledInTheirMonths()
+    public async Task Bill_OnLeapDayAndYearEnd_AssignsUsageToTheCorrectMonth()
     {
         var edge = new TestRecorder("edge-1", Office.At("2027-12-01T00:00:00Z"));
         string[] times =
@@ -130,7 +130,7 @@ public sealed class BillerTests : IDisposable
     }
 
     [Fact]
-    public async Task PlanChangedMidHour_IsDecidedByTheMillisecond()
+    public async Task Bill_WhenPlanChangesMidHour_SplitsUsageByTheMillisecond()
     {
         _office.PlansText = _office.PlansText.Replace(
             """[ { "plan": "basic", "from": "2020-01-01T00:00:00Z" } ]""",
@@ -145,7 +145,7 @@ public sealed class BillerTests : IDisposable
 
         var invoice = Assert.Single((await _office.BillAsync("2026-11")).Invoices).Invoice;
 
-        // Basic held for a little more than half of the month: so much of ten euros and of ten included units.
+        // The basic plan applied for just over half of the month, so its fee and included units are prorated.
         var half = invoice.Lines.Where(line => line.Plan == "basic").ToList();
         Assert.Equal([1L, 5, 1], half.Select(line => line.Units));
         Assert.Equal(5_145_835, half[0].AmountMicros);
@@ -154,7 +154,7 @@ public sealed class BillerTests : IDisposable
     }
 
     [Fact]
-    public async Task LateRecords_AreOnTheNextInvoice_AtThePricesOfTheirMonth()
+    public async Task Bill_WithLateRecords_AddsThemToTheNextInvoiceAtTheOriginalPrices()
     {
         var edge = new TestRecorder("edge-1", Office.At("2026-11-01T00:00:00Z"));
         edge.Records("acme", Office.At("2026-11-03T10:00:00Z"), TimeSpan.FromHours(1), 9)
@@ -171,7 +171,7 @@ public sealed class BillerTests : IDisposable
 
         var december = Assert.Single((await _office.BillAsync("2026-12")).Invoices).Invoice;
 
-        // One more was included, three are beyond.
+        // Of the four late results, one is covered by the included units and three are charged.
         Assert.Equal("10.00", november.Total);
         var late = Assert.Single(december.Lines, line => line.Kind == LineKind.Late);
         Assert.Equal(("2026-11", 4L, 3_000_000), (late.Period, late.Units, late.AmountMicros));
@@ -179,7 +179,7 @@ public sealed class BillerTests : IDisposable
     }
 
     [Fact]
-    public async Task LateRecords_ThatComeForTheThirdTime_AreBeyondAllThatWasBilled()
+    public async Task Bill_WithASecondBatchOfLateRecords_CountsAllPreviouslyBilledUnits()
     {
         var used = Office.At("2026-11-29T10:00:00Z");
         await ComeAsync("edge-1", used, 9, "2026-12-01T02:00:00Z");
@@ -190,12 +190,12 @@ public sealed class BillerTests : IDisposable
         _office.Time.SetUtcNow(Office.At("2027-02-01T02:00:00Z"));
         await _office.SealAsync();
 
-        // Nine and one of the second time were included, so that none of the third is.
+        // The first two batches used all ten included units, so the third batch is charged in full.
         Assert.Equal("14.00", await TotalAsync("2027-01"));
     }
 
     [Fact]
-    public async Task Plan_ThatEndsWithinTheMonth_CostsItsPartOfIt()
+    public async Task Bill_WhenPlanEndsMidMonth_ProratesTheMonthlyPrice()
     {
         _office.PlansText = _office.PlansText.Replace(
             """{ "plan": "basic", "from": "2020-01-01T00:00:00Z" }""",
@@ -207,7 +207,7 @@ public sealed class BillerTests : IDisposable
     }
 
     [Fact]
-    public async Task Month_FrozenBeforeFormsHadVersions_IsBilledInTheFirst()
+    public async Task Bill_WhenFreezeHasNoFormatVersion_UsesVersion1()
     {
         await SealMonthAsync("2026-11-01", "2026-12-01", edge =>
             edge.Record("acme", Office.At("2026-11-03T10:00:00Z")));
@@ -220,11 +220,11 @@ public sealed class BillerTests : IDisposable
 
         await ForgetAsync("\"numberPrefix\"", "\"forms\":99,\"numberPrefix\"");
         var newer = await Assert.ThrowsAsync<InvalidDataException>(() => _office.BillAsync("2026-11"));
-        Assert.Contains("invoices of version 99", newer.Message, StringComparison.Ordinal);
+        Assert.Contains("invoice format version 99", newer.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task LateSums_ThatEqualTheFirstOnes_CountTwice()
+    public async Task Bill_WhenLateTotalsEqualTheOriginalTotals_CountsBoth()
     {
         var begin = Office.At("2026-11-01T00:00:00Z");
         foreach (var name in (string[])["edge-1", "edge-2"])
@@ -239,7 +239,7 @@ public sealed class BillerTests : IDisposable
     }
 
     [Fact]
-    public async Task Use_WithoutAPlan_IsNamedAndBilledToNobody()
+    public async Task Bill_WhenTenantHasNoPlan_ReportsTheUsageAsUnrated()
     {
         await SealMonthAsync("2026-11-01", "2026-12-01", edge => edge
             .Record("stranger", Office.At("2026-11-03T10:00:00Z")).Record("acme", Office.At("2026-11-03T10:00:00Z")));
@@ -252,7 +252,7 @@ public sealed class BillerTests : IDisposable
     }
 
     [Fact]
-    public async Task Use_InTheHourInWhichTheFirstPlanBegan_IsOfThatPlanThoughItWasSealedBefore()
+    public async Task Bill_WhenFirstPlanStartsInAnAlreadySealedHour_AppliesThePlanToThatHour()
     {
         var plans = _office.PlansText;
         _office.PlansText = plans.Replace("acme", "other", StringComparison.Ordinal);
@@ -270,7 +270,7 @@ public sealed class BillerTests : IDisposable
     }
 
     [Fact]
-    public async Task Crash_AtEachStep_ThenResumed_GivesTheSameBytes()
+    public async Task Bill_WhenResumedAfterACrashAtEachStep_ProducesIdenticalBytes()
     {
         var expected = await BilledAsync(null);
         var steps = _office.Store.Steps;
@@ -278,14 +278,14 @@ public sealed class BillerTests : IDisposable
 
         foreach (var happens in (bool[])[false, true])
         {
-            // Every step of billing, and some of the sealing, which is many times the same.
+            // Fail at every billing step, but only at a sample of the sealing steps, which are repetitive.
             for (var step = 1; step <= steps; step += step < steps - 12 ? 41 : 1)
                 Assert.Equal(expected, await BilledAsync(new StoreFailure(step, happens, Lasts: true)));
         }
     }
 
     [Fact]
-    public async Task AlteredInvoice_WhenBilledAgain_IsFound()
+    public async Task Bill_WhenAStoredInvoiceWasAltered_Throws()
     {
         await SealMonthAsync("2026-11-01", "2026-12-01", edge =>
             edge.Record("acme", Office.At("2026-11-03T10:00:00Z")));
@@ -298,7 +298,7 @@ public sealed class BillerTests : IDisposable
     }
 
     [Fact]
-    public async Task Forms_HaveLinesAndTotal_AndNothingThatRuns()
+    public async Task Bill_RendersLinesAndTotalWithoutActiveContent()
     {
         _office.PlansText = _office.PlansText.Replace("\"basic\"", "\"<b>=1+1\"", StringComparison.Ordinal);
         await SealMonthAsync("2026-11-01", "2026-12-01", edge => edge
@@ -315,7 +315,7 @@ public sealed class BillerTests : IDisposable
         Assert.DoesNotContain("http", html, StringComparison.OrdinalIgnoreCase);
     }
 
-    // A month that was frozen by another build, and then interrupted.
+    // Simulates a month that another build froze but did not close.
     private async Task ForgetAsync(string text, string replacement)
     {
         Assert.True(Period.TryParse("2026-11", out var month));
@@ -327,7 +327,7 @@ public sealed class BillerTests : IDisposable
         await _office.Store.DeleteAsync(BillingKeys.Close(month), TestContext.Current.CancellationToken);
     }
 
-    // Of a recorder that ended long after; sealed at that time.
+    // Ships records from a recorder whose epoch ended at the end of November, then seals at the given time.
     private async Task ComeAsync(string recorder, DateTimeOffset used, int count, string now)
     {
         new TestRecorder(recorder, used.AddHours(-1)).Records("acme", used, TimeSpan.FromHours(1), count)

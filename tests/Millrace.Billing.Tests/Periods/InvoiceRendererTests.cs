@@ -5,7 +5,7 @@ using Millrace.Core.Plans;
 namespace Millrace.Billing.Tests.Periods;
 
 /// <summary>
-/// What a version of the invoices' forms writes never changes: months that were frozen with it are made again.
+/// The output of an invoice format version must never change, because frozen months are regenerated with that version.
 /// </summary>
 public sealed class InvoiceRendererTests
 {
@@ -19,7 +19,7 @@ public sealed class InvoiceRendererTests
     }
 
     [Fact]
-    public void Latest_IsHeldByTheTestAbove()
+    public void Latest_EveryVersionHasPinnedHashes()
     {
         var held = typeof(InvoiceRendererTests).GetMethod(nameof(Write_OfAVersion_IsTheSameBytesForEver))!
             .GetCustomAttributesData().Count(attribute => attribute.AttributeType == typeof(InlineDataAttribute));
@@ -29,7 +29,7 @@ public sealed class InvoiceRendererTests
 
     private static string Hash(byte[] bytes) => SmallObjects.Hash(bytes)[..16];
 
-    // Every kind of line, every unit that there was with the first version, and text that must be made safe.
+    // Covers every line kind, every unit that existed in version 1, and text that must be escaped.
     private static Invoice Sample() => new()
     {
         Number = "M00000042",

@@ -10,7 +10,7 @@ using Millrace.Management.Tenants;
 
 namespace Millrace.Billing.Tests.Plans;
 
-/// <summary>Plans as management's own database tells them to billing.</summary>
+/// <summary>Tests the plan history that billing reads from the management database.</summary>
 public sealed class ManagedPlansTests : IDisposable
 {
     private const string Actor = "tests";
@@ -22,7 +22,7 @@ public sealed class ManagedPlansTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task Stretch_OfATenantThatWasDeleted_EndsWithIt()
+    public async Task Read_WhenTenantWasDeleted_EndsItsPlanPeriodAtDeletion()
     {
         await using var services = Services();
         await services.OpenManagementStoreAsync(Cancel);

@@ -24,7 +24,7 @@ public sealed class RaterTests
         part => new MonthFraction(part, November));
 
     [Fact]
-    public void Cost_WhenMoreIsUsed_IsNeverLessAndNeverNegative()
+    public void ComputeCost_IsMonotonicAndNeverNegative()
     {
         Gen.Select(Charges, Shares, Gen.Long[0, 200_000], Gen.Long[0, 200_000]).Sample((charge, share, units, more) =>
         {
@@ -34,14 +34,14 @@ public sealed class RaterTests
     }
 
     [Fact]
-    public void Units_OfAllLines_AreTheUnitsUsed()
+    public void Rate_LineUnitsAddUpToTheUnitsUsed()
     {
         Gen.Select(Charges, Shares, Gen.Long[0, 200_000]).Sample((charge, share, units) =>
             Rater.Rate(new PlanPrices("EUR", 0, [charge]), share, Used(units)).Sum(line => line.Units) == units);
     }
 
     [Fact]
-    public void LateUse_InAnyParts_CostsWhatItWouldHaveAtOnce()
+    public void RateLate_ForAnySplit_CostsTheSameAsRatingAllUsageTogether()
     {
         Gen.Select(Charges, Shares, Gen.Long[0, 50_000], Gen.Long[0, 50_000], Gen.Long[0, 50_000]).Sample(
             (charge, share, one, two, three) =>
@@ -55,7 +55,7 @@ public sealed class RaterTests
     }
 
     [Fact]
-    public void Invoice_LinesAndRounding_AreItsTotal_AndNoLineIsNegative()
+    public void Invoice_LinesPlusRoundingEqualTheTotalAndNoLineIsNegative()
     {
         var lines = Gen.Select(Gen.Long[0, 1_000_000_000_000], Gen.Long[1, 1_000]).Array[0, 20];
         Gen.Select(lines, Gen.Int[0, 2].Select(index => index switch { 0 => "EUR", 1 => "JPY", _ => "BHD" }))
@@ -73,7 +73,7 @@ public sealed class RaterTests
     }
 
     [Fact]
-    public void Tiers_WhenPassed_HoldForTheirUnitsAlone()
+    public void Rate_AcrossTiers_AppliesEachPriceOnlyToItsOwnUnits()
     {
         var charge = new PlanCharge(
             UsageUnit.StandardResults, 100, 1_000, [new(1_000, 2_000_000), new(2_000, 1_000_000), new(null, 500_000)]);
@@ -87,7 +87,7 @@ public sealed class RaterTests
     }
 
     [Fact]
-    public void PartOfAMonth_HasThatPartOfPriceUnitsAndBorders()
+    public void Rate_ForAPartialMonth_ProratesPriceIncludedUnitsAndTierLimits()
     {
         var charge = new PlanCharge(UsageUnit.StandardResults, 101, 1, [new(200, 1_000_000), new(null, 0)]);
 
@@ -105,13 +105,13 @@ public sealed class RaterTests
     [InlineData(1_234_500, "BHD", "1.235")]
     [InlineData(-5_000, "EUR", "0.00")]
     [InlineData(-17_000, "EUR", "-0.02")]
-    public void Total_AtAHalf_GoesUp(long micros, string currency, string total)
+    public void Total_RoundsHalfUp(long micros, string currency, string total)
     {
         Assert.Equal(total, Invoice(currency, [(micros, 1)]).Total);
     }
 
     [Fact]
-    public void Thirds_AreNotLostLineByLine()
+    public void Invoice_WithFractionalAmounts_DoesNotAccumulateRoundingErrors()
     {
         var invoice = Invoice("EUR", [(10_000_000, 3), (10_000_000, 3), (10_000_000, 3)]);
 

@@ -14,7 +14,7 @@ public sealed class ReconcilerTests : IDisposable
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task SealsAndLedger_WhenTheyAgree_DifferInNothing()
+    public async Task Reconcile_WhenSealsMatchTheLedger_ReportsNoDifferences()
     {
         var edge = await SealAsync();
         await _ledger.PutAsync(edge.ToBatch(), Cancel);
@@ -22,11 +22,12 @@ public sealed class ReconcilerTests : IDisposable
         var report = await ReconcileAsync();
 
         Assert.Empty(report.Failures);
-        Assert.Contains("2 tenants, 9 answers, 0 differences", Assert.Single(report.Lines), StringComparison.Ordinal);
+        Assert.Contains(
+            "2 tenants, 9 responses, 0 differences", Assert.Single(report.Lines), StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task SealsAndLedger_WhenTheyDiffer_AreToldToTheUnit()
+    public async Task Reconcile_WhenSealsDifferFromTheLedger_ReportsExactTotals()
     {
         var edge = await SealAsync();
         var batch = edge.ToBatch();
@@ -36,8 +37,8 @@ public sealed class ReconcilerTests : IDisposable
 
         Assert.Equal(
             "acme, 2026-11-03T10Z, interactive, Standard: "
-            + "raw 9 answers, 9 billable, 9000 B in, 900 B out, 9000000 pixels, "
-            + "ledger 8 answers, 8 billable, 8000 B in, 800 B out, 8000000 pixels",
+            + "raw 9 responses, 9 billable, 9000 B in, 900 B out, 9000000 pixels, "
+            + "ledger 8 responses, 8 billable, 8000 B in, 800 B out, 8000000 pixels",
             Assert.Single(report.Failures));
     }
 

@@ -17,7 +17,7 @@ public sealed class SealerTests : IDisposable
     public void Dispose() => _office.Dispose();
 
     [Fact]
-    public async Task Hour_WhenEveryEpochIsPastIt_IsSealedWithItsSums()
+    public async Task Seal_WhenEveryEpochIsPastTheHour_SealsItsTotals()
     {
         _office.Time.SetUtcNow(Eight.AddHours(1.5));
         var one = new TestRecorder("edge-1", Eight.AddMinutes(1));
@@ -36,7 +36,7 @@ public sealed class SealerTests : IDisposable
     }
 
     [Fact]
-    public async Task Hour_WhenAnEpochIsBehind_WaitsAndNamesIt()
+    public async Task Seal_WhenAnEpochIsBehind_WaitsAndNamesTheEpoch()
     {
         _office.Time.SetUtcNow(Eight.AddHours(2));
         new TestRecorder("edge-1", Eight).Record("acme", Eight.AddMinutes(5))
@@ -53,7 +53,7 @@ public sealed class SealerTests : IDisposable
     }
 
     [Fact]
-    public async Task Hour_WhenTheLedgerKnowsAnEpochThatTheStoreDoesNot_Waits()
+    public async Task Seal_WhenAnEpochIsOnlyInTheLedger_Waits()
     {
         _office.Time.SetUtcNow(Eight.AddHours(2));
         var ledger = new MemoryUsageLedger();
@@ -69,7 +69,7 @@ public sealed class SealerTests : IDisposable
     }
 
     [Fact]
-    public async Task Hour_WhenTheLedgerHasMoreOfAnEpochThatIsBehind_NamesWhatItHasAlone()
+    public async Task Seal_WhenTheLedgerIsAheadOfTheStore_ReportsLedgerOnlySequences()
     {
         _office.Time.SetUtcNow(Eight.AddHours(2));
         var ledger = new MemoryUsageLedger();
@@ -84,11 +84,12 @@ public sealed class SealerTests : IDisposable
 
         var blocker = Assert.Single(report.OpenHours[Eight]);
         Assert.Equal(BlockerKind.Behind, blocker.Kind);
-        Assert.Contains("the sequences 5-7 are in the ledger alone", blocker.ToString(), StringComparison.Ordinal);
+        Assert.Contains(
+            "sequences 5-7 have reached only the usage ledger", blocker.ToString(), StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Gap_UntilItIsDeclared_BlocksAndIsNamedExactly()
+    public async Task Seal_WithASequenceGap_IsBlockedUntilTheLossIsDeclared()
     {
         _office.Time.SetUtcNow(Eight.AddHours(1.5));
         var edge = new TestRecorder("edge-1", Eight).Records("acme", Eight, TimeSpan.FromMinutes(10), 4);
@@ -111,7 +112,7 @@ public sealed class SealerTests : IDisposable
     }
 
     [Fact]
-    public async Task Declaring_WhatIsThere_IsRefused()
+    public async Task DeclareLoss_WhenRecordsExist_IsRejected()
     {
         _office.Time.SetUtcNow(Eight.AddHours(1.5));
         var edge = new TestRecorder("edge-1", Eight).Records("acme", Eight, TimeSpan.FromMinutes(10), 4);
@@ -120,11 +121,11 @@ public sealed class SealerTests : IDisposable
         var (lost, refusal) = await DeclareAsync(edge, new SequenceRange(2, 3));
 
         Assert.Null(lost);
-        Assert.Contains("none of the sequences 2-3 is missing", refusal, StringComparison.Ordinal);
+        Assert.Contains("no missing records in the range 2-3", refusal, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Epoch_ThatDied_WhenGivenUp_BlocksNoMore()
+    public async Task Seal_WhenACrashedEpochIsAbandoned_IsNoLongerBlocked()
     {
         _office.Time.SetUtcNow(Eight.AddHours(2));
         var edge = new TestRecorder("edge-1", Eight).Records("acme", Eight, TimeSpan.FromMinutes(10), 4);
@@ -142,7 +143,7 @@ public sealed class SealerTests : IDisposable
     }
 
     [Fact]
-    public async Task Epoch_ThatIsGivenUp_LosesWhatTheLedgerAloneKnewOf()
+    public async Task DeclareLoss_WhenAbandoningAnEpoch_IncludesLedgerOnlyRecords()
     {
         _office.Time.SetUtcNow(Eight.AddHours(2));
         var ledger = new MemoryUsageLedger();
@@ -162,7 +163,7 @@ public sealed class SealerTests : IDisposable
     }
 
     [Fact]
-    public async Task Status_WhileTheHourIsNotOver_HasNothingToComplainOf()
+    public async Task GetStatus_BeforeTheHourIsDue_ReportsNoFailures()
     {
         var edge = new TestRecorder("edge-1", Eight).Record("acme", Eight.AddMinutes(1));
         edge.ShipAndTell(_office.Store, Eight.AddMinutes(40));
@@ -176,12 +177,12 @@ public sealed class SealerTests : IDisposable
         var behind = await office.GetStatusAsync(TestContext.Current.CancellationToken);
 
         Assert.Empty(healthy.Failures);
-        Assert.Contains("next: 2026-11-25T08Z, which can be sealed from 2026-11-25T09:15:00Z on", healthy.Lines);
+        Assert.Contains("next: 2026-11-25T08Z, due for sealing at 2026-11-25T09:15:00Z", healthy.Lines);
         Assert.Contains("edge-1", Assert.Single(behind.Failures), StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Epoch_WhoseLastWordALateOneReplaced_HasEndedAllTheSame()
+    public async Task Seal_WhenAStaleCheckpointReplacesTheFinalOne_TreatsTheEpochAsEnded()
     {
         _office.Time.SetUtcNow(Eight.AddHours(2));
         var edge = new TestRecorder("edge-1", Eight).Records("acme", Eight, TimeSpan.FromMinutes(10), 4);
@@ -197,7 +198,7 @@ public sealed class SealerTests : IDisposable
     }
 
     [Fact]
-    public async Task CorruptSegment_IsNamedAndSetAside_AndOtherHoursGoOn()
+    public async Task Seal_WithACorruptSegment_SetsItAsideAndSealsOtherHours()
     {
         _office.Time.SetUtcNow(Eight.AddHours(2.5));
         var edge = new TestRecorder("edge-1", Eight).Records("acme", Eight, TimeSpan.FromHours(2), 10);
@@ -216,7 +217,7 @@ public sealed class SealerTests : IDisposable
     }
 
     [Fact]
-    public async Task SegmentThatVanished_IsMissedThoughItsManifestIsGoneToo()
+    public async Task Seal_WhenSegmentAndManifestAreDeleted_ReportsMissingSequences()
     {
         _office.Time.SetUtcNow(Eight.AddHours(1.5));
         var edge = new TestRecorder("edge-1", Eight).Records("acme", Eight, TimeSpan.FromHours(2), 10);
@@ -233,7 +234,7 @@ public sealed class SealerTests : IDisposable
     }
 
     [Fact]
-    public async Task Records_ThatAreThereTwice_CountOnce()
+    public async Task Seal_WithDuplicateRecords_CountsThemOnce()
     {
         _office.Time.SetUtcNow(Eight.AddHours(1.5));
         var edge = new TestRecorder("edge-1", Eight).Records("acme", Eight, TimeSpan.FromMinutes(50), 6);
@@ -248,7 +249,7 @@ public sealed class SealerTests : IDisposable
     }
 
     [Fact]
-    public async Task Job_ThatTwoRecordersTell_CountsOnce()
+    public async Task Seal_WhenTwoRecordersReportAJob_CountsItOnce()
     {
         _office.Time.SetUtcNow(Eight.AddHours(1.5));
         var id = Guid.Parse("0198c0de-0000-7000-8000-000000000001");
@@ -268,7 +269,7 @@ public sealed class SealerTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Job_ThatWorkersOfTwoBuildsTell_CountsOnceAndByClass(bool isLate)
+    public async Task Seal_WhenWorkersOfTwoBuildsReportAJob_CountsItOnceByClass(bool isLate)
     {
         _office.Time.SetUtcNow(Eight.AddHours(1.5));
         var id = Guid.Parse("0198c0de-0000-7000-8000-000000000001");
@@ -295,7 +296,7 @@ public sealed class SealerTests : IDisposable
     }
 
     [Fact]
-    public async Task LateRecords_AreASealOfTheirOwn_WithWhatIsMore()
+    public async Task Seal_WithLateRecords_AppendsASealWithOnlyTheNewUsage()
     {
         _office.Time.SetUtcNow(Eight.AddHours(1.5));
         var edge = new TestRecorder("edge-1", Eight).Record("acme", Eight.AddMinutes(1));
@@ -313,7 +314,7 @@ public sealed class SealerTests : IDisposable
     }
 
     [Fact]
-    public async Task Log_WithAnAlteredOrMissingEntry_IsNotRead()
+    public async Task SealLog_WithAnAlteredOrMissingEntry_Throws()
     {
         _office.Time.SetUtcNow(Eight.AddHours(3.5));
         new TestRecorder("edge-1", Eight).Records("acme", Eight, TimeSpan.FromHours(3), 9)
@@ -330,7 +331,7 @@ public sealed class SealerTests : IDisposable
         Assert.Contains("000000000002.json' is missing", missing.Message, StringComparison.Ordinal);
     }
 
-    // By class, over all seals.
+    // Returns the billable units per usage class, summed over all seals.
     private async Task<List<(int Class, long Billable)>> BillableAsync(IReadOnlyList<Seal> seals)
     {
         using var engine = new DuckDbEngine(_office.Options);
@@ -350,7 +351,7 @@ public sealed class SealerTests : IDisposable
                 TestContext.Current.CancellationToken);
     }
 
-    // The same records in a segment with other bounds, under another region: as a careless restore would leave them.
+    // Duplicates records into a segment with different bounds in another region, as a faulty restore might.
     private void Copy(TestRecorder edge, string region, int first, int last)
     {
         var copy = new TestRecorder(edge.Name, DateTimeOffset.FromUnixTimeMilliseconds(edge.Epoch), region);

@@ -3,11 +3,11 @@ using Millrace.Core.Usage;
 
 namespace Millrace.Ledger.Tests.Dynamo;
 
-/// <summary>A real store is harmed while batches come.</summary>
+/// <summary>Kills and pauses a real dynalite server while batches are being written.</summary>
 public sealed class DynaliteFaultTests(SharedDynalite dynalite)
 {
     [Fact]
-    public async Task Put_WhileTheStoreIsKilledAgainAndAgain_CountsOnce()
+    public async Task Put_WhileTheStoreIsKilledRepeatedly_CountsOnce()
     {
         var server = await dynalite.ServerAsync();
         var history = History.Make(seed: 11, batches: 60);
@@ -31,7 +31,7 @@ public sealed class DynaliteFaultTests(SharedDynalite dynalite)
     }
 
     [Fact]
-    public async Task Put_WhileTheStoreHangs_IsDoneOnceItGoesOn()
+    public async Task Put_WhileTheStoreIsPaused_CompletesAfterItResumes()
     {
         var server = await dynalite.ServerAsync();
         var history = History.Make(seed: 12, batches: 4);
@@ -53,7 +53,7 @@ public sealed class DynaliteFaultTests(SharedDynalite dynalite)
         var putting = history.Batches.Select(both.PutAsync).WhenAllAsync();
         try
         {
-            // Its try has run out, so those of the others have too.
+            // Once this request has timed out, the earlier requests have timed out too.
             await Assert.ThrowsAsync<UsageLedgerException>(() => impatient.CheckAsync(CancellationToken.None));
         }
         finally
@@ -66,7 +66,7 @@ public sealed class DynaliteFaultTests(SharedDynalite dynalite)
     }
 
     [Fact]
-    public async Task Put_WhileTheStoreIsGone_FailsAndGoesOnOnceItIsBack()
+    public async Task Put_WhileTheStoreIsDown_FailsAndSucceedsAfterRestart()
     {
         var server = await dynalite.ServerAsync();
         var history = History.Make(seed: 13, batches: 3);
@@ -89,7 +89,7 @@ public sealed class DynaliteFaultTests(SharedDynalite dynalite)
     }
 }
 
-/// <summary>Several at once.</summary>
+/// <summary>Extension methods for sequences of tasks.</summary>
 internal static class TaskList
 {
     public static Task WhenAllAsync(this IEnumerable<Task> tasks) => Task.WhenAll(tasks);

@@ -3,7 +3,7 @@ using Millrace.Ledger.Dynamo;
 
 namespace Millrace.Ledger.Tests.Dynamo;
 
-/// <summary>The contract of the ledger past one machine, on dynalite.</summary>
+/// <summary>Runs the usage ledger contract against the DynamoDB implementation, using dynalite.</summary>
 public sealed class DynamoContractTests(SharedDynalite dynalite) : UsageLedgerContract
 {
     private readonly List<DynamoLedger> _open = [];
@@ -20,7 +20,7 @@ public sealed class DynamoContractTests(SharedDynalite dynalite) : UsageLedgerCo
         var ledger = SharedDynalite.Open(await dynalite.OptionsAsync());
         _open.Add(ledger);
 
-        // Reading makes no table.
+        // Create the table now, because reads do not create it.
         Assert.Null(await ledger.CheckAsync(CancellationToken.None));
         return new OpenLedger(ledger, ledger);
     }

@@ -5,13 +5,15 @@ using Millrace.Ledger.Dynamo;
 
 namespace Millrace.Ledger.Tests.Dynamo;
 
-/// <summary>What becomes of sums when the store throttles, takes parts, answers late, or takes nothing.</summary>
+/// <summary>
+/// Verifies usage totals when the store throttles, processes partial batches, times out or rejects writes.
+/// </summary>
 public sealed class DynamoFaultTests(SharedDynalite dynalite)
 {
     private const int TriesMax = 4;
 
     [Fact]
-    public async Task Put_WhenTheStoreThrottles_IsMadeAgain()
+    public async Task Put_WhenTheStoreThrottles_Retries()
     {
         var history = History.Make(seed: 1, batches: 4);
         await using var proxy = await OpenAsync(call => call.IsWrite && call.Try < TriesMax
@@ -22,7 +24,7 @@ public sealed class DynamoFaultTests(SharedDynalite dynalite)
     }
 
     [Fact]
-    public async Task Put_WhenItemsAreLeftUnprocessed_StoresThemInTheEnd()
+    public async Task Put_WhenItemsAreLeftUnprocessed_EventuallyStoresThem()
     {
         var history = History.Make(seed: 2, batches: 4);
         await using var proxy = await OpenAsync(call => call.Name == "BatchWriteItem"
@@ -33,10 +35,10 @@ public sealed class DynamoFaultTests(SharedDynalite dynalite)
     }
 
     [Fact]
-    public async Task Put_ThatIsGivenUpAgainAndAgain_GoesOnWhereItWas()
+    public async Task Put_WhenCanceledRepeatedly_ResumesWhereItStopped()
     {
         const int takenEachTime = 3;
-        // Of tenants that are all new that day: as many names as rows.
+        // Every tenant is new on that day, so each usage row also needs a tenant index item.
         var batch = Batches.Of(
             "edge", 1, [.. Enumerable.Range(0, 200).Select(i => Batches.Sum($"t{i}", DateTimeOffset.UnixEpoch, 2))]);
         using var puts = new SemaphoreSlim(0);
@@ -65,11 +67,11 @@ public sealed class DynamoFaultTests(SharedDynalite dynalite)
             }
             catch (OperationCanceledException)
             {
-                // As a shipment that takes too long.
+                // Simulates a shipment that times out.
             }
         }
 
-        // 16 requests in all, of which each time 3 are taken.
+        // The batch needs 16 requests, and each attempt completes 3 of them.
         Assert.Equal(6, tries);
         var rows = await new OpenLedger(ledger, ledger).RowsAsync(
             null, DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddMinutes(1));
@@ -77,7 +79,7 @@ public sealed class DynamoFaultTests(SharedDynalite dynalite)
     }
 
     [Fact]
-    public async Task Put_WhenAnswersAreLostAfterTheWrite_CountsOnce()
+    public async Task Put_WhenResponsesAreLostAfterTheWrite_CountsOnce()
     {
         var history = History.Make(seed: 3, batches: 4);
         await using var proxy = await OpenAsync(call => call.IsWrite && call.Try == 1
@@ -91,7 +93,7 @@ public sealed class DynamoFaultTests(SharedDynalite dynalite)
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public async Task Read_AfterEveryHarmAtOnceAndEverythingThrice_IsWhatHappened(int seed)
+    public async Task Read_AfterMixedFaultsAndTripleDelivery_ReturnsCorrectTotals(int seed)
     {
         var history = History.Make(seed, batches: 12);
         var chance = new Random(seed);
@@ -122,7 +124,7 @@ public sealed class DynamoFaultTests(SharedDynalite dynalite)
     [InlineData(400, "ValidationException", 1)]
     [InlineData(400, "AccessDeniedException", 1)]
     [InlineData(400, "UnrecognizedClientException", 1)]
-    public async Task Put_WhenTheStoreAnswersSo_FailsAfterSoManyTries(int status, string code, int tries)
+    public async Task Put_WhenTheStoreReturnsAnError_FailsAfterTheExpectedAttempts(int status, string code, int tries)
     {
         await using var proxy = await OpenAsync(call =>
             call.IsWrite ? call.FailAsync(status, code) : call.PassAsync());
@@ -135,7 +137,7 @@ public sealed class DynamoFaultTests(SharedDynalite dynalite)
     }
 
     [Fact]
-    public async Task Put_WhenTheStoreTakesNothingAtAll_FailsAfterSoManyTries()
+    public async Task Put_WhenTheStoreProcessesNoItems_FailsAfterMaxAttempts()
     {
         await using var proxy = await OpenAsync(call =>
             call.Name == "BatchWriteItem" ? call.PassPartAsync(_ => false) : call.PassAsync());
@@ -147,7 +149,7 @@ public sealed class DynamoFaultTests(SharedDynalite dynalite)
     }
 
     [Fact]
-    public async Task Calls_WhenTheStoreIsSilent_FailInTime()
+    public async Task Calls_WhenTheStoreDoesNotRespond_TimeOut()
     {
         await using var proxy = await OpenAsync(call => call.StaySilentAsync());
         using var ledger = SharedDynalite.Open(
@@ -162,12 +164,12 @@ public sealed class DynamoFaultTests(SharedDynalite dynalite)
         })
         {
             var failure = await Assert.ThrowsAsync<UsageLedgerException>(call);
-            Assert.Contains("does not answer in time", failure.Message, StringComparison.Ordinal);
+            Assert.Contains("the request timed out", failure.Message, StringComparison.Ordinal);
         }
     }
 
     [Fact]
-    public async Task Requests_OfAllCalls_AreOnlyOfThoseThatAreHarmlessAgain()
+    public async Task Calls_UseOnlyIdempotentOperations()
     {
         var history = History.Make(seed: 7, batches: 6);
         await using var proxy = await OpenAsync(call => call.PassAsync());
@@ -182,7 +184,7 @@ public sealed class DynamoFaultTests(SharedDynalite dynalite)
     }
 
     [Fact]
-    public async Task Rows_AreReadConsistentlyAndEpochsNeedNotBe()
+    public async Task Query_UsesConsistentReadsForRowsButNotForEpochs()
     {
         var history = History.Make(seed: 8, batches: 2);
         await using var proxy = await OpenAsync(call => call.PassAsync());
@@ -210,7 +212,7 @@ public sealed class DynamoFaultTests(SharedDynalite dynalite)
         TriesMax = TriesMax,
     };
 
-    // An epoch's word goes the same way.
+    // Also writes a checkpoint, so that it is exposed to the same faults as the batches.
     private async Task PutAndCheckAsync(
         DynamoProxy proxy, IReadOnlyCollection<UsageBatch> deliveries, History history, int triesMax = 8)
     {

@@ -10,8 +10,8 @@ using Microsoft.Extensions.Logging;
 namespace Millrace.Ledger.Tests.Dynamo;
 
 /// <summary>
-/// Stands between a client and a store, and does to the requests what a test wants: passes them on, in part, or answers
-/// by itself.
+/// A fault-injecting proxy for the DynamoDB API. A test rule decides whether each request is forwarded, partially
+/// forwarded or handled by the proxy.
 /// </summary>
 internal sealed class DynamoProxy : IAsyncDisposable
 {
@@ -35,10 +35,10 @@ internal sealed class DynamoProxy : IAsyncDisposable
         _app.Run(HandleAsync);
     }
 
-    /// <summary>Where it listens.</summary>
+    /// <summary>URL on which the proxy listens.</summary>
     public Uri Endpoint => new(_app.Urls.First());
 
-    /// <summary>The requests that came: the operation's name, and its body.</summary>
+    /// <summary>Operation name and body of each request received.</summary>
     public IReadOnlyList<(string Name, JsonObject Body)> Seen
     {
         get
@@ -47,9 +47,9 @@ internal sealed class DynamoProxy : IAsyncDisposable
         }
     }
 
-    /// <summary>Opens it.</summary>
-    /// <param name="target">What is behind it.</param>
-    /// <param name="rule">What becomes of each request.</param>
+    /// <summary>Starts a proxy.</summary>
+    /// <param name="target">URL of the upstream store.</param>
+    /// <param name="rule">Handles each request.</param>
     public static async Task<DynamoProxy> OpenAsync(Uri target, Func<ProxiedCall, Task> rule)
     {
         var proxy = new DynamoProxy(target, rule);
@@ -59,7 +59,7 @@ internal sealed class DynamoProxy : IAsyncDisposable
 
     public int Count(string name) => Seen.Count(call => call.Name == name);
 
-    /// <summary>Passes a request on with a body that may be another, and keeps its answer.</summary>
+    /// <summary>Forwards a request with the given body and returns the upstream response.</summary>
     public async Task<(int Status, string Body)> ForwardAsync(HttpContext context, JsonObject body)
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, _target)
@@ -98,7 +98,7 @@ internal sealed class DynamoProxy : IAsyncDisposable
         }
     }
 
-    // How often it came, with this time.
+    // Records a request and returns the number of times it has been received, including this time.
     private int Note(string name, JsonObject body)
     {
         lock (_lock)
@@ -110,36 +110,33 @@ internal sealed class DynamoProxy : IAsyncDisposable
     }
 }
 
-/// <summary>One request at the proxy, and what may become of it.</summary>
-/// <param name="Proxy">The proxy.</param>
-/// <param name="Context">The request.</param>
-/// <param name="Name">Of the operation.</param>
-/// <param name="Body">What it asks.</param>
-/// <param name="Try">Which time it comes with this body, from 1: what others ask meanwhile does not change it.</param>
+/// <summary>A request received by the proxy, with methods that forward it or inject a fault.</summary>
+/// <param name="Name">DynamoDB operation name.</param>
+/// <param name="Try">Attempt number, starting at 1. Only requests with the same operation and body are counted.</param>
 internal sealed record ProxiedCall(DynamoProxy Proxy, HttpContext Context, string Name, JsonObject Body, int Try)
 {
     public bool IsWrite => Name is "BatchWriteItem" or "PutItem";
 
-    /// <summary>Passes it on, and its answer back.</summary>
+    /// <summary>Forwards the request and returns the upstream response.</summary>
     public async Task PassAsync()
     {
         var (status, body) = await Proxy.ForwardAsync(Context, Body);
         await AnswerAsync(status, body);
     }
 
-    /// <summary>Passes it on; its answer is lost.</summary>
+    /// <summary>Forwards the request, then drops the connection without responding.</summary>
     public async Task CutAfterAsync()
     {
         await Proxy.ForwardAsync(Context, Body);
         Context.Abort();
     }
 
-    /// <summary>Answers that it failed so.</summary>
+    /// <summary>Responds with a DynamoDB error.</summary>
     public Task FailAsync(int status, string code) => AnswerAsync(
-        status, $$"""{"__type":"com.amazonaws.dynamodb.v20120810#{{code}}","message":"as the test wants"}""");
+        status, $$"""{"__type":"com.amazonaws.dynamodb.v20120810#{{code}}","message":"injected failure"}""");
 
-    /// <summary>Passes on what is left of a batch when some of it is not taken, and says so.</summary>
-    /// <param name="takes">Of each item, by its place.</param>
+    /// <summary>Forwards some items of a batch and reports the others as unprocessed.</summary>
+    /// <param name="takes">Returns whether the item at an index is forwarded.</param>
     public async Task PassPartAsync(Func<int, bool> takes)
     {
         var (table, items) = Body["RequestItems"]!.AsObject().Single();
@@ -151,7 +148,7 @@ internal sealed record ProxiedCall(DynamoProxy Proxy, HttpContext Context, strin
         await AnswerAsync(200, new JsonObject { ["UnprocessedItems"] = left }.ToJsonString());
     }
 
-    /// <summary>Says nothing until the client gives up.</summary>
+    /// <summary>Sends no response until the client aborts the request.</summary>
     public Task StaySilentAsync()
     {
         var ended = new TaskCompletionSource();
@@ -164,7 +161,7 @@ internal sealed record ProxiedCall(DynamoProxy Proxy, HttpContext Context, strin
         ["RequestItems"] = new JsonObject { [table] = new JsonArray([.. items.Select(item => item.DeepClone())]) },
     };
 
-    /// <summary>Answers by itself.</summary>
+    /// <summary>Responds without forwarding the request.</summary>
     public Task AnswerAsync(int status, string body)
     {
         Context.Response.StatusCode = status;

@@ -16,7 +16,7 @@ public sealed class DynamoTableTests(SharedDynalite dynalite)
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Check_WhenThereIsNoTable_MakesItAndIsThenFit()
+    public async Task Check_WhenTheTableIsMissing_CreatesAUsableTable()
     {
         var options = await dynalite.OptionsAsync();
         using var first = SharedDynalite.Open(options);
@@ -31,11 +31,11 @@ public sealed class DynamoTableTests(SharedDynalite dynalite)
     }
 
     [Fact]
-    public async Task Check_WhenThereIsNoTable_MakesItForAsManyWritesAsAreWanted()
+    public async Task Check_WhenTheTableIsMissing_CreatesItWithTheConfiguredWarmThroughput()
     {
         await using var proxy = await DynamoProxy.OpenAsync((await dynalite.ServerAsync()).Endpoint, call =>
         {
-            // Dynalite does not know it.
+            // Dynalite does not support WarmThroughput.
             call.Body.Remove("WarmThroughput");
             return call.PassAsync();
         });
@@ -51,7 +51,7 @@ public sealed class DynamoTableTests(SharedDynalite dynalite)
     [Theory]
     [InlineData("DISABLED", 4_000, "--warm-throughput WriteUnitsPerSecond=10000", "Enabled=true,AttributeName=x")]
     [InlineData("ENABLED", 10_000)]
-    public async Task Advise_OfSettingsThatShouldBeOthers_HasTheCommandsThatMendThem(
+    public async Task GetRecommendations_ForUnsuitableSettings_ReturnsCommandsThatFixThem(
         string lifetime, int writes, params string[] said)
     {
         await using var proxy = await DynamoProxy.OpenAsync(
@@ -75,7 +75,7 @@ public sealed class DynamoTableTests(SharedDynalite dynalite)
     }
 
     [Fact]
-    public async Task Check_WhenTheTableIsAnother_SaysWhatToDo()
+    public async Task Check_WhenTheTableHasDifferentKeys_ExplainsTheFix()
     {
         var options = await dynalite.OptionsAsync();
         using var client = await dynalite.ClientAsync();
@@ -93,14 +93,14 @@ public sealed class DynamoTableTests(SharedDynalite dynalite)
             Batches.Of("edge", 1, [Batches.Sum("a", DateTimeOffset.UnixEpoch, 1)])));
 
         Assert.Equal(
-            $"The table '{options.Table}' exists and is not the usage ledger's: its keys are pk (HASH, S), at (RANGE, "
-            + "N), and not pk (HASH, S), sk (RANGE, S). Name another table in Ledger:Dynamo:Table, or delete that one.",
+            $"The table '{options.Table}' is not a usage ledger table: its keys are pk (HASH, S), at (RANGE, N) "
+            + "instead of pk (HASH, S), sk (RANGE, S). Set Ledger:Dynamo:Table to another table, or delete this one.",
             misfit);
         Assert.Equal(misfit, failure.Message);
     }
 
     [Fact]
-    public async Task Check_WhenTheTableIsMissingAndNotToBeMade_SaysSo()
+    public async Task Check_WhenTheTableIsMissingAndCreationIsDisabled_ReportsIt()
     {
         var options = await dynalite.OptionsAsync() with { CreateTable = false };
         using var ledger = SharedDynalite.Open(options);
@@ -111,7 +111,7 @@ public sealed class DynamoTableTests(SharedDynalite dynalite)
     }
 
     [Fact]
-    public async Task Start_WhenTheTableIsNotFit_Refuses()
+    public async Task Start_WhenTheTableIsUnusable_Throws()
     {
         var options = await dynalite.OptionsAsync() with { CreateTable = false };
         using var ledger = SharedDynalite.Open(options);
@@ -121,7 +121,7 @@ public sealed class DynamoTableTests(SharedDynalite dynalite)
     }
 
     [Fact]
-    public async Task Start_WhenTheStoreIsDown_GoesOnAndAsksUntilItIsThere()
+    public async Task Start_WhenTheStoreIsDown_RetriesInTheBackground()
     {
         var isDown = true;
         await using var proxy = await DynamoProxy.OpenAsync(
@@ -141,7 +141,7 @@ public sealed class DynamoTableTests(SharedDynalite dynalite)
     }
 
     [Fact]
-    public async Task Read_OfAnItemThatNobodyOfUsWrote_NamesIt()
+    public async Task Read_WhenAnItemHasAnUnknownFormat_NamesTheItem()
     {
         var options = await dynalite.OptionsAsync();
         using var ledger = SharedDynalite.Open(options);
@@ -162,7 +162,7 @@ public sealed class DynamoTableTests(SharedDynalite dynalite)
     [Theory]
     [InlineData("http://user:secret@127.0.0.1:1")]
     [InlineData("ftp://127.0.0.1:1")]
-    public void Options_WithAnEndpointThatIsNone_AreRefused(string endpoint)
+    public void Options_WithAnInvalidEndpoint_FailValidation(string endpoint)
     {
         var options = new DynamoLedgerOptions { Endpoint = new Uri(endpoint) };
 

@@ -9,7 +9,7 @@ using Millrace.Ledger.Dynamo;
 
 namespace Millrace.Ledger.Tests.Dynamo;
 
-/// <summary>The one server that all tests of this assembly share, started by the first that asks.</summary>
+/// <summary>A dynalite server shared by all tests in this assembly and started on first use.</summary>
 public sealed class SharedDynalite : IAsyncDisposable
 {
     private readonly Lock _lock = new();
@@ -20,13 +20,13 @@ public sealed class SharedDynalite : IAsyncDisposable
     public static AWSCredentials Credentials { get; } =
         new BasicAWSCredentials(DynaliteServer.AccessKey, DynaliteServer.SecretKey);
 
-    /// <summary>The server, up: tests that harm it repair it.</summary>
+    /// <summary>Returns the running server. Tests that stop or pause the server must restore it.</summary>
     public Task<DynaliteServer> ServerAsync()
     {
         lock (_lock) return _server ??= DynaliteServer.StartAsync(_folder, EngineHost.Loopback);
     }
 
-    /// <summary>Options of a ledger in a table of its own, with pages so small that there are many.</summary>
+    /// <summary>Returns ledger options with a unique table name and a small page size that forces pagination.</summary>
     public async Task<DynamoLedgerOptions> OptionsAsync() => new()
     {
         Endpoint = (await ServerAsync()).Endpoint,
@@ -39,7 +39,7 @@ public sealed class SharedDynalite : IAsyncDisposable
     public static DynamoLedger Open(DynamoLedgerOptions options) =>
         new(Options.Create(options), Parts.Metrics(), TimeProvider.System, seed: 1, Credentials);
 
-    /// <summary>A client of the tests' own.</summary>
+    /// <summary>Creates a DynamoDB client for direct access to the server.</summary>
     public async Task<AmazonDynamoDBClient> ClientAsync() => new(
         Credentials, new AmazonDynamoDBConfig { ServiceURL = (await ServerAsync()).Endpoint.AbsoluteUri });
 

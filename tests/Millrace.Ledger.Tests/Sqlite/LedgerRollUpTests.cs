@@ -7,7 +7,10 @@ using Millrace.Sqlite;
 
 namespace Millrace.Ledger.Tests.Sqlite;
 
-/// <summary>How the embedded ledger stays small: jobs are summed at once, and all else when it is old.</summary>
+/// <summary>
+/// Tests the roll-up that keeps the embedded ledger small: jobs are aggregated immediately, and other rows once they
+/// are old enough.
+/// </summary>
 public sealed class LedgerRollUpTests : IAsyncDisposable
 {
     private static readonly DateTimeOffset Noon = new(2026, 2, 28, 12, 0, 0, TimeSpan.Zero);
@@ -19,7 +22,7 @@ public sealed class LedgerRollUpTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _folder.DisposeAsync();
 
     [Fact]
-    public async Task Put_OfManyJobs_IsARowForEachMinuteAndClass()
+    public async Task Put_WithManyJobs_StoresOneRowPerMinuteAndClass()
     {
         var ledger = await OpenAsync();
 
@@ -31,7 +34,7 @@ public sealed class LedgerRollUpTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Rows_WhenTheyAreOld_AreOneForEachMinuteAndClassWithTheSameSums()
+    public async Task RollUp_WhenRowsAreOld_MergesThemPerMinuteAndClassWithTheSameTotals()
     {
         var ledger = await OpenAsync();
         var history = History.Make(seed: 9, batches: 40);
@@ -42,12 +45,12 @@ public sealed class LedgerRollUpTests : IAsyncDisposable
         await GrowOldAsync(ledger);
 
         var after = await ledger.RowsAsync(null, history.From, history.Until);
-        Assert.True(after.Count < before.Count, $"{before.Count} rows are {after.Count} now.");
+        Assert.True(after.Count < before.Count, $"Expected fewer than {before.Count} rows, but found {after.Count}.");
         Assert.Equal(after.Count, after.DistinctBy(row => (row.Sum.Tenant, row.Sum.Minute, row.Sum.Lane, row.Sum.Class))
             .Count());
         await history.CheckAsync(ledger);
 
-        // Whoever tells it again now is too late to be counted, as it was counted.
+        // Batches that are delivered again after the roll-up must not be counted twice.
         foreach (var batch in history.Batches) await ledger.PutAsync(batch);
         await history.CheckAsync(ledger);
     }
@@ -55,7 +58,7 @@ public sealed class LedgerRollUpTests : IAsyncDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Rows_WhileAClockIsFarAhead_AreNotOldYet(bool isOurs)
+    public async Task RollUp_WhileAClockIsFarAhead_DoesNotTreatRowsAsOld(bool isOurs)
     {
         var ledger = await OpenAsync();
         await ledger.PutAsync(Batches.Of("worker", 1, [Batches.Sum("a", Noon, 3)]));
@@ -70,7 +73,7 @@ public sealed class LedgerRollUpTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Rows_OfWhichAStopLeftSome_ArePrunedAfterTheNextStart()
+    public async Task Prune_WhenInterruptedByShutdown_ResumesAfterRestart()
     {
         var tenants = Enumerable.Range(0, 2_500).Select(number => Batches.Sum($"t{number}", Noon, 1));
         var before = await _folder.OpenAsync(null, _time);
@@ -89,7 +92,7 @@ public sealed class LedgerRollUpTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task File_OfAnEarlierBuild_AnswersTheSameAndCountsNoJobAgain()
+    public async Task Open_WithAFileFromAnEarlierBuild_ReturnsTheSameTotalsAndDeduplicatesJobs()
     {
         await (await _folder.OpenAsync(null, _time)).DisposeAsync();
         var jobs = Jobs(1, 50);
@@ -106,7 +109,7 @@ public sealed class LedgerRollUpTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task File_OfAnEarlierBuildThatIsFull_OpensAndMakesRoom()
+    public async Task Open_WithAFullFileFromAnEarlierBuild_FreesSpace()
     {
         var options = new SqliteLedgerOptions { FileBytesMax = 1L << 20 };
         await (await _folder.OpenAsync(options, _time)).DisposeAsync();
@@ -139,7 +142,7 @@ public sealed class LedgerRollUpTests : IAsyncDisposable
 
     private UsageBatch Fresh(int epoch) => Batches.Of("edge", epoch, [Batches.Sum("b", _time.GetUtcNow(), 1)]);
 
-    // Usage goes on, and with each batch an hour that is old enough is rolled up.
+    // Advances the clock and writes new batches. Each batch triggers the roll-up of one old hour.
     private async Task GrowOldAsync(OpenLedger ledger)
     {
         _time.Advance(Old);
@@ -153,7 +156,7 @@ public sealed class LedgerRollUpTests : IAsyncDisposable
         return connection;
     }
 
-    // As earlier builds wrote it: without the tables for jobs, which have a row each.
+    // Rewrites the file in the layout of earlier builds, which had no jobs table and stored one row per job.
     private void Earlier(UsageRecord[] jobs)
     {
         using var connection = Connect();

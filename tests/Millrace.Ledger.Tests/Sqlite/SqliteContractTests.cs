@@ -2,7 +2,7 @@ using Millrace.Contracts.Usage;
 
 namespace Millrace.Ledger.Tests.Sqlite;
 
-/// <summary>The contract of the embedded ledger.</summary>
+/// <summary>Runs the usage ledger contract against the SQLite implementation.</summary>
 public sealed class SqliteContractTests : UsageLedgerContract
 {
     private readonly List<SqliteFolder> _folders = [];

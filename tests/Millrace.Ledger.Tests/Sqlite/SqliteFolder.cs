@@ -5,7 +5,7 @@ using Millrace.Ledger.Sqlite;
 
 namespace Millrace.Ledger.Tests.Sqlite;
 
-/// <summary>A folder with a ledger, closed and removed at the end.</summary>
+/// <summary>A temporary ledger directory. Disposal closes its ledgers and deletes the directory.</summary>
 internal sealed class SqliteFolder : IAsyncDisposable
 {
     private readonly List<SqliteLedger> _open = [];
@@ -38,7 +38,7 @@ internal sealed class SqliteFolder : IAsyncDisposable
         Directory.Delete(Path, recursive: true);
     }
 
-    /// <summary>When the suites' usage happened, so that none of it is too old to be kept.</summary>
+    /// <summary>A fixed clock close to the time of the test data, so that no rows expire.</summary>
     private sealed class Then : TimeProvider
     {
         public override DateTimeOffset GetUtcNow() => new(2027, 1, 1, 12, 0, 0, TimeSpan.Zero);

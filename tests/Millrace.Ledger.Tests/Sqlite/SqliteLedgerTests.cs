@@ -18,7 +18,7 @@ public sealed class SqliteLedgerTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _folder.DisposeAsync();
 
     [Fact]
-    public async Task Open_AfterAClose_HasWhatWasPut()
+    public async Task Open_AfterClose_RetainsStoredData()
     {
         var history = History.Make(seed: 1, batches: 10);
         var first = await _folder.OpenBothAsync();
@@ -31,27 +31,27 @@ public sealed class SqliteLedgerTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Open_WhileAnotherHasIt_IsRefused()
+    public async Task Open_WhileAnotherInstanceHasTheLock_Throws()
     {
         await _folder.OpenAsync();
 
         var failure = await Assert.ThrowsAsync<UsageLedgerException>(() => _folder.OpenAsync());
 
-        Assert.Contains("Another process uses", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("Another process is using", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Open_OfADamagedFile_SaysWhatToDo()
+    public async Task Open_WithACorruptFile_ReportsCorruption()
     {
         await File.WriteAllTextAsync(DatabasePath, new string('x', 10_000), TestContext.Current.CancellationToken);
 
         var failure = await Assert.ThrowsAsync<UsageLedgerException>(() => _folder.OpenAsync());
 
-        Assert.Contains("is damaged", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("is corrupted", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Open_OfANewerBuildsFile_IsRefused()
+    public async Task Open_WithAFileFromANewerBuild_Throws()
     {
         await (await _folder.OpenAsync()).DisposeAsync();
         using (var connection = new SqliteConnection($"Data Source={DatabasePath};Pooling=False"))
@@ -66,7 +66,7 @@ public sealed class SqliteLedgerTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Rows_OfAFolder_CanBeReadBesideTheOneThatHasItOpen()
+    public async Task ReadRows_WhileAnotherInstanceHasTheLedgerOpen_Succeeds()
     {
         var history = History.Make(seed: 2, batches: 40);
         var ledger = await _folder.OpenBothAsync();
@@ -81,7 +81,7 @@ public sealed class SqliteLedgerTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Rows_OfMoreThanAPage_AreAllTold()
+    public async Task ReadRows_AcrossSeveralPages_ReturnsAllRows()
     {
         var ledger = await _folder.OpenBothAsync();
         var sums = Enumerable.Range(0, 2_500).Select(i => Batches.Sum($"t{i % 3}", Noon.AddMinutes(i / 3), 1));
@@ -92,13 +92,13 @@ public sealed class SqliteLedgerTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Rows_OfAFolderWithoutALedger_AreRefused()
+    public async Task ReadRows_WhenTheFileIsMissing_Throws()
     {
         await Assert.ThrowsAsync<UsageLedgerException>(() => Unopened().RowsAsync(null, Noon, Noon.AddDays(1)));
     }
 
     [Fact]
-    public async Task Put_WhenTheFileIsFull_FailsAndWhatThereIsStays()
+    public async Task Put_WhenTheFileIsFull_FailsAndKeepsExistingRows()
     {
         var ledger = await _folder.OpenAsync(new SqliteLedgerOptions { FileBytesMax = 1L << 20 });
         var both = new OpenLedger(ledger, ledger);
@@ -107,7 +107,7 @@ public sealed class SqliteLedgerTests : IAsyncDisposable
         var failure = await Assert.ThrowsAsync<UsageLedgerException>(() => both.PutAsync(Batch(1, 50_000)));
 
         Assert.Contains(
-            "is full: Ledger:Sqlite:FileBytesMax allows it 1048576 bytes", failure.Message, StringComparison.Ordinal);
+            "is full: Ledger:Sqlite:FileBytesMax limits it to 1048576 ", failure.Message, StringComparison.Ordinal);
         Assert.Equal(failure.Message, _folder.Health.Unready);
         Assert.Equal(10, (await both.RowsAsync(null, Noon, Noon.AddDays(1))).Count);
         await both.PutAsync(Batch(2, 10));
@@ -115,7 +115,7 @@ public sealed class SqliteLedgerTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Put_WhenRowsAreTooOldToBeKept_TakesThemOut()
+    public async Task Put_WhenRowsHaveExpired_DeletesThem()
     {
         var time = new FakeTimeProvider(Noon);
         var ledger = await _folder.OpenAsync(new SqliteLedgerOptions { Keep = TimeSpan.FromDays(2) }, time);
@@ -133,7 +133,7 @@ public sealed class SqliteLedgerTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Put_AfterTheClose_SaysSo()
+    public async Task Put_AfterDispose_Throws()
     {
         var ledger = await _folder.OpenAsync();
         await ledger.DisposeAsync();
@@ -148,7 +148,7 @@ public sealed class SqliteLedgerTests : IAsyncDisposable
         return new OpenLedger(ledger, ledger);
     }
 
-    // A day of one tenant has 1,440 rows, so that many rows are several tenants'.
+    // Spreads large batches over several tenants, because one tenant has at most 1,440 rows per day.
     private static UsageBatch Batch(int number, int rows)
     {
         var sums = Enumerable.Range(0, rows).Select(

@@ -9,11 +9,11 @@ using Millrace.Management.Operators;
 
 namespace Millrace.Management.Tests.Callers;
 
-/// <summary>Every address that is mapped, with every verb, against every kind of caller who may not call it.</summary>
+/// <summary>Calls every mapped endpoint and HTTP method as every kind of unauthorized caller.</summary>
 public sealed partial class EveryAddressTests
 {
     [Fact]
-    public async Task Addresses_AllOfThem_SayWhoMayCallThem()
+    public async Task Endpoints_AllDeclareAnAccessPolicy()
     {
         await using var server = await ManagementServer.StartAsync();
 
@@ -29,7 +29,7 @@ public sealed partial class EveryAddressTests
     }
 
     [Fact]
-    public async Task Operators_AddressesWithoutTheRole_AreRefused()
+    public async Task OperatorEndpoints_WithoutTheRequiredRole_AreRejected()
     {
         await using var server = await ManagementServer.StartAsync();
         var (_, key, _) = await server.TenantAsync("a");
@@ -43,7 +43,7 @@ public sealed partial class EveryAddressTests
                 await RefusedAsync(server, call, stranger, HttpStatusCode.Unauthorized);
             foreach (var (role, token) in tokens.Where(each => each.Key < call.AccessPolicy.Role))
                 await RefusedAsync(server, call, token, HttpStatusCode.Forbidden);
-            // With the role the gate lets it in, whatever becomes of it there.
+            // A sufficient role must pass authorization, even if the request then fails for another reason.
             foreach (var (role, token) in tokens.Where(each => each.Key >= call.AccessPolicy.Role))
                 await LetInAsync(server, call, token);
             tokens[OperatorRole.Owner] = await OwnerAsync(server, tokens[OperatorRole.Owner]);
@@ -51,7 +51,7 @@ public sealed partial class EveryAddressTests
     }
 
     [Fact]
-    public async Task Tenants_AddressesWithoutALiveKeyOfTheScope_AreRefused()
+    public async Task TenantEndpoints_WithoutAnActiveKeyWithTheScope_AreRejected()
     {
         await using var server = await ManagementServer.StartAsync();
         var (tenant, _, _) = await server.TenantAsync("a");
@@ -74,7 +74,7 @@ public sealed partial class EveryAddressTests
     }
 
     [Fact]
-    public async Task Feed_AddressesWithoutTheSecret_AreRefused()
+    public async Task FeedEndpoints_WithoutTheClusterSecret_AreRejected()
     {
         await using var server = await ManagementServer.StartAsync();
         var (_, key, _) = await server.TenantAsync("a");
@@ -89,7 +89,7 @@ public sealed partial class EveryAddressTests
     [Theory]
     [InlineData(ManagementServer.Secret)]
     [InlineData(ManagementServer.SecondSecret)]
-    public async Task Feed_WithEitherSecretOfTheFile_IsRead(string secret)
+    public async Task Feed_WithEitherSecretInTheFile_IsAccessible(string secret)
     {
         await using var server = await ManagementServer.StartAsync();
         var path = IdentityProtocol.DigestPath
@@ -101,7 +101,7 @@ public sealed partial class EveryAddressTests
     }
 
     [Fact]
-    public async Task Anybody_WhoSendsManyWrongTokens_IsSlowed()
+    public async Task Authentication_AfterManyInvalidTokens_IsRateLimited()
     {
         await using var server = await ManagementServer.StartAsync(
             settings: [("Management:Callers:WrongAtOnce", "5"), ("Management:Callers:WrongPerMinute", "1")]);
@@ -125,7 +125,7 @@ public sealed partial class EveryAddressTests
             verb => new Call(verb, PathPart().Replace(each.Route, "none"), each.AccessPolicy!))),
     ];
 
-    // The walk itself takes operators away, as their addresses say.
+    // The test also calls the endpoint that deletes operators, so verify that the owner token is still valid.
     private static async Task<string> OwnerAsync(ManagementServer server, string owner)
     {
         var asked = await server.TellAsync(HttpMethod.Get, "/admin/v1/plans", owner);

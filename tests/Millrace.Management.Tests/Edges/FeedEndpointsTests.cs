@@ -6,7 +6,7 @@ using Millrace.Testing;
 
 namespace Millrace.Management.Tests.Edges;
 
-/// <summary>What edges read over HTTP, by the reader that edges have.</summary>
+/// <summary>Tests the feed endpoints over HTTP with the client that edges use.</summary>
 public sealed class FeedEndpointsTests
 {
     private static readonly IdentityReader Edge = new("edge-1", IdentityRole.Edge);
@@ -14,7 +14,7 @@ public sealed class FeedEndpointsTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Snapshot_ThroughTheEdgesOwnReader_IsWhole()
+    public async Task Snapshot_ReadByTheEdgeClient_IsComplete()
     {
         var memory = new MemoryFeed();
         memory.Put(Accounts.Plan, Accounts.Tenant("tenant-a"));
@@ -30,7 +30,7 @@ public sealed class FeedEndpointsTests
     }
 
     [Fact]
-    public async Task Changes_WhenSomethingChanges_AnswersAtOnce()
+    public async Task Changes_WhenAChangeOccurs_RespondsImmediately()
     {
         var memory = new MemoryFeed();
         memory.Put(Accounts.Plan);
@@ -46,7 +46,7 @@ public sealed class FeedEndpointsTests
     }
 
     [Fact]
-    public async Task Changes_ForAReaderThatHasFollowedAnotherHistory_SendItToTheSnapshot()
+    public async Task Changes_WithADifferentHistoryId_RequiresASnapshot()
     {
         var memory = new MemoryFeed { History = "1-a" };
         memory.Put(Accounts.Plan);
@@ -60,7 +60,7 @@ public sealed class FeedEndpointsTests
     }
 
     [Fact]
-    public async Task Changes_OfAReaderThatLeaves_SaySo()
+    public async Task Changes_FromALeavingReader_RecordsTheDeparture()
     {
         var memory = new MemoryFeed();
         await using var server = await FeedOf.StartAsync(memory);
@@ -75,7 +75,7 @@ public sealed class FeedEndpointsTests
     }
 
     [Fact]
-    public async Task FindKey_AndDigest_AreTheFeedsOwn()
+    public async Task FindKeyAndDigest_MatchTheUnderlyingFeed()
     {
         var memory = new MemoryFeed();
         memory.Put(Accounts.Plan, Accounts.Tenant("tenant-a"), Accounts.Key(1, "tenant-a"));
@@ -92,7 +92,7 @@ public sealed class FeedEndpointsTests
     }
 
     [Fact]
-    public async Task Any_WhenTheDatabaseIsAway_IsAFailureThatTheReaderKnows()
+    public async Task Request_WhenTheDatabaseIsDown_ThrowsIdentityFeedException()
     {
         var memory = new MemoryFeed { IsDown = true };
         await using var server = await FeedOf.StartAsync(memory);
@@ -102,7 +102,7 @@ public sealed class FeedEndpointsTests
     }
 
     [Fact]
-    public async Task Snapshot_ThatBreaksOff_IsNotTakenForWhole()
+    public async Task Snapshot_WhenTruncated_Throws()
     {
         var memory = new MemoryFeed { PageEntries = 1, BreaksAfter = 1 };
         memory.Put(Accounts.Plan, Accounts.Tenant("tenant-a"));
@@ -118,7 +118,7 @@ public sealed class FeedEndpointsTests
     [InlineData("/feed/v1/changes?reader=e&role=edge&after=0&waitMs=0")]
     [InlineData("/feed/v1/digest?reader=e&role=edge")]
     [InlineData("/feed/v1/keys/00?reader=e&role=edge")]
-    public async Task Any_WithoutTheClustersSecret_IsRefused(string path)
+    public async Task Request_WithoutTheClusterSecret_Returns401(string path)
     {
         await using var server = await FeedOf.StartAsync(new MemoryFeed());
 
@@ -136,7 +136,7 @@ public sealed class FeedEndpointsTests
     [InlineData("/feed/v1/changes?reader=e&role=edge&after=-1&waitMs=0")]
     [InlineData("/feed/v1/changes?reader=e&role=edge&after=0&waitMs=30001")]
     [InlineData("/feed/v1/keys/xyz?reader=e&role=edge")]
-    public async Task Any_WithABrokenQuery_IsRefused(string path)
+    public async Task Request_WithAnInvalidQuery_Returns400(string path)
     {
         await using var server = await FeedOf.StartAsync(new MemoryFeed());
 
@@ -145,7 +145,7 @@ public sealed class FeedEndpointsTests
         Assert.Equal(HttpStatusCode.BadRequest, answer.StatusCode);
     }
 
-    /// <summary>A management whose feed is in memory, and its reader.</summary>
+    /// <summary>A management server with an in-memory feed, and a factory for its feed client.</summary>
     private sealed class FeedOf(ManagementServer server) : IAsyncDisposable
     {
         public ManagementServer Server => server;

@@ -5,7 +5,7 @@ using Millrace.Management.Tenants;
 
 namespace Millrace.Management.Tests.Feed;
 
-/// <summary>A database whose backup is played back as docs/operations.md says, and a reader from before.</summary>
+/// <summary>Tests a feed reader whose position predates the restore of a database backup.</summary>
 public sealed class RestoredBackupTests : IDisposable
 {
     private const string Plan = "free";
@@ -24,7 +24,7 @@ public sealed class RestoredBackupTests : IDisposable
     [InlineData(0)]
     [InlineData(3)]
     [InlineData(9)]
-    public async Task Changes_AfterTheBackupWasPlayedBack_SendAReaderToTheSnapshot(int changesSince)
+    public async Task Changes_AfterAnOlderBackupIsRestored_RequireASnapshot(int changesSince)
     {
         FeedPosition before;
         string tenant;
@@ -32,7 +32,7 @@ public sealed class RestoredBackupTests : IDisposable
         {
             tenant = await BeginAsync(app);
             SaveBackup();
-            // Three changes that the backup lacks.
+            // Make three changes that are not in the backup.
             for (var number = 0; number < 3; number++) await KeyAsync(app, tenant);
             before = await PositionAsync(app);
         }
@@ -47,12 +47,12 @@ public sealed class RestoredBackupTests : IDisposable
         Assert.Equal("", told.Reason);
         Assert.True(told.Value!.NeedsSnapshot);
         Assert.Empty(told.Value.Entries);
-        // Of the first release, whose edges refuse a page that reaches beyond its head.
+        // Edges of the first release send no history ID and reject a page that extends beyond the head revision.
         Assert.True(first.Reaches <= first.Head);
     }
 
     [Fact]
-    public async Task Changes_AfterABackupThatLacksNothing_GoOn()
+    public async Task Changes_AfterAnUpToDateBackupIsRestored_ContinueWithoutASnapshot()
     {
         FeedPosition before;
         string tenant;
@@ -87,7 +87,7 @@ public sealed class RestoredBackupTests : IDisposable
         return new FeedPosition(page.Reaches, page.History);
     }
 
-    // What the shell's .backup does.
+    // Equivalent to the .backup command of the sqlite3 shell.
     private void SaveBackup()
     {
         using var from = new SqliteConnection($"Data Source={Live};Pooling=False");

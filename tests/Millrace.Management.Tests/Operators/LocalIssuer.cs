@@ -9,7 +9,9 @@ using Microsoft.IdentityModel.Tokens;
 
 namespace Millrace.Management.Tests.Operators;
 
-/// <summary>An issuer of OpenID Connect on loopback: discovery, keys, and tokens of any content.</summary>
+/// <summary>
+/// An OpenID Connect issuer on loopback. Serves discovery and signing keys, and issues tokens with arbitrary claims.
+/// </summary>
 internal sealed class LocalIssuer : IAsyncDisposable
 {
     public const string Audience = "millrace-management";
@@ -25,7 +27,7 @@ internal sealed class LocalIssuer : IAsyncDisposable
 
     public string Address => _app.Urls.Single();
 
-    /// <summary>How often its keys were fetched.</summary>
+    /// <summary>Number of times the signing keys were fetched.</summary>
     public int Asked => Volatile.Read(ref _asked);
 
     public static async Task<LocalIssuer> StartAsync()
@@ -40,10 +42,10 @@ internal sealed class LocalIssuer : IAsyncDisposable
         return issuer;
     }
 
-    /// <summary>Signs with another key from now on.</summary>
+    /// <summary>Switches to a new signing key.</summary>
     public void Rotate(string keyId) => (_key, _keyId) = (RSA.Create(2048), keyId);
 
-    /// <summary>A token that is right but for what the test changes.</summary>
+    /// <summary>Creates a token. The defaults produce a valid operator token.</summary>
     public string Token(
         object? roles = null, string? audience = null, string? issuer = null, DateTime? expires = null,
         SigningCredentials? credentials = null, string rolesClaim = "roles", string subject = "anna",
@@ -70,7 +72,7 @@ internal sealed class LocalIssuer : IAsyncDisposable
     public static SigningCredentials Credentials(RSA key, string keyId) =>
         new(new RsaSecurityKey(key) { KeyId = keyId }, SecurityAlgorithms.RsaSha256);
 
-    /// <summary>The public key as a secret of HMAC: an old trick.</summary>
+    /// <summary>Returns the public key as an HMAC secret, as used in the algorithm confusion attack.</summary>
     public SigningCredentials PublicKeyAsSecret() => new(
         new SymmetricSecurityKey(_key.ExportSubjectPublicKeyInfo()) { KeyId = _keyId }, SecurityAlgorithms.HmacSha256);
 

@@ -5,7 +5,9 @@ using Millrace.Management.Operators;
 
 namespace Millrace.Management.Tests.Operators;
 
-/// <summary>Whose tokens for operators are accepted: the issuer's, for this audience, while it holds.</summary>
+/// <summary>
+/// Verifies that only unexpired operator tokens from the configured issuer and audience are accepted.
+/// </summary>
 public sealed class OidcTokenValidatorTests : IAsyncLifetime
 {
     private static readonly string[] Several = ["millrace-viewer", "millrace-owner", "x"];
@@ -20,7 +22,7 @@ public sealed class OidcTokenValidatorTests : IAsyncLifetime
     [InlineData("millrace-viewer", OperatorRole.Viewer)]
     [InlineData("millrace-operator", OperatorRole.Operator)]
     [InlineData("millrace-owner", OperatorRole.Owner)]
-    public async Task Find_WhenTheClaimIsOneText_IsThatRole(string role, OperatorRole expected)
+    public async Task Find_WhenTheClaimIsAString_ReturnsThatRole(string role, OperatorRole expected)
     {
         using var operators = Operators();
 
@@ -30,7 +32,7 @@ public sealed class OidcTokenValidatorTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Find_WhenTheClaimListsSeveral_IsTheHighest()
+    public async Task Find_WhenTheClaimListsSeveralRoles_ReturnsTheHighest()
     {
         using var operators = Operators();
 
@@ -40,7 +42,7 @@ public sealed class OidcTokenValidatorTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Find_WhenTheClaimIsWithinAnother_FollowsThePath()
+    public async Task Find_WhenTheClaimIsNested_FollowsThePath()
     {
         using var operators = Operators(options => options with { RolesClaim = "realm_access.roles" });
 
@@ -54,7 +56,7 @@ public sealed class OidcTokenValidatorTests : IAsyncLifetime
     [InlineData("https://shop.example.com/roles", "https://shop.example.com/roles")]
     [InlineData("https://shop.example.com/app.roles", "https://shop.example.com/app")]
     [InlineData("cognito:groups", "cognito:groups")]
-    public async Task Find_WhenTheClaimsNameHasDots_IsThatRole(string setting, string claim)
+    public async Task Find_WhenTheClaimNameContainsDots_ReturnsTheRole(string setting, string claim)
     {
         using var operators = Operators(options => options with { RolesClaim = setting });
         object roles = setting == claim ? Several[..1] : new Dictionary<string, object> { ["roles"] = Several[..1] };
@@ -67,7 +69,7 @@ public sealed class OidcTokenValidatorTests : IAsyncLifetime
     [Theory]
     [InlineData(LocalIssuer.Audience, true)]
     [InlineData("another", false)]
-    public async Task Find_WhenTheTokenHasAClientAndNoAudience_IsSomebodyOfOurClient(string client, bool isKnown)
+    public async Task Find_WithoutAnAudience_MatchesTheClientId(string client, bool isKnown)
     {
         using var operators = Operators();
 
@@ -75,7 +77,7 @@ public sealed class OidcTokenValidatorTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Find_WhenNoRoleIsOurs_IsNobody()
+    public async Task Find_WithoutAKnownRole_ReturnsNull()
     {
         using var operators = Operators();
 
@@ -85,7 +87,7 @@ public sealed class OidcTokenValidatorTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Find_WhenTheTokenIsForOthers_IsNobody()
+    public async Task Find_WhenAudienceIssuerOrLifetimeIsInvalid_ReturnsNull()
     {
         using var operators = Operators();
 
@@ -96,7 +98,7 @@ public sealed class OidcTokenValidatorTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Find_WhenTheSignatureIsNotTheIssuers_IsNobody()
+    public async Task Find_WithAnInvalidSignature_ReturnsNull()
     {
         using var operators = Operators();
         using var strange = RSA.Create(2048);
@@ -118,14 +120,16 @@ public sealed class OidcTokenValidatorTests : IAsyncLifetime
         var start = TimeProvider.System.GetTimestamp();
         while (await operators.FindAsync(_issuer.Token()) is null)
         {
-            Assert.True(TimeProvider.System.GetElapsedTime(start) < TimeSpan.FromSeconds(30), "never fetched");
+            Assert.True(
+                TimeProvider.System.GetElapsedTime(start) < TimeSpan.FromSeconds(30),
+                "The new signing key was never fetched.");
             await Task.Delay(
                 TimeSpan.FromMilliseconds(100), TimeProvider.System, TestContext.Current.CancellationToken);
         }
     }
 
     [Fact]
-    public async Task Find_WhenStrangersSendManyTokens_AsksTheIssuerRarely()
+    public async Task Find_WithManyUnknownKeyIds_LimitsRequestsToTheIssuer()
     {
         using var operators = Operators();
         using var strange = RSA.Create(2048);
@@ -137,7 +141,7 @@ public sealed class OidcTokenValidatorTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Find_WhenTheIssuerIsAway_IsNobody()
+    public async Task Find_WhenTheIssuerIsUnreachable_ReturnsNull()
     {
         var token = _issuer.Token();
         using var operators = Operators();
@@ -147,7 +151,7 @@ public sealed class OidcTokenValidatorTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Find_WithoutAnIssuer_IsNobody()
+    public async Task Find_WithoutAConfiguredIssuer_ReturnsNull()
     {
         using var operators = Operators(_ => new OidcOptions());
 

@@ -1,6 +1,6 @@
 namespace Millrace.Management.Tests.Postgres;
 
-/// <summary>The contract, in PostgreSQL behind a PgBouncer that lends its sessions to transactions.</summary>
+/// <summary>Runs the management contract on PostgreSQL behind PgBouncer in transaction pooling mode.</summary>
 [Collection(nameof(PostgresTests))]
 [Trait("Length", "long")]
 public sealed class PooledManagementTests(SharedPostgres postgres) : ManagementContract

@@ -3,7 +3,9 @@ using Npgsql;
 
 namespace Millrace.Management.Tests.Postgres;
 
-/// <summary>What a PgBouncer would break first; the whole contract runs through one too, in the long run.</summary>
+/// <summary>
+/// A quick check of the behavior that PgBouncer is most likely to break. The long test run covers the full contract.
+/// </summary>
 [Collection(nameof(PostgresTests))]
 public sealed class PoolerTests(SharedPostgres postgres) : IDisposable
 {
@@ -14,7 +16,7 @@ public sealed class PoolerTests(SharedPostgres postgres) : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public async Task Start_OfManyReplicasAtOnce_LeavesNoLockWithThePooler()
+    public async Task Start_WithConcurrentReplicas_LeavesNoAdvisoryLock()
     {
         var store = TestApp.Postgres(_folder, await postgres.NewPooledDatabaseAsync());
 

@@ -9,7 +9,7 @@ public sealed class PostgresDurabilityCheckTests(SharedPostgres postgres)
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Ask_OfADatabaseThatMayForgetWhatItAcknowledged_HasTheStatementThatMendsIt()
+    public async Task Run_WhenSynchronousCommitIsOff_ReturnsTheStatementThatFixesIt()
     {
         var database = await postgres.NewPooledDatabaseAsync();
         var name = new NpgsqlConnectionStringBuilder(database).Database;
@@ -19,7 +19,7 @@ public sealed class PostgresDurabilityCheckTests(SharedPostgres postgres)
         Assert.StartsWith("PostgreSQL 1", server, StringComparison.Ordinal);
         await RunAsync(Assert.Single(advice).Split(": ")[1]);
 
-        // The pooler's session is from before it.
+        // Connect directly, because the pooled session still has the old setting.
         Assert.Empty((await PostgresDurabilityCheck.RunAsync(await DirectAsync(name!), null, Token)).Advice);
     }
 
@@ -31,7 +31,7 @@ public sealed class PostgresDurabilityCheckTests(SharedPostgres postgres)
         await using var connection = new NpgsqlConnection(await DirectAsync("postgres") + ";Pooling=false");
         await connection.OpenAsync(Token);
         await using var command = connection.CreateCommand();
-#pragma warning disable CA2100 // the statement is a constant of this file
+#pragma warning disable CA2100 // The statement does not contain user input.
         command.CommandText = statement;
 #pragma warning restore CA2100
         await command.ExecuteNonQueryAsync(Token);

@@ -9,7 +9,7 @@ using Millrace.Management.Tenants;
 
 namespace Millrace.Management.Tests.Postgres;
 
-/// <summary>What happens when the server dies, at each step of a change.</summary>
+/// <summary>Tests PostgreSQL crashes at each step of a change.</summary>
 [Collection(nameof(PostgresTests))]
 public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
 {
@@ -38,7 +38,7 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
     [InlineData("UPDATE counter")]
     [InlineData("INSERT INTO audit")]
     [InlineData("COMMIT")]
-    public async Task Change_WhenTheServerDiesInIt_IsWholeOrNotThere(string step)
+    public async Task Change_WhenTheServerCrashesMidTransaction_IsAtomic(string step)
     {
         var killer = new Killer(_server, step);
         await using var app = await TestApp.OpenAsync(_settings, time: null, killer, killer.AtCommit);
@@ -59,7 +59,7 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Start_WhileTheServerIsAway_WaitsForIt()
+    public async Task Start_WhileTheServerIsDown_WaitsForIt()
     {
         await _server.KillAsync();
         var opening = TestApp.OpenAsync(_settings);
@@ -73,18 +73,18 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Start_WhenTheServerStaysAway_SaysWhatToDo()
+    public async Task Start_WhenTheServerStaysDown_NamesTheSettingToCheck()
     {
         await _server.KillAsync();
         _settings["Management:Store:StartTimeout"] = "00:00:01";
 
         var failure = await Assert.ThrowsAsync<ManagementStoreException>(() => TestApp.OpenAsync(_settings));
 
-        Assert.Contains("see that PostgreSQL answers", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("Management:Store:Postgres is reachable", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Changes_WhileTheServerIsKilledAgainAndAgain_LoseNoneThatWasAnswered()
+    public async Task Changes_WhileTheServerIsKilledRepeatedly_SurviveIfAcknowledged()
     {
         await using var one = await TestApp.OpenAsync(_settings);
         await using var two = await TestApp.OpenAsync(_settings);
@@ -95,9 +95,10 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
         for (var kill = 0; kill < 3; kill++)
         {
             var head = await UntilAsync(() => one.Feed.GetDigestAsync(Edge, Token).AsTask());
-            // Not before it works again: a kill of one that recovers shows less.
+            // Wait until changes succeed again, because killing a server that is still recovering tests less.
             await Deadline.UntilAsync(
-                async () => (await one.Feed.GetDigestAsync(Edge, Token)).Revision > head.Revision + 5, "changes go on");
+                async () => (await one.Feed.GetDigestAsync(Edge, Token)).Revision > head.Revision + 5,
+                "changes resume");
             await _server.KillAsync();
             await _server.StartAsync(Token);
         }
@@ -110,11 +111,11 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
         var stored = await AssertAgreesAsync(one, tenants: null);
         Assert.True(stored >= answered.Count);
         TestContext.Current.TestOutputHelper!.WriteLine(
-            $"{answered.Count} answered, {stored} stored, 3 kills");
+            $"{answered.Count} acknowledged, {stored} stored, 3 kills");
     }
 
     [Fact]
-    public async Task Feed_WhenTheServerIsAway_SaysSoAndGoesOnAfterwards()
+    public async Task Feed_WhileTheServerIsDown_ThrowsAndThenRecovers()
     {
         await using var app = await TestApp.OpenAsync(_settings);
         await app.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Token);
@@ -131,7 +132,7 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Change_OfAReplica_IsSeenByAnothersReaders()
+    public async Task Change_OnOneReplica_IsSeenByReadersOfAnother()
     {
         await using var one = await TestApp.OpenAsync(_settings);
         await using var two = await TestApp.OpenAsync(_settings);
@@ -146,11 +147,11 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Change_WhenAReplicaHangsInTheMiddleOfItsOwn_GoesOn()
+    public async Task Change_WhenAnotherReplicaHangsMidTransaction_EventuallySucceeds()
     {
         await using var app = await TestApp.OpenAsync(_settings);
         await app.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Token);
-        // As a replica does that was stopped while it had the counter.
+        // Simulate a replica that was paused while holding the lock on the revision counter.
         await using var hung = app.Proxy.Open();
         await hung.Database.BeginTransactionAsync(Token);
         await hung.Database.ExecuteSqlAsync($"UPDATE counter SET \"Revision\" = \"Revision\" + 1", Token);
@@ -180,7 +181,7 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
         return answered;
     }
 
-    // Rows, digest, revision and audit: each tenant has its entry, each entry its tenant.
+    // Checks that the snapshot matches the digest, and that tenant rows and audit entries correspond one to one.
     private static async Task<int> AssertAgreesAsync(TestApp app, int? tenants)
     {
         var table = new IdentityTable();
@@ -211,7 +212,7 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
         }
     }
 
-    /// <summary>Kills the server when a change comes to a step.</summary>
+    /// <summary>Kills the server when a change reaches the given SQL statement.</summary>
     private sealed class Killer(PostgresServer server, string step) : DbCommandInterceptor
     {
         private int _isArmed;

@@ -1,6 +1,6 @@
 namespace Millrace.Management.Tests.Postgres;
 
-/// <summary>The contract, in PostgreSQL.</summary>
+/// <summary>Runs the management contract on PostgreSQL.</summary>
 [Collection(nameof(PostgresTests))]
 public sealed class PostgresManagementTests(SharedPostgres postgres) : ManagementContract
 {

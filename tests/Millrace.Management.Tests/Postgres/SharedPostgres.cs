@@ -7,8 +7,7 @@ using Npgsql;
 namespace Millrace.Management.Tests.Postgres;
 
 /// <summary>
-/// The server that all tests of this assembly share, started by the first that asks; each test has a database of its
-/// own.
+/// A PostgreSQL server shared by all tests in this assembly and started on first use. Each test gets its own database.
 /// </summary>
 public sealed class SharedPostgres : IAsyncDisposable
 {
@@ -17,16 +16,18 @@ public sealed class SharedPostgres : IAsyncDisposable
     private Task<PostgresServer>? _server;
     private Task<PostgresPooler>? _pooler;
 
-    /// <summary>The server, running: tests that harm it repair it.</summary>
+    /// <summary>Returns the running server. Tests that kill the server must restart it.</summary>
     public Task<PostgresServer> ServerAsync()
     {
         lock (_lock) return _server ??= PostgresServer.StartAsync(_folder, CancellationToken.None);
     }
 
-    /// <summary>What connects to a new and empty database.</summary>
+    /// <summary>Creates an empty database and returns its connection string.</summary>
     public async Task<string> NewDatabaseAsync() => (await ServerAsync()).ConnectionString(await MakeDatabaseAsync());
 
-    /// <summary>The same through a PgBouncer, which all tests share too.</summary>
+    /// <summary>
+    /// Creates an empty database and returns a connection string that goes through the shared PgBouncer.
+    /// </summary>
     public async Task<string> NewPooledDatabaseAsync()
     {
         var name = await MakeDatabaseAsync();
@@ -44,7 +45,7 @@ public sealed class SharedPostgres : IAsyncDisposable
         await using var connection = new NpgsqlConnection(server.ConnectionString("postgres") + ";Pooling=false");
         await connection.OpenAsync();
         await using var command = connection.CreateCommand();
-#pragma warning disable CA2100 // the name is of hexadecimal digits
+#pragma warning disable CA2100 // The name contains only hexadecimal digits.
         command.CommandText = $"CREATE DATABASE {name}";
 #pragma warning restore CA2100
         await command.ExecuteNonQueryAsync();
@@ -58,7 +59,7 @@ public sealed class SharedPostgres : IAsyncDisposable
         Directory.Delete(_folder, recursive: true);
     }
 
-    // The server's account must get there.
+    // The account that runs the server must be able to enter this directory.
     private static string MakeFolder()
     {
         var folder = Directory.CreateTempSubdirectory("millrace-postgres-").FullName;
@@ -71,6 +72,6 @@ public sealed class SharedPostgres : IAsyncDisposable
     }
 }
 
-/// <summary>Tests that share the server run one after the other: some of them kill it.</summary>
+/// <summary>Runs the tests that share the server sequentially, because some of them kill it.</summary>
 [CollectionDefinition(nameof(PostgresTests))]
 public sealed class PostgresTests;

@@ -6,7 +6,7 @@ using Millrace.Management.Routes;
 
 namespace Millrace.Management.Tests.Routes;
 
-/// <summary>What an address does not know is refused at every one of them, and a wrong method too.</summary>
+/// <summary>Verifies that endpoints reject unknown parameters, unknown fields and unsupported methods.</summary>
 public sealed partial class StrictRequestTests : IAsyncLifetime
 {
     private ManagementServer _server = null!;
@@ -16,7 +16,7 @@ public sealed partial class StrictRequestTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _server.DisposeAsync();
 
     [Fact]
-    public void Addresses_ThatPassOverAnUnknownParameter_AreTheseAlone()
+    public void Endpoints_OnlyDocsFeedAndHealthIgnoreUnknownParameters()
     {
         var lenient = Endpoints().Where(each => !each.Metadata.GetRequiredMetadata<QueryNames>().IsStrict)
             .Select(each => "/" + each.RoutePattern.RawText!.Trim('/').Split('/')[0]).Distinct().Order();
@@ -25,7 +25,7 @@ public sealed partial class StrictRequestTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Addresses_WithAParameterThatIsNone_RefuseIt()
+    public async Task Endpoints_WithAnUnknownParameter_Return400()
     {
         var (_, key, _) = await _server.TenantAsync("a");
 
@@ -45,7 +45,7 @@ public sealed partial class StrictRequestTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Addresses_CalledByAnotherMethodWithoutAToken_TellWhichTheyTake()
+    public async Task Endpoints_WithAnUnsupportedMethodAndNoToken_ListAllowedMethods()
     {
         foreach (var endpoint in Endpoints().Where(each => Verbs(each).Count > 0))
         {
@@ -58,7 +58,7 @@ public sealed partial class StrictRequestTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Rotate_WithAMistypedOverlap_IsRefusedWithTheNameAndRotatesNothing()
+    public async Task Rotate_WithAMistypedOverlap_SuggestsTheNameAndRotatesNothing()
     {
         var (tenant, _, id) = await _server.TenantAsync("a");
         var path = $"/admin/v1/tenants/{tenant}/keys";
@@ -71,7 +71,7 @@ public sealed partial class StrictRequestTests : IAsyncLifetime
 
         Assert.Equal((400, 400, 400), (mistyped.Status, twice.Status, inBody.Status));
         Assert.Contains("Did you mean 'overlapSeconds'?", mistyped.Field("detail"), StringComparison.Ordinal);
-        Assert.Contains("The query takes overlapSeconds.", inBody.Field("detail"), StringComparison.Ordinal);
+        Assert.Contains("query parameters instead: overlapSeconds.", inBody.Field("detail"), StringComparison.Ordinal);
         Assert.Single((await _server.TellAsync(HttpMethod.Get, path)).Json!["items"]!.AsArray());
         var empty = await _server.TellAsync(HttpMethod.Post, $"{path}/{id}:rotate?OverlapSeconds=0", json: "{}");
         Assert.Equal(201, empty.Status);
@@ -80,7 +80,7 @@ public sealed partial class StrictRequestTests : IAsyncLifetime
     [Theory]
     [InlineData("null")]
     [InlineData(" \r\n")]
-    public async Task Suspend_WithABodyThatSaysNothing_IsDone(string body)
+    public async Task Suspend_WithANullOrBlankBody_Succeeds(string body)
     {
         var (tenant, _, _) = await _server.TenantAsync("a");
 
@@ -92,7 +92,7 @@ public sealed partial class StrictRequestTests : IAsyncLifetime
     [Theory]
     [InlineData("""{"name":"ci","scopes":["convert"],"expires":null}""", "expires", "expiresAt")]
     [InlineData("""{"name":"ci","scopes":["convert"],"Scopes":[]}""", "Scopes", "scopes")]
-    public async Task Create_WithAFieldThatIsNone_IsRefusedWithTheOneThatWasMeant(
+    public async Task Create_WithAnUnknownField_SuggestsTheNearestName(
         string body, string field, string meant)
     {
         var (_, key, _) = await _server.TenantAsync("a");
@@ -104,7 +104,7 @@ public sealed partial class StrictRequestTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Put_WithAFieldThatIsNoneWithinAnother_NamesTheOneBesideIt()
+    public async Task Put_WithAnUnknownNestedField_SuggestsTheNearestSibling()
     {
         var (tenant, _, _) = await _server.TenantAsync("a");
 
@@ -120,7 +120,7 @@ public sealed partial class StrictRequestTests : IAsyncLifetime
     [InlineData("/signing-pairs")]
     [InlineData("/endpoints")]
     [InlineData("/keys")]
-    public async Task Lists_AskedForAPage_GoOnAfterIt(string list)
+    public async Task List_WithACursor_ContinuesAfterThePreviousPage(string list)
     {
         var (_, key, _) = await _server.TenantAsync("a");
         var path = "/v1/account" + list;

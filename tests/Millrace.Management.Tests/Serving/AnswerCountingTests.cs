@@ -4,11 +4,11 @@ using Millrace.Management.Store;
 
 namespace Millrace.Management.Tests.Serving;
 
-/// <summary>What management tells at <c>/v1/service</c> of how it answered.</summary>
+/// <summary>Tests the response counts that management reports at <c>/v1/service</c>.</summary>
 public sealed class AnswerCountingTests
 {
     [Fact]
-    public async Task Service_AfterAnswers_TellsThemButNotItsOwn()
+    public async Task Service_CountsApiResponsesButNotItsOwn()
     {
         await using var server = await ManagementServer.StartAsync();
 
@@ -22,7 +22,7 @@ public sealed class AnswerCountingTests
     }
 
     [Fact]
-    public async Task Service_WhileTheDatabaseIsBroken_CountsWhatItCannotAnswer()
+    public async Task Service_WhileTheDatabaseIsBroken_CountsFailedResponses()
     {
         await using var server = await ManagementServer.StartAsync();
         await using (var db = server.App.Services.GetRequiredService<DatabaseConnector>().Open())

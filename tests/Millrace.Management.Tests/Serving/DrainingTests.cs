@@ -5,13 +5,13 @@ namespace Millrace.Management.Tests.Serving;
 public sealed class DrainingTests
 {
     [Fact]
-    public async Task Stop_BeforeTheDelayIsOver_OnlyReadinessSaysNo()
+    public async Task Stop_DuringTheDrainDelay_FailsOnlyTheReadinessCheck()
     {
         await using var server = await ManagementServer.StartAsync();
         var cancel = TestContext.Current.CancellationToken;
         var before = await server.Client.GetAsync("/health/ready", cancel);
 
-        // The signal alone: what waits for it in the executable, and stops the listener, does not run here.
+        // This only raises the stop signal. The executable's code that then stops the listener does not run here.
         server.App.Lifetime.StopApplication();
         var ready = await server.Client.GetAsync("/health/ready", cancel);
         var live = await server.Client.GetAsync("/health/live", cancel);

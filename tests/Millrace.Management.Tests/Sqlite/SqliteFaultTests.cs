@@ -7,7 +7,7 @@ using Millrace.Management.Tenants;
 
 namespace Millrace.Management.Tests.Sqlite;
 
-/// <summary>What a disk does to the embedded database.</summary>
+/// <summary>Tests how the embedded database handles disk faults.</summary>
 public sealed class SqliteFaultTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("millrace-management-").FullName;
@@ -19,7 +19,7 @@ public sealed class SqliteFaultTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public async Task Open_WhenTheFolderCannotBe_SaysWhich()
+    public async Task Open_WhenTheDirectoryCannotBeCreated_NamesIt()
     {
         var file = Path.Combine(_folder, "file");
         await File.WriteAllTextAsync(file, "", Token);
@@ -33,7 +33,7 @@ public sealed class SqliteFaultTests : IDisposable
     }
 
     [Fact]
-    public async Task Open_WhenTheFileIsNoDatabase_SaysSo()
+    public async Task Open_WhenTheFileIsNotADatabase_ReportsCorruption()
     {
         var settings = TestApp.Sqlite(_folder);
         await File.WriteAllTextAsync(
@@ -41,11 +41,11 @@ public sealed class SqliteFaultTests : IDisposable
 
         var refused = await Assert.ThrowsAsync<ManagementStoreException>(() => TestApp.OpenAsync(settings));
 
-        Assert.Contains("damaged", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("is corrupt", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Open_AfterADeathWhileMigrating_DoesNotWaitForTheDead()
+    public async Task Open_AfterACrashDuringMigration_IgnoresTheStaleLock()
     {
         await using (var app = await TestApp.OpenAsync(TestApp.Sqlite(_folder)))
         await using (var db = app.Proxy.Open())
@@ -69,7 +69,7 @@ public sealed class SqliteFaultTests : IDisposable
     }
 
     [Fact]
-    public async Task Change_WhenTheDiskIsFull_IsRefusedWholeAndWorksAgainWithRoom()
+    public async Task Change_WhenTheDiskIsFull_FailsAtomicallyAndSucceedsOnceSpaceIsFree()
     {
         var disk = new SmallDisk();
         await using var app = await TestApp.OpenAsync(TestApp.Sqlite(_folder), time: null, disk);
@@ -84,7 +84,7 @@ public sealed class SqliteFaultTests : IDisposable
         var after = await app.Feed.GetDigestAsync(Edge, Token);
         var again = await app.Tenants.CreateAsync(TestApp.Actor, many, Token);
 
-        Assert.Contains("make room", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("Free up space", refused.Message, StringComparison.Ordinal);
         Assert.False(refused.MayHaveHappened);
         Assert.Equal(before, after);
         Assert.Null(again.Error);
@@ -92,7 +92,7 @@ public sealed class SqliteFaultTests : IDisposable
     }
 
     [Fact]
-    public async Task Seal_ThatIsAnothers_IsToldByName()
+    public async Task Open_WithAMalformedSealFile_NamesTheSetting()
     {
         var settings = TestApp.Sqlite(_folder);
         await File.WriteAllTextAsync(settings["Management:Store:SealFile"]!, "not hexadecimal", Token);
@@ -122,7 +122,7 @@ public sealed class SqliteFaultTests : IDisposable
         Assert.Equal((2, "wal"), (synchronous, journal));
     }
 
-    /// <summary>Lets the file grow by no page while it is full.</summary>
+    /// <summary>Simulates a full disk by preventing the database file from growing.</summary>
     private sealed class SmallDisk : DbCommandInterceptor
     {
         private const long Plenty = 1_000_000;
@@ -145,14 +145,14 @@ public sealed class SqliteFaultTests : IDisposable
             return ValueTask.FromResult(result);
         }
 
-        // SQLite holds it against what the file has already.
+        // SQLite raises a lower page limit to the current file size, so a limit of 1 only prevents growth.
         private void Limit(DbCommand command)
         {
             using var limit = command.Connection!.CreateCommand();
             limit.Transaction = command.Transaction;
-#pragma warning disable CA2100 // constant text and a number
+#pragma warning disable CA2100 // The statement consists of constant text and a number.
             limit.CommandText = FormattableString.Invariant($"PRAGMA max_page_count = {(IsFull ? 1 : Plenty)}");
-#pragma warning restore CA2100 // as before it
+#pragma warning restore CA2100
             limit.ExecuteNonQuery();
         }
     }

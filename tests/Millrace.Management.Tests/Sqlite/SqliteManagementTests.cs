@@ -1,9 +1,9 @@
 namespace Millrace.Management.Tests.Sqlite;
 
-/// <summary>The contract, in a file.</summary>
+/// <summary>Runs the management contract on SQLite.</summary>
 public sealed class SqliteManagementTests : ManagementContract
 {
-    // One machine has fewer than a region.
+    // A single server has fewer tenants than a region.
     protected override int Many => 20_000;
 
     protected override Task<Dictionary<string, string?>> NewStoreAsync(string folder) =>

@@ -12,7 +12,7 @@ public sealed class ChangeLogTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public async Task Run_OfAChangeThatIsNotWrittenDown_ThrowsAndSavesNothing()
+    public async Task Run_WithAnUnauditedChange_ThrowsAndSavesNothing()
     {
         await using var app = await TestApp.OpenAsync(TestApp.Sqlite(_folder));
         var changes = new ChangeLog(app.Proxy, new ChangeSignal(), TimeProvider.System);
@@ -24,7 +24,7 @@ public sealed class ChangeLogTests : IDisposable
     }
 
     [Fact]
-    public async Task Run_OfWhatChangesNothing_IsDoneWithoutARevision()
+    public async Task Run_WithoutChanges_DoesNotIncrementTheRevision()
     {
         await using var app = await TestApp.OpenAsync(TestApp.Sqlite(_folder));
         var changes = new ChangeLog(app.Proxy, new ChangeSignal(), TimeProvider.System);

@@ -10,7 +10,7 @@ public sealed class SealingTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public void Make_ByManyAtOnce_GivesAllTheSameKey()
+    public void Create_Concurrently_GivesEveryInstanceTheSameKey()
     {
         for (var round = 0; round < 50; round++)
         {
@@ -34,7 +34,7 @@ public sealed class SealingTests : IDisposable
     }
 
     [Fact]
-    public void Make_WhereItCannotBeMade_SaysSo() =>
+    public void Create_WhenTheKeyFileCannotBeCreated_Throws() =>
         Assert.ThrowsAny<IOException>(() => Of(Path.Combine(_folder, "no", "folder", "x.seal")));
 
     private static SecretEncryptor Of(string path) => new(Options.Create(new StoreOptions { SealFile = path }));

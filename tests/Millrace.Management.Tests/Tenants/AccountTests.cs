@@ -4,7 +4,7 @@ using Millrace.Core.Identity;
 
 namespace Millrace.Management.Tests.Tenants;
 
-/// <summary>What a tenant does with its own key, and what it can do to another: nothing.</summary>
+/// <summary>Tests the tenant self-service API, including isolation between tenants.</summary>
 public sealed class AccountTests : IAsyncLifetime
 {
     private ManagementServer _server = null!;
@@ -14,7 +14,7 @@ public sealed class AccountTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _server.DisposeAsync();
 
     [Fact]
-    public async Task Account_IsTheCallersOwn()
+    public async Task GetAccount_ReturnsTheCallersTenant()
     {
         var own = await _server.TenantAsync("a");
 
@@ -25,7 +25,7 @@ public sealed class AccountTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Key_MadeRotatedAndRevoked_CountsAtOnce()
+    public async Task Key_WhenCreatedRotatedOrRevoked_TakesEffectImmediately()
     {
         var own = await _server.TenantAsync("a");
 
@@ -46,7 +46,7 @@ public sealed class AccountTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Key_ThatWouldOpenMoreThanTheCallers_IsRefused()
+    public async Task Key_WithMoreScopesThanTheCaller_IsRejected()
     {
         var own = await _server.TenantAsync("a", KeyScopes.Account | KeyScopes.Convert);
         var wide = await _server.KeyAsync(own.Tenant, KeyScopes.All);
@@ -60,22 +60,22 @@ public sealed class AccountTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Things_OfAnotherTenant_AreNotThere()
+    public async Task Resources_OfAnotherTenant_AreInaccessible()
     {
         var own = await _server.TenantAsync("a");
         var other = await _server.TenantAsync("b");
         var pair = await _server.TellAsync(HttpMethod.Post, "/v1/account/signing-pairs", own.Key);
         await PutEndpointAsync(own.Key);
 
-        Assert.Equal(404, (await TellAsync(HttpMethod.Delete, "/keys/" + own.KeyId)).Status);
-        Assert.Equal(404, (await TellAsync(HttpMethod.Post, $"/keys/{own.KeyId}:rotate")).Status);
-        Assert.Equal(404, (await TellAsync(HttpMethod.Post, "/endpoints/main:rotate")).Status);
-        // What is not there is taken away already; it is the caller's own that is meant.
-        Assert.Equal(204, (await TellAsync(HttpMethod.Delete, "/endpoints/main")).Status);
-        Assert.Equal(204, (await TellAsync(HttpMethod.Delete, "/signing-pairs/" + pair.Field("id"))).Status);
+        Assert.Equal(404, (await SendAsOtherAsync(HttpMethod.Delete, "/keys/" + own.KeyId)).Status);
+        Assert.Equal(404, (await SendAsOtherAsync(HttpMethod.Post, $"/keys/{own.KeyId}:rotate")).Status);
+        Assert.Equal(404, (await SendAsOtherAsync(HttpMethod.Post, "/endpoints/main:rotate")).Status);
+        // Deletion is idempotent and applies only to the caller's own resources, so these requests have no effect.
+        Assert.Equal(204, (await SendAsOtherAsync(HttpMethod.Delete, "/endpoints/main")).Status);
+        Assert.Equal(204, (await SendAsOtherAsync(HttpMethod.Delete, "/signing-pairs/" + pair.Field("id"))).Status);
         foreach (var list in new[] { "", "/keys", "/signing-pairs", "/endpoints", "/sources", "/presets" })
         {
-            var told = await TellAsync(HttpMethod.Get, list);
+            var told = await SendAsOtherAsync(HttpMethod.Get, list);
             foreach (var secret in new[] { own.Tenant, own.KeyId, pair.Field("id"), "example.org" })
                 Assert.DoesNotContain(secret, told.Text, StringComparison.Ordinal);
         }
@@ -83,12 +83,12 @@ public sealed class AccountTests : IAsyncLifetime
         Assert.Single(await ItemsAsync("/endpoints", own.Key));
         Assert.Equal(200, (await _server.TellAsync(HttpMethod.Get, "/v1/account", own.Key)).Status);
 
-        Task<Told> TellAsync(HttpMethod method, string path) =>
+        Task<Told> SendAsOtherAsync(HttpMethod method, string path) =>
             _server.TellAsync(method, "/v1/account" + path, other.Key);
     }
 
     [Fact]
-    public async Task Secrets_AreToldOnceAndStandNowhere()
+    public async Task Secrets_AreReturnedOnceAndNeverListed()
     {
         var own = await _server.TenantAsync("a");
         var pair = await _server.TellAsync(HttpMethod.Post, "/v1/account/signing-pairs", own.Key);
@@ -114,7 +114,7 @@ public sealed class AccountTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Endpoint_WhoseSecretRotates_IsToldToSendersWithTheNewAndTheOld()
+    public async Task Endpoint_AfterSecretRotation_PublishesTheNewAndPreviousSecrets()
     {
         var own = await _server.TenantAsync("a");
         var secrets = new List<string> { (await PutEndpointAsync(own.Key)).Field("secret") };
@@ -132,7 +132,7 @@ public sealed class AccountTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Sources_PutWithAnOldTag_AreRefused()
+    public async Task PutSources_WithAStaleETag_IsRejected()
     {
         var own = await _server.TenantAsync("a");
         var before = await _server.TellAsync(HttpMethod.Get, "/v1/account/sources", own.Key);
@@ -149,7 +149,7 @@ public sealed class AccountTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Pictures_WithAFallbackOfAnAllowedSource_AreToldAsPut()
+    public async Task PutImageSettings_RequiresTheFallbackToBeAnAllowedSource()
     {
         var own = await _server.TenantAsync("a");
         const string Json = """{"unsigned":true,"fallback":"https://cdn.example.org/none.png"}""";
@@ -180,7 +180,7 @@ public sealed class AccountTests : IAsyncLifetime
     [InlineData("/v1/account/sources", "[1]")]
     [InlineData("/v1/account/sources", "null")]
     [InlineData("/v1/account/sources", "{")]
-    public async Task Body_ThatIsNotAsExpected_IsRefusedByName(string path, string json)
+    public async Task Body_WhenInvalid_ReturnsBadField(string path, string json)
     {
         var own = await _server.TenantAsync("a");
         var tag = (await _server.TellAsync(HttpMethod.Get, path, own.Key)).Tag;
@@ -191,7 +191,7 @@ public sealed class AccountTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Body_ThatIsTooLong_IsRefused()
+    public async Task Body_WhenTooLarge_Returns413()
     {
         var own = await _server.TenantAsync("a");
         var json = $$"""{"name":"{{new string('x', 300_000)}}","scopes":["jobs"]}""";

@@ -4,7 +4,7 @@ using Millrace.Management.Operators;
 
 namespace Millrace.Management.Tests.Tenants;
 
-/// <summary>What operators do, as they do it: over HTTP.</summary>
+/// <summary>Tests the operator API over HTTP.</summary>
 public sealed class AdminTests : IAsyncLifetime
 {
     private const string Plan = """
@@ -20,7 +20,7 @@ public sealed class AdminTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _server.DisposeAsync();
 
     [Fact]
-    public async Task Plan_PutTwice_HasAHistory()
+    public async Task PutPlan_Twice_CreatesTwoVersions()
     {
         var made = await _server.TellAsync(HttpMethod.Put, "/admin/v1/plans/pro", json: Plan);
         var more = Plan.Replace("\"burst\":20", "\"burst\":40", StringComparison.Ordinal);
@@ -42,7 +42,7 @@ public sealed class AdminTests : IAsyncLifetime
     [InlineData("\"retentionSeconds\":86400", "\"retentionSeconds\":0")]
     [InlineData("standard-results", "results")]
     [InlineData("\"burst\":20,", "")]
-    public async Task Plan_ThatIsNotAsExpected_IsRefused(string from, string to)
+    public async Task PutPlan_WhenInvalid_ReturnsBadField(string from, string to)
     {
         var told = await _server.TellAsync(
             HttpMethod.Put, "/admin/v1/plans/pro", json: Plan.Replace(from, to, StringComparison.Ordinal));
@@ -51,7 +51,7 @@ public sealed class AdminTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Tenant_ThroughItsLife_IsInTheStatesThatAreSaid()
+    public async Task Tenant_ThroughItsLifecycle_ReportsEachState()
     {
         await _server.TellAsync(HttpMethod.Put, "/admin/v1/plans/pro", json: Plan);
         var made = await _server.TellAsync(HttpMethod.Post, "/admin/v1/tenants", json: """{"name":"A","plan":"pro"}""");
@@ -68,7 +68,7 @@ public sealed class AdminTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Tenant_WithExceptions_HasThemOverItsPlan()
+    public async Task Tenant_WithOverrides_AppliesThemOverItsPlan()
     {
         await _server.TellAsync(HttpMethod.Put, "/admin/v1/plans/pro", json: Plan);
         var made = await _server.TellAsync(HttpMethod.Post, "/admin/v1/tenants", json: """{"name":"A","plan":"pro"}""");
@@ -90,7 +90,7 @@ public sealed class AdminTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Tenants_InPages_AreAllListedOnce()
+    public async Task ListTenants_AcrossPages_ListsEachTenantOnce()
     {
         var all = new List<string>();
         for (var i = 0; i < 5; i++) all.Add((await _server.TenantAsync($"t{i}")).Tenant);
@@ -111,7 +111,7 @@ public sealed class AdminTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Host_OfAnotherTenant_IsRefused()
+    public async Task PutHosts_WithAnotherTenantsHost_Returns409()
     {
         var (first, second) = ((await _server.TenantAsync("a")).Tenant, (await _server.TenantAsync("b")).Tenant);
         const string Json = """{"hosts":["images.example.org"]}""";
@@ -130,7 +130,7 @@ public sealed class AdminTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Originals_AreGivenByOperatorsAlone()
+    public async Task Originals_CanBeSetOnlyByOperators()
     {
         var tenant = (await _server.TenantAsync("a")).Tenant;
         var path = $"/admin/v1/tenants/{tenant}/originals";
@@ -146,7 +146,7 @@ public sealed class AdminTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Audit_OfAChange_SaysWho()
+    public async Task Audit_RecordsTheActor()
     {
         var owner = await _server.TokenAsync(OperatorRole.Owner);
         await _server.TellAsync(HttpMethod.Put, "/admin/v1/plans/pro", owner, Plan);
@@ -159,7 +159,7 @@ public sealed class AdminTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task FirstOperator_IsMadeOnce_AndAnewOnDemand()
+    public async Task BootstrapToken_IsCreatedOnceAndCanBeReset()
     {
         var tokens = _server.App.Services.GetRequiredService<OperatorTokens>();
         var cancel = TestContext.Current.CancellationToken;
@@ -175,7 +175,7 @@ public sealed class AdminTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Operator_LetInAndTakenAway_CountsAtOnce()
+    public async Task Operator_WhenCreatedOrDeleted_TakesEffectImmediately()
     {
         var made = await _server.TellAsync(
             HttpMethod.Post, "/admin/v1/operators", json: """{"name":"robot","role":"viewer"}""");
@@ -190,7 +190,7 @@ public sealed class AdminTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Issuer_ThatKnowsAnOperator_LetsHerIn()
+    public async Task OidcToken_IsAuthorizedByItsRole()
     {
         await using var issuer = await Operators.LocalIssuer.StartAsync();
         await using var server = await ManagementServer.StartAsync(settings:
@@ -208,7 +208,7 @@ public sealed class AdminTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Document_TellsEveryAddress_AndPointsNowhereElse()
+    public async Task OpenApiDocument_HasUniqueOperationIdsAndResolvableReferences()
     {
         var document = (await _server.TellAsync(HttpMethod.Get, "/openapi/v1.json", null)).Json!;
         var operations = document["paths"]!.AsObject().SelectMany(path => path.Value!.AsObject()).ToList();

@@ -35,7 +35,7 @@ public sealed class JournalFrameTests
         });
 
     [Fact]
-    public void Read_WhatWasWritten_IsEqual() => Records.Sample(record =>
+    public void Read_AfterWrite_RoundTrips() => Records.Sample(record =>
     {
         var frame = Written(record, out var length);
 
@@ -44,7 +44,7 @@ public sealed class JournalFrameTests
     });
 
     [Fact]
-    public void Read_OfAJobWithResultsOfSeveralClasses_HasThemAll() => Gen.Select(
+    public void Read_ForAJobWithSeveralResultClasses_PreservesTheCounts() => Gen.Select(
         Records, Gen.Int[0, 16], Gen.Int[0, 16], Gen.Int[0, 16]).Sample((any, standard, avif, animation) =>
     {
         var record = any with
@@ -57,13 +57,13 @@ public sealed class JournalFrameTests
         Assert.True(JournalFrame.TryGetPayload(frame.AsSpan(0, length), 7, 3, out var payload));
         Assert.Equal(record, JournalFrame.Read(3, payload).Record);
 
-        // Earlier builds read up to the tenant: what is new comes after it.
+        // Earlier builds stop reading after the tenant, so new fields must come after it.
         Written(record with { Counts = null }, out var before);
         Assert.Equal(record with { Counts = null }, JournalFrame.Read(3, payload[..^(length - before)]).Record);
     });
 
     [Fact]
-    public void TryFind_WhenAByteIsChangedOrMissing_FindsNothing() =>
+    public void TryGetPayload_WhenAByteIsChangedOrMissing_ReturnsFalse() =>
         Gen.Select(Records, Gen.Int[0, 10_000], Gen.Byte[1, 255]).Sample((record, place, change) =>
         {
             var frame = Written(record, out var length);
@@ -75,7 +75,7 @@ public sealed class JournalFrameTests
         });
 
     [Fact]
-    public void TryFind_InAnotherPlace_FindsNothing() => Records.Sample(record =>
+    public void TryGetPayload_WithADifferentEpochOrSequence_ReturnsFalse() => Records.Sample(record =>
     {
         var frame = Written(record, out _);
 
@@ -84,7 +84,7 @@ public sealed class JournalFrameTests
     });
 
     [Fact]
-    public void TryFind_WhateverTheBytes_NeverThrows() => Gen.Byte.Array[0, 600].Sample(bytes =>
+    public void TryGetPayload_WithRandomBytes_NeverThrows() => Gen.Byte.Array[0, 600].Sample(bytes =>
         Assert.False(JournalFrame.TryGetPayload(bytes, 7, 3, out _)));
 
     private static byte[] Written(UsageRecord record, out int length)

@@ -4,7 +4,7 @@ using Millrace.Metering.Journal;
 
 namespace Millrace.Metering.Tests.Journal;
 
-/// <summary>Another process records; what it was told is kept must be there, whatever becomes of it.</summary>
+/// <summary>Verifies that records acknowledged in a child process survive a crash or a full disk.</summary>
 public sealed class KillTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
@@ -28,11 +28,11 @@ public sealed class KillTests
             total += acknowledged.Count;
         }
         Assert.Equal(kills, epochs.Count);
-        TestContext.Current.SendDiagnosticMessage("{0} records acknowledged in {1} lives", total, kills);
+        TestContext.Current.SendDiagnosticMessage("{0} records acknowledged in {1} runs", total, kills);
     }
 
     [Fact]
-    public async Task Record_WhenTheDiskIsFullForAWhile_KeepsRecordsThenRefusesThenWritesThem()
+    public async Task Record_WhenTheDiskIsTemporarilyFull_BuffersThenRejectsThenRecovers()
     {
         using var folder = new TestFolder();
         using var victim = Start("full", folder.Path);
@@ -47,7 +47,8 @@ public sealed class KillTests
         victim.Kill();
         await victim.WaitForExitAsync(TestContext.Current.CancellationToken);
 
-        // From half of the 200 on it refuses new work; what was begun before is kept until there is no room.
+        // New work is rejected once half of the 200-record buffer is used. Records of work already in flight are
+        // buffered until the buffer is full.
         Assert.Equal(["ready", "kept", "full", "written", "done"], words.Select(word => word.Split(' ')[0]));
         var counts = words[1..4].Select(word => int.Parse(word.Split(' ')[1], CultureInfo.InvariantCulture)).ToList();
         Assert.Equal(counts[0] + 99, counts[1]);
@@ -76,7 +77,7 @@ public sealed class KillTests
         while (await victim.StandardOutput.ReadLineAsync(deadline.Token) is { } line) yield return line;
     }
 
-    // The epoch is read as the next start reads it, and then removed.
+    // Reads each epoch as startup recovery would, then deletes the epoch.
     private static List<Guid> ReadAll(string folder, HashSet<long> epochs)
     {
         var ids = new List<Guid>();
@@ -86,7 +87,7 @@ public sealed class KillTests
             epochs.Add(epoch.Name.Epoch);
             var (last, _) = epoch.Recover();
             var next = 1L;
-            var reader = new JournalReader(epoch, (from, to) => Assert.Fail($"{from} to {to} are lost."));
+            var reader = new JournalReader(epoch, (from, to) => Assert.Fail($"Records {from} to {to} were lost."));
             reader.Read(1, last, (sequence, payload) =>
             {
                 Assert.Equal(next++, sequence);

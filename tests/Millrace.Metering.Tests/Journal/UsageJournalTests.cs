@@ -7,7 +7,7 @@ namespace Millrace.Metering.Tests.Journal;
 public sealed class UsageJournalTests
 {
     [Fact]
-    public void Record_ManyFromManyThreads_AreAllThereInManyFiles()
+    public void Record_FromManyThreads_WritesAllRecordsAcrossFiles()
     {
         using var folder = new TestFolder();
         var made = Enumerable.Range(0, 2_000).Select(_ => Recorder.Of("t", Recorder.Noon)).ToList();
@@ -34,7 +34,7 @@ public sealed class UsageJournalTests
     [Theory]
     [InlineData(1)]
     [InlineData(40)]
-    public void Recover_WhenTheTailIsTorn_CutsItAndKeepsWholeRecords(int bytesMissing)
+    public void Recover_WhenTheTailIsTorn_TruncatesItAndKeepsCompleteRecords(int bytesMissing)
     {
         using var folder = new TestFolder();
         using (var recorder = new Recorder(folder.Path, null, null)) recorder.Record(10);
@@ -52,7 +52,7 @@ public sealed class UsageJournalTests
     }
 
     [Fact]
-    public void Record_WhenTheClockIsSetBack_KeepsBothTimesAndNeverGoesBack()
+    public void Record_WhenTheClockIsSetBack_StaysMonotonicAndStoresTheShift()
     {
         using var folder = new TestFolder();
         using (var recorder = new Recorder(folder.Path, null, null))
@@ -71,7 +71,7 @@ public sealed class UsageJournalTests
     }
 
     [Fact]
-    public void Look_AfterIt_NoRecordIsOfATimeBefore()
+    public void GetProgress_PreventsLaterRecordsFromHavingAnEarlierTime()
     {
         using var folder = new TestFolder();
         var time = new FakeTimeProvider(Recorder.Noon);
@@ -87,14 +87,14 @@ public sealed class UsageJournalTests
     }
 
     [Fact]
-    public async Task Record_WhileAnotherHangsAtTheDisk_WaitsInMemory_AndIsWrittenWhenItGoesOn()
+    public async Task Record_WhileAnotherWriteIsBlocked_BuffersAndWritesLater()
     {
         using var folder = new TestFolder();
         var time = new HangingTime(Recorder.Noon);
         using var recorder = new Recorder(folder.Path, null, null, time);
         var journal = recorder.Recording.Journal;
         time.Hang();
-        // It holds what a copy holds, as one does whose page waits for the disk.
+        // Blocking GetProgress holds the journal lock, like a write that is waiting for the disk.
         var hanging = Task.Run(journal.GetProgress, Recorder.Cancel);
         await time.Hangs.WaitAsync(Recorder.Cancel);
 
@@ -105,12 +105,12 @@ public sealed class UsageJournalTests
         JournalThread.RunOnce(journal);
 
         Assert.True(taken);
-        Assert.Equal((1, "the disk hangs."), (held, trouble));
+        Assert.Equal((1, "the disk is not responding."), (held, trouble));
         Assert.Equal((0, null, 1), (journal.BufferedCount, journal.DiskError, journal.Written));
     }
 
     [Fact]
-    public async Task End_WhileTheDiskHangs_GivesUp()
+    public async Task Stop_WhileTheDiskHangs_DoesNotBlock()
     {
         using var folder = new TestFolder();
         var time = new HangingTime(Recorder.Noon);
@@ -133,7 +133,7 @@ public sealed class UsageJournalTests
     }
 
     [Fact]
-    public void RemoveThrough_AFileWhoseLastRecordIsNeeded_LeavesIt()
+    public void RemoveThrough_WhenAFilesLastRecordIsStillNeeded_KeepsTheFile()
     {
         using var folder = new TestFolder();
         using var recorder = new Recorder(folder.Path, null, null);
@@ -153,7 +153,7 @@ public sealed class UsageJournalTests
     }
 
     [Fact]
-    public void Record_LeavesTheLastByteOfEachPage()
+    public void Record_LeavesTheLastByteOfEachPageUnused()
     {
         using var folder = new TestFolder();
         using (var recorder = new Recorder(folder.Path, null, null)) recorder.Record(2_000);
@@ -169,7 +169,7 @@ public sealed class UsageJournalTests
     }
 
     [Fact]
-    public void Refusing_WhenTheJournalIsAsLongAsItMayBe_SaysSo()
+    public void RejectionReason_WhenTheJournalIsFull_NamesTheSetting()
     {
         using var folder = new TestFolder();
         using var recorder = new Recorder(
@@ -188,7 +188,7 @@ public sealed class UsageJournalTests
     }
 
     [Fact]
-    public void Begin_WhenTheClockIsBehindTheLastEpoch_IsAboveIt()
+    public void NewEpoch_WhenTheClockIsBehindThePreviousEpoch_StillIncreases()
     {
         using var folder = new TestFolder();
         long first;
@@ -201,7 +201,7 @@ public sealed class UsageJournalTests
     }
 
     [Fact]
-    public void Open_WhenAnotherProcessHoldsTheFolder_SaysWhatToDo()
+    public void Open_WhenTheDirectoryIsLocked_NamesTheSetting()
     {
         using var folder = new TestFolder();
         using var recorder = new Recorder(folder.Path, null, null);
@@ -211,7 +211,7 @@ public sealed class UsageJournalTests
         Assert.Contains("Metering:Recorder", refusal.Message, StringComparison.Ordinal);
     }
 
-    // What waits for the disk after all goes on when it has waited too long, and the test fails.
+    // If the action blocks on the simulated disk, releases it after a timeout and fails the test.
     private static async Task<T> WhileItHangsAsync<T>(HangingTime time, Func<T> act)
     {
         try
@@ -232,7 +232,7 @@ public sealed class UsageJournalTests
     {
         var (last, cut) = epoch.Recover();
         var entries = new List<JournalEntry>();
-        new JournalReader(epoch, (from, to) => Assert.Fail($"{from} to {to} are lost."))
+        new JournalReader(epoch, (from, to) => Assert.Fail($"Records {from} to {to} were lost."))
             .Read(1, last, (sequence, payload) => entries.Add(JournalFrame.Read(sequence, payload)));
         return (entries, cut);
     }

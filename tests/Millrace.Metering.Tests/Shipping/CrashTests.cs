@@ -5,9 +5,7 @@ using Millrace.Testing;
 
 namespace Millrace.Metering.Tests.Shipping;
 
-/// <summary>
-/// The process dies at each step that a store sees, before it has happened and after; what comes next is the start.
-/// </summary>
+/// <summary>Simulates a crash immediately before or after each store operation, followed by a restart.</summary>
 public sealed class CrashTests
 {
     private static readonly TimeSpan Boot = TimeSpan.FromSeconds(5);
@@ -15,7 +13,7 @@ public sealed class CrashTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Ship_WhenItDiesAtAnyStep_TheNextStartCompletesIt(bool happens)
+    public async Task Ship_AfterACrashAtAnyStep_IsCompletedByTheNextStartup(bool happens)
     {
         for (var step = 1; ; step++)
         {
@@ -31,7 +29,7 @@ public sealed class CrashTests
     }
 
     [Fact]
-    public async Task Ship_WhenItDiesAgainAndAgain_CountsEverythingOnce()
+    public async Task Ship_AfterRepeatedCrashes_CountsEachRecordOnce()
     {
         var chance = new Random(6);
         for (var history = 0; history < 20; history++)

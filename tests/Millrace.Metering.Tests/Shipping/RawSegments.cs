@@ -6,10 +6,10 @@ using Millrace.Testing;
 
 namespace Millrace.Metering.Tests.Shipping;
 
-/// <summary>What stands in an object store about usage, read as whoever bills reads it: by DuckDB.</summary>
+/// <summary>Reads usage data from an object store. Segments are queried with DuckDB, as in billing.</summary>
 internal static class RawSegments
 {
-    /// <summary>Every manifest; each was held against its segment.</summary>
+    /// <summary>Returns all manifests, after verifying each one against its segment.</summary>
     public static List<UsageManifest> Manifests(MemoryObjectStore store)
     {
         var manifests = new List<UsageManifest>();
@@ -26,7 +26,9 @@ internal static class RawSegments
         return manifests;
     }
 
-    /// <summary>Every epoch's furthest word; its end stands apart, and says the same.</summary>
+    /// <summary>
+    /// Returns the latest checkpoint of each epoch, including final checkpoints, which are stored as separate objects.
+    /// </summary>
     public static List<UsageEpoch> Epochs(MemoryObjectStore store) =>
     [
         .. store.Keys.Where(key => key.StartsWith(UsageKeys.Epochs, StringComparison.Ordinal))
@@ -36,7 +38,7 @@ internal static class RawSegments
             .OrderBy(word => word.Epoch),
     ];
 
-    /// <summary>Rows of a query over all segments, which it knows as the table <c>usage</c>.</summary>
+    /// <summary>Runs a query over all segments, which are exposed as the view <c>usage</c>.</summary>
     public static List<object[]> Query(MemoryObjectStore store, string sql)
     {
         using var folder = new TestFolder();

@@ -9,14 +9,14 @@ public sealed class ShipProgressTests
     private static readonly ShipProgress Five = new(5, Noon, null, false);
 
     [Fact]
-    public void Reaching_WhenAllIsShipped_IsFurther()
+    public void WithCheckpointTime_WhenEverythingIsShipped_OnlyAdvances()
     {
         Assert.Equal(Noon.AddHours(1), Five.WithCheckpointTime(5, Noon.AddHours(1)).Reaches);
         Assert.Equal(Noon, Five.WithCheckpointTime(5, Noon.AddHours(-1)).Reaches);
     }
 
     [Fact]
-    public void Reaching_WhileARecordIsNotShipped_IsNoFurther()
+    public void WithCheckpointTime_WhileARecordIsUnshipped_DoesNotAdvance()
     {
         var onItsWay = Five.WithPending(new ShipmentRange(6, 6, Noon));
 
@@ -26,7 +26,7 @@ public sealed class ShipProgressTests
     }
 
     [Fact]
-    public void Needless_OfAnEpoch_IsWhatBothStoresHave()
+    public void GetDeletableThrough_ReturnsWhatBothStoresHave()
     {
         var begun = ShipProgress.CreateInitial(new EpochName("edge-1", 1, Noon));
 

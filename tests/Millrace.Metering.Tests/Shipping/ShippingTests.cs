@@ -13,7 +13,7 @@ public sealed class ShippingTests : IDisposable
     private readonly MemoryObjectStore _store = new();
 
     [Fact]
-    public async Task Ship_RecordsOfTwoHours_AreInBothStoresToTheUnit()
+    public async Task Ship_RecordsSpanningTwoHours_MatchExactlyInBothStores()
     {
         using var recorder = Start();
         var made = recorder.Record(70);
@@ -30,7 +30,7 @@ public sealed class ShippingTests : IDisposable
     }
 
     [Fact]
-    public async Task Ship_ASegment_IsReadByDuckDbColumnByColumn()
+    public async Task Ship_WritesSegmentsWhoseColumnsDuckDbCanRead()
     {
         using var recorder = Start();
         var made = recorder.Record(30);
@@ -54,7 +54,7 @@ public sealed class ShippingTests : IDisposable
     }
 
     [Fact]
-    public async Task Ship_AJobOfAnEarlierHour_StandsInItsHourAndOneByOneInTheBatch()
+    public async Task Ship_AJobFromAnEarlierHour_GoesToThatHourAndIsListedInTheBatch()
     {
         using var recorder = Start();
         var made = recorder.Record(5);
@@ -71,7 +71,7 @@ public sealed class ShippingTests : IDisposable
     }
 
     [Fact]
-    public async Task Ship_AJobWithResultsOfSeveralClasses_TellsHowManyAreOfWhich()
+    public async Task Ship_AJobWithSeveralResultClasses_StoresTheCountPerClass()
     {
         using var recorder = Start();
         var job = Recorder.Of("a", _time.GetUtcNow(), Lane.Bulk) with
@@ -93,7 +93,7 @@ public sealed class ShippingTests : IDisposable
     }
 
     [Fact]
-    public async Task Ship_WhenTheLedgerIsAwayForGood_TheJournalHasRoomForWork()
+    public async Task Ship_WhenTheLedgerStaysDown_KeepsJournalSpaceFree()
     {
         using var log = new LogLines();
         using var recorder = new Recorder(_folder.Path, _ledger, _store, _time, options => options with
@@ -122,14 +122,14 @@ public sealed class ShippingTests : IDisposable
         Assert.InRange(counted, after.Count, 6_000);
         Assert.Empty(recorder.Recording.Errors);
 
-        // Once when it begins, and once when it is over.
+        // One log entry is written when dropping starts, and one when it ends.
         Assert.Single(log.All, line => line.Text.StartsWith("8033 ", StringComparison.Ordinal));
         var over = Assert.Single(log.All, line => line.Text.StartsWith("8034 ", StringComparison.Ordinal));
-        Assert.Contains($"without {6_010 - counted} ", over.Text, StringComparison.Ordinal);
+        Assert.Contains($"; {6_010 - counted} earlier records", over.Text, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Ship_WhenBothStoresAreAway_TheLedgerGoesWithoutNothing()
+    public async Task Ship_WhenBothStoresAreDown_DropsNoLedgerRecords()
     {
         using var recorder = Start(options => options with { JournalBytesMax = 32 * 1024 });
         await recorder.ShipAsync();
@@ -145,12 +145,12 @@ public sealed class ShippingTests : IDisposable
         _store.Heal();
         await recorder.ShipAsync();
 
-        // Its room would not be free: the object store needs the same records.
+        // Dropping ledger records would free no space, because the object store still needs the same records.
         Assert.Equal(SumsOf(made), _ledger.Sums());
     }
 
     [Fact]
-    public async Task Ship_ABatchWhoseAnswerWasLost_GoesWholeAlsoWhenRoomIsNeeded()
+    public async Task Ship_WhenABatchResponseWasLost_ResendsTheWholeBatchEvenIfSpaceIsLow()
     {
         using var recorder = Start(options => options with { JournalBytesMax = 32 * 1024 });
         await recorder.ShipAsync();
@@ -164,14 +164,14 @@ public sealed class ShippingTests : IDisposable
         Journal(recorder);
         Assert.InRange(recorder.Recording.Journal.Bytes, 16 * 1024, 32 * 1024);
 
-        // The object store has 100 of its 150.
+        // The object store has only 100 of the 150 records in the unacknowledged batch.
         await recorder.ShipAsync();
 
         Assert.Equal(300, _ledger.Sums().Sum(sum => sum.Answers));
     }
 
     [Fact]
-    public async Task Ship_MoreThanASegmentTakes_GoesInSeveralAndTheJournalIsRemoved()
+    public async Task Ship_WithMoreRecordsThanFitInASegment_SplitsThemAndTrimsTheJournal()
     {
         using var recorder = Start(options => options with { SegmentRecordsMax = 100, BatchRecordsMax = 30 });
         for (var turn = 0; turn < 10; turn++)
@@ -186,7 +186,7 @@ public sealed class ShippingTests : IDisposable
         Assert.Equal(34, _ledger.Batches.Count);
         Assert.True(before > 4);
 
-        // The one that is written, and the next.
+        // Only the current file and the preallocated next file remain.
         Assert.InRange(recorder.Recording.Journal.Epoch.GetFileNumbers().Count, 1, 2);
         Assert.True(recorder.Recording.Journal.Bytes <= 16 * 1024);
     }
@@ -194,14 +194,14 @@ public sealed class ShippingTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Start_WhileBothStoresAreAway_TakesNothingUntilOneKnowsOfTheBoot(bool isLedger)
+    public async Task Start_WhileBothStoresAreDown_RejectsWorkUntilTheEpochIsRegistered(bool isLedger)
     {
         _ledger.Failure = new StoreFailure(1, Happens: false, Lasts: true);
         _store.Failure = new StoreFailure(1, Happens: false, Lasts: true);
         using var recorder = Start();
-        Assert.Contains("No store knows", recorder.Recording.Journal.RejectionReason, StringComparison.Ordinal);
+        Assert.Contains("Waiting to register", recorder.Recording.Journal.RejectionReason, StringComparison.Ordinal);
         await recorder.ShipAsync();
-        Assert.Contains("No store knows", recorder.Recording.Journal.RejectionReason, StringComparison.Ordinal);
+        Assert.Contains("Waiting to register", recorder.Recording.Journal.RejectionReason, StringComparison.Ordinal);
 
         if (isLedger) _ledger.Heal();
         else _store.Heal();
@@ -211,7 +211,7 @@ public sealed class ShippingTests : IDisposable
     }
 
     [Fact]
-    public async Task Ship_WhenAStoreIsAway_KeepsAllAndSaysSoAndTheOtherGoesOn()
+    public async Task Ship_WhenOneStoreIsDown_RetainsRecordsAndShipsToTheOther()
     {
         using var recorder = Start();
         _store.Failure = new StoreFailure(1, Happens: false, Lasts: true);
@@ -234,7 +234,7 @@ public sealed class ShippingTests : IDisposable
     }
 
     [Fact]
-    public async Task Tell_WhileNothingIsRecorded_TheEpochReachesFurther()
+    public async Task Checkpoint_WhileIdle_Advances()
     {
         using var recorder = Start();
         await recorder.ShipAsync();
@@ -246,7 +246,7 @@ public sealed class ShippingTests : IDisposable
     }
 
     [Fact]
-    public async Task Tell_WhileRecordsWait_TheEpochReachesNoFurtherThanThey()
+    public async Task Checkpoint_WhileRecordsArePending_DoesNotPassThem()
     {
         using var recorder = Start(options => options with { BatchRecordsMax = 10 });
         recorder.Record(10);
@@ -254,17 +254,17 @@ public sealed class ShippingTests : IDisposable
         var waiting = recorder.Record(5)[0].At;
         _time.Advance(TimeSpan.FromMinutes(9));
 
-        // The boot's word, a batch and its word: then the ledger is away.
+        // The ledger fails after three writes: the startup checkpoint, one batch and that batch's checkpoint.
         _ledger.Failure = new StoreFailure(4, Happens: false, Lasts: true);
         await recorder.ShipAsync();
 
         var told = Assert.Single(_ledger.Epochs);
         Assert.Equal(10, told.Delivered);
-        Assert.True(told.Reaches <= waiting, $"It reaches {told.Reaches}, and a record of {waiting} is to come.");
+        Assert.True(told.Reaches <= waiting, $"The checkpoint {told.Reaches} is past the pending record at {waiting}.");
     }
 
     [Fact]
-    public async Task End_WhenAllIsShipped_BothStoresKnowAndNothingIsLeft()
+    public async Task Stop_WhenEverythingIsShipped_EndsTheEpochAndDeletesTheJournal()
     {
         using (var recorder = Start())
         {
@@ -279,7 +279,7 @@ public sealed class ShippingTests : IDisposable
     }
 
     [Fact]
-    public async Task Start_AfterALostProcess_ShipsItsEpochToTheEndAndEndsIt()
+    public async Task Start_AfterACrash_ShipsAndEndsThePreviousEpoch()
     {
         var made = new List<UsageRecord>();
         using (var lost = Start()) made.AddRange(lost.Record(20));
@@ -294,7 +294,7 @@ public sealed class ShippingTests : IDisposable
     }
 
     [Fact]
-    public async Task Tell_WhenTheClockIsAnHourBehindTheStores_IsMeasuredAndKept()
+    public async Task Checkpoint_WhenTheClockIsBehindTheStore_RecordsTheOffset()
     {
         var store = new MemoryObjectStore(new FakeTimeProvider(_time.GetUtcNow().AddHours(1)));
         using var recorder = new Recorder(_folder.Path, _ledger, store, _time);
@@ -308,7 +308,7 @@ public sealed class ShippingTests : IDisposable
     }
 
     [Fact]
-    public async Task Ship_BatchesThriceAndShuffled_MakeTheSameSums()
+    public async Task Ship_WhenBatchesAreRepeatedAndShuffled_ProducesTheSameTotals()
     {
         using var recorder = Start(options => options with { BatchRecordsMax = 10 });
         recorder.Record(300);

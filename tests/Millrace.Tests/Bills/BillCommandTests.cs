@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace Millrace.Tests.Bills;
 
-/// <summary>Billing's commands as an operator meets them: what they say, and with which exit code.</summary>
+/// <summary>Tests the output and exit codes of the billing and archive commands.</summary>
 public sealed class BillCommandTests
 {
     private const string NoPlans = """{"plans": {}, "tenants": {}}""";
@@ -11,15 +11,15 @@ public sealed class BillCommandTests
     [Theory]
     [InlineData(0, "sealed: nothing yet", "bill|status")]
     [InlineData(0, "0 sealed, 0 open", "bill|seal")]
-    [InlineData(2, "No hour is sealed here", "bill|--period|2020-01")]
-    [InlineData(2, "'2020-13' is no month", "bill|--period|2020-13")]
-    [InlineData(2, "2199-01 is not over", "bill|--period|2199-01")]
-    [InlineData(2, "name no ledger", "bill|reconcile|--period|2020-01")]
-    [InlineData(1, "There is no epoch 7 of edge-9", "bill|declare-lost|edge-9|7|--reason|burned")]
-    [InlineData(2, "name no cold store", "archive|run")]
-    [InlineData(2, "name no cold store", "archive|verify")]
-    [InlineData(2, "'x' is no day", "archive|restore|--date|x")]
-    public async Task Commands_OnAnEmptyStore_SayWhatIsSo(int exitCode, string said, string arguments)
+    [InlineData(2, "No hours have been sealed", "bill|--period|2020-01")]
+    [InlineData(2, "'2020-13' is not a valid month", "bill|--period|2020-13")]
+    [InlineData(2, "2199-01 has not ended", "bill|--period|2199-01")]
+    [InlineData(2, "No usage ledger is configured", "bill|reconcile|--period|2020-01")]
+    [InlineData(1, "edge-9 has no epoch 7", "bill|declare-lost|edge-9|7|--reason|burned")]
+    [InlineData(2, "No cold store is configured", "archive|run")]
+    [InlineData(2, "No cold store is configured", "archive|verify")]
+    [InlineData(2, "'x' is not a valid date", "archive|restore|--date|x")]
+    public async Task Commands_OnAnEmptyStore_ReportTheirOutcome(int exitCode, string said, string arguments)
     {
         using var folder = new TemporaryFolder();
         folder.Write("plans.json", Encoding.UTF8.GetBytes(NoPlans));
@@ -34,12 +34,12 @@ public sealed class BillCommandTests
     }
 
     [Fact]
-    public async Task Status_OfAFolderThatIsNotThere_SaysSo()
+    public async Task Status_WhenTheDataDirectoryIsMissing_NamesIt()
     {
         var (code, _, errors) = await MillraceProcess.RunAsync(["bill", "status", "--data", "/nowhere/at/all"]);
 
         Assert.Equal(2, code);
-        Assert.Contains("there is no folder '/nowhere/at/all'", errors, StringComparison.Ordinal);
+        Assert.Contains("'/nowhere/at/all' does not exist", errors, StringComparison.Ordinal);
     }
 
     private static byte[] Settings(TemporaryFolder folder) => JsonSerializer.SerializeToUtf8Bytes(

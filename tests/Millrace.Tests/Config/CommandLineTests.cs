@@ -1,13 +1,16 @@
 namespace Millrace.Tests.Config;
 
-/// <summary>What is typed wrong is named, with what is allowed.</summary>
+/// <summary>Verifies that command-line errors name the invalid value and the allowed range.</summary>
 public sealed class CommandLineTests
 {
     [Theory]
-    [InlineData("usage export --from 2026-11-24 --to 2026-11-25 --form stripe --patience x", "--patience: 'x' is no")]
-    [InlineData("health --timeout 61", "--timeout: '61' is no number from 1 to 60")]
-    [InlineData("jobs submit . --output . --transform a:width=1 --concurrency 1.5", "--concurrency: '1.5' is no")]
-    public async Task Numbers_ThatAreNone_AreNamed(string line, string said)
+    [InlineData(
+        "usage export --from 2026-11-24 --to 2026-11-25 --form stripe --patience x",
+        "--patience: 'x' is not an integer")]
+    [InlineData("health --timeout 61", "--timeout: '61' is not an integer from 1 to 60")]
+    [InlineData(
+        "jobs submit . --output . --transform a:width=1 --concurrency 1.5", "--concurrency: '1.5' is not an integer")]
+    public async Task IntegerOption_WithAnInvalidValue_NamesTheValue(string line, string said)
     {
         var (exitCode, _, errors) = await MillraceProcess.RunAsync(line.Split(' '));
 

@@ -3,7 +3,9 @@ using System.Text.RegularExpressions;
 
 namespace Millrace.Tests.Config;
 
-/// <summary>What nobody reads is an error, named with what was probably meant; what is read can be looked at.</summary>
+/// <summary>
+/// Tests settings validation, including suggestions for misspelled names, and the <c>millrace config</c> commands.
+/// </summary>
 public sealed partial class ConfigTests
 {
     private static readonly (string, string)[] Foreign =
@@ -24,7 +26,7 @@ public sealed partial class ConfigTests
     [InlineData("usage|export|--from|2026-11-01|--to|2026-11-02|--form|openmeter")]
     [InlineData("config|check")]
     [InlineData("config|show")]
-    public async Task Roles_WhoseSettingsFileIsNotThere_DoNotStart(string arguments)
+    public async Task Command_WhenTheSettingsFileIsMissing_DoesNotStart(string arguments)
     {
         using var data = new TemporaryFolder();
         var secret = data.Write("secret", "a-secret-of-the-whole-cluster-of-tests"u8.ToArray());
@@ -34,11 +36,11 @@ public sealed partial class ConfigTests
         var (exitCode, _, errors) = await MillraceProcess.RunAsync([.. list, "--settings", data["none.json"]]);
 
         Assert.True(exitCode == 2, $"exit code {exitCode}: {errors}");
-        Assert.Contains($"there is no file '{data["none.json"]}'", errors, StringComparison.Ordinal);
+        Assert.Contains($"'{data["none.json"]}' does not exist", errors, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Serve_WithMisspeltSettings_NamesAllAtOnceWithWhatWasMeant()
+    public async Task Serve_WithMisspelledSettings_ReportsAllWithSuggestions()
     {
         using var data = new TemporaryFolder();
         var file = data.Write("millrace.json", """
@@ -55,13 +57,13 @@ public sealed partial class ConfigTests
         Assert.Equal(2, exitCode);
         string[] lines =
         [
-            $"Limits:BytesMx is no setting ({file}). Did you mean 'Limits:BytesMax'?",
-            $"Metring:Region is no setting ({file}). Did you mean 'Metering:Region'?",
-            $"Webhooks:Endpoints:0:Nme is no setting ({file}). Did you mean 'Webhooks:Endpoints:0:Name'?",
-            "Edge:Dispach:QueueTimeout is no setting (the environment variable Edge__Dispach__QueueTimeout). "
-                + "Did you mean 'Edge:Dispatch:QueueTimeout'?",
-            "The environment variable MILLRACE_RABIT_USER is read by nobody. Did you mean 'MILLRACE_RABBIT_USER'?",
-            $"Limits:FramesMax: 'many' is no whole number that it can hold ({file}).",
+            $"Limits:BytesMx is not a known setting ({file}). Did you mean 'Limits:BytesMax'?",
+            $"Metring:Region is not a known setting ({file}). Did you mean 'Metering:Region'?",
+            $"Webhooks:Endpoints:0:Nme is not a known setting ({file}). Did you mean 'Webhooks:Endpoints:0:Name'?",
+            "Edge:Dispach:QueueTimeout is not a known setting (the environment variable Edge__Dispach__QueueTimeout). "
+            + "Did you mean 'Edge:Dispatch:QueueTimeout'?",
+            "The environment variable MILLRACE_RABIT_USER is not recognized. Did you mean 'MILLRACE_RABBIT_USER'?",
+            $"Limits:FramesMax: 'many' is not an integer in the supported range ({file}).",
             $"Limits:ScansMax must be between 1 and 10000, not '0' ({file}).",
         ];
         Assert.Equal(
@@ -70,7 +72,7 @@ public sealed partial class ConfigTests
     }
 
     [Fact]
-    public async Task Check_OfWhatBelongsToOthers_FindsNothing()
+    public async Task Check_WithFrameworkAndUnrelatedSettings_ReportsNoErrors()
     {
         using var data = new TemporaryFolder();
         var file = data.Write("settings.json", """
@@ -84,13 +86,13 @@ public sealed partial class ConfigTests
             ["config", "check", "--settings", file], null, Foreign);
 
         Assert.True(exitCode == 0, errors);
-        Assert.Contains("all are well", Encoding.UTF8.GetString(output), StringComparison.Ordinal);
+        Assert.Contains("all are valid", Encoding.UTF8.GetString(output), StringComparison.Ordinal);
     }
 
     [Theory]
     [InlineData("00:00:90")]
     [InlineData("99999999.00:00:00")]
-    public async Task Check_OfATimeThatIsNone_SaysSo(string time)
+    public async Task Check_WithAnInvalidDuration_ReportsIt(string time)
     {
         using var data = new TemporaryFolder();
         var file = data.Write(
@@ -100,24 +102,24 @@ public sealed partial class ConfigTests
 
         Assert.Equal(2, exitCode);
         Assert.Equal(
-            $"millrace: Edge:Serving:DrainDelay: '{time}' is no time such as 00:00:30 ({file}).\n", errors);
+            $"millrace: Edge:Serving:DrainDelay: '{time}' is not a duration such as 00:00:30 ({file}).\n", errors);
     }
 
     [Fact]
-    public async Task Serve_WhereAVariableOverrulesTheFile_SaysSoOfWhatDiffers()
+    public async Task Serve_WhenAVariableOverridesTheFile_WarnsOnlyIfTheValuesDiffer()
     {
         await using var service = await Serve.Service.StartAsync(
             """{"Worker": {"Pool": {"Spares": 0, "QueueMax": 7}}}""",
             ("Worker__Pool__Spares", "1"), ("Worker__Pool__QueueMax", "7"));
 
-        const string told = "Worker:Pool:Spares: the environment variable Worker__Pool__Spares holds, and not what ";
+        const string told = "Worker:Pool:Spares: the environment variable Worker__Pool__Spares overrides the value in ";
         await Wait.UntilAsync(
-            () => service.Process.Errors.Contains(told, StringComparison.Ordinal), "the log told of the variable");
+            () => service.Process.Errors.Contains(told, StringComparison.Ordinal), "the override is logged");
         Assert.DoesNotContain("Worker__Pool__QueueMax", service.Process.Errors, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Manage_WhereAnotherRolesSettingIsOutOfRange_StartsAndSaysSo()
+    public async Task Manage_WhenAnotherRolesSettingIsInvalid_StartsWithAWarning()
     {
         using var data = new TemporaryFolder();
         var file = data.Write("settings.json", """
@@ -127,17 +129,19 @@ public sealed partial class ConfigTests
         await using var manage = MillraceProcess.Start(
             ["manage", "--urls", "http://127.0.0.1:0", "--database", data["m.db"], "--settings", file]);
         await Wait.UntilAsync(
-            () => manage.HasExited || manage.OutputText.Contains('\n', StringComparison.Ordinal), "it was ready");
+            () => manage.HasExited || manage.OutputText.Contains('\n', StringComparison.Ordinal),
+            "the server is ready");
         var (exitCode, _, errors) = await MillraceProcess.RunAsync(["config", "check", "--settings", file]);
 
         Assert.False(manage.HasExited, manage.Errors);
         Assert.Contains("Worker:Pool:Kernels must be between", manage.Errors, StringComparison.Ordinal);
         Assert.Equal(2, exitCode);
-        Assert.Contains("Webhooks:Sender:TenantConcurrency: 'many' is no", errors, StringComparison.Ordinal);
+        Assert.Contains(
+            "Webhooks:Sender:TenantConcurrency: 'many' is not an integer", errors, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Show_OfFileAndEnvironment_TellsWhichHoldsAndNoSecret()
+    public async Task Show_WithFileAndEnvironment_ShowsEffectiveValuesAndMasksSecrets()
     {
         using var data = new TemporaryFolder();
         var file = data.Write("settings.json", """
@@ -160,7 +164,7 @@ public sealed partial class ConfigTests
     }
 
     [Fact]
-    public async Task Show_Always_HasTheSameSettingsAsTheDocuments()
+    public async Task Show_ListsTheSameSettingsAsTheDocumentation()
     {
         var (_, output, _) = await MillraceProcess.RunAsync(["config", "show"]);
         var known = Encoding.UTF8.GetString(output).Split('\n').Select(line => line.Split(' ')[0]).ToHashSet();
@@ -174,7 +178,10 @@ public sealed partial class ConfigTests
             .Select(key => key.Replace("Archive:Store:", "Storage:", StringComparison.Ordinal)).Except(documented));
     }
 
-    /// <summary>Settings of a table's row: a short one, <c>:Max</c>, is of the section of the one before.</summary>
+    /// <summary>
+    /// Returns the setting names in a table row. An abbreviated name such as <c>:Max</c> belongs to the section of the
+    /// preceding name.
+    /// </summary>
     private static IEnumerable<string> Settings(string row)
     {
         var section = "";
@@ -186,7 +193,7 @@ public sealed partial class ConfigTests
         }
     }
 
-    // Those of a list are shown when there are some.
+    // List settings are shown only if the list has elements.
     private static bool IsSingle(string setting) => !List().IsMatch(setting);
 
     [GeneratedRegex("`((?:[A-Z][A-Za-z0-9]*)?(?::[A-Za-z0-9]+)+)`")]

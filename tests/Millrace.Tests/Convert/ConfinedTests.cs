@@ -3,10 +3,13 @@ using Millrace.Testing;
 
 namespace Millrace.Tests.Convert;
 
-/// <summary>Kernels start, with a whole sandbox, where containers and systemd confine the service itself.</summary>
+/// <summary>
+/// Verifies that kernels start fully sandboxed when the service itself is confined, as under containers or systemd.
+/// </summary>
 public sealed class ConfinedTests : IDisposable
 {
-    // The result has a file system of its own; all others cannot be written to, and /proc shows nobody else's.
+    // Mounts a tmpfs for the result, makes the root file system read-only, applies the hidepid option to /proc and
+    // drops all capabilities.
     private const string Confine = """
         mount -t proc -o "$0" proc /proc && mount -t tmpfs none "$1" && mount -o remount,bind,ro / && shift &&
         exec setpriv --no-new-privs --bounding-set=-all --inh-caps=-all --ambient-caps=-all "$@"

@@ -4,7 +4,7 @@ using Millrace.Testing;
 
 namespace Millrace.Tests.Convert;
 
-/// <summary><c>millrace convert</c>, as people and scripts call it.</summary>
+/// <summary>End-to-end tests of <c>millrace convert</c>.</summary>
 public sealed class ConvertTests : IDisposable
 {
     private static readonly byte[] Photo = TestFiles.Photo("p16-fossa.jpg");
@@ -18,7 +18,7 @@ public sealed class ConvertTests : IDisposable
     [InlineData("deep/er/out.png", MagickFormat.Png)]
     [InlineData("out.heic", MagickFormat.Heic)]
     [InlineData("out.jxl", MagickFormat.Jxl)]
-    public async Task File_ToFile_TakesTheFormatOfTheExtension(string output, MagickFormat format)
+    public async Task File_ToFile_UsesTheFormatOfTheExtension(string output, MagickFormat format)
     {
         var (exitCode, said, errors) = await RunAsync(
             TestFiles.PhotoPath("exif6-seeding.jpg"), _folder[output], "--width", "100");
@@ -27,12 +27,12 @@ public sealed class ConvertTests : IDisposable
         Assert.Empty(said);
         var found = new MagickImageInfo(File.ReadAllBytes(_folder[output]));
         Assert.Equal((format, 100u), (found.Format, found.Width));
-        Assert.True(found.Height > found.Width, "upright");
+        Assert.True(found.Height > found.Width, "The EXIF orientation was not applied.");
         Assert.Equal([output], _folder.Files);
     }
 
     [Fact]
-    public async Task File_IntoAFolder_KeepsItsNameWithTheExtensionOfItsFormat()
+    public async Task File_IntoADirectory_KeepsItsNameAndGetsTheFormatsExtension()
     {
         var input = _folder.Write("in/a.jpg", Photo);
         Directory.CreateDirectory(_folder["out"]);
@@ -44,7 +44,7 @@ public sealed class ConvertTests : IDisposable
     }
 
     [Fact]
-    public async Task Standard_ThereAndBack_IsTheImageAlone()
+    public async Task Stdin_ToStdout_WritesOnlyTheImage()
     {
         var (exitCode, output, errors) = await MillraceProcess.RunAsync(
             ["convert", "-", "-", "--width", "50", "--format", "png"], Photo);
@@ -54,7 +54,7 @@ public sealed class ConvertTests : IDisposable
     }
 
     [Fact]
-    public async Task Folder_ToFolder_ConvertsAllThatIsAnImageAndNamesWhatFails()
+    public async Task Directory_ToDirectory_ConvertsAllImagesAndReportsFailures()
     {
         _folder.Write("in/a.jpg", Photo);
         _folder.Write("in/sub/b.JPEG", Photo);
@@ -70,13 +70,13 @@ public sealed class ConvertTests : IDisposable
             ["out/a.webp", "out/sub/b.webp", "out/sub/deep/c.webp"],
             _folder.Files.Where(file => file.StartsWith("out", StringComparison.Ordinal)));
         Assert.Contains("bad.jpg: The image is damaged", errors, StringComparison.Ordinal);
-        Assert.Contains("empty.png: The image has no bytes", errors, StringComparison.Ordinal);
+        Assert.Contains("empty.png: The image is empty", errors, StringComparison.Ordinal);
         Assert.Contains("3 converted, 2 failed", errors, StringComparison.Ordinal);
     }
 
-    // ä in one character, and as an a with dots behind it.
+    // The names contain "ä" in both its precomposed and its decomposed Unicode form.
     [Fact]
-    public async Task Folder_OfFilesAsPeopleSaveThem_LeavesNothingOutInSilence()
+    public async Task Directory_WithUnusualFileNames_SkipsNothingSilently()
     {
         string[] names = ["My holiday.JFIF", "scan", "b\u00e4r.Jpg", "ba\u0308r 2.jpeg"];
         foreach (var name in names) _folder.Write("in/" + name, Photo);
@@ -93,17 +93,17 @@ public sealed class ConvertTests : IDisposable
             made.Order(StringComparer.Ordinal));
         Assert.Contains("chart.pcx: ", errors, StringComparison.Ordinal);
         Assert.Contains("raw.DNG: ", errors, StringComparison.Ordinal);
-        Assert.Contains("left out, as no image: ", errors, StringComparison.Ordinal);
+        Assert.Contains("Skipped files that are not images: ", errors, StringComparison.Ordinal);
         Assert.Contains("notes.txt", errors, StringComparison.Ordinal);
     }
 
-    // The second time with nothing to do.
+    // The second run has nothing to convert but must report the same outcome.
     [Theory]
     [InlineData("notes.txt", 1)]
     [InlineData(".DS_Store", 0)]
     [InlineData("._a.jpg", 0)]
     [InlineData("thumbs.db", 0)]
-    public async Task Folder_WithAFileThatIsNoImage_FailsUnlessASystemPutItThere(string name, int expected)
+    public async Task Directory_WithANonImageFile_FailsUnlessItIsASystemFile(string name, int expected)
     {
         _folder.Write("in/a.jpg", Photo);
         _folder.Write("in/" + name, [0, 5, 22, 7]);
@@ -120,7 +120,7 @@ public sealed class ConvertTests : IDisposable
     }
 
     [Fact]
-    public async Task Format_ThatIsReadAndNotWritten_GivesItsResultTheNameOfAnother()
+    public async Task Source_InAReadOnlyFormat_GetsTheExtensionOfTheOutputFormat()
     {
         _folder.Write("in/drawing.svg", "<svg xmlns='http://www.w3.org/2000/svg' width='40' height='30'/>"u8.ToArray());
 
@@ -131,7 +131,7 @@ public sealed class ConvertTests : IDisposable
     }
 
     [Fact]
-    public async Task Folder_WithItsResultsInIt_HasThemMadeOnce()
+    public async Task Directory_ContainingTheOutputDirectory_DoesNotConvertItsOwnResults()
     {
         _folder.Write("in/a.jpg", Photo);
 
@@ -141,11 +141,11 @@ public sealed class ConvertTests : IDisposable
         Assert.Equal(["in/a.jpg", "in/small/a.jpg"], _folder.Files);
     }
 
-    // As phones save them; the second time the results are there, and are replaced.
+    // Phones often save several files with the same base name. The second run overwrites the results of the first.
     [Theory]
     [InlineData("", "a.PNG", "a.svg.png", "b.jpg")]
     [InlineData("webp", "a.PNG.webp", "a.svg.webp", "b.webp")]
-    public async Task Folder_WithTwoFilesOfOneName_HasBothUnderNamesThatStay(string format, params string[] expected)
+    public async Task Directory_WithEqualBaseNames_UsesStableDistinctNames(string format, params string[] expected)
     {
         _folder.Write("in/a.PNG", TestFiles.Photo("other/kodak23.png"));
         _folder.Write("in/a.svg", "<svg xmlns='http://www.w3.org/2000/svg' width='40' height='30'/>"u8.ToArray());
@@ -157,7 +157,7 @@ public sealed class ConvertTests : IDisposable
             var (exitCode, _, errors) = await RunAsync([_folder["in"], _folder["out"], .. options]);
 
             Assert.True(exitCode == 0, errors);
-            Assert.Single(errors.Split('\n'), line => line.Contains("extension alone", StringComparison.Ordinal));
+            Assert.Single(errors.Split('\n'), line => line.Contains("name collisions", StringComparison.Ordinal));
             Assert.Equal(
                 expected.Select(name => "out/" + name),
                 _folder.Files.Where(file => file.StartsWith("out", StringComparison.Ordinal)));
@@ -165,7 +165,7 @@ public sealed class ConvertTests : IDisposable
     }
 
     [Fact]
-    public async Task Folder_WithTwoFilesOfOneResult_IsRefusedBeforeAnythingIsDone()
+    public async Task Directory_WithAnUnresolvableNameCollision_IsRejectedBeforeConverting()
     {
         _folder.Write("in/a.jpg", Photo);
         _folder.Write("in/a.png", TestFiles.Photo("other/kodak23.png"));
@@ -174,12 +174,12 @@ public sealed class ConvertTests : IDisposable
         var (exitCode, _, errors) = await RunAsync(_folder["in"], _folder["out"], "--format", "jpeg");
 
         Assert.Equal(2, exitCode);
-        Assert.Contains("would both become", errors, StringComparison.Ordinal);
+        Assert.Contains("would both be written to", errors, StringComparison.Ordinal);
         Assert.False(Directory.Exists(_folder["out"]));
     }
 
     [Fact]
-    public async Task Watermark_IsAFile()
+    public async Task Watermark_FromAFile_IsApplied()
     {
         using var mark = new MagickImage(MagickColors.Red, 20, 20);
         var path = _folder.Write("mark.png", mark.ToByteArray(MagickFormat.Png));
@@ -199,8 +199,8 @@ public sealed class ConvertTests : IDisposable
         { 2, "format: 'auto' is not allowed", "PHOTO|OUT|--format|auto" },
         { 2, "format: 'psd' is not allowed", "PHOTO|EMPTY/out.psd" },
         { 2, "--widht", "PHOTO|OUT|--widht|5" },
-        { 2, "neither a file nor a folder", "/nowhere/a.jpg|OUT" },
-        { 2, "There is no image in", "EMPTY|OUT" },
+        { 2, "is not a file or directory", "/nowhere/a.jpg|OUT" },
+        { 2, "No images were found in", "EMPTY|OUT" },
         { 2, "/nowhere/mark.png", "PHOTO|OUT|--watermark|/nowhere/mark.png" },
         { 2, "watermark-gravity", "PHOTO|OUT|--watermark-gravity|south" },
         { 2, "Kernels", "PHOTO|OUT|--kernels|0" },
@@ -209,12 +209,12 @@ public sealed class ConvertTests : IDisposable
         { 2, "--continue", "PHOTO|--in-place|--continue" },
         { 1, "PHOTO: ", "PHOTO|FILE/out.webp" },
         { 1, "PHOTO: ", "PHOTO|/proc/out.webp" },
-        { 1, "Text is not read", "TEXT|OUT" },
+        { 1, "Text is not supported", "TEXT|OUT" },
     };
 
     [Theory]
     [MemberData(nameof(Refusals))]
-    public async Task Refused_IsNamed_AndNothingIsLeftBehind(int expected, string named, string arguments)
+    public async Task InvalidInput_IsReportedAndLeavesNoFiles(int expected, string named, string arguments)
     {
         Directory.CreateDirectory(_folder["empty"]);
         var file = _folder.Write("file", "This is no image."u8.ToArray());
@@ -243,7 +243,7 @@ public sealed class ConvertTests : IDisposable
     }
 
     [Fact]
-    public async Task AnImageOverTheByteLimit_IsNamed()
+    public async Task Image_OverTheByteLimit_IsReported()
     {
         var path = _folder.Write("long.jpg", Photo);
         using (var file = File.OpenHandle(path, access: FileAccess.Write)) RandomAccess.SetLength(file, 513L << 20);
@@ -255,7 +255,7 @@ public sealed class ConvertTests : IDisposable
     }
 
     [Fact]
-    public async Task AnImageFarOverTheByteLimit_IsNamedAndNotRead()
+    public async Task Image_FarOverTheByteLimit_IsRejectedWithoutBeingRead()
     {
         var path = _folder.Write("long.jpg", Photo);
         using (var file = File.OpenWrite(path)) file.SetLength(3L << 30);
@@ -263,11 +263,11 @@ public sealed class ConvertTests : IDisposable
         var (exitCode, _, errors) = await RunAsync(path, _folder["out.webp"]);
 
         Assert.Equal(1, exitCode);
-        Assert.Contains("bytes that are allowed", errors, StringComparison.Ordinal);
+        Assert.Contains("exceeds the size limit", errors, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Folder_ToBeContinued_HasWhatIsMissingMadeAndNothingElse()
+    public async Task Directory_WithContinue_ConvertsOnlyMissingOrOutdatedResults()
     {
         string[] convert = [_folder["in"], _folder["out"], "--width", "50", "--continue"];
         foreach (var name in new[] { "done", "missing", "changed" }) _folder.Write($"in/{name}.jpg", Photo);
@@ -280,11 +280,11 @@ public sealed class ConvertTests : IDisposable
         Assert.True(exitCode == 0, errors);
         Assert.Contains("2 converted, 0 failed", errors, StringComparison.Ordinal);
         Assert.Equal([1], File.ReadAllBytes(_folder["out/done.jpg"]));
-        Assert.Equal((0, "millrace: every result is there already."), (again, nothing.Trim()));
+        Assert.Equal((0, "millrace: All output files are already up to date."), (again, nothing.Trim()));
     }
 
     [Fact]
-    public async Task AnImageAsLargeAsScansAre_IsConverted()
+    public async Task Image_LargerThanTheServersDefaultLimit_IsConverted()
     {
         var path = _folder.Write("long.jpg", [.. Photo, .. new byte[33 << 20]]);
 
@@ -294,14 +294,14 @@ public sealed class ConvertTests : IDisposable
     }
 
     [Fact]
-    public async Task AnImageWithAHole_IsNamedWhereWhatThereIsWillDo()
+    public async Task Image_TruncatedWithOnDamageKeep_IsConvertedWithAWarning()
     {
         var path = _folder.Write("half.jpg", Photo[..(Photo.Length / 2)]);
 
         var (exitCode, _, errors) = await RunAsync(path, _folder["out.webp"], "--on-damage", "keep");
 
         Assert.True(exitCode == 0, errors);
-        Assert.Contains("half.jpg: The image is damaged; what there is", errors, StringComparison.Ordinal);
+        Assert.Contains("half.jpg: The image is damaged. The readable part", errors, StringComparison.Ordinal);
     }
 
     private static Task<(int ExitCode, byte[] Output, string Errors)> RunAsync(params string[] arguments) =>

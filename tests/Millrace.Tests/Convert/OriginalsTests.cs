@@ -5,7 +5,9 @@ using Millrace.Testing;
 
 namespace Millrace.Tests.Convert;
 
-/// <summary>Nobody loses an original by <c>millrace convert</c> who has not asked for it.</summary>
+/// <summary>
+/// Verifies that <c>millrace convert</c> never overwrites a source image unless <c>--in-place</c> is given.
+/// </summary>
 [SupportedOSPlatform("linux")]
 public sealed class OriginalsTests : IDisposable
 {
@@ -35,7 +37,7 @@ public sealed class OriginalsTests : IDisposable
     [InlineData("in/a.jpg", "linked/a.jpg")]
     [InlineData("in/a.jpg", "link.jpg")]
     [InlineData("link.jpg", "in/a.jpg")]
-    public async Task Output_ThatIsTheInput_IsRefusedBeforeAnythingIsDone(string input, string output)
+    public async Task Output_ThatIsTheInput_IsRejectedBeforeConverting(string input, string output)
     {
         var (exitCode, errors) = await RunAsync(_folder[input], _folder[output], "--width", "50");
 
@@ -45,19 +47,19 @@ public sealed class OriginalsTests : IDisposable
     }
 
     [Fact]
-    public async Task Output_ThatIsAnotherInput_IsRefused()
+    public async Task Output_ThatIsAnotherInput_IsRejected()
     {
         _folder.Write("in/sub/sub/b.JPEG", Photo);
 
         var (exitCode, errors) = await RunAsync(_folder["in/sub"], _folder["in"], "--width", "50");
 
         Assert.Equal(2, exitCode);
-        Assert.Contains("in/sub/b.JPEG' would be replaced", errors, StringComparison.Ordinal);
+        Assert.Matches(@"would overwrite the input file '[^']*in/sub/b\.JPEG'", errors);
         AssertKept();
     }
 
     [Fact]
-    public async Task Output_ThatIsTheWatermark_IsRefusedInPlaceToo()
+    public async Task Output_ThatIsTheWatermark_IsRejectedEvenInPlace()
     {
         string[] common = ["--watermark", _folder["in/a.jpg"], "--width", "50"];
 
@@ -65,7 +67,7 @@ public sealed class OriginalsTests : IDisposable
         var (inPlace, errors) = await RunAsync([_folder["in"], "--in-place", .. common]);
 
         Assert.Equal((2, 2), (exitCode, inPlace));
-        Assert.Contains("The watermark", errors, StringComparison.Ordinal);
+        Assert.Contains("would overwrite the watermark", errors, StringComparison.Ordinal);
         AssertKept();
     }
 
@@ -73,7 +75,7 @@ public sealed class OriginalsTests : IDisposable
     [InlineData("in/a.jpg", null)]
     [InlineData("in/a.jpg", "in/a.jpg")]
     [InlineData("link.jpg", null)]
-    public async Task InPlace_AFile_ReplacesItAndKeepsItsMode(string input, string? output)
+    public async Task InPlace_WithAFile_ReplacesItAndKeepsItsMode(string input, string? output)
     {
         File.SetUnixFileMode(_folder["in/a.jpg"], UnixFileMode.UserRead | UnixFileMode.UserWrite);
         string[] paths = output is null ? [_folder[input]] : [_folder[input], _folder[output]];
@@ -89,13 +91,13 @@ public sealed class OriginalsTests : IDisposable
     }
 
     [Fact]
-    public async Task Output_ThatNobodyMayWrite_IsReplacedAsEver()
+    public async Task Output_ThatIsReadOnly_IsReplacedAndKeepsItsMode()
     {
         _folder.Write("out.jpg", Photo);
         File.SetUnixFileMode(_folder["out.jpg"], UnixFileMode.UserRead);
         string[] convert = [TestFiles.Executable, "convert", _folder["in/a.jpg"], _folder["out.jpg"], "--width", "50"];
 
-        // Root may write every file, unless that is taken away.
+        // Drop CAP_DAC_OVERRIDE, which would otherwise let root write to any file.
         string[] command = Environment.IsPrivilegedProcess
             ? ["setpriv", "--bounding-set", "-dac_override", .. convert]
             : convert;
@@ -108,13 +110,13 @@ public sealed class OriginalsTests : IDisposable
     }
 
     [Fact]
-    public async Task InPlace_AFolder_ReplacesWhatCanBeConvertedAndKeepsTheRest()
+    public async Task InPlace_WithADirectory_ReplacesConvertibleImagesAndKeepsTheRest()
     {
         var bad = BadImage.Named("cut-jpeg");
         _folder.Write("in/bad.jpg", bad);
         _folder.Write("in/stuck.jpg", Photo);
 
-        // The new file cannot be written there: the original must still be whole.
+        // Block the temporary file's path so that the write fails. The source image must remain intact.
         Directory.CreateDirectory(_folder["in/.stuck.jpg.part"]);
 
         var (exitCode, errors) = await RunAsync(
@@ -132,7 +134,7 @@ public sealed class OriginalsTests : IDisposable
     [InlineData("in/a.jpg", "in/other.jpg")]
     [InlineData("in", null, "--format", "webp")]
     [InlineData("in/a.jpg", null, "--format", "webp")]
-    public async Task InPlace_WhereAResultWouldStandElsewhere_IsRefused(
+    public async Task InPlace_WhenAResultWouldHaveAnotherPath_IsRejected(
         string input, string? output, params string[] more)
     {
         string[] paths = output is null ? [_folder[input]] : [_folder[input], _folder[output]];
@@ -140,7 +142,7 @@ public sealed class OriginalsTests : IDisposable
         var (exitCode, errors) = await RunAsync([.. paths, "--in-place", .. more]);
 
         Assert.Equal(2, exitCode);
-        Assert.Contains("--in-place keeps every image where it is", errors, StringComparison.Ordinal);
+        Assert.Contains("--in-place cannot change a file's location", errors, StringComparison.Ordinal);
         AssertKept();
         Assert.False(Directory.Exists(_folder["out"]));
     }
@@ -149,9 +151,9 @@ public sealed class OriginalsTests : IDisposable
     [InlineData("in/")]
     [InlineData("linked")]
     [InlineData("above")]
-    public async Task Jobs_WhoseResultsWouldReplaceOriginals_AreRefusedBeforeAnythingIsSent(string output)
+    public async Task JobsSubmit_WhenResultsWouldOverwriteSources_IsRejectedBeforeSubmitting(string output)
     {
-        // From the folder's parent, a result of in/in/a.jpg would be in/a.jpg.
+        // With the parent directory as the output, the result of in/in/a.jpg would overwrite in/a.jpg.
         _folder.Write("in/in/a.jpg", Photo);
         var target = output == "above" ? _folder.Path : _folder[output];
 
@@ -162,7 +164,7 @@ public sealed class OriginalsTests : IDisposable
         ]);
 
         Assert.Equal(2, exitCode);
-        Assert.Contains("folder", errors, StringComparison.Ordinal);
+        Assert.Matches("must differ from the input directory|A result would overwrite", errors);
         AssertKept();
     }
 

@@ -15,7 +15,7 @@ using Millrace.Tests.Serve;
 
 namespace Millrace.Tests.Doctor;
 
-/// <summary>The doctor at a server that runs, and at things that are not well.</summary>
+/// <summary>Runs <c>millrace doctor</c> against a healthy server and against various faults.</summary>
 public sealed class DoctorTests
 {
     private static readonly string[] Parts =
@@ -25,7 +25,7 @@ public sealed class DoctorTests
         ["broker 127.0.0.1:1", "queue", "feed", "member 127.0.0.1:1", "member 127.0.0.1:2"];
 
     [Fact]
-    public async Task Doctor_AtAServerThatRuns_FindsAllWell()
+    public async Task Doctor_WithARunningServer_ReportsNoErrors()
     {
         await using var service = await Service.StartAsync();
 
@@ -39,7 +39,7 @@ public sealed class DoctorTests
     }
 
     [Fact]
-    public async Task Doctor_WhereNobodyAnswers_NamesEachAndEndsWithOne()
+    public async Task Doctor_WithUnreachableServices_NamesEachAndExitsWith1()
     {
         using var folder = new TemporaryFolder();
         folder.Write("secret", Encoding.ASCII.GetBytes("a-secret-of-the-whole-region-of-tests"));
@@ -53,7 +53,7 @@ public sealed class DoctorTests
     }
 
     [Fact]
-    public async Task Doctor_AtAFolderThatCannotBeWritten_SaysSo()
+    public async Task Doctor_WithAnUnwritableDirectory_ReportsAnError()
     {
         using var folder = new TemporaryFolder();
         folder.Write("file", []);
@@ -67,7 +67,7 @@ public sealed class DoctorTests
     }
 
     [Fact]
-    public async Task Doctor_WithSettingsThatAreNotThereOrNobodyReads_SaysSoAndLooksAtTheRest()
+    public async Task Doctor_WithMissingOrInvalidSettings_ReportsThemAndContinues()
     {
         using var folder = new TemporaryFolder();
         var misspelt = folder.Write(
@@ -78,18 +78,19 @@ public sealed class DoctorTests
         var (second, wrong) = await RunAsync("--settings", misspelt);
 
         Assert.Equal((1, 1), (code, second));
-        Assert.Contains("BAD  settings: --settings: there is no file '/nowhere/at/all.json'", none);
+        Assert.Contains("BAD  settings: --settings: The file '/nowhere/at/all.json' does not exist", none);
         Assert.Contains("BAD  member 127.0.0.1:1", none, StringComparison.Ordinal);
         Assert.Contains("Did you mean 'Storage:Files:Folder'?", wrong, StringComparison.Ordinal);
         Assert.Contains("Worker:Pool:Kernels must be between", wrong, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Doctor_AtAnEdgeThatKnowsMoreThanManagement_SaysThatItDoesNotFollow()
+    public async Task Doctor_WhenAnEdgeIsAheadOfManagement_ReportsItAsOutOfSync()
     {
         using var folder = new TemporaryFolder();
         folder.Write("secret", Encoding.ASCII.GetBytes("a-secret-of-the-whole-region-of-tests"));
-        // Management after an old backup, and an edge from before it, in one.
+        // One fake server acts as both management after the restore of an old backup and an edge from before the
+        // restore.
         await using var both = await Members.StartAsync(edgeRevision: 14, managementRevision: 9);
 
         var (code, said) = await RunAsync(
@@ -97,15 +98,15 @@ public sealed class DoctorTests
             "--secret-file", Path.Combine(folder.Path, "secret"));
 
         Assert.Equal(1, code);
-        Assert.Contains("does not follow management", said, StringComparison.Ordinal);
-        Assert.Contains("revision 14, and management is at 9", said, StringComparison.Ordinal);
+        Assert.Contains("out of sync with management", said, StringComparison.Ordinal);
+        Assert.Contains("revision 14, but management is at revision 9", said, StringComparison.Ordinal);
     }
 
     [Theory]
     [InlineData("same", 0, "ok   member")]
     [InlineData("unverified", 0, "POOR member")]
     [InlineData("differs", 1, "BAD  member")]
-    public async Task Doctor_AtAnEdge_SeesWhetherItsWorkersHaveItsObjectStore(string stores, int code, string said)
+    public async Task Doctor_WithAnEdge_ChecksThatItsWorkersUseTheSameObjectStore(string stores, int code, string said)
     {
         await using var edge = await Members.StartAsync(workerStores: stores);
 
@@ -118,7 +119,7 @@ public sealed class DoctorTests
     [Theory]
     [InlineData(1L << 20, "POOR")]
     [InlineData(1L << 30, "ok  ")]
-    public async Task Doctor_AtALedger_SeesWhetherItIsFull(long bytesMax, string grade)
+    public async Task Doctor_WithALedger_WarnsIfItIsFull(long bytesMax, string grade)
     {
         using var folder = new TemporaryFolder();
         await FillAsync(folder.Path);
@@ -135,7 +136,7 @@ public sealed class DoctorTests
     }
 
     [Fact]
-    public async Task Doctor_AtADatabaseThatIsAway_SaysSo()
+    public async Task Doctor_WithAnUnreachableDatabase_ReportsItWithoutThePassword()
     {
         using var folder = new TemporaryFolder();
         var file = folder.Write(
@@ -144,15 +145,15 @@ public sealed class DoctorTests
         var (code, said) = await RunAsync("--settings", file);
 
         Assert.Equal(1, code);
-        Assert.Contains("BAD  database: Management's database cannot do it now", said, StringComparison.Ordinal);
+        Assert.Contains("BAD  database: The management database operation failed", said, StringComparison.Ordinal);
         Assert.DoesNotContain("hidden", said, StringComparison.Ordinal);
     }
 
     [Theory]
     [InlineData("2.36", "Well", "glibc 2.36")]
-    [InlineData("2.31", "Bad", "glibc 2.31 is too old: Millrace needs 2.35 or newer; Debian 12")]
-    [InlineData(null, "Bad", "there is no glibc, as on Alpine")]
-    public void Library_ByItsVersion_IsNewEnoughOrNot(string? version, string grade, string said)
+    [InlineData("2.31", "Bad", "glibc 2.31 is too old. Millrace requires glibc 2.35 or later")]
+    [InlineData(null, "Bad", "glibc was not found")]
+    public void LibraryVersion_IsComparedWithTheMinimumVersion(string? version, string grade, string said)
     {
         var finding = LibraryVersion.Evaluate(version);
 
@@ -161,7 +162,7 @@ public sealed class DoctorTests
     }
 
     [Fact]
-    public async Task Doctor_WhereAPortIsTaken_SaysWhoseItIs()
+    public async Task Doctor_WithListenUrls_ReportsWhichCanBeBound()
     {
         using var other = new TcpListener(IPAddress.Loopback, 0);
         other.Start();
@@ -170,13 +171,13 @@ public sealed class DoctorTests
         var (code, said) = await RunAsync("--urls", $"http://127.0.0.1:{port};http://127.0.0.1:0;http://192.0.2.1:80");
 
         Assert.Equal(1, code);
-        Assert.Contains($"BAD  address: http://127.0.0.1:{port} is taken by another process", said);
+        Assert.Contains($"BAD  address: http://127.0.0.1:{port} is in use", said);
         Assert.Contains("ok   address: http://127.0.0.1:0 is free", said, StringComparison.Ordinal);
-        Assert.Contains("BAD  address: http://192.0.2.1:80 is no address of this machine", said);
+        Assert.Contains("BAD  address: http://192.0.2.1:80 is not a local address", said);
     }
 
     [Fact]
-    public async Task Doctor_WithAClockAnHourOff_SaysSoOfStoreAndMember()
+    public async Task Doctor_WithOneHourOfClockSkew_ReportsItForLedgerAndMember()
     {
         using var folder = new TemporaryFolder();
         await using var other = await Members.StartAsync(ahead: TimeSpan.FromHours(1));
@@ -188,32 +189,32 @@ public sealed class DoctorTests
         var (code, said) = await RunAsync("--settings", file, "--members", other.Address);
 
         Assert.Equal(1, code);
-        Assert.Matches("BAD  clock of ledger: this machine's clock is (3599|3600) s behind it", said);
-        Assert.Matches("BAD  member .*: this machine's clock is (3599|3600) s behind it", said);
+        Assert.Matches("BAD  clock of ledger: the local clock is (3599|3600) s behind", said);
+        Assert.Matches("BAD  member .*: the local clock is (3599|3600) s behind", said);
     }
 
     [Fact]
-    public async Task Doctor_OnAFullDisk_SaysSo()
+    public async Task Doctor_OnAFullDisk_ReportsAnError()
     {
         using var folder = new TemporaryFolder();
         var file = folder.Write(
             "settings.json", Encoding.UTF8.GetBytes($$"""{"Identity:Folder": "{{folder["disk"]}}"}"""));
         Directory.CreateDirectory(folder["disk"]);
 
-        // A disk of 16 KiB, which this program alone sees.
+        // Mount a 16 KiB file system in a private mount namespace.
         var (code, said) = await ProgramAsync(
             "unshare", "--map-root-user", "--mount", "sh", "-c",
             "mount -t tmpfs -o size=16k disk \"$1\" && exec \"$0\" doctor --settings \"$2\"",
             TestFiles.Executable, folder["disk"], file);
 
         Assert.True(code == 1, said);
-        Assert.Contains($"BAD  disk of identity: {folder["disk"]}: its disk is full; make room", said);
+        Assert.Contains($"BAD  disk of identity: {folder["disk"]}: the disk is full", said);
     }
 
     [Theory]
-    [InlineData("--members", "nowhere", "each must be http://host:port")]
-    [InlineData("--data", "/nowhere/at/all", "there is no folder '/nowhere/at/all'")]
-    public async Task Doctor_WithAWrongCommandLine_BeginsNothing(string option, string value, string said)
+    [InlineData("--members", "nowhere", "must be http://host:port")]
+    [InlineData("--data", "/nowhere/at/all", "'/nowhere/at/all' does not exist")]
+    public async Task Doctor_WithInvalidArguments_ExitsWith2(string option, string value, string said)
     {
         var (code, all) = await RunAsync(option, value);
 
@@ -221,7 +222,7 @@ public sealed class DoctorTests
         Assert.Contains(said, all, StringComparison.Ordinal);
     }
 
-    // With more than a mebibyte.
+    // Writes more than 1 MiB to a new ledger.
     private static async Task FillAsync(string folder)
     {
         var options = Options.Create(new SqliteLedgerOptions { Folder = folder });

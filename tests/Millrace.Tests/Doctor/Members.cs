@@ -7,7 +7,7 @@ using Millrace.Core.Identity;
 
 namespace Millrace.Tests.Doctor;
 
-/// <summary>What an edge and management tell of themselves, at one address.</summary>
+/// <summary>A fake server that provides the status endpoints of both an edge and management at one URL.</summary>
 internal sealed class Members : IAsyncDisposable
 {
     private readonly WebApplication _app;

@@ -3,7 +3,10 @@ using System.Text;
 
 namespace Millrace.Tests.Init;
 
-/// <summary><c>millrace init region</c>: its files are valid, nothing is written over, bad lists are refused.</summary>
+/// <summary>
+/// Verifies that <c>millrace init region</c> writes valid files, preserves existing files and rejects invalid host
+/// lists.
+/// </summary>
 [SupportedOSPlatform("linux")]
 public sealed class InitRegionTests
 {
@@ -18,7 +21,7 @@ public sealed class InitRegionTests
     [Theory]
     [InlineData(Small)]
     [InlineData("edge=a worker=a queue=a manage=a database=a store=none")]
-    public async Task Init_WritesSettingsThatAreWell(string hosts)
+    public async Task Init_WritesValidSettings(string hosts)
     {
         using var folder = new TemporaryFolder();
 
@@ -31,7 +34,7 @@ public sealed class InitRegionTests
     }
 
     [Fact]
-    public async Task Init_GivesTheNamesAndSecretsOfTheRegion()
+    public async Task Init_WritesTheRegionsHostNamesAndSecrets()
     {
         using var folder = new TemporaryFolder();
 
@@ -55,7 +58,7 @@ public sealed class InitRegionTests
     }
 
     [Fact]
-    public async Task Init_OfAFolderThatIsThere_AddsHostsAndKeepsWhatItHas()
+    public async Task Init_InAnExistingDirectory_AddsHostsAndPreservesFiles()
     {
         using var folder = new TemporaryFolder();
         await RunAsync(folder, "edge=a worker=b queue=c manage=d database=d store=none");
@@ -76,19 +79,19 @@ public sealed class InitRegionTests
     }
 
     [Theory]
-    [InlineData("edge=a worker=a manage=a database=a store=none", "queue is missing: who runs RabbitMQ: three")]
+    [InlineData("edge=a worker=a manage=a database=a store=none", "queue is missing. Specify the RabbitMQ hosts")]
     [InlineData("edge=a worker=a queue=a,b manage=a database=a store=none", "queue has 2 hosts")]
-    [InlineData("edge=a worker=a queue=10.0.0.1 manage=a database=a store=none", "names its nodes by host names")]
-    [InlineData("edge=a:80 worker=a queue=a manage=a database=a store=none", "edge: 'a:80' is no host's name")]
-    [InlineData("edge=localhost worker=a queue=a manage=a database=a store=none", "is each host itself")]
+    [InlineData("edge=a worker=a queue=10.0.0.1 manage=a database=a store=none", "'10.0.0.1' is an IP address")]
+    [InlineData("edge=a:80 worker=a queue=a manage=a database=a store=none", "edge: 'a:80' is not a valid host name")]
+    [InlineData("edge=localhost worker=a queue=a manage=a database=a store=none", "'localhost' is a loopback host")]
     [InlineData("edge=a wroker=a queue=a manage=a database=a store=none", "Did you mean 'worker'?")]
-    [InlineData("edge=a worker=a queue=a manage=a database=a,b store=none", "name the one that is written to")]
+    [InlineData("edge=a worker=a queue=a manage=a database=a,b store=none", "database has more than one host")]
     [InlineData("edge=a worker=a queue=a manage=a database=a", "store is missing")]
-    [InlineData("edge=a worker=a queue=a manage=a database=a store=https://s3", "is no address with a bucket")]
-    [InlineData("edge=a worker=a queue=a manage=a database=a store=none bill=a", "need a store")]
-    [InlineData("edge=a, worker", "'worker' is no role with its hosts")]
-    [InlineData("nowhere.txt", "there is no file 'nowhere.txt'")]
-    public async Task Init_OfWhatIsNoRegion_SaysWhatToDoAndWritesNothing(string hosts, string said)
+    [InlineData("edge=a worker=a queue=a manage=a database=a store=https://s3", "is not a valid bucket URL")]
+    [InlineData("edge=a worker=a queue=a manage=a database=a store=none bill=a", "require a store")]
+    [InlineData("edge=a, worker", "'worker' is not in the format ROLE=HOSTS")]
+    [InlineData("nowhere.txt", "'nowhere.txt' is neither an existing file")]
+    public async Task Init_WithAnInvalidHostList_ReportsTheErrorAndWritesNothing(string hosts, string said)
     {
         using var folder = new TemporaryFolder();
 
@@ -100,7 +103,7 @@ public sealed class InitRegionTests
     }
 
     [Fact]
-    public async Task Examples_OfThePackage_AreWell()
+    public async Task PackagedExampleSettings_AreValid()
     {
         var examples = Directory.GetFiles(Path.Combine(Documents.Root(), "packaging/etc"), "*.json");
 
@@ -109,7 +112,7 @@ public sealed class InitRegionTests
     }
 
     [Fact]
-    public void Commands_OfThePage_AreThoseThatAreWritten()
+    public void DocumentedCommands_MatchTheGeneratedSteps()
     {
         var steps = File.ReadAllText(Path.Combine(Documents.Root(), "packaging/region/steps.sh"));
         var page = Documents.Blocks("region.md", "sh").ToList();

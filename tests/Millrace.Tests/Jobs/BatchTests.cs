@@ -5,7 +5,7 @@ using Millrace.Tests.Serve;
 
 namespace Millrace.Tests.Jobs;
 
-/// <summary><c>millrace jobs submit</c>, as people and scripts call it, against a served millrace.</summary>
+/// <summary>End-to-end tests of <c>millrace jobs submit</c> against a running server.</summary>
 public sealed class BatchTests(SharedService shared) : IClassFixture<SharedService>, IDisposable
 {
     private const string Query = "width=80&format=webp";
@@ -13,7 +13,7 @@ public sealed class BatchTests(SharedService shared) : IClassFixture<SharedServi
 
     private readonly TemporaryFolder _folder = new();
 
-    // Each test is a tenant of its own: the jobs of the others are not its.
+    // Each test uses its own tenant, so that it does not see the jobs of other tests.
     private readonly string _tenant = "t" + TestContext.Current.Test!.UniqueID[..16];
 
     private Service Service => shared.Service;
@@ -23,7 +23,7 @@ public sealed class BatchTests(SharedService shared) : IClassFixture<SharedServi
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task Folder_Watched_HasTheResultsThatTheInteractiveCallGives()
+    public async Task Submit_WithWatch_DownloadsTheSameResultsAsSynchronousConversion()
     {
         foreach (var photo in Photos) _folder.Write("in/deep/" + photo, TestFiles.Photo(photo));
 
@@ -40,7 +40,7 @@ public sealed class BatchTests(SharedService shared) : IClassFixture<SharedServi
     }
 
     [Fact]
-    public async Task Image_WithTwoTransforms_HasAFileForEach()
+    public async Task Submit_WithTwoTransforms_WritesAFileForEach()
     {
         _folder.Write("in/a.jpg", TestFiles.Photo(Photos[0]));
         _folder.Write("in/a.JPEG", TestFiles.Photo(Photos[1]));
@@ -58,7 +58,7 @@ public sealed class BatchTests(SharedService shared) : IClassFixture<SharedServi
     [InlineData(UnixFileMode.UserRead, false)]
     [InlineData(UnixFileMode.UserRead | UnixFileMode.OtherRead, true)]
     [SupportedOSPlatform("linux")]
-    public async Task KeyFile_ThatEveryUserCanRead_IsTakenWithAWarning(UnixFileMode mode, bool warns)
+    public async Task Submit_WithAWorldReadableKeyFile_Warns(UnixFileMode mode, bool warns)
     {
         _folder.Write("in/a.jpg", TestFiles.Photo(Photos[0]));
         var key = _folder.Write("key", "a-key"u8.ToArray());
@@ -71,12 +71,12 @@ public sealed class BatchTests(SharedService shared) : IClassFixture<SharedServi
     }
 
     [Fact]
-    public async Task SameCommand_Again_MakesNoSecondJob()
+    public async Task Submit_WhenRepeated_CreatesNoDuplicateJobs()
     {
         foreach (var photo in Photos) _folder.Write("in/" + photo, TestFiles.Photo(photo));
         await SubmitAsync("--transform", Query);
 
-        // Without its journal, the keys alone say that these are the same.
+        // Without the journal, only the idempotency keys prevent duplicate jobs.
         File.Delete(_folder["out/.millrace-jobs"]);
         await SubmitAsync("--watch", "--transform", Query);
         var (exitCode, errors) = await SubmitAsync("--watch", "--transform", Query);
@@ -86,7 +86,7 @@ public sealed class BatchTests(SharedService shared) : IClassFixture<SharedServi
     }
 
     [Fact]
-    public async Task Command_StoppedInTheMiddle_GoesOnWithoutSecondJobs()
+    public async Task Submit_WhenInterrupted_ResumesWithoutDuplicateJobs()
     {
         for (var number = 0; number < 60; number++)
             _folder.Write($"in/{number}.jpg", [.. TestFiles.Photo(Photos[number % 3]), (byte)number]);
@@ -94,10 +94,10 @@ public sealed class BatchTests(SharedService shared) : IClassFixture<SharedServi
         {
             await Wait.UntilAsync(
                 () => Directory.Exists(_folder["out"]) && Directory.GetFiles(_folder["out"]).Length > 5,
-                "some results were written");
+                "some results are written");
             Signals.Send(stopped.Id, Signals.Terminate);
             Assert.Equal(1, await stopped.ExitAsync());
-            Assert.Contains("the same command goes on", stopped.Errors, StringComparison.Ordinal);
+            Assert.Contains("Run the same command again to resume", stopped.Errors, StringComparison.Ordinal);
         }
         Assert.InRange(Directory.GetFiles(_folder["out"], "*.webp").Length, 1, 59);
 
@@ -109,7 +109,7 @@ public sealed class BatchTests(SharedService shared) : IClassFixture<SharedServi
     }
 
     [Fact]
-    public async Task Image_ThatIsNone_IsNamedAndHoldsNobodyUp()
+    public async Task Submit_WithAnInvalidImage_ReportsItAndConvertsTheRest()
     {
         _folder.Write("in/good.jpg", TestFiles.Photo(Photos[0]));
         _folder.Write("in/bad.jpg", "no image at all"u8.ToArray());
@@ -123,7 +123,7 @@ public sealed class BatchTests(SharedService shared) : IClassFixture<SharedServi
     }
 
     [Fact]
-    public async Task Folder_WithAFileThatIsNoImage_IsHandedInWithoutItAndFails()
+    public async Task Submit_WithANonImageFile_SkipsItAndExitsWith1()
     {
         _folder.Write("in/good.jpg", TestFiles.Photo(Photos[0]));
         _folder.Write("in/notes.txt", "to do"u8.ToArray());
@@ -136,7 +136,7 @@ public sealed class BatchTests(SharedService shared) : IClassFixture<SharedServi
     }
 
     [Fact]
-    public async Task Server_ThatIsAway_IsAskedWhilePatienceLasts()
+    public async Task Submit_WhenTheServerIsUnreachable_RetriesUntilTheTimeout()
     {
         _folder.Write("in/a.jpg", TestFiles.Photo(Photos[0]));
 
@@ -147,14 +147,14 @@ public sealed class BatchTests(SharedService shared) : IClassFixture<SharedServi
         ]);
 
         Assert.Equal(1, exitCode);
-        Assert.Contains("was asked for 1 s", errors, StringComparison.Ordinal);
-        Assert.Contains("The same command goes on", errors, StringComparison.Ordinal);
+        Assert.Contains("kept failing for 1 s", errors, StringComparison.Ordinal);
+        Assert.Contains("Run the same command again to resume", errors, StringComparison.Ordinal);
     }
 
     [Theory]
     [InlineData("width=-1", "width")]
     [InlineData("no=such", "no")]
-    public async Task Transform_ThatIsNone_IsRefusedBeforeAnythingIsSent(string transform, string named)
+    public async Task Submit_WithAnInvalidTransform_IsRejectedBeforeSubmitting(string transform, string named)
     {
         _folder.Write("in/a.jpg", TestFiles.Photo(Photos[0]));
 

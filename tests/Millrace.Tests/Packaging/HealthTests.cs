@@ -4,11 +4,11 @@ using Millrace.Tests.Serve;
 
 namespace Millrace.Tests.Packaging;
 
-/// <summary>What supervisors ask and are told: <c>millrace health</c>, and notices to systemd.</summary>
+/// <summary>Tests the supervisor integration: <c>millrace health</c> and systemd notifications.</summary>
 public sealed class HealthTests
 {
     [Fact]
-    public async Task Health_OfAServerThatRuns_IsReadyAndOfOneThatDoesNotIsNot()
+    public async Task Health_ReportsWhetherTheServerIsReady()
     {
         await using var service = await Service.StartAsync();
 
@@ -18,12 +18,12 @@ public sealed class HealthTests
 
         Assert.Equal((0, "ready\n"), (there.ExitCode, Encoding.UTF8.GetString(there.Output)));
         Assert.Equal(1, nobody.ExitCode);
-        Assert.Contains("http://127.0.0.1:1/ does not answer", nobody.Errors, StringComparison.Ordinal);
+        Assert.Contains("http://127.0.0.1:1/ is unreachable", nobody.Errors, StringComparison.Ordinal);
         Assert.Equal(2, nonsense.ExitCode);
     }
 
     [Fact]
-    public async Task Serve_StartedBySystemd_TellsItThatItIsReadyLivesAndStops()
+    public async Task Serve_UnderSystemd_SendsReadyWatchdogAndStoppingNotifications()
     {
         using var data = new TemporaryFolder();
         var path = data["notify"];

@@ -6,7 +6,7 @@ using Millrace.Testing;
 namespace Millrace.Tests.Pages;
 
 /// <summary>
-/// Chromium, as <c>browser/visit.mjs</c> drives it: it visits a page of pictures and says what it saw.
+/// Drives Chromium through <c>browser/visit.mjs</c>, which loads a page of images and reports the results.
 /// </summary>
 internal sealed class Browser : IAsyncDisposable
 {
@@ -15,26 +15,26 @@ internal sealed class Browser : IAsyncDisposable
 
     private Browser(Process node) => _node = node;
 
-    /// <summary>Starts it.</summary>
-    /// <param name="page">What its page is made of, as <c>browser/page.mjs</c> takes it.</param>
+    /// <summary>Starts the browser.</summary>
+    /// <param name="page">The page parameters expected by <c>browser/page.mjs</c>.</param>
     public static async Task<Browser> StartAsync(object page)
     {
         var folder = Path.Combine(TestFiles.Root, Folder);
         Assert.True(Directory.Exists(Path.Combine(folder, "node_modules")),
-            $"The browser's driver is missing: npm ci --prefix {Folder}");
+            $"The browser driver is not installed. Run: npm ci --prefix {Folder}");
         var browser = new Browser(Start(Path.Combine(folder, "visit.mjs")));
         await browser.WriteAsync(page);
         return browser;
     }
 
-    /// <summary>Visits the page.</summary>
-    /// <param name="isStranger">Whether as a browser that has never been there.</param>
-    /// <param name="screenshot">File that shows the page then; null: none.</param>
+    /// <summary>Loads the page.</summary>
+    /// <param name="isStranger">Whether to use a new browser context with an empty cache.</param>
+    /// <param name="screenshot">Path of a screenshot to save, or null for no screenshot.</param>
     public async Task<Visit> VisitAsync(bool isStranger = false, string? screenshot = null)
     {
         await WriteAsync(new { isStranger, screenshot });
         var line = await _node.StandardOutput.ReadLineAsync(TestContext.Current.CancellationToken);
-        Assert.True(line is not null, "The browser has ended; it says why on stderr.");
+        Assert.True(line is not null, "The browser exited unexpectedly. See stderr for details.");
         return JsonSerializer.Deserialize<Visit>(line, JsonSerializerOptions.Web)!;
     }
 
@@ -71,16 +71,16 @@ internal sealed class Browser : IAsyncDisposable
         }
         catch (Win32Exception)
         {
-            throw new InvalidOperationException("node is missing; as root: apt-get install -y nodejs npm");
+            throw new InvalidOperationException("node is not installed. Run as root: apt-get install -y nodejs npm");
         }
     }
 }
 
-/// <summary>What a browser saw of a page.</summary>
-/// <param name="Pictures">How many there are.</param>
-/// <param name="Wrong">Those that are not as they were asked for.</param>
-/// <param name="Errors">What its console says, and requests that failed.</param>
-/// <param name="Types">Answers by media type.</param>
+/// <summary>The result of loading the page.</summary>
+/// <param name="Pictures">Number of images on the page.</param>
+/// <param name="Wrong">Images that did not have the expected dimensions.</param>
+/// <param name="Errors">Console errors and failed requests.</param>
+/// <param name="Types">Number of responses per media type.</param>
 internal sealed record Visit(
     int Pictures, IReadOnlyList<JsonElement> Wrong, IReadOnlyList<string> Errors,
     IReadOnlyDictionary<string, int> Types);

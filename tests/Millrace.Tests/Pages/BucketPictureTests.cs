@@ -8,7 +8,7 @@ using Millrace.Tests.Serve;
 
 namespace Millrace.Tests.Pages;
 
-/// <summary>Pictures whose originals are in a bucket, with the variables that an imgproxy had.</summary>
+/// <summary>Tests source images in an S3 bucket that is configured with imgproxy's environment variables.</summary>
 public sealed class BucketPictureTests
 {
     private const string Bucket = "photos";
@@ -16,7 +16,7 @@ public sealed class BucketPictureTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Get_OfAnOriginalInABucket_IsAPicture()
+    public async Task Get_WithAnS3Source_ServesOnlyExistingImagesFromAllowedBuckets()
     {
         using var folder = new TemporaryFolder();
         await using var swift = await SwiftCluster.StartAsync(folder.Path, 1, Cancel);

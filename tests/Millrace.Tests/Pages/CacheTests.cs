@@ -4,14 +4,14 @@ using Millrace.Urls.Signing;
 
 namespace Millrace.Tests.Pages;
 
-/// <summary>A cache before the service, as the documents set it up.</summary>
+/// <summary>Tests a caching proxy in front of the service, using the documented configuration.</summary>
 public sealed class CacheTests(PictureService pictures) : IClassFixture<PictureService>
 {
     private const string Photo = "/rs:fill:30:20/plain/local:///p10-wine.jpg";
     private static readonly UrlSigningPair Pair = new("pair", PictureService.Key, PictureService.Salt);
 
     [Fact]
-    public async Task Nginx_KeepsPicturesByFormat_AndNoErrors()
+    public async Task Nginx_CachesImagesPerFormatButNotErrors()
     {
         await using var nginx = await Nginx.StartAsync(pictures.Service.Address);
         var signed = "/" + UrlSignature.Sign(Photo, Pair) + Photo;

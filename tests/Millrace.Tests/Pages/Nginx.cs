@@ -4,12 +4,12 @@ using System.Net.Sockets;
 
 namespace Millrace.Tests.Pages;
 
-/// <summary>nginx with the configuration of <c>docs/cdn.md</c>, but for addresses and folders.</summary>
+/// <summary>Runs nginx with the documented CDN configuration, changing only its addresses and directories.</summary>
 internal sealed class Nginx : IAsyncDisposable
 {
     private const string Program = "/usr/sbin/nginx";
 
-    // Its own folders for these are root's.
+    // Temporary directories that must be relocated, because the default ones are owned by root.
     private static readonly string[] Bodies = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"];
 
     private readonly TemporaryFolder _folder;
@@ -33,16 +33,16 @@ internal sealed class Nginx : IAsyncDisposable
         };
     }
 
-    /// <summary>Asks it, whatever the host.</summary>
+    /// <summary>A client that sends every request to nginx, regardless of the host in the URL.</summary>
     public HttpClient Client { get; }
 
-    /// <summary>Starts it before a service.</summary>
+    /// <summary>Starts nginx in front of the given service.</summary>
     public static async Task<Nginx> StartAsync(Uri service)
     {
         var folder = new TemporaryFolder();
         var nginx = new Nginx(folder, Start(folder, Configuration(folder, service)));
-        await Wait.UntilAsync(() => nginx._process.HasExited || File.Exists(Listener(folder)), "nginx listened");
-        Assert.False(nginx._process.HasExited, "nginx has ended; it says why on stderr.");
+        await Wait.UntilAsync(() => nginx._process.HasExited || File.Exists(Listener(folder)), "nginx is listening");
+        Assert.False(nginx._process.HasExited, "nginx exited unexpectedly. See stderr for details.");
         return nginx;
     }
 
@@ -93,7 +93,7 @@ internal sealed class Nginx : IAsyncDisposable
         }
         catch (Win32Exception)
         {
-            throw new InvalidOperationException("nginx is missing; as root: apt-get install -y nginx-light");
+            throw new InvalidOperationException("nginx is not installed. Run as root: apt-get install -y nginx-light");
         }
     }
 }

@@ -4,7 +4,9 @@ using Millrace.Tests.Serve;
 
 namespace Millrace.Tests.Pages;
 
-/// <summary>A service that stands where an imgproxy stood: configured by its variables, asked by its URLs.</summary>
+/// <summary>
+/// A service used as a drop-in replacement for imgproxy, configured with imgproxy's environment variables.
+/// </summary>
 public sealed class PictureService : IAsyncLifetime
 {
     public const string Key = "943b421c9eb07c830af81030552c86009268de4e532ba2ee2eab8247c6da0881";
@@ -19,7 +21,7 @@ public sealed class PictureService : IAsyncLifetime
 
     public async ValueTask DisposeAsync() => await Service.DisposeAsync();
 
-    /// <summary>How many requests for images have ended in a way, as metrics name it.</summary>
+    /// <summary>Returns the number of image requests with the given outcome, read from the metrics.</summary>
     internal async Task<int> CountAsync(string outcome)
     {
         var page = await Service.Client.GetStringAsync("/metrics", TestContext.Current.CancellationToken);

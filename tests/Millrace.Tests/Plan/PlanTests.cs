@@ -6,13 +6,14 @@ namespace Millrace.Tests.Plan;
 
 public sealed class PlanTests
 {
-    // 2 cores of 10, half of which may be busy, are one API server, and one more: alone it is full at 10 / 0.002 s.
-    // 100 jobs a second are rows of their own; 1,000 tenants at 2 servers every 10 s are 200 rows more.
+    // The API servers need 2 cores. With 10 cores at 50% utilization, that is one server plus a spare, and one server
+    // saturates at 10 / 0.002 s = 5,000 requests/s. The ledger gets 100 rows/s for jobs, plus 200 rows/s for 1,000
+    // tenants on 2 servers every 10 s.
     private const string Small = "--rps 1000 --image-kb 100 --result-kb 25 --jobs-percent 10 --tenants 1000 --cores 10 "
         + "--gbit 10 --busy-percent 50 --edge-ms 2 --worker-ms 2 --kernel-ms 8 --queue-ms 1 --ledger-rows 500 "
         + "--store-puts 900";
 
-    // 10,000 × 300 KB are 24 Gbit/s, for which there are 4 servers of 6 and one more.
+    // 10,000 requests/s × 300 KB is 24 Gbit/s, which needs 4 servers at 6 Gbit/s each, plus a spare.
     private const string Large = "--rps 10000 --image-kb 256 --result-kb 44 --jobs-percent 0 --tenants 100000 "
         + "--cores 16 --gbit 10 --busy-percent 60 --edge-ms 1 --worker-ms 1 --kernel-ms 7 --queue-ms 0.5 "
         + "--ledger-rows 40000";
@@ -28,7 +29,7 @@ public sealed class PlanTests
     [InlineData(Large, "queue nodes", 3, 64000, "cores", 5.0, "Gbit/s", 0.0)]
     [InlineData(Large, "usage ledger", null, 40000, "rows/s", 10000.0)]
     [InlineData(Large, "object store", null, null, "puts/s", 0.0)]
-    public async Task Plan_WhenFiguresAreGiven_IsWhatOneWorksOutByHand(
+    public async Task Plan_WithGivenFigures_MatchesTheManualCalculation(
         string arguments, string part, int? servers, int? fullAt, string unit, double need, string? other = null,
         double otherNeed = 0)
     {
@@ -43,7 +44,7 @@ public sealed class PlanTests
     [Theory]
     [InlineData(Small, "object store", "puts/s", 1800, 1_080_000_000_000, 2_116_800_000)]
     [InlineData(Large, "API servers", "Gbit/s", 16667, 0, 21_168_000_000)]
-    public async Task Plan_WhenItGrows_SaysWhatBreaksFirstAndWhatIsStored(
+    public async Task Plan_ReportsTheFirstBottleneckAndDailyStorage(
         string arguments, string part, string limit, int rps, long jobBytes, long recordBytes)
     {
         var plan = await PlanAsync(arguments);
@@ -55,7 +56,7 @@ public sealed class PlanTests
     }
 
     [Fact]
-    public async Task Plan_WhenReadByPeople_IsATableAndItsEnd()
+    public async Task Plan_WithoutJson_PrintsATableAndTheBottleneck()
     {
         var (code, output, errors) = await MillraceProcess.RunAsync(["plan", .. Large.Split(' ')]);
 
@@ -63,19 +64,20 @@ public sealed class PlanTests
         Assert.True(code == 0, errors);
         Assert.Contains("workers              10  80 cores, 20.48 Gbit/s", text, StringComparison.Ordinal);
         Assert.EndsWith(
-            "First to break: API servers, by Gbit/s, at 16,667 requests/s with one of them away\n", text,
+            "First to break: API servers, by Gbit/s, at 16,667 requests/s with one server down\n", text,
             StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData("", "--rps: say how many requests a second there are at the peak.")]
-    [InlineData("--rps many", "--rps: 'many' cannot be; use a number from 1 to 10000000.")]
-    [InlineData("--rps 0", "--rps: '0' cannot be; use a number from 1 to 10000000.")]
-    [InlineData("--rps 10 --image-kb -5", "--image-kb: '-5' cannot be; use a number from 0.1 to 10000000.")]
-    [InlineData("--rps 10 --busy-percent 120", "--busy-percent: '120' cannot be; use a number from 1 to 100.")]
-    [InlineData("--rps 10 --cores NaN", "--cores: 'NaN' cannot be; use a number from 1 to 1024.")]
-    [InlineData("--rps 10 --image-kb 5000 --measure", "--measure: name a photograph; none so large is drawn.")]
-    public async Task Plan_WhenANumberCannotBe_SaysSoInOneLine(string arguments, string expected)
+    [InlineData("", "--rps is required. Specify the peak requests per second.")]
+    [InlineData("--rps many", "--rps: 'many' is invalid. Use a number from 1 to 10000000.")]
+    [InlineData("--rps 0", "--rps: '0' is invalid. Use a number from 1 to 10000000.")]
+    [InlineData("--rps 10 --image-kb -5", "--image-kb: '-5' is invalid. Use a number from 0.1 to 10000000.")]
+    [InlineData("--rps 10 --busy-percent 120", "--busy-percent: '120' is invalid. Use a number from 1 to 100.")]
+    [InlineData("--rps 10 --cores NaN", "--cores: 'NaN' is invalid. Use a number from 1 to 1024.")]
+    [InlineData(
+        "--rps 10 --image-kb 5000 --measure", "--measure: Specify an image file if --image-kb is greater than 1000.")]
+    public async Task Plan_WithAnInvalidNumber_PrintsOneErrorLine(string arguments, string expected)
     {
         var (code, output, errors) = await MillraceProcess.RunAsync(
             ["plan", .. arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries)]);
@@ -87,7 +89,7 @@ public sealed class PlanTests
     [Theory]
     [InlineData("p10-wine.jpg", 304.285, 304.285)]
     [InlineData(null, 200, 320)]
-    public async Task Measure_WhenAsked_FindsWhatAKernelTakesHere(string? photo, double kbMin, double kbMax)
+    public async Task Plan_WithMeasure_MeasuresKernelTimeOnThisMachine(string? photo, double kbMin, double kbMax)
     {
         string[] photograph = photo is null ? [] : [TestFiles.PhotoPath(photo)];
 

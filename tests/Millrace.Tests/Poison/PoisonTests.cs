@@ -3,13 +3,13 @@ using Millrace.Tests.Serve;
 
 namespace Millrace.Tests.Poison;
 
-/// <summary><c>millrace poison</c>, as operators call it.</summary>
+/// <summary>End-to-end tests of <c>millrace poison</c>.</summary>
 public sealed class PoisonTests(SharedService shared) : IClassFixture<SharedService>
 {
     private string Data => shared.Service.Data.Path;
 
     [Fact]
-    public async Task List_OfTheServerOfAFolder_IsATable()
+    public async Task List_WithADataDirectory_PrintsATable()
     {
         var (exitCode, output, errors) = await MillraceProcess.RunAsync(["poison", "list", "--data", Data]);
 
@@ -18,7 +18,7 @@ public sealed class PoisonTests(SharedService shared) : IClassFixture<SharedServ
     }
 
     [Fact]
-    public async Task List_OfAnEdgeByItsAddress_IsATable()
+    public async Task List_WithAnEdgeUrl_PrintsATable()
     {
         var edge = File.ReadAllText(Path.Combine(Data, "operator.url")).Trim();
 
@@ -30,10 +30,10 @@ public sealed class PoisonTests(SharedService shared) : IClassFixture<SharedServ
     }
 
     [Theory]
-    [InlineData("no address", "--edge|here|--secret-file|x")]
+    [InlineData("'here' is not a valid URL", "--edge|here|--secret-file|x")]
     [InlineData("--data DIR", "--edge|http://127.0.0.1:9")]
-    [InlineData("no fingerprint", "--data|DATA")]
-    public async Task Release_OfWhatCannotBe_SaysWhy(string said, string arguments)
+    [InlineData("fingerprint is not valid", "--data|DATA")]
+    public async Task Release_WithInvalidArguments_ReportsTheError(string said, string arguments)
     {
         var list = arguments.Replace("DATA", Data, StringComparison.Ordinal).Split('|');
         var fingerprint = "none";

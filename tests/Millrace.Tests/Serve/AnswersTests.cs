@@ -4,7 +4,7 @@ using Millrace.Testing;
 
 namespace Millrace.Tests.Serve;
 
-/// <summary>What a server tells of its own answers, and what of that outlives it.</summary>
+/// <summary>Tests the response counts that a server reports, and their persistence across restarts.</summary>
 public sealed class AnswersTests
 {
     private const string Quick = """{ "Service": { "KeepInterval": "00:00:01" } }""";
@@ -16,7 +16,7 @@ public sealed class AnswersTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Killed_AfterAnswers_TellsThemInTheMonthAndNotInTheHour()
+    public async Task Restart_AfterAKill_KeepsTheMonthlyCountsButNotTheHourlyCounts()
     {
         await using var service = await Service.StartAsync(Quick);
         await service.BytesAsync(Photo);
@@ -25,7 +25,7 @@ public sealed class AnswersTests
         var kept = Path.Combine(service.Data.Path, "answers", "answers.edge");
         await Wait.UntilAsync(
             () => File.Exists(kept) && File.ReadAllText(kept).Contains(" 2 0 0 0\n", StringComparison.Ordinal),
-            "it is kept");
+            "the response counts are saved");
 
         await service.KillAndRestartAsync();
 
@@ -37,7 +37,7 @@ public sealed class AnswersTests
     }
 
     [Fact]
-    public async Task Started_OnWhatIsDamaged_SaysSoAndCountsSinceThen()
+    public async Task Start_WithACorruptCountsFile_WarnsAndRestartsFromZero()
     {
         await using var service = await Service.StartAsync(Never);
         await service.BytesAsync(Photo);
@@ -48,7 +48,7 @@ public sealed class AnswersTests
         await service.KillAndRestartAsync();
 
         Assert.All(await WindowsAsync(service), window => Assert.Equal(0, window.GetProperty("good").GetInt64()));
-        Assert.Contains("answers.edge is damaged", service.Process.Errors, StringComparison.Ordinal);
+        Assert.Contains("answers.edge is corrupt", service.Process.Errors, StringComparison.Ordinal);
     }
 
     private static async Task<List<JsonElement>> WindowsAsync(Service service)

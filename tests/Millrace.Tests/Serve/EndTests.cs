@@ -3,20 +3,20 @@ using Millrace.Testing;
 
 namespace Millrace.Tests.Serve;
 
-/// <summary>How a server ends: asked to, or killed.</summary>
+/// <summary>Tests graceful shutdown and forced termination of a server.</summary>
 public sealed class EndTests
 {
-    // Long enough to be still under way when the signal comes, far below the deadline of one conversion.
+    // Slow enough to still be in flight when the signal arrives, but well within the conversion timeout.
     private const string Slow = "width=700&format=avif&effort=3";
 
     private const string Prompt = """{ "Edge": { "Serving": { "DrainDelay": "00:00:00" } } }""";
 
-    // Hundredths of a second of processor time that nothing but an image takes.
+    // CPU time, in hundredths of a second, above which a kernel must be converting an image.
     private const int WorkTicks = 3;
     private static readonly byte[] Photo = TestFiles.Photo("p16-fossa.jpg");
 
     [Fact]
-    public async Task Terminated_UnderLoad_AnswersWhatItHoldsAndEndsInOrder()
+    public async Task Sigterm_UnderLoad_RespondsToInFlightRequestsAndExitsCleanly()
     {
         await using var service = await Service.StartAsync(Prompt);
         var kernels = await service.WarmKernelsAsync();
@@ -26,7 +26,7 @@ public sealed class EndTests
 
         Assert.True(Signals.Send(service.Process.Id, Signals.Terminate));
 
-        // What had not been taken yet is told to go elsewhere; nothing is dropped.
+        // Requests that were not yet admitted get 503. No request is dropped.
         var answers = await Task.WhenAll(held);
         Assert.All(answers, answer => Assert.Contains(
             answer.StatusCode, new[] { HttpStatusCode.OK, HttpStatusCode.ServiceUnavailable }));
@@ -37,7 +37,7 @@ public sealed class EndTests
     }
 
     [Fact]
-    public async Task Terminated_WhileOneImageTakesLong_StillAnswersIt()
+    public async Task Sigterm_DuringASlowConversion_StillCompletesIt()
     {
         await using var service = await Service.StartAsync(Prompt);
         var working = UntilOneWorksAsync(await service.WarmKernelsAsync());
@@ -51,7 +51,7 @@ public sealed class EndTests
     }
 
     [Fact]
-    public async Task Killed_TheServiceItself_LeavesNoKernel()
+    public async Task Sigkill_LeavesNoKernelRunning()
     {
         await using var service = await Service.StartAsync();
         var kernels = service.Process.Kernels();
@@ -59,13 +59,13 @@ public sealed class EndTests
 
         Assert.True(Signals.Send(service.Process.Id, Signals.Kill));
 
-        await Wait.UntilAsync(() => !kernels.Any(Signals.Lives), "the kernels were gone", TimeSpan.FromSeconds(2));
+        await Wait.UntilAsync(() => !kernels.Any(Signals.Lives), "all kernels have exited", TimeSpan.FromSeconds(2));
     }
 
     private static Task UntilOneWorksAsync(IReadOnlyList<int> kernels)
     {
         var idle = kernels.ToDictionary(kernel => kernel, Signals.CpuTicks);
         return Wait.UntilAsync(
-            () => idle.Any(kernel => Signals.CpuTicks(kernel.Key) > kernel.Value + WorkTicks), "a kernel worked");
+            () => idle.Any(kernel => Signals.CpuTicks(kernel.Key) > kernel.Value + WorkTicks), "a kernel is busy");
     }
 }

@@ -3,14 +3,16 @@ using Millrace.Testing;
 
 namespace Millrace.Tests.Serve;
 
-/// <summary>Images that kill, hang or eat, through the test build of the kernel, which production refuses.</summary>
+/// <summary>
+/// Tests images that crash or hang a kernel or exhaust its memory, using the fault-injecting kernel build.
+/// </summary>
 public sealed class FaultTests
 {
     private const string Switch = "MILLRACE_KERNEL_FAULTS";
     private static readonly byte[] Photo = TestFiles.Photo("p16-fossa.jpg");
 
     [Fact]
-    public async Task EveryFault_IsNamed_WhileBystandersSucceed()
+    public async Task EveryFault_ReturnsItsErrorCodeWhileOtherRequestsSucceed()
     {
         await using var service = await Service.StartAsync(Settings(), (Switch, "1"));
         (string Fault, string Code)[] faults =
@@ -22,7 +24,8 @@ public sealed class FaultTests
         {
             var bystanders = Enumerable.Range(0, 8).Select(_ => service.BytesAsync(Photo)).ToList();
 
-            // Of a tenant of its own: past its budget of deaths all work of a tenant waits for quarantine kernels.
+            // Use a separate tenant for each fault, because a tenant that exceeds its crash budget is moved to
+            // quarantine kernels.
             var problem = await service.ProblemAsync(BadImage.Faulty(fault), tenant: "with-" + fault);
             Assert.Equal((fault, (422, code)), (fault, problem));
 
@@ -32,7 +35,7 @@ public sealed class FaultTests
     }
 
     [Fact]
-    public async Task AProductionKernel_WithTheFaultSwitch_DoesNotStart()
+    public async Task ProductionKernel_WithFaultInjectionEnabled_DoesNotStart()
     {
         using var data = new TemporaryFolder();
 
@@ -42,7 +45,7 @@ public sealed class FaultTests
         Assert.Equal(2, exitCode);
         Assert.Empty(output);
         var line = Assert.Single(errors.Split('\n', StringSplitOptions.RemoveEmptyEntries));
-        Assert.Contains("refuses the fault switch", line, StringComparison.Ordinal);
+        Assert.Contains("fault injection is not available", line, StringComparison.Ordinal);
     }
 
     private static string Settings() => JsonSerializer.Serialize(new

@@ -7,11 +7,13 @@ using Millrace.Testing;
 
 namespace Millrace.Tests.Serve;
 
-/// <summary>First starts that break off: the next one begins as if nothing had been.</summary>
+/// <summary>Verifies that an interrupted first startup does not affect the next startup.</summary>
 [SupportedOSPlatform("linux")]
 public sealed partial class FirstStartTests
 {
-    /// <summary>What a first start makes, in its order: each start of the test ends when the next is there.</summary>
+    /// <summary>
+    /// The files that a first startup creates, in order. The test kills the server as each file appears.
+    /// </summary>
     private static readonly string[] Steps =
     [
         "millrace.lock", ".gitignore", "operator.secret", "management/management.seal", "management/management.db",
@@ -23,28 +25,28 @@ public sealed partial class FirstStartTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Serve_KilledAtEachStepOfItsFirstStart_ThenShowsAKeyThatWorks()
+    public async Task Serve_KilledAtEachStepOfFirstStartup_StillPrintsAWorkingKey()
     {
         using var data = new TemporaryFolder();
         var said = "";
         foreach (var step in Steps)
         {
             await using var broken = Start(data);
-            await Wait.UntilAsync(() => broken.HasExited || File.Exists(data[step]), $"{step} was made");
-            Assert.False(broken.HasExited, $"before {step}: {broken.Errors}");
+            await Wait.UntilAsync(() => broken.HasExited || File.Exists(data[step]), $"{step} exists");
+            Assert.False(broken.HasExited, $"The server exited before creating {step}: {broken.Errors}");
             said += broken.OutputText;
         }
 
-        // One without keys shows none, and forgets none.
+        // A server started with --open must neither print nor discard the pending API key.
         await using (var open = Start(data, "--open")) await ReadyAsync(open);
         await using var server = Start(data);
 
-        // The last of those that were killed may have said that it is ready.
+        // The last killed server may already have printed the key, so search the output of all runs.
         Assert.Equal(HttpStatusCode.OK, await ConvertAsync(await ReadyAsync(server), said + server.OutputText));
     }
 
     [Fact]
-    public async Task Serve_OnAMachineWithoutLibssl_LeavesNothingThatStopsTheNextStart()
+    public async Task Serve_WithoutLibssl_LeavesNothingThatBlocksTheNextStartup()
     {
         using var data = new TemporaryFolder();
         using var libraries = new TemporaryFolder();
@@ -59,7 +61,7 @@ public sealed partial class FirstStartTests
     }
 
     [Fact]
-    public async Task Serve_WithTheEmptySecretOfABrokenStart_MakesAnother_AndKeepsItFromGit()
+    public async Task Serve_WithAnEmptySecretFile_RegeneratesItAndHidesItFromGit()
     {
         using var data = new TemporaryFolder();
         data.Write("operator.secret", []);
@@ -74,7 +76,7 @@ public sealed partial class FirstStartTests
     }
 
     [Fact]
-    public async Task Manage_WhosePortIsTakenAtItsFirstStart_TellsTheFirstTokenAtTheNext()
+    public async Task Manage_WhenFirstStartupFailsToBind_PrintsTheFirstTokenOnTheNext()
     {
         using var data = new TemporaryFolder();
         using var other = new TcpListener(IPAddress.Loopback, 0);
@@ -87,7 +89,7 @@ public sealed partial class FirstStartTests
 
         Assert.True(exitCode != 0 && said.Length == 0, errors);
         Assert.Matches(@"token, shown this once: mo_[\w-]{43}\n", next.OutputText);
-        await Wait.UntilAsync(() => !File.Exists(data["first-owner.token"]), "its file was deleted");
+        await Wait.UntilAsync(() => !File.Exists(data["first-owner.token"]), "the token file is deleted");
     }
 
     private static string[] Arguments(TemporaryFolder data) =>
@@ -96,18 +98,19 @@ public sealed partial class FirstStartTests
     private static MillraceProcess Start(TemporaryFolder data, params string[] more) =>
         MillraceProcess.Start([.. Arguments(data), .. more]);
 
-    /// <summary>Its address.</summary>
+    /// <summary>Waits until the server is ready and returns its URL.</summary>
     private static async Task<string> ReadyAsync(MillraceProcess server)
     {
         await Wait.UntilAsync(
-            () => server.HasExited || server.OutputText.Contains('\n', StringComparison.Ordinal), "it was ready");
+            () => server.HasExited || server.OutputText.Contains('\n', StringComparison.Ordinal),
+            "the server is ready");
         var match = Address().Match(server.OutputText);
-        Assert.True(match.Success, $"It said: {server.OutputText} {server.Errors}");
+        Assert.True(match.Success, $"Unexpected output: {server.OutputText} {server.Errors}");
         server.Kernels();
         return match.Value;
     }
 
-    /// <summary>Converts with the key that a first start has shown.</summary>
+    /// <summary>Converts an image using the API key found in the startup output.</summary>
     private static async Task<HttpStatusCode> ConvertAsync(string address, string said)
     {
         using var client = new HttpClient { Timeout = Wait.Longest };

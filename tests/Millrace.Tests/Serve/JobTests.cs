@@ -7,7 +7,7 @@ using Millrace.Testing;
 
 namespace Millrace.Tests.Serve;
 
-/// <summary>Durable jobs through the whole service, killed at any time.</summary>
+/// <summary>End-to-end tests of durable jobs, including server crashes at random times.</summary>
 public sealed class JobTests
 {
     private static readonly string[] Queries = ["width=100&fit=cover&height=90&format=webp", "width=300", "format=png"];
@@ -18,7 +18,7 @@ public sealed class JobTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Jobs_OfThreeTransforms_HaveTheBytesOfTheInteractiveCalls()
+    public async Task Job_WithThreeTransforms_MatchesSynchronousConversions()
     {
         await using var service = await Service.StartAsync();
         foreach (var photo in TestFiles.Photos.Take(6).Select(TestFiles.Photo))
@@ -40,7 +40,7 @@ public sealed class JobTests
     }
 
     [Fact]
-    public async Task AJob_OfAPill_FailsByNameAndIsNotTriedAgain()
+    public async Task Job_WithAPoisonImage_FailsWithItsErrorCodeAndIsQuarantined()
     {
         var settings = JsonSerializer.Serialize(
             new { Worker = new { Pool = new { KernelPath = TestFiles.FaultyKernel } } });
@@ -57,9 +57,9 @@ public sealed class JobTests
     }
 
     [Fact]
-    public async Task EveryAcceptedJob_WhenTheServiceIsKilledAtRandom_EndsOnce()
+    public async Task AcceptedJobs_WhenTheServerIsKilledAtRandom_AllSucceed()
     {
-        // One more, and a job that a kernel has at each of them would be given up.
+        // With one more round, a job that is running during every crash would reach its attempt limit.
         const int rounds = 4;
         var random = new Random(20_261_125);
         await using var service = await Service.StartAsync();
@@ -73,7 +73,7 @@ public sealed class JobTests
             var token = stop.Token;
             var clients = Enumerable.Range(0, 6).Select(_ => SubmitAsync(service, photo, accepted, token)).ToList();
             var before = accepted.Count;
-            await Wait.UntilAsync(() => accepted.Count > before, "a job was accepted");
+            await Wait.UntilAsync(() => accepted.Count > before, "a job is accepted");
             await Task.Delay(TimeSpan.FromMilliseconds(random.Next(400)), TimeProvider.System, Cancel);
             await service.KillAndRestartAsync();
             await stop.CancelAsync();
@@ -89,7 +89,7 @@ public sealed class JobTests
         }
     }
 
-    // Until the service is killed; what it said before that counts.
+    // Submits jobs until the server is killed, and records each job that was accepted.
     private static async Task SubmitAsync(
         Service service, byte[] photo, ConcurrentBag<string> accepted, CancellationToken stop)
     {
@@ -106,7 +106,7 @@ public sealed class JobTests
         catch (Exception exception) when (
             exception is HttpRequestException or OperationCanceledException or ObjectDisposedException)
         {
-            // Killed.
+            // The server was killed.
         }
     }
 

@@ -8,13 +8,13 @@ using Millrace.Testing;
 namespace Millrace.Tests.Serve;
 
 /// <summary>
-/// Services of systemd, whose output goes into the journal: a secret of the first start stands in a file, and the
-/// journal has its name. Whoever reads a pipe or a file gets the secret itself, as the released programs do.
+/// Verifies that a service whose output goes to the systemd journal writes its first secret to a file and logs only the
+/// path. When the output is a pipe or a file, the secret itself is printed, as in released versions.
 /// </summary>
 [SupportedOSPlatform("linux")]
 public sealed partial class JournalTests : IDisposable
 {
-    // What systemd does: stdout is a socket, and the environment tells which one the journal's is.
+    // Simulates systemd: stdout is a socket, and JOURNAL_STREAM identifies that socket as the journal.
     private const string Service = """
         exec 3<>/dev/tcp/127.0.0.1/$0
         inode=$(readlink /proc/$$/fd/3 | tr -dc 0-9)
@@ -35,7 +35,7 @@ public sealed partial class JournalTests : IDisposable
     }
 
     [Fact]
-    public async Task Serve_UnderSystemd_NamesTheFileOfItsFirstKey()
+    public async Task Serve_UnderSystemd_LogsTheKeyFilePathInsteadOfTheKey()
     {
         var said = await SaidAsync("serve", "--urls", "http://127.0.0.1:0", "--data", _data.Path);
 
@@ -45,7 +45,7 @@ public sealed partial class JournalTests : IDisposable
     }
 
     [Fact]
-    public async Task Manage_UnderSystemd_NamesTheFileOfTheFirstOwnersToken()
+    public async Task Manage_UnderSystemd_LogsTheTokenFilePathInsteadOfTheToken()
     {
         var said = await SaidAsync("manage", "--urls", "http://127.0.0.1:0", "--database", _data["m.db"]);
 
@@ -63,7 +63,9 @@ public sealed partial class JournalTests : IDisposable
         return secret;
     }
 
-    /// <summary>What a service that was started so has written into the journal until it was stopped.</summary>
+    /// <summary>
+    /// Starts the service, stops it after its first line of output, and returns everything it wrote to the journal.
+    /// </summary>
     private async Task<string> SaidAsync(params string[] arguments)
     {
         _journal.Start();

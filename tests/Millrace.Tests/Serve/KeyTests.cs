@@ -9,7 +9,9 @@ using Millrace.Testing;
 
 namespace Millrace.Tests.Serve;
 
-/// <summary>A server with keys: what its first start says works, and what operators do from the shell counts.</summary>
+/// <summary>
+/// Tests a server with API keys enabled: the key printed at first startup, and the administration commands.
+/// </summary>
 public sealed partial class KeyTests
 {
     private static readonly byte[] Photo = TestFiles.Photo("exif6-seeding.jpg");
@@ -17,7 +19,7 @@ public sealed partial class KeyTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Serve_OnAnEmptyFolder_GivesAKeyThatWorks_AlsoAfterAKill()
+    public async Task Serve_InAnEmptyDirectory_PrintsAKeyThatSurvivesAKill()
     {
         using var data = new TemporaryFolder();
         string key;
@@ -39,7 +41,7 @@ public sealed partial class KeyTests
     }
 
     [Fact]
-    public async Task Keys_MadeAndRevokedFromTheShell_CountWithinSeconds()
+    public async Task Keys_CreatedAndRevokedByCommand_TakeEffectWithinSeconds()
     {
         using var data = new TemporaryFolder();
         await using var server = Start(data);
@@ -62,11 +64,11 @@ public sealed partial class KeyTests
         Assert.DoesNotContain(text, server.Errors, StringComparison.Ordinal);
         var (exitCode, _, errors) = await MillraceProcess.RunAsync(
             ["tenants", "show", "nobody", "--data", data.Path]);
-        Assert.Equal((1, true), (exitCode, errors.Contains("no such tenant", StringComparison.Ordinal)));
+        Assert.Equal((1, true), (exitCode, errors.Contains("tenant was not found", StringComparison.Ordinal)));
     }
 
     [Fact]
-    public async Task Jobs_OfATenantThatIsDeletedMeanwhile_EndAndAreThereWhenItIsTakenBack()
+    public async Task Jobs_WhenTheTenantIsDeletedAndRestored_CompleteAndRemainAvailable()
     {
         using var data = new TemporaryFolder();
         await using var server = Start(data, "--kernels", "1");
@@ -87,13 +89,13 @@ public sealed partial class KeyTests
 
         foreach (var job in jobs)
         {
-            await Wait.UntilAsync(async () => await StateAsync(client, job) == "succeeded", $"{job} succeeded");
+            await Wait.UntilAsync(async () => await StateAsync(client, job) == "succeeded", $"{job} has succeeded");
             Assert.NotEmpty(await client.GetByteArrayAsync(job + "/result", Cancel));
         }
     }
 
     [Fact]
-    public async Task AServer_WithKeysInItsMemory_LeavesNoCoreDump()
+    public async Task Serve_DisablesCoreDumps()
     {
         using var data = new TemporaryFolder();
         await using var server = Start(data);
@@ -106,7 +108,7 @@ public sealed partial class KeyTests
     }
 
     [Fact]
-    public async Task AServer_WhoseRuntimeWouldDumpItsMemory_DoesNotStart()
+    public async Task Serve_WithRuntimeCrashDumpsEnabled_DoesNotStart()
     {
         using var data = new TemporaryFolder();
 
@@ -114,11 +116,11 @@ public sealed partial class KeyTests
             Service.Arguments(data), environment: ("DOTNET_DbgEnableMiniDump", "1"));
 
         Assert.True(exitCode == 2, $"exit code {exitCode}: {errors}");
-        Assert.Contains("unset it", errors, StringComparison.Ordinal);
+        Assert.Contains("DOTNET_DbgEnableMiniDump is set", errors, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task AJob_WithAnEndpointOfTheTenantsOwn_IsToldOfSigned()
+    public async Task Job_WithATenantManagedEndpoint_SendsASignedWebhook()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
@@ -134,7 +136,8 @@ public sealed partial class KeyTests
 
         using var made = await client.PutAsJsonAsync("/v1/account/endpoints/ear", new { url = ear }, Cancel);
         Assert.True(made.IsSuccessStatusCode, await made.Content.ReadAsStringAsync(Cancel));
-        await Wait.UntilAsync(async () => await SubmitAsync(client) == HttpStatusCode.Accepted, "it was told of");
+        await Wait.UntilAsync(
+            async () => await SubmitAsync(client) == HttpStatusCode.Accepted, "the edge accepts the new endpoint");
         using var caller = await listener.AcceptTcpClientAsync(Cancel).AsTask().WaitAsync(Wait.Longest, Cancel);
         using var reader = new StreamReader(caller.GetStream());
 
@@ -174,9 +177,10 @@ public sealed partial class KeyTests
     private static async Task<(HttpClient Client, string Line)> ReadyAsync(MillraceProcess server)
     {
         await Wait.UntilAsync(
-            () => server.HasExited || server.OutputText.Contains('\n', StringComparison.Ordinal), "it was ready");
+            () => server.HasExited || server.OutputText.Contains('\n', StringComparison.Ordinal),
+            "the server is ready");
         var match = Address().Match(server.OutputText);
-        Assert.True(match.Success, $"It said: {server.OutputText} {server.Errors}");
+        Assert.True(match.Success, $"Unexpected output: {server.OutputText} {server.Errors}");
         server.Kernels();
         return (new HttpClient { BaseAddress = new Uri(match.Value), Timeout = Wait.Longest }, server.OutputText);
     }
@@ -190,7 +194,7 @@ public sealed partial class KeyTests
         return answer.StatusCode;
     }
 
-    // The operators' interface is not on the public port; the tenant's own is.
+    // The public port serves the tenant's account API, but not the operator API or the feed.
     private static async Task OwnThingsAsync(HttpClient client, string key)
     {
         foreach (var (path, expected) in new[]
@@ -208,7 +212,7 @@ public sealed partial class KeyTests
     }
 
     private static Task UntilAsync(HttpClient client, string key, HttpStatusCode expected) =>
-        Wait.UntilAsync(async () => await ConvertAsync(client, key) == expected, $"the answer was {expected}");
+        Wait.UntilAsync(async () => await ConvertAsync(client, key) == expected, $"the response status is {expected}");
 
     private static async Task<string> ShellAsync(TemporaryFolder data, params string[] arguments)
     {

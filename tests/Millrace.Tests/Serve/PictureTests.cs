@@ -5,16 +5,16 @@ using Millrace.Testing;
 
 namespace Millrace.Tests.Serve;
 
-/// <summary>A folder of pictures, and a browser's first request.</summary>
+/// <summary>Tests <c>serve --images</c>, the example URL that it prints, and cache purging.</summary>
 public sealed partial class PictureTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Serve_WithImages_PrintsAUrlThatIsAPicture()
+    public async Task Serve_WithImages_PrintsAWorkingImageUrl()
     {
         using var images = new TemporaryFolder();
-        images.Write("notes.txt", "no picture"u8.ToArray());
+        images.Write("notes.txt", "not an image"u8.ToArray());
         images.Write("a photo@home.jpg", TestFiles.Photo(TestFiles.Photos[0]));
         await using var service = await Service.StartAsync(["--images", images.Path]);
         using var browser = new HttpClient();
@@ -29,7 +29,7 @@ public sealed partial class PictureTests
     }
 
     [Fact]
-    public async Task Serve_WithAnEmptyFolder_PrintsTheUrlOfAPictureThatIsPutThere()
+    public async Task Serve_WithAnEmptyImageDirectory_PrintsAUrlThatWorksOnceTheImageExists()
     {
         using var images = new TemporaryFolder();
         using var data = new TemporaryFolder();
@@ -37,7 +37,7 @@ public sealed partial class PictureTests
             ["serve", "--urls", "http://127.0.0.1:0", "--data", data.Path, "--images", images.Path],
             ("Pictures__SigningPairs__0__Key", "ab"), ("Pictures__SigningPairs__0__Salt", "cd"));
         await Wait.UntilAsync(
-            () => server.HasExited || server.OutputText.Split('\n').Length > 2, "it told where to see a picture");
+            () => server.HasExited || server.OutputText.Split('\n').Length > 2, "the example URL is printed");
         var url = server.OutputText.Split("see a picture: ")[1].Split('\n')[0];
         using var browser = new HttpClient();
 
@@ -49,14 +49,14 @@ public sealed partial class PictureTests
     }
 
     [Fact]
-    public async Task Serve_APictureAgain_HasItFromItsDataFolderUntilItIsPurged()
+    public async Task Serve_CachesAnImageUntilItIsPurged()
     {
         using var images = new TemporaryFolder();
         images.Write("photo.jpg", TestFiles.Photo(TestFiles.Photos[0]));
         await using var service = await Service.StartAsync(["--images", images.Path]);
         using var browser = new HttpClient();
         var first = await browser.GetByteArrayAsync(UrlOf(service), Cancel);
-        await Wait.UntilAsync(() => Pictures(service) == 1, "the picture is kept");
+        await Wait.UntilAsync(() => Pictures(service) == 1, "the image is cached");
 
         var second = await browser.GetByteArrayAsync(UrlOf(service), Cancel);
         var (exitCode, output, errors) = await MillraceProcess.RunAsync(
@@ -69,7 +69,7 @@ public sealed partial class PictureTests
     }
 
     [Fact]
-    public async Task Purge_OfEdgesThatCannotBeAsked_SaysSoOfEach()
+    public async Task Purge_WithUnreachableEdges_ReportsEachOne()
     {
         using var folder = new TemporaryFolder();
         var secret = folder.Write("secret", "0123456789abcdef"u8.ToArray());
@@ -81,7 +81,7 @@ public sealed partial class PictureTests
         ]);
 
         Assert.Equal(2, exitCode);
-        Assert.Equal(2, errors.Split("The edge cannot be asked").Length - 1);
+        Assert.Equal(2, errors.Split("The request to the edge failed").Length - 1);
     }
 
     private static int Pictures(Service service) =>

@@ -3,7 +3,9 @@ using Millrace.Testing;
 
 namespace Millrace.Tests.Serve;
 
-/// <summary>Behind a proxy the addresses in answers are those that callers use; nobody else can say which.</summary>
+/// <summary>
+/// Verifies that URLs in responses follow the forwarded headers of trusted proxies, and of no other client.
+/// </summary>
 public sealed class ProxyTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -11,7 +13,7 @@ public sealed class ProxyTests
     [Theory]
     [InlineData("127.0.0.0/8", "/images", "https://pictures.example/images")]
     [InlineData("10.0.0.1", "", null)]
-    public async Task Addresses_AreThoseThatATrustedProxyTells(string trusted, string root, string? server)
+    public async Task ResponseUrls_FollowOnlyTrustedProxies(string trusted, string root, string? server)
     {
         await using var service = await Service.StartAsync("{}", ("Proxies__Trusted__0", trusted));
         var headers = service.Client.DefaultRequestHeaders;
@@ -33,7 +35,7 @@ public sealed class ProxyTests
     }
 
     [Fact]
-    public async Task Addresses_BehindAProxyThatLeavesItsPath_HaveItToo()
+    public async Task ResponseUrls_WithAPathBase_IncludeIt()
     {
         await using var service = await Service.StartAsync("{}", ("Proxies__PathBase", "/images"));
 
@@ -46,7 +48,7 @@ public sealed class ProxyTests
     }
 
     [Fact]
-    public async Task AProxy_ThatIsNoAddress_KeepsTheServerFromStarting()
+    public async Task Serve_WithAnInvalidTrustedProxy_DoesNotStart()
     {
         using var data = new TemporaryFolder();
 
@@ -54,6 +56,6 @@ public sealed class ProxyTests
             Service.Arguments(data), null, ("Proxies__Trusted__0", "proxy.local"));
 
         Assert.Equal(2, exitCode);
-        Assert.Contains("'proxy.local' is no address or network", errors, StringComparison.Ordinal);
+        Assert.Contains("'proxy.local' is not an IP address or network", errors, StringComparison.Ordinal);
     }
 }

@@ -5,9 +5,9 @@ namespace Millrace.Tests.Serve;
 public sealed class ReadinessTests
 {
     [Fact]
-    public async Task Ready_WhileTheObjectStoreIsAway_Is503WithTheReason()
+    public async Task Ready_WhileTheObjectStoreIsDown_Returns503WithTheReason()
     {
-        // Port 9 of loopback is nobody's: the store is down from the start, and asked on.
+        // Nothing listens on loopback port 9, so the store is down from startup and the server keeps retrying.
         const string Settings = """
             {"Storage": {"Kind": "s3", "S3": {"Endpoint": "http://127.0.0.1:9", "Bucket": "none", "TriesMax": 1}}}
             """;

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Millrace.Tests.Serve;
 
-/// <summary>What keeps a server from starting: a line for each reason, and exit code 2.</summary>
+/// <summary>Verifies that startup errors produce one line per error and exit code 2.</summary>
 public sealed class RefusalTests
 {
     [Theory]
@@ -12,13 +12,13 @@ public sealed class RefusalTests
     [InlineData("without --open", "keys|list|x|--data|DATA")]
     [InlineData("loopback", "serve|--data|DATA|--open|--urls|http://0.0.0.0:0")]
     [InlineData("Metering:Folder", "edge|--open|--brokers|amqp://127.0.0.1:1|--secret-file|SECRET")]
-    [InlineData("Usage has nowhere to go", "edge|--open|--brokers|amqp://127.0.0.1:1|--secret-file|SECRET")]
+    [InlineData("requires an object store", "edge|--open|--brokers|amqp://127.0.0.1:1|--secret-file|SECRET")]
     [InlineData("--management", "edge|--brokers|amqp://127.0.0.1:1|--secret-file|SECRET")]
-    [InlineData("no address", "edge|--brokers|amqp://127.0.0.1:1|--secret-file|SECRET|--management|here")]
+    [InlineData("is not a valid URL", "edge|--brokers|amqp://127.0.0.1:1|--secret-file|SECRET|--management|here")]
     [InlineData("loopback", "edge|--open|--urls|http://*:0|--brokers|amqp://127.0.0.1:1|--secret-file|SECRET")]
     [InlineData("loopback", "serve|--data|DATA|--open|--urls|http://127.0.0.1:0;http://[::]:0")]
-    [InlineData("not an address", "serve|--data|DATA|--open|--urls|here")]
-    [InlineData("not an address", "serve|--data|DATA|--open|--urls|")]
+    [InlineData("is not a valid HTTP listen URL", "serve|--data|DATA|--open|--urls|here")]
+    [InlineData("is not a valid HTTP listen URL", "serve|--data|DATA|--open|--urls|")]
     [InlineData("--data", "serve|--open")]
     [InlineData("--colour", "serve|--data|DATA|--open|--colour|red")]
     [InlineData("--kernels", "serve|--data|DATA|--open|--kernels|many")]
@@ -26,7 +26,7 @@ public sealed class RefusalTests
     [InlineData("best-effort", "serve|--data|DATA|--open|--sandbox|none")]
     [InlineData("--data", "serve|--data|/proc/nowhere|--open")]
     [InlineData("Required command", "")]
-    public async Task Serve_WithABadCommandLine_SaysWhatIsWrong(string named, string arguments)
+    public async Task Start_WithInvalidArguments_ReportsTheError(string named, string arguments)
     {
         using var data = new TemporaryFolder();
         data.Write("secret", "a-secret-of-the-whole-cluster"u8.ToArray());
@@ -58,7 +58,7 @@ public sealed class RefusalTests
     [InlineData("""{ "Storage": { "S3": { "Bucket": "jobs", "Endpoint": "ftp://here", "Prefix": "a" } } }""",
         "Endpoint", "Prefix")]
     [InlineData("""{ "Storage": { "Files": { "Threads": 0 } } }""", "Threads")]
-    public async Task Serve_WithBadSettings_NamesEachInALine(string settings, params string[] named)
+    public async Task Serve_WithInvalidSettings_ReportsEachOnItsOwnLine(string settings, params string[] named)
     {
         using var data = new TemporaryFolder();
         data.Write("millrace.json", Encoding.UTF8.GetBytes(settings));

@@ -2,7 +2,7 @@ using System.Runtime.Versioning;
 
 namespace Millrace.Tests.Serve;
 
-/// <summary>Files with secrets that every user of the machine can read are told of, with what repairs them.</summary>
+/// <summary>Verifies that a world-readable secret file produces a warning with the command that fixes it.</summary>
 [SupportedOSPlatform("linux")]
 public sealed class SecretFileTests
 {
@@ -13,17 +13,18 @@ public sealed class SecretFileTests
     [InlineData(Group | UnixFileMode.OtherRead, true)]
     [InlineData(Group, false)]
     [InlineData(Owner, false)]
-    public async Task Manage_WithASecretFileOfAMode_WarnsWhenEverybodyReadsIt(UnixFileMode mode, bool warns)
+    public async Task Manage_WithASecretFile_WarnsOnlyIfItIsWorldReadable(UnixFileMode mode, bool warns)
     {
         using var data = new TemporaryFolder();
         File.SetUnixFileMode(data.Write("secret", "a-secret-of-the-whole-cluster"u8.ToArray()), mode);
-        // As orchestrators mount them.
+        // Container orchestrators mount secrets as symbolic links.
         File.CreateSymbolicLink(data["mounted"], data["secret"]);
 
         await using var manage = MillraceProcess.Start(
             ["manage", "--urls", "http://127.0.0.1:0", "--database", data["m.db"], "--secret-file", data["mounted"]]);
         await Wait.UntilAsync(
-            () => manage.HasExited || manage.OutputText.Contains('\n', StringComparison.Ordinal), "it was ready");
+            () => manage.HasExited || manage.OutputText.Contains('\n', StringComparison.Ordinal),
+            "the server is ready");
         Signals.Send(manage.Id, Signals.Terminate);
         await manage.ExitAsync();
 

@@ -5,7 +5,9 @@ using Millrace.Testing;
 
 namespace Millrace.Tests.Serve;
 
-/// <summary>A stranger's first minutes, and whatever else comes over the wire.</summary>
+/// <summary>
+/// End-to-end tests of <c>millrace serve</c>: basic use, invalid input, misbehaving clients and kernel crashes.
+/// </summary>
 public sealed class ServeTests(SharedService shared) : IClassFixture<SharedService>
 {
     private const string Impatient = """{ "Edge": { "Serving": { "RateGrace": "00:00:01.1" } } }""";
@@ -16,7 +18,7 @@ public sealed class ServeTests(SharedService shared) : IClassFixture<SharedServi
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Convert_AsTheReadyLineSays_GivesAnUprightWebp()
+    public async Task Convert_WithTheStartupExample_ReturnsACorrectlyOrientedWebp()
     {
         var bytes = await _service.BytesAsync(Photo, "width=300&format=webp");
 
@@ -29,8 +31,9 @@ public sealed class ServeTests(SharedService shared) : IClassFixture<SharedServi
         Assert.True(found.Compare(expected, ErrorMetric.MeanAbsolute) < 0.03);
     }
 
+    // A file watcher on the working directory could end up watching every stored object below it.
     [Fact]
-    public void Service_WatchesNoFolder_AsItsObjectsMayBeBelow()
+    public void Serve_WatchesNoDirectories()
     {
         var open = Directory.EnumerateFileSystemEntries($"/proc/{_service.Process.Id}/fd")
             .Select(link => new FileInfo(link).LinkTarget).ToList();
@@ -40,7 +43,7 @@ public sealed class ServeTests(SharedService shared) : IClassFixture<SharedServi
     }
 
     [Fact]
-    public async Task EveryBadInput_IsNamed_AndTheNextRequestIsServed()
+    public async Task InvalidInput_ReturnsItsErrorCodeAndTheNextRequestSucceeds()
     {
         (string Name, byte[] Image, (int, string) Problem)[] all =
         [
@@ -66,7 +69,7 @@ public sealed class ServeTests(SharedService shared) : IClassFixture<SharedServi
     }
 
     [Fact]
-    public async Task ClientsThatHangUp_HarmNobody()
+    public async Task Clients_ThatDisconnectEarly_DoNotAffectTheServer()
     {
         for (var cut = 1; cut < 6; cut++)
         {
@@ -80,14 +83,14 @@ public sealed class ServeTests(SharedService shared) : IClassFixture<SharedServi
     }
 
     [Fact]
-    public async Task AClientThatSendsAByteASecond_IsToldOrCutOff()
+    public async Task Client_ThatStallsDuringUpload_GetsAnErrorOrIsDisconnected()
     {
         await using var service = await Service.StartAsync(Impatient);
         using var connection = await service.ConnectAsync();
         var stream = connection.GetStream();
         await stream.WriteAsync(Head(Photo.Length), Cancel);
 
-        // The slowest sender of all: after its first bytes it never sends another.
+        // Send the first bytes of the body, then nothing more.
         await stream.WriteAsync(Photo.AsMemory(0, 10), Cancel);
         var answer = await ReadToEndAsync(stream);
 
@@ -96,7 +99,7 @@ public sealed class ServeTests(SharedService shared) : IClassFixture<SharedServi
     }
 
     [Fact]
-    public async Task NoRequest_LeavesAFile()
+    public async Task Requests_LeaveNoFilesBehind()
     {
         var before = FilesBesideUsage();
 
@@ -113,7 +116,7 @@ public sealed class ServeTests(SharedService shared) : IClassFixture<SharedServi
 
         Assert.Equal(before, FilesBesideUsage());
 
-        // Records of usage are shipped in their own time, and how requests were answered is written every ten seconds.
+        // Usage records and response counts are written in the background, independently of requests.
         IEnumerable<string> FilesBesideUsage() =>
         [
             .. _service.Data.Files.Where(file => !file.StartsWith("usage/", StringComparison.Ordinal)
@@ -122,7 +125,7 @@ public sealed class ServeTests(SharedService shared) : IClassFixture<SharedServi
     }
 
     [Fact]
-    public async Task ASecondServer_OnTheSameData_IsRefused()
+    public async Task SecondServer_OnTheSameDataDirectory_DoesNotStart()
     {
         var (exitCode, _, errors) = await MillraceProcess.RunAsync(Service.Arguments(_service.Data));
 
@@ -132,7 +135,7 @@ public sealed class ServeTests(SharedService shared) : IClassFixture<SharedServi
     }
 
     [Fact]
-    public async Task TheSamePort_Twice_IsRefused()
+    public async Task SecondServer_OnTheSamePort_DoesNotStart()
     {
         using var data = new TemporaryFolder();
         var address = _service.Address.ToString().TrimEnd('/');
@@ -146,7 +149,7 @@ public sealed class ServeTests(SharedService shared) : IClassFixture<SharedServi
     }
 
     [Fact]
-    public async Task KilledKernels_UnderLoad_FailNoAnswer()
+    public async Task Kernels_KilledUnderLoad_CauseNoFailedRequests()
     {
         var stop = false;
         var (sent, answers) = (0, 0);
@@ -160,8 +163,8 @@ public sealed class ServeTests(SharedService shared) : IClassFixture<SharedServi
             Assert.True(Signals.Send(killed, Signals.Kill));
             await Wait.UntilAsync(
                 () => _service.Process.Kernels() is var now && now.Count == kernels && !now.Contains(killed),
-                "it was replaced");
-            await Wait.UntilAsync(() => Volatile.Read(ref answers) > before + 8, "work went on");
+                "the kernel is replaced");
+            await Wait.UntilAsync(() => Volatile.Read(ref answers) > before + 8, "conversions resume");
         }
         Volatile.Write(ref stop, true);
         await Task.WhenAll(load);
@@ -170,7 +173,7 @@ public sealed class ServeTests(SharedService shared) : IClassFixture<SharedServi
         {
             while (!Volatile.Read(ref stop))
             {
-                // Each a picture of its own: of one that had a kernel when it died, all copies would go alone.
+                // Make each image unique. Otherwise, one strike would send every copy to a quarantine kernel.
                 await _service.BytesAsync([.. Photo, .. BitConverter.GetBytes(Interlocked.Increment(ref sent))]);
                 Interlocked.Increment(ref answers);
             }
@@ -178,18 +181,18 @@ public sealed class ServeTests(SharedService shared) : IClassFixture<SharedServi
     }
 
     [Fact]
-    public async Task QuarantineKernel_KilledWhileItStarts_IsStartedAgain()
+    public async Task QuarantineKernel_KilledDuringStartup_IsRestarted()
     {
         await using var service = await Service.StartAsync();
         var warm = await service.WarmKernelsAsync();
 
-        // It is the last to start.
+        // The quarantine kernel is the last one to start.
         Assert.True(Signals.Send(warm[^1], Signals.Kill));
         var starting = 0;
-        await Wait.UntilAsync(() => (starting = OtherThan(warm)) != 0, "its replacement began to start");
+        await Wait.UntilAsync(() => (starting = OtherThan(warm)) != 0, "a replacement kernel starts");
         Assert.True(Signals.Send(starting, Signals.Kill));
 
-        await Wait.UntilAsync(() => OtherThan([.. warm, starting]) != 0, "a third one began to start");
+        await Wait.UntilAsync(() => OtherThan([.. warm, starting]) != 0, "a second replacement kernel starts");
         Assert.Equal(warm.Count, (await service.WarmKernelsAsync()).Count);
 
         int OtherThan(IReadOnlyList<int> known) => service.Process.Kernels().Except(known).FirstOrDefault();
@@ -210,7 +213,7 @@ public sealed class ServeTests(SharedService shared) : IClassFixture<SharedServi
         }
         catch (IOException)
         {
-            // Reset: cut off.
+            // The server reset the connection.
         }
         return Encoding.UTF8.GetString(bytes.ToArray());
     }

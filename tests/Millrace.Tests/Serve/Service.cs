@@ -6,7 +6,7 @@ using System.Text.RegularExpressions;
 
 namespace Millrace.Tests.Serve;
 
-/// <summary>A served millrace on a free port, with settings of its own.</summary>
+/// <summary>A <c>millrace serve</c> process on a free port, with its own data directory and settings.</summary>
 internal sealed partial class Service : IAsyncDisposable
 {
     private readonly TemporaryFolder _data;
@@ -30,7 +30,7 @@ internal sealed partial class Service : IAsyncDisposable
         string settings = "{}", params (string Name, string Value)[] environment) =>
         StartAsync([], settings, environment);
 
-    /// <summary>As the other, with more on the command line.</summary>
+    /// <summary>Starts a server with additional command-line arguments.</summary>
     public static async Task<Service> StartAsync(
         IReadOnlyList<string> arguments, string settings = "{}", params (string Name, string Value)[] environment)
     {
@@ -62,7 +62,7 @@ internal sealed partial class Service : IAsyncDisposable
         return await Client.SendAsync(request, Cancel);
     }
 
-    /// <summary>The bytes of a conversion that must succeed.</summary>
+    /// <summary>Converts an image, asserts success and returns the result.</summary>
     public async Task<byte[]> BytesAsync(byte[] image, string query = "width=100&format=webp")
     {
         using var response = await ConvertAsync(image, query);
@@ -71,7 +71,7 @@ internal sealed partial class Service : IAsyncDisposable
         return bytes;
     }
 
-    /// <summary>The status and code of a conversion that must fail.</summary>
+    /// <summary>Converts an image, asserts failure and returns the HTTP status and error code.</summary>
     public async Task<(int Status, string Code)> ProblemAsync(
         byte[] image, string query = "width=100&format=webp", string tenant = "open")
     {
@@ -84,16 +84,16 @@ internal sealed partial class Service : IAsyncDisposable
     }
 
     /// <summary>
-    /// Waits until all kernels are warm, and returns them: from then on only images give them work, and only deaths
-    /// change their number.
+    /// Waits until all kernels are warm and returns their process IDs. From then on, kernels use CPU time only for
+    /// conversions, and their number changes only if one crashes.
     /// </summary>
     public async Task<IReadOnlyList<int>> WarmKernelsAsync()
     {
-        // One more than processors for images, a spare, and one for a suspect.
+        // The pool has one kernel per CPU plus one, a spare kernel and a quarantine kernel.
         var all = $"millrace_worker_kernels{{otel_scope_name=\"Millrace.Worker\"}} {Environment.ProcessorCount + 3}";
         await Wait.UntilAsync(
             async () => (await Client.GetStringAsync("/metrics", Cancel)).Split('\n').Contains(all),
-            "all kernels were warm");
+            "all kernels are warm");
         return Process.Kernels();
     }
 
@@ -111,7 +111,7 @@ internal sealed partial class Service : IAsyncDisposable
         _data.Dispose();
     }
 
-    /// <summary>Kills the process as nothing else can, and starts another on the same data.</summary>
+    /// <summary>Kills the process with SIGKILL and starts a new one on the same data directory.</summary>
     public async Task KillAndRestartAsync()
     {
         await Process.DisposeAsync();
@@ -123,9 +123,10 @@ internal sealed partial class Service : IAsyncDisposable
     private async Task ReadyAsync()
     {
         await Wait.UntilAsync(
-            () => Process.HasExited || Process.OutputText.Contains('\n', StringComparison.Ordinal), "it was ready");
+            () => Process.HasExited || Process.OutputText.Contains('\n', StringComparison.Ordinal),
+            "the server is ready");
         var match = ReadyLine().Match(Process.OutputText);
-        Assert.True(match.Success, $"It said: {Process.OutputText} {Process.Errors}");
+        Assert.True(match.Success, $"Unexpected output: {Process.OutputText} {Process.Errors}");
         Client = new HttpClient { BaseAddress = new Uri(match.Groups[1].Value), Timeout = Wait.Longest };
         Process.Kernels();
     }

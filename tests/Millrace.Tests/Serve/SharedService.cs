@@ -1,6 +1,6 @@
 namespace Millrace.Tests.Serve;
 
-/// <summary>One service for many tests: what one of them does to it, the next may not notice.</summary>
+/// <summary>A server shared by the tests of a class. Tests must not leave changes that affect other tests.</summary>
 public sealed class SharedService : IAsyncLifetime
 {
     internal Service Service { get; private set; } = null!;

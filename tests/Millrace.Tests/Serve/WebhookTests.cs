@@ -5,7 +5,7 @@ using System.Text.Json;
 
 namespace Millrace.Tests.Serve;
 
-/// <summary>The end of a job, told by the whole service.</summary>
+/// <summary>End-to-end tests of job completion webhooks.</summary>
 public sealed class WebhookTests
 {
     private const string Secret = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw";
@@ -15,7 +15,7 @@ public sealed class WebhookTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task AJob_WithAWebhook_IsToldOfSignedAndLogged()
+    public async Task Job_WithAWebhook_SendsASignedRequestAndLogsTheDelivery()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
@@ -30,11 +30,11 @@ public sealed class WebhookTests
         Assert.Contains("webhook-signature: v1,", heard, StringComparison.Ordinal);
         Assert.Contains("\"type\":\"job.succeeded\"", heard, StringComparison.Ordinal);
         await Wait.UntilAsync(
-            async () => await StateAsync(service, job) == "delivered", "the delivery stands in the log");
+            async () => await StateAsync(service, job) == "delivered", "the delivery is logged");
     }
 
     [Fact]
-    public async Task AJob_WithAWebhookOfNobody_IsRefused()
+    public async Task Job_WithAnUnregisteredWebhook_Returns400()
     {
         await using var service = await Service.StartAsync();
         using var content = new ByteArrayContent(Testing.TestFiles.Photo("p16-fossa.jpg"));

@@ -2,13 +2,13 @@ using System.Text.RegularExpressions;
 
 namespace Millrace.Tests.Telemetry;
 
-/// <summary>Who is woken finds the alert in the runbook, and nothing there is of an alert that is gone.</summary>
+/// <summary>Verifies that the alert rules, their tests and the runbook sections cover the same set of alerts.</summary>
 public sealed partial class AlertTests
 {
     private static readonly string Monitoring = Path.Combine(Documents.Root(), "packaging", "monitoring");
 
     [Fact]
-    public void Alerts_HaveASectionInTheRunbookAndATestEach()
+    public void Alerts_EachHaveARunbookSectionAndATest()
     {
         var alerts = Names(Rule(), Path.Combine(Monitoring, "alerts.yml"));
 

@@ -5,13 +5,13 @@ using Millrace.Tests.Serve;
 
 namespace Millrace.Tests.Telemetry;
 
-/// <summary>Metrics as a monitor finds them: there from the start, and where the operator wants them.</summary>
+/// <summary>Verifies that metrics are exposed from startup and on the configured listener.</summary>
 public sealed partial class MetricsTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Metrics_OfFreshProcesses_HaveAllThatTheDocumentsName()
+    public async Task Metrics_OfNewProcesses_IncludeAllDocumentedMetrics()
     {
         using var data = new TemporaryFolder();
         var secret = data.Write("secret", "a-secret-of-the-whole-cluster-of-tests"u8.ToArray());
@@ -45,7 +45,7 @@ public sealed partial class MetricsTests
     }
 
     [Fact]
-    public async Task Metrics_WithAListenerOfTheirOwn_AreAnsweredThereAndNotToClients()
+    public async Task Metrics_WithASeparateListener_AreServedOnlyThere()
     {
         using var data = new TemporaryFolder();
         await using var server = MillraceProcess.Start(
@@ -71,16 +71,20 @@ public sealed partial class MetricsTests
     private static async Task<HttpClient> ClientAsync(MillraceProcess process)
     {
         await Wait.UntilAsync(
-            () => process.HasExited || process.OutputText.Contains('\n', StringComparison.Ordinal), "it was ready");
+            () => process.HasExited || process.OutputText.Contains('\n', StringComparison.Ordinal),
+            "the server is ready");
         process.Kernels();
         var match = Address().Match(process.OutputText);
-        Assert.True(match.Success, $"It said: {process.OutputText} {process.Errors}");
-        // As Prometheus does.
+        Assert.True(match.Success, $"Unexpected output: {process.OutputText} {process.Errors}");
+        // Accept compressed responses, as Prometheus does.
         var handler = new SocketsHttpHandler { AutomaticDecompression = DecompressionMethods.All };
         return new HttpClient(handler) { BaseAddress = new Uri(match.Value), Timeout = Wait.Longest };
     }
 
-    /// <summary>Metrics of a table's row: a short one, <c>.lost</c>, is of the component of the one before.</summary>
+    /// <summary>
+    /// Returns the metric names in a table row. An abbreviated name such as <c>.lost</c> belongs to the component of
+    /// the preceding name.
+    /// </summary>
     private static IEnumerable<string> Names(string row)
     {
         var component = "";
@@ -92,14 +96,15 @@ public sealed partial class MetricsTests
         }
     }
 
-    // Of alert rules and dashboards: a name that no process answers would be an alert that never comes.
+    // Returns the metrics used by alert rules and dashboards. An alert on a metric that no process exposes would never
+    // fire.
     private static IEnumerable<string> Monitored() => Directory
         .EnumerateFiles(Path.Combine(Documents.Root(), "packaging", "monitoring"), "*", SearchOption.AllDirectories)
         .Where(file => Path.GetExtension(file) is ".yml" or ".json")
         .SelectMany(file => Series().Matches(File.ReadAllText(file))).Select(match => match.Value).Distinct()
         .Where(name => !name.EndsWith("_bucket", StringComparison.Ordinal));
 
-    // The text form has nothing of a histogram before its first value.
+    // The Prometheus text format omits a histogram until its first measurement.
     private static bool IsOfTimes(string name) => Times().IsMatch(name);
 
     private static bool IsThere(string name, string pages) => Regex.IsMatch(
@@ -117,6 +122,6 @@ public sealed partial class MetricsTests
     [GeneratedRegex(@"http://127\.0\.0\.1:\d+")]
     private static partial Regex Address();
 
-    [GeneratedRegex(@"Metrics are answered at (http://127\.0\.0\.1:\d+)")]
+    [GeneratedRegex(@"Serving metrics only on (http://127\.0\.0\.1:\d+)")]
     private static partial Regex Own();
 }

@@ -7,7 +7,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Millrace.Tests.Telemetry;
 
-/// <summary>Takes whatever comes by HTTP, and keeps what is OTLP's traces, logs and metrics, as it came.</summary>
+/// <summary>
+/// An HTTP server that accepts any request and stores the raw bodies of OTLP traces, logs and metrics.
+/// </summary>
 internal sealed class OtlpReceiver : IAsyncDisposable
 {
     private readonly WebApplication _app;
@@ -23,14 +25,16 @@ internal sealed class OtlpReceiver : IAsyncDisposable
 
     public string Address => _app.Urls.First();
 
-    /// <summary>What a service needs in its environment to send here, without waiting for long.</summary>
+    /// <summary>Environment variables that make a service export to this receiver at short intervals.</summary>
     public (string Name, string Value)[] Environment =>
     [
         ("OTEL_EXPORTER_OTLP_ENDPOINT", Address), ("OTEL_EXPORTER_OTLP_PROTOCOL", "http/protobuf"),
         ("OTEL_BSP_SCHEDULE_DELAY", "100"), ("OTEL_BLRP_SCHEDULE_DELAY", "100"), ("OTEL_METRIC_EXPORT_INTERVAL", "500"),
     ];
 
-    /// <summary>Bodies of protobuf, which hold texts and ids as they are.</summary>
+    /// <summary>
+    /// Raw protobuf bodies. Strings and IDs appear in them verbatim, so they can be searched as bytes.
+    /// </summary>
     public ConcurrentQueue<byte[]> Traces { get; } = [];
 
     /// <inheritdoc cref="Traces"/>
@@ -46,17 +50,18 @@ internal sealed class OtlpReceiver : IAsyncDisposable
         return receiver;
     }
 
-    /// <summary>Whether a span of that name came, and belongs to that trace.</summary>
+    /// <summary>Returns whether a span with the given name was received for the given trace.</summary>
     public bool HasSpan(string name, string traceId) => Traces.Any(body => IsNear(
         body, System.Convert.FromHexString(traceId), Encoding.UTF8.GetBytes($"*{(char)name.Length}{name}")));
 
-    /// <summary>Whether one of the bodies has the text.</summary>
+    /// <summary>Returns whether any of the bodies contains the text.</summary>
     public static bool Has(IEnumerable<byte[]> bodies, string text) =>
         bodies.Any(body => body.AsSpan().IndexOf(Encoding.UTF8.GetBytes(text)) >= 0);
 
     public ValueTask DisposeAsync() => _app.DisposeAsync();
 
-    // A span begins with its trace's id; its own, its parent's and its name (field 5, with its length) follow.
+    // An encoded span starts with the trace ID, followed by the span ID, the parent ID and the length-prefixed name
+    // (field 5).
     private static bool IsNear(ReadOnlySpan<byte> body, ReadOnlySpan<byte> id, ReadOnlySpan<byte> name)
     {
         const int headMax = 64;

@@ -4,7 +4,7 @@ using Millrace.Tests.Serve;
 
 namespace Millrace.Tests.Telemetry;
 
-/// <summary>What operators get by OTLP of one request, by what they search for.</summary>
+/// <summary>Tests the traces, logs and metrics that are exported through OTLP for a request.</summary>
 public sealed class OtlpTests
 {
     private const string TraceId = "0af7651916cd43dd8448eb211c80319c";
@@ -13,7 +13,7 @@ public sealed class OtlpTests
     private static readonly string[] SpansOfAJob = ["work", "kernel", "deliver"];
 
     [Fact]
-    public async Task ARequest_WhoseCallerTraces_IsInTheTraceTheLogAndTheMetrics()
+    public async Task Request_WithATraceparent_AppearsInTracesLogsAndMetrics()
     {
         await using var receiver = await OtlpReceiver.OpenAsync();
         await using var service = await Service.StartAsync(
@@ -22,21 +22,23 @@ public sealed class OtlpTests
         var job = await ConvertAsync(service);
         await Wait.UntilAsync(
             () => Spans.All(span => receiver.HasSpan(span, TraceId)) && OtlpReceiver.Has(receiver.Traces, job),
-            "its own span and all in it came");
-        await Wait.UntilAsync(() => OtlpReceiver.Has(receiver.Logs, $"{job} of acme: POST"), "its line came");
+            "all spans of the request are received");
         await Wait.UntilAsync(
-            () => OtlpReceiver.Has(receiver.Metrics, "millrace.edge.requests"), "metrics came");
+            () => OtlpReceiver.Has(receiver.Logs, $"{job} from tenant acme: POST"), "the log entry is received");
+        await Wait.UntilAsync(
+            () => OtlpReceiver.Has(receiver.Metrics, "millrace.edge.requests"), "metrics are received");
 
         string[] expected = ["acme", "millrace-serve", "deployment.environment"];
         Assert.All(expected, text => Assert.True(OtlpReceiver.Has(receiver.Traces, text), text));
         Assert.All(expected, text => Assert.True(OtlpReceiver.Has(receiver.Logs, text), text));
         var line = receiver.Logs.Where(body => OtlpReceiver.Has([body], job));
-        Assert.True(HasId(line, TraceId), "The line does not name the trace.");
-        Assert.False(OtlpReceiver.Has(receiver.Traces.Concat(receiver.Logs), "width=4321"), "The query is told.");
+        Assert.True(HasId(line, TraceId), "The log entry does not contain the trace ID.");
+        Assert.False(
+            OtlpReceiver.Has(receiver.Traces.Concat(receiver.Logs), "width=4321"), "The query string was exported.");
     }
 
     [Fact]
-    public async Task AJob_WithAWebhook_IsOneTraceFromItsRequestToItsDelivery()
+    public async Task Job_WithAWebhook_IsOneTraceFromRequestToDelivery()
     {
         await using var receiver = await OtlpReceiver.OpenAsync();
         await using var service = await Service.StartAsync($$"""
@@ -51,8 +53,8 @@ public sealed class OtlpTests
         var job = await PostAsync(service, "/v1/jobs?width=30&webhook=main");
 
         await Wait.UntilAsync(
-            () => SpansOfAJob.All(span => receiver.HasSpan(span, TraceId)), "every step of it was in its trace");
-        Assert.True(OtlpReceiver.Has(receiver.Traces, job), "The job's id is in no trace.");
+            () => SpansOfAJob.All(span => receiver.HasSpan(span, TraceId)), "all spans of the job are received");
+        Assert.True(OtlpReceiver.Has(receiver.Traces, job), "No trace contains the job ID.");
     }
 
     private static Task<string> ConvertAsync(Service service) => PostAsync(service, "/v1/images:convert?width=4321");
@@ -65,7 +67,7 @@ public sealed class OtlpTests
         request.Headers.Add("traceparent", $"00-{TraceId}-b7ad6b7169203331-01");
         request.Headers.Add("Millrace-Tenant", "acme");
         using var answer = await service.Client.SendAsync(request, TestContext.Current.CancellationToken);
-        Assert.True(answer.IsSuccessStatusCode, $"It was answered with {answer.StatusCode}.");
+        Assert.True(answer.IsSuccessStatusCode, $"The request failed with status {answer.StatusCode}.");
         return answer.Headers.GetValues("Millrace-Job").Single();
     }
 

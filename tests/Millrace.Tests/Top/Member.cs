@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Millrace.Tests.Top;
 
-/// <summary>Answers <c>/metrics</c> with one page after the other, the last one again and again.</summary>
+/// <summary>Serves the given pages at <c>/metrics</c> in sequence, then repeats the last page.</summary>
 internal sealed class Member : IAsyncDisposable
 {
     private readonly WebApplication _app;

@@ -15,7 +15,8 @@ public sealed class TopTests
         http_server_request_duration_seconds_count{http_response_status_code="200",http_route="/internal/v1/x"} 7
         """;
 
-    // 300 more of 200: 150 within 0.1 s and 150 within 0.2 s; 100 of 503, which are new; 900 that members asked.
+    // Adds 300 responses with status 200 (150 within 0.1 s and 150 within 0.2 s), a new series of 100 responses with
+    // status 503, and 900 internal requests.
     private const string Later = """
         # TYPE http_server_request_duration_seconds histogram
         http_server_request_duration_seconds_count{http_response_status_code="200",http_route="/v1/jobs"} 400
@@ -48,7 +49,7 @@ public sealed class TopTests
     private static string Hostile => Worker.Replace("\\ESC", "\e", StringComparison.Ordinal);
 
     [Fact]
-    public async Task Json_OfTwoMembers_HasWhatRoseBetweenTwoLooksAndWhatIsNow()
+    public async Task Json_WithTwoMembers_ReportsRatesAndCurrentValues()
     {
         await using var edge = await Member.StartAsync(Begin, Later);
         await using var worker = await Member.StartAsync(Hostile);
@@ -73,7 +74,7 @@ public sealed class TopTests
     }
 
     [Fact]
-    public async Task Once_OfAServerThatSendsControlCharacters_ShowsNoneAndNamesWhoIsAway()
+    public async Task Once_SanitizesControlCharactersAndListsUnreachableMembers()
     {
         await using var worker = await Member.StartAsync(Hostile);
 
@@ -81,14 +82,14 @@ public sealed class TopTests
 
         Assert.True(code == 0, errors);
         Assert.DoesNotContain('\e', output);
-        Assert.Contains("1 of them do not answer", output, StringComparison.Ordinal);
+        Assert.Contains("1 not responding", output, StringComparison.Ordinal);
         Assert.Contains("?[2J\"quoted\": 1, signal: 2", output, StringComparison.Ordinal);
-        Assert.Matches(@"- +http://127\.0\.0\.1:1 +does not answer", output);
+        Assert.Matches(@"- +http://127\.0\.0\.1:1 +is unreachable", output);
         Assert.Matches(@"bulk +11 +0 s\n", output);
     }
 
     [Fact]
-    public async Task Once_OfAServer_ShowsItsKernelsAndLanes()
+    public async Task Once_WithARunningServer_ShowsItsKernelsAndLanes()
     {
         await using var service = await Service.StartAsync();
         await service.WarmKernelsAsync();
@@ -103,11 +104,11 @@ public sealed class TopTests
     }
 
     [Theory]
-    [InlineData("--once --server http://127.0.0.1:1", 1, "http://127.0.0.1:1/ does not answer")]
-    [InlineData("", 2, "The output is no terminal: add --once")]
-    [InlineData("--once --server nonsense", 2, "'nonsense' is no address; use one such as http://127.0.0.1:8080.")]
-    [InlineData("--once --interval 0", 2, "--interval: '0' is no number from 1 to 60.")]
-    public async Task Top_ThatCannotShowAnything_SaysWhy(string arguments, int expected, string said)
+    [InlineData("--once --server http://127.0.0.1:1", 1, "http://127.0.0.1:1/ is unreachable")]
+    [InlineData("", 2, "The output is not a terminal. Use --once")]
+    [InlineData("--once --server nonsense", 2, "'nonsense' is not a valid URL. Example: http://127.0.0.1:8080.")]
+    [InlineData("--once --interval 0", 2, "--interval: '0' is not an integer from 1 to 60.")]
+    public async Task Top_WhenItCannotShowAnything_ReportsTheReason(string arguments, int expected, string said)
     {
         var (code, output, errors) = await RunAsync(arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries));
 
@@ -116,14 +117,14 @@ public sealed class TopTests
     }
 
     [Fact]
-    public async Task Top_OfAPageWithoutMetrics_SaysThatItIsNoMember()
+    public async Task Top_WhenTheResponseIsNotMetrics_ReportsAnError()
     {
         await using var other = await Member.StartAsync("<html>hello</html>");
 
         var (code, _, errors) = await RunAsync("--once", "--server", other.Address);
 
         Assert.Equal(1, code);
-        Assert.Contains("is it a member of Millrace?", errors, StringComparison.Ordinal);
+        Assert.Contains("did not return Prometheus metrics", errors, StringComparison.Ordinal);
     }
 
     private static async Task<(int ExitCode, string Output, string Errors)> RunAsync(params string[] arguments)

@@ -7,13 +7,13 @@ public sealed class UrlCommandTests
     private const string Path = "/rs:fill:300:400:0/g:sm/aHR0cDovL2V4YW1w/bGUuY29tL2ltYWdl/cy9jdXJpb3NpdHku/anBn.png";
     private const string Signature = "oKfUtW34Dvo2BGQehJFR4Nr0_rIjOtdtzJ3QFsUcXH8";
 
-    // "secret" and "hello".
+    // The hexadecimal encodings of "secret" and "hello".
     private static readonly (string Name, string Value)[] Keys =
         [("IMGPROXY_KEY", "736563726574"), ("IMGPROXY_SALT", "68656c6c6f")];
 
     private static readonly string[] Parts =
     [
-        "signature, right", "resize: ", "gravity: ", "http://example.com/images/curiosity.jpg", "png",
+        "signature, valid", "resize: ", "gravity: ", "http://example.com/images/curiosity.jpg", "png",
         "width=300&height=400&fit=cover&gravity=smart",
     ];
 
@@ -21,7 +21,7 @@ public sealed class UrlCommandTests
     [InlineData(Path, "/" + Signature + Path)]
     [InlineData("/unsafe" + Path, "/" + Signature + Path)]
     [InlineData("https://example.com/unsafe" + Path, "https://example.com/" + Signature + Path)]
-    public async Task Sign_WhenGivenAUrlOrPath_PutsTheSignatureInItsPlace(string url, string expected)
+    public async Task Sign_WithAUrlOrPath_InsertsTheSignature(string url, string expected)
     {
         var (code, said, errors) = await RunAsync(Keys, "sign", url);
 
@@ -30,7 +30,7 @@ public sealed class UrlCommandTests
     }
 
     [Fact]
-    public async Task Sign_WhenKeysStandInTheSettings_UsesThem()
+    public async Task Sign_WithKeysInTheSettings_UsesThem()
     {
         using var folder = new TemporaryFolder();
         var settings = folder.Write("settings.json", Encoding.UTF8.GetBytes("""
@@ -47,18 +47,18 @@ public sealed class UrlCommandTests
     }
 
     [Fact]
-    public async Task Sign_WhenThereIsNoKeyOrNoPicture_SaysWhatToDo()
+    public async Task Sign_WithoutAKeyOrWithAnInvalidUrl_ExplainsTheError()
     {
         var (noKey, _, how) = await RunAsync([], "sign", Path);
         var (noPicture, _, why) = await RunAsync(Keys, "sign", "/w:many/plain/https://example.com/a.jpg");
 
         Assert.Equal((2, 2), (noKey, noPicture));
         Assert.Contains("--key and --salt", how, StringComparison.Ordinal);
-        Assert.Contains("w: 'many' is not allowed; use a whole number", why, StringComparison.Ordinal);
+        Assert.Contains("w: 'many' is not allowed; use an integer", why, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Check_WhenAllIsWell_SaysEachPartAndNoSecret()
+    public async Task Check_WithAValidUrl_ExplainsEachPartWithoutRevealingSecrets()
     {
         var (code, said, errors) = await RunAsync(Keys, "check", $"https://example.com/{Signature}{Path}");
 
@@ -69,20 +69,20 @@ public sealed class UrlCommandTests
     }
 
     [Fact]
-    public async Task Check_WhenPartsAreRefused_NamesEachAndEndsWithOne()
+    public async Task Check_WithInvalidParts_NamesEachAndExitsWith1()
     {
         var (code, said, _) = await RunAsync(
             Keys, "check", "/wrong/w:many/bd:7/q:70/exp:1/plain/https://example.com/a.jpg");
 
         Assert.Equal(1, code);
-        Assert.Contains("signature, wrong", said, StringComparison.Ordinal);
+        Assert.Contains("signature, invalid", said, StringComparison.Ordinal);
         Assert.Contains("refused: w: 'many'", said, StringComparison.Ordinal);
         Assert.Contains("refused: bd: '7'", said, StringComparison.Ordinal);
         Assert.Contains("quality: ", said, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Check_WhenImgproxyIsConfigured_ReadsUrlsByItsVariables()
+    public async Task Check_WithImgproxyVariables_AppliesThemToTheUrl()
     {
         var (code, said, errors) = await RunAsync(
             [
@@ -97,7 +97,7 @@ public sealed class UrlCommandTests
         Assert.True(code == 1, errors);
         Assert.Contains("preset: sharp (sharpen:0.7)", said, StringComparison.Ordinal);
         Assert.Contains("https://cdn.example.com/photos/a/b.jpg", said, StringComparison.Ordinal);
-        Assert.Contains("webp if the browser takes it", said, StringComparison.Ordinal);
+        Assert.Contains("webp if the browser accepts it", said, StringComparison.Ordinal);
         Assert.Contains("width=30&height=20&fit=cover&enlarge=true&sharpen=0.7&format=auto&metadata=keep", said,
             StringComparison.Ordinal);
     }
@@ -106,7 +106,7 @@ public sealed class UrlCommandTests
     [InlineData("jpg", "progressive=true&metadata=copyright&subsampling=off")]
     [InlineData("png", "metadata=copyright&colors=16")]
     [InlineData("webp", "lossless=true")]
-    public async Task Check_WhenImgproxysEncodersAreConfigured_AsksForTheSame(string format, string asked)
+    public async Task Check_WithImgproxyEncoderVariables_MapsThemToTransformParameters(string format, string asked)
     {
         var (_, said, errors) = await RunAsync(
             [
@@ -121,12 +121,12 @@ public sealed class UrlCommandTests
     }
 
     [Theory]
-    [InlineData("IMGPROXY_SALT", "", "as many keys as salts")]
-    [InlineData("IMGPROXY_TTL", "soon", "IMGPROXY_TTL: 'soon' is no number")]
-    [InlineData("IMGPROXY_WATERMARK_OPACITY", "2", "WatermarkOpacity: 2 is not from 0 to 1")]
+    [InlineData("IMGPROXY_SALT", "", "must have the same number of values")]
+    [InlineData("IMGPROXY_TTL", "soon", "IMGPROXY_TTL: 'soon' is not a valid number")]
+    [InlineData("IMGPROXY_WATERMARK_OPACITY", "2", "WatermarkOpacity: 2 is out of range")]
     [InlineData("IMGPROXY_PRESETS", "a=w:5,b=w:many", "Presets: 'b': w: 'many' is not allowed")]
-    [InlineData("IMGPROXY_SOURCE_URL_ENCRYPTION_KEY", "secret", "SourceKey: it must have 32, 48 or 64 hex")]
-    public async Task Check_WhenAVariableCannotBeUsed_SaysWhy(string name, string value, string why)
+    [InlineData("IMGPROXY_SOURCE_URL_ENCRYPTION_KEY", "secret", "SourceKey: The key must have 32, 48 or 64 hex")]
+    public async Task Check_WithAnInvalidVariable_ReportsTheReason(string name, string value, string why)
     {
         var (code, _, errors) = await RunAsync([.. Keys, (name, value)], "check", Path);
 
@@ -138,26 +138,26 @@ public sealed class UrlCommandTests
     [Theory]
     [InlineData("serve|--open|--urls|http://127.0.0.1:0|--data|DATA")]
     [InlineData("edge|--open|--urls|http://127.0.0.1:0|--brokers|amqp://127.0.0.1:1|--secret-file|DATA/secret")]
-    public async Task Roles_WhenImgproxyIsConfigured_TakeItsVariablesAndNameThoseWithoutEffect(string arguments)
+    public async Task Start_WithImgproxyVariables_AppliesThemAndNamesUnsupportedOnes(string arguments)
     {
         using var data = new TemporaryFolder();
         data.Write("secret", "a-secret-of-the-whole-cluster-of-tests"u8.ToArray());
         var list = arguments.Replace("DATA", data.Path, StringComparison.Ordinal).Split('|');
 
-        // Too large a limit keeps it from starting, and shows that the variable has become a setting.
+        // The limit is out of range, so the startup error proves that the variable was mapped to a setting.
         var (code, _, errors) = await MillraceProcess.RunAsync(
             list, null, ("IMGPROXY_MAX_SRC_FILE_SIZE", "9999999999999"), ("IMGPROXY_LOG_FORMAT", "json"),
             ("IMGPROXY_SERVICE_HOST", "10.0.0.1"));
 
         Assert.Equal(2, code);
-        Assert.Contains("IMGPROXY_LOG_FORMAT is set and has no effect here. Use --log json.", errors,
+        Assert.Contains("IMGPROXY_LOG_FORMAT is not supported and is ignored. Use --log json.", errors,
             StringComparison.Ordinal);
-        Assert.Contains("'9999999999999' (a variable that begins with IMGPROXY_)", errors, StringComparison.Ordinal);
+        Assert.Contains("'9999999999999' (an IMGPROXY_* environment variable)", errors, StringComparison.Ordinal);
         Assert.DoesNotContain("SERVICE_HOST", errors, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Config_WhenShown_HidesWhatSignsAndEncrypts()
+    public async Task ConfigShow_MasksSigningAndEncryptionKeys()
     {
         using var folder = new TemporaryFolder();
         var settings = folder.Write("settings.json", """

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Millrace.Tests.Usage;
 
-/// <summary>Somebody who takes events, or does not as the test wants.</summary>
+/// <summary>An HTTP server that records posted usage events and responds as the test specifies.</summary>
 internal sealed class EventReceiver : IAsyncDisposable
 {
     private readonly WebApplication _app;
@@ -26,11 +26,11 @@ internal sealed class EventReceiver : IAsyncDisposable
 
     public string Address => _app.Urls.First() + "/events";
 
-    /// <summary>Posts that came, with what their headers say.</summary>
+    /// <summary>The requests received, with selected headers.</summary>
     public ConcurrentQueue<(string Type, string? Authorization, string? Version, JsonElement Body)> Posts { get; } = [];
 
-    /// <summary>Opens it.</summary>
-    /// <param name="answer">Answers a post by its number, from 1, and its body.</param>
+    /// <summary>Starts the receiver.</summary>
+    /// <param name="answer">Writes the response, given the request number (starting at 1) and the body.</param>
     public static async Task<EventReceiver> OpenAsync(Func<int, string, HttpContext, Task> answer)
     {
         var receiver = new EventReceiver(answer);

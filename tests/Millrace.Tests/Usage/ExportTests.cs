@@ -14,7 +14,7 @@ using Millrace.Testing;
 
 namespace Millrace.Tests.Usage;
 
-/// <summary><c>millrace usage export</c>, beside a process that has the ledger open.</summary>
+/// <summary>Tests <c>millrace usage export</c> while another process has the ledger open.</summary>
 public sealed class ExportTests : IAsyncLifetime
 {
     private const int Minutes = 130;
@@ -50,7 +50,7 @@ public sealed class ExportTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Export_ForOpenMeter_IsALineOfCloudEventsForEachRow()
+    public async Task Export_ForOpenMeter_WritesOneCloudEventPerRow()
     {
         var (exitCode, events, errors) = await ExportAsync("--form", "openmeter");
         var (_, again, _) = await ExportAsync("--form", "openmeter");
@@ -61,11 +61,11 @@ public sealed class ExportTests : IAsyncLifetime
         Assert.Equal(events.Count, events.Select(one => Text(one, "id")).Distinct().Count());
         Assert.All(events, CheckCloudEvent);
         Assert.Equal(await SumAsync("a"), events.Where(one => Text(one, "subject") == "a").Sum(Billable));
-        Assert.Contains("261 events were told", errors, StringComparison.Ordinal);
+        Assert.Contains("261 events were exported", errors, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Export_OfATenant_HasNothingOfAnothers()
+    public async Task Export_ForOneTenant_ExcludesOtherTenants()
     {
         var (_, events, _) = await ExportAsync("--form", "openmeter", "--tenant", "b", "--event-name", "images");
 
@@ -74,14 +74,14 @@ public sealed class ExportTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Export_ForStripe_IsALineOfMeterEventsForEachRowThatCounts()
+    public async Task Export_ForStripe_WritesOneMeterEventPerNonZeroRow()
     {
         var customers = _data.Write("customers.json", Encoding.UTF8.GetBytes("""{"a": "cus_1"}"""));
 
         var (exitCode, events, errors) = await ExportAsync("--form", "stripe", "--customers", customers);
 
         Assert.Equal(1, exitCode);
-        Assert.Contains("tenant 'b' is not in it", errors, StringComparison.Ordinal);
+        Assert.Contains("Skipped tenant 'b'", errors, StringComparison.Ordinal);
         Assert.All(events, CheckMeterEvent);
         Assert.Equal(await SumAsync("a"), events.Sum(Value));
         Assert.All(events, one => Assert.Equal("cus_1", Text(one.GetProperty("payload"), "stripe_customer_id")));
@@ -89,7 +89,7 @@ public sealed class ExportTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Post_ToAReceiverThatFailsNowAndThen_TellsEachEventAtLeastOnceWithItsId()
+    public async Task Post_ToAFlakyReceiver_DeliversEachEventAtLeastOnceWithAStableId()
     {
         var taken = new Dictionary<string, long>();
         await using var receiver = await EventReceiver.OpenAsync((number, body, context) =>
@@ -117,7 +117,7 @@ public sealed class ExportTests : IAsyncLifetime
     [Theory]
     [InlineData("""{"error":{"code":"duplicate_meter_event","message":"It is there."}}""")]
     [InlineData("""{"error":{"message":"An event already exists with identifier x."}}""")]
-    public async Task Post_OfAnEventThatStripeKnows_GoesOn(string refusal)
+    public async Task Post_WhenStripeReportsADuplicate_Continues(string refusal)
     {
         await using var receiver = await EventReceiver.OpenAsync((number, _, context) =>
         {
@@ -137,7 +137,7 @@ public sealed class ExportTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Post_ToAReceiverThatRefuses_EndsAndSaysWhy()
+    public async Task Post_WhenTheReceiverRejectsEvents_StopsAndReportsTheReason()
     {
         await using var receiver = await EventReceiver.OpenAsync((_, _, context) =>
         {
@@ -153,17 +153,17 @@ public sealed class ExportTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Post_ToNobody_EndsOncePatienceDoes()
+    public async Task Post_ToAnUnreachableReceiver_FailsAfterTheRetryTimeout()
     {
         var (exitCode, _, errors) = await ExportAsync(
             "--form", "openmeter", "--post", "http://127.0.0.1:9/", "--patience", "1");
 
         Assert.Equal(1, exitCode);
-        Assert.Contains("does not take events, tried for 1 s", errors, StringComparison.Ordinal);
+        Assert.Contains("kept failing for 1 s", errors, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Export_OfATimeThatIsNotComplete_IsRefusedAndNamesWhoIsBehind()
+    public async Task Export_OfAnIncompletePeriod_IsRejectedAndNamesLaggingRecorders()
     {
         await _both.PutAsync(Epoch("edge-2", _from.AddMinutes(5)));
 
@@ -171,12 +171,12 @@ public sealed class ExportTests : IAsyncLifetime
         var (evenSo, all, _) = await ExportAsync("--form", "openmeter", "--even-if-incomplete");
 
         Assert.Equal((2, 0), (exitCode, events.Count));
-        Assert.Contains("Behind are edge-2", errors, StringComparison.Ordinal);
+        Assert.Contains("Lagging recorders: edge-2", errors, StringComparison.Ordinal);
         Assert.Equal((0, (2 * Minutes) + 1), (evenSo, all.Count));
     }
 
     [Fact]
-    public async Task Export_ByHour_IsOfWhatWasSealedAndComesToTheSame()
+    public async Task Export_ByHour_UsesSealedHoursAndMatchesTheRowTotals()
     {
         using var release = new TemporaryFolder();
         using (var data = new GZipStream(
@@ -201,20 +201,20 @@ public sealed class ExportTests : IAsyncLifetime
         Assert.All(hours, one => Assert.EndsWith(":00:00Z", Text(one, "time"), StringComparison.Ordinal));
         Assert.Equal(hours.Select(one => one.GetRawText()), again.Select(one => one.GetRawText()));
         Assert.Equal(2, early);
-        Assert.Contains("Hours are sealed until 2026-12-18 23:00:00Z only", refusal, StringComparison.Ordinal);
+        Assert.Contains("sealed only until 2026-12-18 23:00:00Z", refusal, StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData("is not before --to", "--form|openmeter|--from|2026-11-25|--to|2026-11-25|--data|DATA")]
-    [InlineData("more than 400 days", "--form|openmeter|--from|2024-11-25|--to|2026-11-25|--data|DATA")]
+    [InlineData("must be earlier than --to", "--form|openmeter|--from|2026-11-25|--to|2026-11-25|--data|DATA")]
+    [InlineData("at most 400 days", "--form|openmeter|--from|2024-11-25|--to|2026-11-25|--data|DATA")]
     [InlineData("older than 35 days", "--form|stripe|--from|2024-11-25|--to|2024-11-26|--data|DATA")]
-    [InlineData("must be beginnings of hours",
+    [InlineData("to be on the hour",
         "--form|openmeter|--by|hour|--from|2026-11-25T01:30Z|--to|2026-11-26|--data|DATA")]
-    [InlineData("no time", "--form|stripe|--from|yesterday|--to|2024-11-26|--data|DATA")]
+    [InlineData("is not a valid time", "--form|stripe|--from|yesterday|--to|2024-11-26|--data|DATA")]
     [InlineData("--form", "--form|invoice|--from|2024-11-25|--to|2024-11-26|--data|DATA")]
-    [InlineData("no usage ledger", "--form|openmeter|--from|2024-11-25|--to|2024-11-26")]
-    [InlineData("There is no usage ledger at", "--form|openmeter|--from|2024-11-25|--to|2024-11-26|--data|/nowhere")]
-    public async Task Export_OfWhatCannotBe_SaysWhy(string said, string arguments)
+    [InlineData("No usage ledger is configured", "--form|openmeter|--from|2024-11-25|--to|2024-11-26")]
+    [InlineData("ledger.db does not exist", "--form|openmeter|--from|2024-11-25|--to|2024-11-26|--data|/nowhere")]
+    public async Task Export_WithInvalidArguments_ReportsTheReason(string said, string arguments)
     {
         var list = arguments.Replace("DATA", _data.Path, StringComparison.Ordinal).Split('|');
 
@@ -224,7 +224,7 @@ public sealed class ExportTests : IAsyncLifetime
         Assert.Contains(said, errors, StringComparison.Ordinal);
     }
 
-    // What CloudEvents 1.0 demands, and OpenMeter beside it.
+    // Checks the requirements of CloudEvents 1.0 and the additional requirements of OpenMeter.
     private static void CheckCloudEvent(JsonElement one)
     {
         Assert.Equal("1.0", Text(one, "specversion"));
@@ -240,7 +240,7 @@ public sealed class ExportTests : IAsyncLifetime
             name => Assert.True(one.GetProperty("data").GetProperty(name).GetInt64() >= 0));
     }
 
-    // What Stripe's API v2 demands.
+    // Checks the requirements of the Stripe API v2.
     private static void CheckMeterEvent(JsonElement one)
     {
         Assert.Equal(

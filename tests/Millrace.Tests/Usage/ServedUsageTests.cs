@@ -5,13 +5,13 @@ using Millrace.Tests.Serve;
 
 namespace Millrace.Tests.Usage;
 
-/// <summary>Usage as the service itself records and tells it.</summary>
+/// <summary>End-to-end test of usage recording and the usage API.</summary>
 public sealed class ServedUsageTests
 {
     private const string Often = """{"Metering": {"BatchInterval": "00:00:00.200"}}""";
 
     [Fact]
-    public async Task Get_AfterSomeAnswers_TellsThemAndNothingOfAnothers()
+    public async Task GetUsage_AfterConversions_ReturnsOnlyTheTenantsOwnUsage()
     {
         await using var service = await Service.StartAsync(Often);
         var image = TestFiles.Photo(TestFiles.Photos[0]);
@@ -25,7 +25,7 @@ public sealed class ServedUsageTests
         await Wait.UntilAsync(
             async () => (sum = await SumAsync(service, "mine")).ValueKind == JsonValueKind.Object
                 && sum.GetProperty("answers").GetInt64() == 3,
-            "three answers were told");
+            "the usage API reports three responses");
 
         Assert.Equal(3, sum.GetProperty("billable").GetInt64());
         Assert.Equal(3 * image.Length, sum.GetProperty("bytesIn").GetInt64());
