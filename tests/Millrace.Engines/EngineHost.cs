@@ -2,27 +2,35 @@ using System.Diagnostics;
 
 namespace Millrace.Engines;
 
-/// <summary>The machine that an engine runs on: this one, or a network namespace that stands for another.</summary>
-/// <param name="Name">By which the others find it; it must resolve to the address.</param>
-/// <param name="Address">IPv4, in digits.</param>
-/// <param name="Namespace">A network namespace under /run/netns; null is this program's own.</param>
+/// <summary>
+/// The host that runs an engine: the local machine, or a network namespace that simulates another machine.
+/// </summary>
+/// <param name="Name">The host name that peers use. Must resolve to the address.</param>
+/// <param name="Address">The IPv4 address in dotted notation.</param>
+/// <param name="Namespace">A network namespace under /run/netns, or null for the current namespace.</param>
 public sealed record EngineHost(string Name, string Address, string? Namespace)
 {
     private const string Enterer = "/usr/bin/nsenter";
 
-    /// <summary>This machine, by 127.0.0.1.</summary>
+    /// <summary>The local machine at 127.0.0.1.</summary>
     public static EngineHost Loopback { get; } = new("localhost", "127.0.0.1", null);
 
-    /// <summary>Environment that every program gets there: by it, what a killed harness has left is known.</summary>
+    /// <summary>
+    /// Environment variables set for every process in the namespace. They identify processes that a killed test harness
+    /// left behind.
+    /// </summary>
     public IReadOnlyDictionary<string, string> Marks { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>A disk of its own, for what must survive; null: the folder that an engine is given.</summary>
+    /// <summary>A separate disk for durable data, or null to use the engine's own directory.</summary>
     public string? DiskFolder { get; init; }
 
-    /// <summary>So many times this machine.</summary>
+    /// <summary>Returns a list that repeats the local host the given number of times.</summary>
     public static IReadOnlyList<EngineHost> Here(int count) => [.. Enumerable.Repeat(Loopback, count)];
 
-    /// <summary>The same program there: it becomes it by exec, so that its id is the program's.</summary>
+    /// <summary>
+    /// Wraps the start info so that the program runs on this host. The wrapper uses exec, so the process ID is that of
+    /// the program.
+    /// </summary>
     public ProcessStartInfo Enter(ProcessStartInfo start)
     {
         ArgumentNullException.ThrowIfNull(start);

@@ -4,8 +4,9 @@ using System.Diagnostics;
 namespace Millrace.Engines;
 
 /// <summary>
-/// Starts programs that the kernel kills when this program ends, however it ends: each asks for SIGKILL at the death of
-/// its parent, and as that means the thread that started it, one thread starts them all and lives until disposed.
+/// Starts child processes that Linux kills when the current process exits for any reason. Each child requests SIGKILL
+/// on the death of its parent. Linux treats the starting thread as the parent, so one dedicated thread starts all
+/// children and runs until disposal.
 /// </summary>
 internal sealed class EngineThread : IDisposable
 {
@@ -19,9 +20,13 @@ internal sealed class EngineThread : IDisposable
         thread.Start();
     }
 
-    /// <summary>Starts a program; it and everything that it becomes by exec ends with this program.</summary>
-    /// <param name="start">Program, arguments, environment; rewritten to go through setpriv and a shell.</param>
-    /// <param name="output">Absolute path of the file that gets what it writes.</param>
+    /// <summary>
+    /// Starts a child process that is killed when the current process exits, even after the child calls exec.
+    /// </summary>
+    /// <param name="start">
+    /// The program, arguments and environment. The program runs through setpriv and a shell.
+    /// </param>
+    /// <param name="output">The absolute path of the file that receives stdout and stderr.</param>
     public Task<Process> StartAsync(ProcessStartInfo start, string output)
     {
         const string become = "exec \"$@\" >>\"$0\" 2>&1 </dev/null";
@@ -41,7 +46,7 @@ internal sealed class EngineThread : IDisposable
         return started.Task;
     }
 
-    /// <summary>Ends the thread, and with it whatever it started and still runs.</summary>
+    /// <summary>Stops the thread, which kills all child processes that are still running.</summary>
     public void Dispose() => _starts.CompleteAdding();
 
     private static void Start(ProcessStartInfo start, TaskCompletionSource<Process> started)

@@ -3,17 +3,17 @@ using System.Net.Sockets;
 
 namespace Millrace.Engines;
 
-/// <summary>Ports that nothing listens on now.</summary>
+/// <summary>Finds TCP ports that are not in use.</summary>
 internal static class FreePort
 {
-    // Below the range that the kernel gives to outgoing connections: a client that knocks at a dead engine could
-    // otherwise be given the engine's own port, and hold it when the engine starts again.
+    // The range is below the ephemeral port range. Otherwise a client that connects to a stopped engine could be
+    // assigned the engine's own port and still occupy it when the engine restarts.
     private const int First = 20_000;
     private const int AfterLast = 32_000;
     private const int TriesMax = 1_000;
 
-    /// <summary>One port of 127.0.0.1.</summary>
-    /// <exception cref="InvalidOperationException">None of many is free.</exception>
+    /// <summary>Returns a free port on 127.0.0.1.</summary>
+    /// <exception cref="InvalidOperationException">No free port was found.</exception>
     public static int Take(Random random)
     {
         for (var tries = 0; tries < TriesMax; tries++)
@@ -21,11 +21,11 @@ internal static class FreePort
             var port = random.Next(First, AfterLast);
             if (IsFree(port)) return port;
         }
-        throw new InvalidOperationException($"No free port between {First} and {AfterLast} after {TriesMax} tries.");
+        throw new InvalidOperationException($"No free port between {First} and {AfterLast} after {TriesMax} attempts.");
     }
 
-    /// <summary>The first of so many ports in a row.</summary>
-    /// <exception cref="InvalidOperationException">None of many rows is free.</exception>
+    /// <summary>Returns the first port of a range of consecutive free ports.</summary>
+    /// <exception cref="InvalidOperationException">No free range was found.</exception>
     public static int TakeRow(Random random, int count)
     {
         for (var tries = 0; tries < TriesMax; tries++)
@@ -33,7 +33,7 @@ internal static class FreePort
             var port = random.Next(First, AfterLast - count);
             if (Enumerable.Range(port, count).All(IsFree)) return port;
         }
-        throw new InvalidOperationException($"No {count} free ports in a row after {TriesMax} tries.");
+        throw new InvalidOperationException($"No range of {count} free ports was found after {TriesMax} attempts.");
     }
 
     private static bool IsFree(int port)

@@ -3,9 +3,8 @@ using System.Diagnostics;
 namespace Millrace.Engines;
 
 /// <summary>
-/// A RabbitMQ cluster of its own on 127.0.0.1: free ports, an Erlang name service and cookie of its own, so that
-/// neither a packaged broker nor another cluster is disturbed. Everything ends when it is disposed, or when this
-/// program dies.
+/// Runs a private RabbitMQ cluster with its own ports, Erlang port mapper (epmd) and cookie, so that it does not
+/// interfere with other brokers. All processes are killed when this object is disposed or the current process exits.
 /// </summary>
 public sealed class RabbitCluster : IAsyncDisposable
 {
@@ -18,19 +17,23 @@ public sealed class RabbitCluster : IAsyncDisposable
 
     private RabbitCluster(EngineThread thread) => _thread = thread;
 
-    /// <summary>The nodes, in the order of their names.</summary>
+    /// <summary>The nodes, ordered by name.</summary>
     public IReadOnlyList<RabbitNode> Nodes => _nodes;
 
-    /// <summary>Starts a cluster and waits until all its nodes have joined: 20 s for three on two cores.</summary>
-    /// <param name="folder">Files, logs and cookie; made when missing. One cluster a folder.</param>
-    /// <param name="nodes">1 to 9.</param>
-    /// <param name="cancellationToken">Ends the wait, and what was started.</param>
-    /// <exception cref="FileNotFoundException">It is missing; the message has the command that installs it.</exception>
-    /// <exception cref="TimeoutException">Not up within two minutes; the message has the end of the log.</exception>
+    /// <summary>
+    /// Starts a cluster and waits until all nodes have joined. Three nodes take 20 seconds on two cores.
+    /// </summary>
+    /// <param name="folder">The directory for this cluster's data, logs and cookie. Created if missing.</param>
+    /// <param name="nodes">The number of nodes, from 1 to 9.</param>
+    /// <param name="cancellationToken">Cancels the wait and kills the started processes.</param>
+    /// <exception cref="FileNotFoundException">The package is missing. The message has the install command.</exception>
+    /// <exception cref="TimeoutException">
+    /// Startup took over two minutes. The message has the end of the log.
+    /// </exception>
     public static Task<RabbitCluster> StartAsync(string folder, int nodes, CancellationToken cancellationToken) =>
         StartAsync(folder, EngineHost.Here(nodes), cancellationToken);
 
-    /// <summary>The same, with a node on each of 1 to 9 hosts.</summary>
+    /// <summary>Starts a cluster with one node on each of 1 to 9 hosts.</summary>
     public static async Task<RabbitCluster> StartAsync(
         string folder, IReadOnlyList<EngineHost> hosts, CancellationToken cancellationToken)
     {
@@ -53,17 +56,16 @@ public sealed class RabbitCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Why it is of no more use; null while it is.</summary>
+    /// <summary>The reason why the cluster is unusable, or null if it is usable.</summary>
     public string? Broken { get; private set; }
 
-    /// <summary>Whether something was done to a node, or one ended by itself, since it was last repaired.</summary>
+    /// <summary>Whether a node has been killed or paused, or has exited, since the last recovery.</summary>
     public bool IsHarmed => _nodes.Any(node => node.IsHarmed);
 
     /// <summary>
-    /// Has every node run again, whatever was done to it, and waits until each knows of all the others: what a failed
-    /// test left is not the next one's. A node that takes connections may still end, or have others leave it, while the
-    /// cluster comes together; it is started again then. When one does not start, or they do not come together, it is
-    /// <see cref="Broken"/>.
+    /// Restarts killed and paused nodes and waits until all nodes see each other, so that a failed test does not affect
+    /// the next test. A node that exits or is partitioned while the cluster forms is restarted again. If recovery
+    /// fails, <see cref="Broken"/> is set.
     /// </summary>
     public async Task MendAsync()
     {
@@ -88,10 +90,10 @@ public sealed class RabbitCluster : IAsyncDisposable
         foreach (var node in _nodes) node.Mended();
     }
 
-    /// <summary>It is of no more use, and another is to be started.</summary>
+    /// <summary>Marks the cluster as unusable, so that it is replaced.</summary>
     public void GiveUp(string reason) => Broken ??= reason;
 
-    /// <summary>Kills the nodes and the name service, by their ids, and waits until they are gone.</summary>
+    /// <summary>Kills the nodes and the port mappers and waits for them to exit.</summary>
     public async ValueTask DisposeAsync()
     {
         foreach (var node in _nodes)

@@ -4,7 +4,7 @@ using System.Net.Sockets;
 
 namespace Millrace.Engines;
 
-/// <summary>One node of a cluster, and the harm that can be done to it.</summary>
+/// <summary>One node of a RabbitMQ test cluster, with methods for fault injection.</summary>
 public sealed class RabbitNode
 {
     private static readonly TimeSpan ControlLimit = TimeSpan.FromSeconds(60);
@@ -15,7 +15,7 @@ public sealed class RabbitNode
     private const int LogTailCharacters = 2_000;
     private const int SaidCharacters = 500;
 
-    // The others give up a node that is silent for net_ticktime, 5 s here, or a quarter less.
+    // Peers consider a silent node down after 75% to 100% of net_ticktime, which is 5 seconds here.
     private static readonly TimeSpan MissedAfter = TimeSpan.FromSeconds(3);
 
     private readonly RabbitNodePlan _plan;
@@ -27,41 +27,41 @@ public sealed class RabbitNode
 
     internal RabbitNode(RabbitNodePlan plan, EngineThread thread) => (_plan, _thread) = (plan, thread);
 
-    /// <summary>Where it runs.</summary>
+    /// <summary>The host that runs the node.</summary>
     public EngineHost Host => _plan.Host;
 
-    /// <summary>Its Erlang name, <c>r1@localhost</c>.</summary>
+    /// <summary>The Erlang node name, such as <c>r1@localhost</c>.</summary>
     public string Name => _plan.Name;
 
-    /// <summary>Where it speaks AMQP, at its host.</summary>
+    /// <summary>The AMQP port.</summary>
     public int Port => _plan.Port;
 
-    /// <summary><c>amqp://user:password@127.0.0.1:port</c>.</summary>
+    /// <summary>The AMQP URI, in the form <c>amqp://user:password@127.0.0.1:port</c>.</summary>
     public Uri Address => _plan.Address;
 
-    /// <summary>The broker's process; of the last one when it does not run.</summary>
-    /// <exception cref="InvalidOperationException">It has not been started.</exception>
+    /// <summary>The ID of the current or most recent broker process.</summary>
+    /// <exception cref="InvalidOperationException">The node has never been started.</exception>
     public int ProcessId => (_process ?? throw new InvalidOperationException($"{Name} was not started.")).Id;
 
     /// <summary>
-    /// Starts it, again after a kill, and waits until it takes connections. A broker that ends while starting is
-    /// started again, as its service would be: 3.10.8 does when the others are at that moment starting too.
+    /// Starts or restarts the node and waits until it accepts connections. If the broker exits during startup, it is
+    /// started again, as a service manager would do. RabbitMQ 3.10.8 can exit when its peers start at the same time.
     /// </summary>
-    /// <param name="cancellationToken">Ends the wait; the node is left as it is.</param>
-    /// <exception cref="InvalidOperationException">It ended while starting, each time, or runs already.</exception>
-    /// <exception cref="TimeoutException">Cancelled, or two minutes over, before it took connections.</exception>
+    /// <param name="cancellationToken">Cancels the wait but does not stop the node.</param>
+    /// <exception cref="InvalidOperationException">The node is already running, or every attempt failed.</exception>
+    /// <exception cref="TimeoutException">The wait was canceled or took over two minutes.</exception>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        if (_process is { HasExited: false }) throw new InvalidOperationException($"{Name} runs already.");
+        if (_process is { HasExited: false }) throw new InvalidOperationException($"{Name} is already running.");
         using var limit = new CancellationTokenSource(StartLimit);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         for (var start = 1; !await TryStartAsync(linked.Token); start++)
         {
-            if (start == StartsMax) throw new InvalidOperationException($"{Name} ends while starting. {LogTail()}");
+            if (start == StartsMax) throw new InvalidOperationException($"{Name} exited at startup. {LogTail()}");
         }
     }
 
-    /// <summary>SIGKILL; returns when the process is gone.</summary>
+    /// <summary>Sends SIGKILL and waits for the process to exit.</summary>
     public async Task KillAsync()
     {
         _isHarmed = true;
@@ -69,7 +69,7 @@ public sealed class RabbitNode
         await _process!.WaitForExitAsync();
     }
 
-    /// <summary>SIGSTOP: alive and silent.</summary>
+    /// <summary>Sends SIGSTOP, so that the process stays alive but does not respond.</summary>
     public void Pause()
     {
         _isHarmed = true;
@@ -77,7 +77,7 @@ public sealed class RabbitNode
         Signals.Send(_process!, Signals.Stop);
     }
 
-    /// <summary>SIGCONT.</summary>
+    /// <summary>Sends SIGCONT.</summary>
     public void Resume()
     {
         Signals.Send(_process!, Signals.Continue);
@@ -85,11 +85,11 @@ public sealed class RabbitNode
         _paused = null;
     }
 
-    /// <summary>Evaluates Erlang in this node, a hundred times quicker than rabbitmqctl does.</summary>
-    /// <param name="expression">Without a full stop at its end.</param>
-    /// <returns>Its value, as Erlang writes it.</returns>
-    /// <exception cref="InvalidOperationException">It failed; the message has what was said.</exception>
-    /// <exception cref="TimeoutException">It did not end within a minute.</exception>
+    /// <summary>Evaluates an Erlang expression on the node. About 100 times faster than rabbitmqctl.</summary>
+    /// <param name="expression">The expression, without the final period.</param>
+    /// <returns>The value in Erlang syntax.</returns>
+    /// <exception cref="InvalidOperationException">The evaluation failed. The message has the output.</exception>
+    /// <exception cref="TimeoutException">The evaluation took over a minute.</exception>
     public async Task<string> EvaluateAsync(string expression)
     {
         const string done = "{ok, ok}";
@@ -97,10 +97,12 @@ public sealed class RabbitNode
             "erl_call", _plan.Evaluation(), $"io:format(\"~tp\", [begin {expression} end]).\n")).Trim();
         return said.EndsWith(done, StringComparison.Ordinal)
             ? said[..^done.Length]
-            : throw new InvalidOperationException($"{Name} does not evaluate {expression}: {said}");
+            : throw new InvalidOperationException($"{Name} could not evaluate {expression}: {said}");
     }
 
-    /// <summary>The node that leads each queue or stream, by its name; without those that have no leader now.</summary>
+    /// <summary>
+    /// Maps the name of each queue and stream to its leader node. Queues without a leader are omitted.
+    /// </summary>
     public async Task<IReadOnlyDictionary<string, string>> LeadersAsync()
     {
         const string leaders =
@@ -111,21 +113,21 @@ public sealed class RabbitNode
             .ToDictionary(pair => pair[0], pair => pair[1]);
     }
 
-    /// <summary>Runs rabbitmqctl on this node: one to three seconds.</summary>
-    /// <returns>What it wrote to stdout.</returns>
-    /// <exception cref="InvalidOperationException">It failed; the message has what it wrote.</exception>
-    /// <exception cref="TimeoutException">It did not end within a minute.</exception>
+    /// <summary>Runs rabbitmqctl against this node, which takes one to three seconds.</summary>
+    /// <returns>The standard output.</returns>
+    /// <exception cref="InvalidOperationException">The command failed. The message has the output.</exception>
+    /// <exception cref="TimeoutException">The command took over a minute.</exception>
     public Task<string> ControlAsync(params string[] rabbitmqctlArguments) =>
         ToolAsync("rabbitmqctl", rabbitmqctlArguments);
 
-    /// <summary>Runs another of the broker's own programs on this node, rabbitmq-queues for one.</summary>
-    /// <returns>What it wrote to stdout.</returns>
-    /// <exception cref="InvalidOperationException">It failed; the message has what it wrote.</exception>
-    /// <exception cref="TimeoutException">It did not end within a minute.</exception>
+    /// <summary>Runs a RabbitMQ command-line tool, such as rabbitmq-queues, against this node.</summary>
+    /// <returns>The standard output.</returns>
+    /// <exception cref="InvalidOperationException">The command failed. The message has the output.</exception>
+    /// <exception cref="TimeoutException">The command took over a minute.</exception>
     public Task<string> ToolAsync(string program, params string[] arguments) =>
         RunAsync($"{program} {arguments[0]}", _plan.Control(program, arguments));
 
-    /// <summary>Deletes all that it has on its disk, while it does not run.</summary>
+    /// <summary>Deletes all of the node's data. The node must be stopped.</summary>
     public void Wipe()
     {
         foreach (var folder in Directory.EnumerateDirectories(_plan.StorePath, Name + "*"))
@@ -133,8 +135,9 @@ public sealed class RabbitNode
     }
 
     /// <summary>
-    /// Zeroes the middle third of its streams' files, while it does not run. RabbitMQ does not flush streams, so a
-    /// power cut can leave such a hole. Zeros after the last entry it cuts off by itself.
+    /// Overwrites the middle third of each stream segment with zeros. The node must be stopped. RabbitMQ does not flush
+    /// streams, so a power failure can leave such a hole. Trailing zeros would not work, because RabbitMQ truncates
+    /// them.
     /// </summary>
     public void TearStreams()
     {
@@ -147,16 +150,16 @@ public sealed class RabbitNode
         }
     }
 
-    /// <summary>Whether something was done to it, or it ended by itself, since it was last repaired.</summary>
+    /// <summary>Whether the node has been killed or paused, or has exited, since the last recovery.</summary>
     internal bool IsHarmed => _isHarmed || NeedsStart;
 
     /// <summary>
-    /// Whether it does not run, or hung: after longer than the others' net_ticktime it takes part again and yet knows
-    /// nothing of queues that are made at another node, nor they of those made at it.
+    /// Whether the node is stopped or has hung. A node that hung for longer than net_ticktime rejoins the cluster, but
+    /// newly declared queues are no longer visible between that node and its peers.
     /// </summary>
     internal bool NeedsStart => _hung || _paused is not null || _process is null or { HasExited: true };
 
-    /// <summary>Starts it, killed before when it runs.</summary>
+    /// <summary>Kills the node if it is running, then starts it.</summary>
     internal async Task StartAgainAsync(CancellationToken cancellationToken)
     {
         await EndAsync();
@@ -164,8 +167,8 @@ public sealed class RabbitNode
     }
 
     /// <summary>
-    /// Makes it a member of a cluster that it should have found by itself. RabbitMQ 3.10 begins one of its own when the
-    /// others have given an empty node a stream's replica while it starts: it takes that for data.
+    /// Joins the node to a cluster if peer discovery failed. RabbitMQ 3.10 forms a separate cluster if peers place a
+    /// stream replica on an empty node during its startup, because it mistakes the replica for existing data.
     /// </summary>
     public async Task JoinAsync(RabbitNode member)
     {
@@ -175,26 +178,28 @@ public sealed class RabbitNode
         await ControlAsync("start_app");
     }
 
-    /// <summary>It is as if nothing had been done to it.</summary>
+    /// <summary>Clears the record of injected faults.</summary>
     internal void Mended() => (_isHarmed, _hung, _paused) = (false, false, null);
 
-    /// <summary>What keeps it from knowing so many nodes of its cluster to run, itself among them.</summary>
-    /// <returns>Null when it knows them all, at once or within 50 s.</returns>
+    /// <summary>
+    /// Waits up to 50 seconds until this node sees the given number of running nodes, including itself.
+    /// </summary>
+    /// <returns>Null on success; otherwise a description of the failure.</returns>
     internal async Task<string?> ApartAsync(int nodes)
     {
         try
         {
             var together = await EvaluateAsync(string.Create(
                 CultureInfo.InvariantCulture, $"rabbit_nodes:await_running_count({nodes}, {TogetherSeconds * 1000})"));
-            return together == "ok" ? null : $"{Name} is apart: {together} {LogTail()}";
+            return together == "ok" ? null : $"{Name} has not joined the cluster: {together} {LogTail()}";
         }
         catch (Exception exception) when (exception is InvalidOperationException or TimeoutException)
         {
-            return $"{Name} is apart: {exception.Message} {LogTail()}";
+            return $"{Name} has not joined the cluster: {exception.Message} {LogTail()}";
         }
     }
 
-    /// <summary>Kills it when it runs.</summary>
+    /// <summary>Kills the node if it is running.</summary>
     internal async Task EndAsync()
     {
         if (_process is { HasExited: false }) await KillAsync();
@@ -212,7 +217,7 @@ public sealed class RabbitNode
             await control.WaitForExitAsync(limit.Token);
             if (control.ExitCode == 0) return await output;
 
-            // It goes on for pages with what may be the reason; the broker's own log has it.
+            // The tool prints pages of possible causes. Truncate them, because the broker log has the actual cause.
             var said = $"{await output}{await error}".Trim();
             throw new InvalidOperationException(
                 $"{what}: {said[..Math.Min(said.Length, SaidCharacters)]} {LogTail()}");
@@ -220,7 +225,7 @@ public sealed class RabbitNode
         catch (OperationCanceledException exception)
         {
             control.Kill(entireProcessTree: true);
-            throw new TimeoutException($"{what} did not end.", exception);
+            throw new TimeoutException($"{what} timed out.", exception);
         }
     }
 
@@ -233,7 +238,7 @@ public sealed class RabbitNode
         }
         catch (IOException)
         {
-            // It has ended before, and says why.
+            // The process has already exited, and its output gives the reason.
         }
     }
 
@@ -252,11 +257,11 @@ public sealed class RabbitNode
         }
         catch (OperationCanceledException exception)
         {
-            throw new TimeoutException($"{Name} is not up. {LogTail()}", exception);
+            throw new TimeoutException($"{Name} did not start in time. {LogTail()}", exception);
         }
     }
 
-    // The listener opens last; the first frame of the handshake says that somebody is behind it.
+    // The AMQP listener opens last during startup, so a response to the protocol header means that the node is ready.
     private async Task<bool> AnswersAsync(CancellationToken cancellationToken)
     {
         using var socket = new TcpClient();
@@ -275,7 +280,7 @@ public sealed class RabbitNode
 
     private string LogTail()
     {
-        var log = File.Exists(_plan.LogPath) ? File.ReadAllText(_plan.LogPath) : "It has written no log.";
-        return $"The end of its log:\n{log[^Math.Min(log.Length, LogTailCharacters)..]}";
+        var log = File.Exists(_plan.LogPath) ? File.ReadAllText(_plan.LogPath) : "No log file was written.";
+        return $"End of the log:\n{log[^Math.Min(log.Length, LogTailCharacters)..]}";
     }
 }

@@ -1,13 +1,15 @@
 namespace Millrace.Engines;
 
-/// <summary>Where the distribution's package has put RabbitMQ.</summary>
+/// <summary>Locates the programs of the distribution's RabbitMQ package.</summary>
 internal static class RabbitPackage
 {
     private const string Install =
-        "as root: apt-get update && apt-get install -y --no-install-recommends rabbitmq-server";
+        "Run as root: apt-get update && apt-get install -y --no-install-recommends rabbitmq-server";
 
-    /// <summary>A program of the package, such as rabbitmq-server, without the wrapper that changes the user.</summary>
-    /// <exception cref="FileNotFoundException">It is missing; the message has the command that installs it.</exception>
+    /// <summary>
+    /// Returns the path of a program such as rabbitmq-server, bypassing the wrapper that switches users.
+    /// </summary>
+    /// <exception cref="FileNotFoundException">The package is missing. The message has the install command.</exception>
     public static string Program(string name)
     {
         const string library = "/usr/lib/rabbitmq/lib";
@@ -15,6 +17,6 @@ internal static class RabbitPackage
             ? Directory.EnumerateDirectories(library, "rabbitmq_server-*").Order(StringComparer.Ordinal).LastOrDefault()
             : null;
         var path = Path.Combine(found ?? library, "sbin", name);
-        return File.Exists(path) ? path : throw new FileNotFoundException($"RabbitMQ is missing; {Install}", path);
+        return File.Exists(path) ? path : throw new FileNotFoundException($"RabbitMQ is missing. {Install}", path);
     }
 }

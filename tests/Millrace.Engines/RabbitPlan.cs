@@ -4,7 +4,7 @@ using System.Security.Cryptography;
 
 namespace Millrace.Engines;
 
-/// <summary>Ports, names, secrets and files of a cluster, fixed before its first node starts.</summary>
+/// <summary>The ports, names, credentials and files of a cluster, chosen before the first node starts.</summary>
 internal sealed record RabbitPlan(string Folder, int NameServicePort, IReadOnlyList<RabbitNodePlan> Nodes)
 {
     public static RabbitPlan Make(string folder, IReadOnlyList<EngineHost> hosts)
@@ -30,7 +30,7 @@ internal sealed record RabbitPlan(string Folder, int NameServicePort, IReadOnlyL
 
     public string NameServiceOutput => Path.Combine(Folder, "epmd.out");
 
-    /// <summary>Erlang's name service of each host, in the foreground.</summary>
+    /// <summary>Returns the commands that run the Erlang port mapper (epmd) in the foreground on each host.</summary>
     public IEnumerable<ProcessStartInfo> NameServices() =>
         Nodes.Select(node => node.Host).Distinct().Select(host => host.Enter(NameService(host)));
 
@@ -74,7 +74,7 @@ internal sealed record RabbitPlan(string Folder, int NameServicePort, IReadOnlyL
     }
 }
 
-/// <summary>What one node is started with.</summary>
+/// <summary>The settings and command lines of one node.</summary>
 internal sealed record RabbitNodePlan(
     string Folder, EngineHost Host, string Name, int NameServicePort, int Port, int ClusterPort, string Password)
 {
@@ -92,7 +92,10 @@ internal sealed record RabbitNodePlan(
 
     public Uri Address => new($"amqp://{User}:{Password}@{Host.Address}:{Port}");
 
-    /// <summary>The broker; RUNNING_UNDER_SYSTEMD makes its script become it instead of waiting for it.</summary>
+    /// <summary>
+    /// Returns the broker command. RUNNING_UNDER_SYSTEMD makes the startup script exec the broker instead of forking
+    /// it.
+    /// </summary>
     public ProcessStartInfo Server()
     {
         var start = Program("rabbitmq-server");
@@ -104,14 +107,14 @@ internal sealed record RabbitNodePlan(
         start.Environment["RABBITMQ_ENABLED_PLUGINS_FILE"] = Path.Combine(Folder, "plugins");
         start.Environment["RABBITMQ_CONFIG_FILE"] = SettingsPath;
         start.Environment["RABBITMQ_PID_FILE"] = Path.Combine(Folder, Short + ".pid");
-        // No spinning while idle: several brokers and their clients share the machine.
+        // Disable busy waiting, because several brokers and their clients share the machine.
         start.Environment["RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS"] =
             $"-start_epmd false -kernel inet_dist_use_interface {{{Host.Address.Replace('.', ',')}}} +S 2:2 "
             + "+sbwt none +sbwtdcpu none +sbwtdio none";
         return Host.Enter(start);
     }
 
-    /// <summary>A command to the node, by one of the broker's own programs.</summary>
+    /// <summary>Returns the command that runs a RabbitMQ command-line tool against the node.</summary>
     public ProcessStartInfo Control(string program, IEnumerable<string> arguments)
     {
         var start = Program(program);
@@ -124,7 +127,9 @@ internal sealed record RabbitNodePlan(
         return Host.Enter(start);
     }
 
-    /// <summary>Erlang's own client, which evaluates in the node what it reads from stdin.</summary>
+    /// <summary>
+    /// Returns the erl_call command, which reads an expression from stdin and evaluates it on the node.
+    /// </summary>
     public ProcessStartInfo Evaluation()
     {
         var cookie = File.ReadAllText(Path.Combine(Folder, ".erlang.cookie"));

@@ -4,7 +4,7 @@ using System.Runtime.InteropServices;
 
 namespace Millrace.Engines;
 
-/// <summary>Signals to one process, by its id.</summary>
+/// <summary>Sends POSIX signals to individual processes.</summary>
 internal static partial class Signals
 {
     public const int Kill = 9;
@@ -12,25 +12,30 @@ internal static partial class Signals
     public const int Continue = 18;
     public const int Stop = 19;
 
-    /// <summary>Sends a signal to a child that has not been waited for, so that its id is its own.</summary>
-    /// <exception cref="InvalidOperationException">It has ended.</exception>
+    /// <summary>
+    /// Sends a signal to a child process. The child has not been reaped, so its ID cannot have been reused.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The process has exited.</exception>
     public static void Send(Process process, int signal)
     {
         if (process.HasExited || SendSignal(process.Id, signal) != 0)
-            throw new InvalidOperationException($"Process {process.Id} has ended.");
+            throw new InvalidOperationException($"Process {process.Id} has exited.");
     }
 
-    /// <summary>The ids of a process's children, as they are now; none where there is no /proc.</summary>
+    /// <summary>Returns the IDs of a process's current children, or an empty list if /proc does not exist.</summary>
     public static IReadOnlyList<int> ChildrenOf(Process process) => !Directory.Exists("/proc/self")
         ? []
         : [.. Directory.EnumerateDirectories("/proc")
             .Select(folder => int.TryParse(Path.GetFileName(folder), CultureInfo.InvariantCulture, out var id) ? id : 0)
             .Where(id => id > 0 && ParentOf(id) == process.Id)];
 
-    /// <summary>SIGKILL to what was a moment ago a child of a process of ours; nothing when it has ended.</summary>
+    /// <summary>
+    /// Sends SIGKILL to a child of a process that was just killed. Does nothing if the child has exited.
+    /// </summary>
     public static void KillOrphan(int processId) => SendSignal(processId, Kill);
 
-    // 0 when it has ended meanwhile. Its name, in parentheses, may hold anything; state and parent follow it.
+    // Returns 0 if the process has exited. The name in parentheses can contain any character, so parsing starts after
+    // the last parenthesis, where the state and the parent ID follow.
     private static int ParentOf(int id)
     {
         try

@@ -7,7 +7,7 @@ namespace Millrace.Queue.Tests;
 public sealed class QueueMetricsTests
 {
     [Fact]
-    public async Task Instruments_AfterATicketOfEachFate_CountItByLane()
+    public async Task Instruments_AfterEachTicketOutcome_CountByLane()
     {
         await using var folder = new QueueFolder();
         folder.Options = folder.Options with { MemoryTicketsMax = 2 };
@@ -30,7 +30,7 @@ public sealed class QueueMetricsTests
         Assert.True(seen["millrace.queue.oldest.age", "interactive"] > 0);
     }
 
-    /// <summary>What a meter factory's instruments have told, summed by lane; gauges are read when asked for.</summary>
+    /// <summary>Sums the measurements of a meter factory's instruments by lane. Gauges are read on access.</summary>
     private sealed class Seen : IDisposable
     {
         private readonly Dictionary<(string, string), double> _values = [];

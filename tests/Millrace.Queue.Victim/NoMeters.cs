@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 
 namespace Millrace.Queue.Victim;
 
-/// <summary>Meters that nobody listens to, without the time that a container takes to start.</summary>
+/// <summary>A minimal meter factory that avoids the startup cost of a dependency injection container.</summary>
 internal sealed class NoMeters : IMeterFactory
 {
     public Meter Create(MeterOptions options) => new(options);

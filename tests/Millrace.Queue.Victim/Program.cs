@@ -5,7 +5,7 @@ using Millrace.Queue;
 using Millrace.Queue.Sqlite;
 using Millrace.Queue.Victim;
 
-// Arguments: the queue's folder, and the first number of this life's tickets.
+// Arguments: the queue directory and the first ticket number for this run.
 var options = new SqliteQueueOptions { Folder = args[0] };
 var queue = new SqliteJobQueue(
     Options.Create(options), new QueueMetrics(new NoMeters()), TimeProvider.System,
@@ -13,5 +13,5 @@ var queue = new SqliteJobQueue(
 await queue.StartAsync(CancellationToken.None);
 using var life = new VictimLife(queue, int.Parse(args[1], CultureInfo.InvariantCulture));
 
-// Without the test that started it it ends too.
+// Exit when stdin closes, so that the process does not outlive the test.
 await await Task.WhenAny(life.LiveAsync(), Console.OpenStandardInput().CopyToAsync(Stream.Null));

@@ -4,9 +4,9 @@ using Millrace.Core.Tickets;
 namespace Millrace.Queue.Victim;
 
 /// <summary>
-/// Enqueues for three tenants at once, each one ticket after the other, leases and completes; for ever. Before and
-/// after each step it says so in a line, which outlives it: <c>? n</c> will enqueue, <c>+ n</c> enqueued,
-/// <c>l n d</c> leased with so many deliveries, <c>b n</c> will complete, <c>- n</c> completed.
+/// Enqueues, leases and completes tickets for three tenants until the process is killed. Each step is reported on
+/// stdout: <c>? n</c> before an enqueue, <c>+ n</c> after it, <c>l n d</c> for a lease with delivery count d, <c>b
+/// n</c> before a completion, and <c>- n</c> after it.
 /// </summary>
 internal sealed class VictimLife(IJobQueue queue, int firstNumber) : IDisposable
 {
@@ -48,7 +48,7 @@ internal sealed class VictimLife(IJobQueue queue, int firstNumber) : IDisposable
         Say($"b {lease.Ticket.Number()}");
         if (await lease.CompleteAsync()) Say($"- {lease.Ticket.Number()}");
 
-        // Those of an earlier life have taken no place in this one.
+        // Tickets from an earlier run did not acquire the semaphore in this run.
         if (lease.Ticket.Number() >= firstNumber) _room.Release();
     }
 

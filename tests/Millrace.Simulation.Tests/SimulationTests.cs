@@ -6,7 +6,7 @@ public sealed class SimulationTests
 {
     private const int BugSeeds = 1_000;
 
-    // The first of those that ./dev simulate runs, which is a part of ./dev checks.
+    // A prefix of the seeds that ./dev simulate runs as part of ./dev checks.
     private const int Seeds = 2_000;
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -14,7 +14,7 @@ public sealed class SimulationTests
     public static TheoryData<PlantedBug> Bugs => [.. Enum.GetValues<PlantedBug>().Except([PlantedBug.None])];
 
     [Fact]
-    public void Seeds_WhateverTheyBring_BreakNoPromise()
+    public void Sweep_WithoutPlantedBug_ViolatesNoInvariant()
     {
         var result = Sweep.Run(Sweep.FirstSeed, Seeds, PlantedBug.None, Cancel);
 
@@ -23,27 +23,27 @@ public sealed class SimulationTests
     }
 
     [Fact]
-    public void Seeds_AFewHundred_MeetWhatTheyShould()
+    public void Sweep_Of300Seeds_CoversExpectedOutcomes()
     {
         var result = Sweep.Run(Sweep.FirstSeed, 300, PlantedBug.None, Cancel);
 
-        string[] expected = ["made", "accepted", "rate", "key", "Quarantined", "KernelCrashed", "KernelDeadline",
+        string[] expected = ["converted", "accepted", "rate", "key", "Quarantined", "KernelCrashed", "KernelDeadline",
             "QueueDeadline", "store-unavailable", "record", "seal", "late"];
         Assert.All(expected, word => Assert.Contains(word, result.Words.Keys));
     }
 
     [Theory]
     [MemberData(nameof(Bugs))]
-    public void Bug_WhenPlanted_IsFoundInLessThanAThousandSeeds(PlantedBug bug)
+    public void Sweep_WithPlantedBug_FindsItWithin1000Seeds(PlantedBug bug)
     {
         var result = Sweep.Run(Sweep.FirstSeed, BugSeeds, bug, Cancel);
 
         Assert.NotNull(result.Failed);
-        Assert.NotEqual("bug", result.Failed.Broken!.Promise);
+        Assert.NotEqual("bug", result.Failed.Broken!.Invariant);
     }
 
     [Fact]
-    public void Seed_WhenRunTwice_IsTheSameToTheEvent()
+    public void Seed_WhenRunTwice_ProducesIdenticalEvents()
     {
         for (var seed = 1; seed <= 50; seed++)
         {
@@ -56,13 +56,13 @@ public sealed class SimulationTests
     }
 
     [Fact]
-    public void Report_OfASeedThatFails_TellsWhatWasBrokenTheWayToItAndHowToRunIt()
+    public void Report_ForFailingSeed_ShowsViolationTraceAndCommand()
     {
         var failed = Sweep.Run(Sweep.FirstSeed, BugSeeds, PlantedBug.OutcomeOverwritten, Cancel).Failed!;
 
         var report = SeedReport.Of(failed.Seed, PlantedBug.OutcomeOverwritten);
 
-        Assert.StartsWith($"Seed {failed.Seed} breaks 'outcome' at ", report, StringComparison.Ordinal);
+        Assert.StartsWith($"Seed {failed.Seed} violates 'outcome' at ", report, StringComparison.Ordinal);
         Assert.Contains("puts jobs/", report, StringComparison.Ordinal);
         Assert.Contains(
             $"./dev simulate --seed {failed.Seed} --bug OutcomeOverwritten", report, StringComparison.Ordinal);

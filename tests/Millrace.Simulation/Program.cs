@@ -20,15 +20,15 @@ if (result.Failed is not { } failed) return 0;
 await Console.Out.WriteLineAsync(SeedReport.Of(failed.Seed, requested.Bug));
 return 1;
 
-/// <summary>What the command line asks for.</summary>
+/// <summary>The parsed command line.</summary>
 internal sealed record Requested
 {
-    /// <summary>How to ask.</summary>
+    /// <summary>The usage text.</summary>
     public static string Usage { get; } = """
-        ./dev simulate                       10,000 seeds from 1
-        ./dev simulate --seed N              one seed, with its whole trace
-        ./dev simulate --first N --seeds N   other seeds, or more of them
-          --bug NAME                         with a planted bug:
+        ./dev simulate                       Run seeds 1 to 10,000.
+        ./dev simulate --seed N              Run one seed and print its full trace.
+        ./dev simulate --first N --seeds N   Run a different range of seeds.
+          --bug NAME                         Plant one of these bugs:
         """ + " " + string.Join(", ", Enum.GetNames<PlantedBug>().Skip(1));
 
     public int? Seed { get; init; }
@@ -39,7 +39,7 @@ internal sealed record Requested
 
     public PlantedBug Bug { get; init; }
 
-    /// <returns>Null when it asks for something else.</returns>
+    /// <summary>Parses the arguments, or returns null if they are invalid.</summary>
     public static Requested? Read(string[] words)
     {
         var requested = new Requested();

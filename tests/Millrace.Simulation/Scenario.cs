@@ -9,8 +9,8 @@ using Millrace.Simulation.Processes;
 namespace Millrace.Simulation;
 
 /// <summary>
-/// One seed from its start to its verdict: first everything goes wrong and nothing may be broken, then nothing goes
-/// wrong any more and everything must come to its end.
+/// Runs one seed of the conversion scenario. The first phase injects faults and checks that no invariant is violated.
+/// The second phase has no faults and checks that all work finishes.
 /// </summary>
 internal sealed class Scenario : IDisposable
 {
@@ -37,9 +37,8 @@ internal sealed class Scenario : IDisposable
     }
 
     /// <summary>Runs a seed.</summary>
-    /// <param name="seed">Any.</param>
-    /// <param name="bug">What to do wrong.</param>
-    /// <param name="trace">Where it is told; null: nowhere.</param>
+    /// <param name="bug">The bug to plant.</param>
+    /// <param name="trace">The trace to write, or null for none.</param>
     public static Verdict Run(int seed, PlantedBug bug, SimTrace? trace)
     {
         var outside = SynchronizationContext.Current;
@@ -64,13 +63,13 @@ internal sealed class Scenario : IDisposable
         foreach (var worker in _region.Workers) worker.Start();
         Plan();
         RunUntil(Warm + Rough);
-        _line.Trace?.Say(_line.Now, "WEATHER", "clears");
+        _line.Trace?.Say(_line.Now, "FAULTS", "stopped");
         _region.Clear();
         RunUntil(Warm + Rough + Settling);
         Settle();
         RunUntil(Warm + Rough + Settling + Fair);
         RunToTheEnd();
-        if (_line.IsTorn) _region.Judge.Broken("thread", "code has left its context for a thread of the pool");
+        if (_line.IsTorn) _region.Judge.Broken("thread", "code escaped from its context to the thread pool");
         return new Verdict(
             seed, _region.Judge.First, _line.Events, _line.Print, _line.Now, _traffic.Words, _line.Trace);
     }
@@ -79,14 +78,14 @@ internal sealed class Scenario : IDisposable
     {
         var nemesis = new Nemesis(_region, _traffic);
         for (var request = _line.Chance.Next(8, RequestsMax); request > 0; request--) InRough(_traffic.SendAny);
-        for (var harm = _line.Chance.Next(HarmsMax); harm > 0; harm--) InRough(nemesis.Strike);
+        for (var fault = _line.Chance.Next(HarmsMax); fault > 0; fault--) InRough(nemesis.Strike);
         for (var change = _line.Chance.Next(KeyChanges); change > 0; change--) InRough(_traffic.ChangeKeys);
     }
 
-    // Everybody knows everybody again: from here on nothing may fail.
+    // All processes have recovered, so any later service failure is a violation.
     private void Settle()
     {
-        _line.Trace?.Say(_line.Now, "WEATHER", "is settled");
+        _line.Trace?.Say(_line.Now, "FAULTS", "recovery is complete");
         _region.Settle();
         for (var request = 0; request < 4; request++) InFair(() => _traffic.SendSure(PictureKind.Harmless, false));
         InFair(() => _traffic.SendSure(PictureKind.Harmless, true));
@@ -108,7 +107,7 @@ internal sealed class Scenario : IDisposable
     {
         while (_region.Judge.First is null && _line.Events < EventsMax && _line.Step(time))
         {
-            // Each step is one event.
+            // Each call to Step runs one event.
         }
     }
 
@@ -118,15 +117,15 @@ internal sealed class Scenario : IDisposable
         while (_region.Judge.First is null && Unended() is not null && _line.Now < last && _line.Events < EventsMax)
             RunUntil(_line.Now + Look);
         if (_region.Judge.First is not null) return;
-        if (Unended() is { } left) _region.Judge.Broken("end", $"after {EndsWithin} there is still: {left}");
-        else if (_line.Events >= EventsMax) _region.Judge.Broken("end", $"it took {EventsMax} events");
+        if (Unended() is { } left) _region.Judge.Broken("end", $"unfinished after {EndsWithin}: {left}");
+        else if (_line.Events >= EventsMax) _region.Judge.Broken("end", $"reached the limit of {EventsMax} events");
         else JudgeEnd();
     }
 
     private string? Unended()
     {
-        if (_traffic.Open > 0) return $"{_traffic.Open} requests that wait";
-        if (_traffic.Turns > 0) return $"{_traffic.Turns} pictures that are sent in turn";
+        if (_traffic.Open > 0) return $"{_traffic.Open} requests in flight";
+        if (_traffic.Turns > 0) return $"{_traffic.Turns} images with copies left to send";
         if (_region.Broker.Depth > 0) return $"{_region.Broker.Depth} tickets";
         if (Unfinished() is { } job) return $"job {job:N} without an outcome";
         return _region.Edges.Select(Unended).Concat(_region.Workers.Select(Unended))
@@ -135,15 +134,15 @@ internal sealed class Scenario : IDisposable
 
     private string? Unended(EdgeHost edge)
     {
-        if (edge.Now is not { } now) return "an edge that does not run";
+        if (edge.Now is not { } now) return "an edge is down";
         if (now.Parts.Dispatcher.Count is > 0 and var open) return $"{open} open conversions at {now.Process.Name}";
         var (ours, theirs) = (now.Parts.Known.Table?.Digest, _region.Management.Digest);
-        return ours == theirs ? null : $"another table at {now.Process.Name}: {ours}, {theirs}";
+        return ours == theirs ? null : $"the identity table of {now.Process.Name} is {ours}, expected {theirs}";
     }
 
     private static string? Unended(WorkerHost worker)
     {
-        if (worker.Now is not { } now) return "a worker that does not run";
+        if (worker.Now is not { } now) return "a worker is down";
         return now.Health.InFlight > 0 ? $"{now.Health.InFlight} leases at {now.Process.Name}" : null;
     }
 
@@ -163,9 +162,9 @@ internal sealed class Scenario : IDisposable
         {
             var (now, state) = (edge.Now!, edge.Now!.Parts.Gate.State);
             if (state.InFlight != now.Places || state.BytesHeld != 0)
-                _region.Judge.Broken("place", $"{now.Process.Name} counts {state.InFlight}, held are {now.Places}");
+                _region.Judge.Broken("slot", $"{now.Process.Name} counts {state.InFlight}, expected {now.Places}");
             if (now.Parts.Sight.Waiting != 0)
-                _region.Judge.Broken("end", $"{now.Parts.Sight.Waiting} wait at the gate of {now.Process.Name}");
+                _region.Judge.Broken("end", $"{now.Process.Name} has {now.Parts.Sight.Waiting} requests at its gate");
             _region.Acquittals.JudgeEnd(now.Process.Name, now.Parts.Ledger.StrikesOf);
         }
     }
@@ -175,14 +174,14 @@ internal sealed class Scenario : IDisposable
         var reading = JobSerializer.ReadOutcome(_region.Bucket.Read(JobKeys.Outcome(request.Tenant, id))!);
         if (reading.Value is not { } outcome)
         {
-            _region.Judge.Broken("outcome", $"that of {id:N} cannot be read: {reading.Reason}");
+            _region.Judge.Broken("outcome", $"the outcome of job {id:N} is unreadable: {reading.Reason}");
             return;
         }
         foreach (var transform in outcome.Transforms)
         {
             if (transform.Result is { } result) JudgeResult(id, request, result.Key);
             else if (request.Picture.Kind == PictureKind.Harmless && !_region.IsBlamed(request.Picture))
-                _region.Judge.Broken("bystander", $"job {id:N} is harmless and ends with {transform.Failure}");
+                _region.Judge.Broken("bystander", $"job {id:N} has a harmless image but failed: {transform.Failure}");
         }
     }
 
@@ -190,18 +189,17 @@ internal sealed class Scenario : IDisposable
     {
         var made = _region.Bucket.Read(key);
         if (made is null || !made.AsSpan().SequenceEqual(request.Picture.Made))
-            _region.Judge.Broken("result", $"job {id:N} has {(made is null ? "no" : "another")} result at {key}");
+            _region.Judge.Broken("result", $"job {id:N} has {(made is null ? "no" : "a wrong")} result at {key}");
     }
 }
 
-/// <summary>What came of a seed.</summary>
-/// <param name="Seed">Of it.</param>
-/// <param name="Broken">The first broken promise; null: none.</param>
-/// <param name="Events">How many.</param>
-/// <param name="Print">Fingerprint of all of them.</param>
-/// <param name="Took">Virtual time.</param>
-/// <param name="Words">What clients were told, and how often; and what was recorded and sealed.</param>
-/// <param name="Trace">To be read; null: it was not asked for.</param>
+/// <summary>The result of one seed.</summary>
+/// <param name="Broken">The first violation, or null if there is none.</param>
+/// <param name="Events">The number of events.</param>
+/// <param name="Print">A hash of all events.</param>
+/// <param name="Took">The virtual time that elapsed.</param>
+/// <param name="Words">The counts of response outcomes, usage records and seals.</param>
+/// <param name="Trace">The trace, or null if tracing was off.</param>
 internal sealed record Verdict(
     int Seed, Violation? Broken, long Events, ulong Print, TimeSpan Took, IReadOnlyDictionary<string, int> Words,
     SimTrace? Trace);

@@ -2,26 +2,27 @@ using Millrace.Simulation.Bugs;
 
 namespace Millrace.Simulation;
 
-/// <summary>What people are shown of a seed that failed: what broke, the way to it, how to run it again.</summary>
+/// <summary>
+/// Formats the report for a seed: the violation, the trace that led to it, and the command to reproduce it.
+/// </summary>
 internal static class SeedReport
 {
-    /// <summary>Lines of the trace that are shown, unless all are asked for.</summary>
+    /// <summary>The default number of trace lines in a report.</summary>
     public const int LinesShown = 60;
 
-    /// <summary>Runs a seed once more, to be read.</summary>
-    /// <param name="seed">Which.</param>
-    /// <param name="bug">What was done wrong.</param>
-    /// <param name="lines">Lines of the trace, counted from its end.</param>
+    /// <summary>Runs a seed with tracing and returns the report.</summary>
+    /// <param name="bug">The bug to plant.</param>
+    /// <param name="lines">The number of lines to show from the end of the trace.</param>
     public static string Of(int seed, PlantedBug bug = PlantedBug.None, int lines = LinesShown)
     {
         var verdict = SeedRun.Of(seed, bug, isTraced: true);
         var word = verdict.Broken is { } broken
             ? FormattableString.Invariant(
-                $"Seed {seed} breaks '{broken.Promise}' at {broken.At.TotalSeconds:0.0000} s: {broken.What}")
+                $"Seed {seed} violates '{broken.Invariant}' at {broken.At.TotalSeconds:0.0000} s: {broken.What}")
             : FormattableString.Invariant(
-                $"Seed {seed} breaks nothing in {verdict.Events} events, {verdict.Took.TotalSeconds:0} s.");
+                $"Seed {seed} passed ({verdict.Events} events, {verdict.Took.TotalSeconds:0} s of virtual time).");
         var option = bug == PlantedBug.None ? "" : $" --bug {bug}";
-        return $"{word}\nIts last {lines} lines:\n{verdict.Trace!.Tell(lines)}\n"
-            + FormattableString.Invariant($"All of it: ./dev simulate --seed {seed}{option}\n");
+        return $"{word}\nTrace (at most {lines} lines):\n{verdict.Trace!.Tell(lines)}\n"
+            + FormattableString.Invariant($"Full trace: ./dev simulate --seed {seed}{option}\n");
     }
 }

@@ -4,15 +4,14 @@ using Millrace.Simulation.Usage;
 
 namespace Millrace.Simulation;
 
-/// <summary>A seed in both worlds: the region that converts, and the one that counts what was used.</summary>
+/// <summary>Runs a seed in both the conversion scenario and the usage scenario.</summary>
 internal static class SeedRun
 {
     private const ulong FnvPrime = 1099511628211;
 
-    /// <summary>Runs it.</summary>
-    /// <param name="seed">Any.</param>
-    /// <param name="bug">What to do wrong; only the world that has it is run then.</param>
-    /// <param name="isTraced">Whether it is to be read.</param>
+    /// <summary>Runs a seed.</summary>
+    /// <param name="bug">The bug to plant. If there is one, only the affected scenario runs.</param>
+    /// <param name="isTraced">Whether to record a trace.</param>
     public static Verdict Of(int seed, PlantedBug bug = PlantedBug.None, bool isTraced = false)
     {
         var trace = isTraced ? new SimTrace() : null;

@@ -4,20 +4,16 @@ using Millrace.Simulation.Bugs;
 
 namespace Millrace.Simulation;
 
-/// <summary>Runs many seeds, on all cores.</summary>
+/// <summary>Runs a range of seeds in parallel.</summary>
 internal static class Sweep
 {
-    /// <summary>The first seed that is run unless told otherwise.</summary>
+    /// <summary>The default first seed.</summary>
     public const int FirstSeed = 1;
 
-    /// <summary>How many seeds are run unless told otherwise.</summary>
+    /// <summary>The default number of seeds.</summary>
     public const int Seeds = 10_000;
 
-    /// <summary>Runs seeds until one fails.</summary>
-    /// <param name="first">The first seed.</param>
-    /// <param name="count">How many.</param>
-    /// <param name="bug">What to do wrong.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <summary>Runs a range of seeds and stops at the first failure.</summary>
     public static SweepResult Run(int first, int count, PlantedBug bug, CancellationToken cancellationToken)
     {
         var failed = new ConcurrentBag<Verdict>();
@@ -38,17 +34,17 @@ internal static class Sweep
     }
 }
 
-/// <summary>What came of many seeds.</summary>
-/// <param name="Failed">The lowest seed that failed; null: none.</param>
-/// <param name="Seeds">How many were run.</param>
-/// <param name="Events">Of all of them.</param>
-/// <param name="Words">What clients were told, and how often; and what was recorded and sealed.</param>
+/// <summary>The combined result of a range of seeds.</summary>
+/// <param name="Failed">The result of the lowest failing seed, or null if all passed.</param>
+/// <param name="Seeds">The number of seeds that ran.</param>
+/// <param name="Events">The total number of events.</param>
+/// <param name="Words">The counts of response outcomes, usage records and seals.</param>
 internal sealed record SweepResult(
     Verdict? Failed, long Seeds, long Events, IReadOnlyDictionary<string, int> Words)
 {
-    /// <summary>For people.</summary>
+    /// <summary>Formats a summary for the console.</summary>
     /// <param name="first">The first seed.</param>
-    /// <param name="took">How long it took.</param>
+    /// <param name="took">The elapsed real time.</param>
     public string Tell(int first, TimeSpan took)
     {
         var line = string.Create(

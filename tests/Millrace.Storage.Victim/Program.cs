@@ -1,7 +1,7 @@
 using Millrace.Storage.Victim;
 
-// Arguments: files FOLDER ROW-BYTES-MAX FREE-BYTES-MIN, or s3 ENDPOINT BUCKET PREFIX. Then a command a line on stdin,
-// and an answer a line on stdout.
+// Arguments: "files DIRECTORY ROW-BYTES-MAX FREE-BYTES-MIN" or "s3 ENDPOINT BUCKET PREFIX". The process reads one
+// command per line from stdin and writes the results to stdout.
 var servant = new Servant(Stores.Open(args));
 while (await Console.In.ReadLineAsync() is { } line)
 {

@@ -5,10 +5,10 @@ using Millrace.Core.Objects;
 namespace Millrace.Storage.Victim;
 
 /// <summary>
-/// Does what a line says: <c>create KEY TEXT</c> answers how the put ended; <c>fill KEY BYTES</c> too, with so many
-/// zeros; <c>delete KEY</c> answers <c>Deleted</c>; <c>live PREFIX</c> makes and deletes objects for ever, several at
-/// once, and says before and after each step what it does: <c>? n</c> will make, <c>+ n</c> made, <c>b n</c> will
-/// delete, <c>- n</c> deleted.
+/// Runs object store commands. <c>create KEY TEXT</c> and <c>fill KEY BYTES</c> store text or zeros and print the
+/// outcome. <c>delete KEY</c> prints <c>Deleted</c>. <c>live PREFIX FIRST</c> creates and deletes objects concurrently
+/// until the process is killed, and prints <c>? n</c> before a create, <c>+ n</c> after it, <c>b n</c> before a delete,
+/// and <c>- n</c> after it.
 /// </summary>
 internal sealed class Servant(IObjectStore store)
 {
@@ -21,7 +21,7 @@ internal sealed class Servant(IObjectStore store)
         ["fill", var key, var bytes] => AnswerAsync(key, new byte[int.Parse(bytes, CultureInfo.InvariantCulture)]),
         ["delete", var key] => DeleteAsync(key),
         ["live", var prefix, var first] => LiveAsync(prefix, int.Parse(first, CultureInfo.InvariantCulture)),
-        _ => throw new ArgumentException($"'{string.Join(' ', words)}' is no command.", nameof(words)),
+        _ => throw new ArgumentException($"Unknown command '{string.Join(' ', words)}'.", nameof(words)),
     };
 
     private async Task AnswerAsync(string key, byte[] content)

@@ -8,7 +8,7 @@ using Millrace.Storage.S3;
 
 namespace Millrace.Storage.Victim;
 
-/// <summary>Opens the store that the command line names.</summary>
+/// <summary>Opens the store that the command line specifies.</summary>
 internal static class Stores
 {
     public static IObjectStore Open(string[] arguments) => arguments switch
@@ -28,17 +28,17 @@ internal static class Stores
                 Bucket = bucket,
                 Prefix = prefix,
 
-                // The test that starts it has probed the store.
+                // The parent test has already verified the store.
                 AllowRacingCreates = true,
             }),
             new StorageMetrics(new NoMeters()), TimeProvider.System, NewId,
             RandomNumberGenerator.GetInt32(int.MaxValue)),
-        _ => throw new ArgumentException($"'{string.Join(' ', arguments)}' is no store.", nameof(arguments)),
+        _ => throw new ArgumentException($"Unknown store '{string.Join(' ', arguments)}'.", nameof(arguments)),
     };
 
     private static Guid NewId() => new(RandomNumberGenerator.GetBytes(16));
 
-    /// <summary>Meters that nobody listens to, without the time that a container takes to start.</summary>
+    /// <summary>A minimal meter factory that avoids the startup cost of a dependency injection container.</summary>
     private sealed class NoMeters : IMeterFactory
     {
         public Meter Create(MeterOptions options) => new(options);

@@ -2,18 +2,18 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Millrace.Tidy.Tests;
 
-/// <summary>What holds of log messages: an id is one message's, over all projects.</summary>
+/// <summary>Rules for log events.</summary>
 internal static class EventRules
 {
     private const string Attribute = "LoggerMessage";
 
-    /// <summary>No two messages have one id: operators search and alert by it.</summary>
-    /// <param name="files">The .cs files of the whole product.</param>
+    /// <summary>Finds duplicate event IDs across all projects. Operators search and alert by event ID.</summary>
+    /// <param name="files">All .cs files of the product.</param>
     public static IEnumerable<Finding> Ids(IEnumerable<TextFile> files) => files
         .SelectMany(Events)
         .GroupBy(one => one.Id)
         .SelectMany(same => same.Skip(1).Select(one => one.File.At(one.Line,
-            $"Event {one.Id} is that of {same.First().File.Path} already; take an id that nobody has.")));
+            $"Event ID {one.Id} is already used in {same.First().File.Path}. Choose an unused ID.")));
 
     private static IEnumerable<Event> Events(TextFile file) =>
         from attribute in file.Syntax.DescendantNodes().OfType<AttributeSyntax>()

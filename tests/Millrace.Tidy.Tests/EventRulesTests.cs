@@ -5,13 +5,13 @@ public sealed class EventRulesTests
     [Theory]
     [InlineData("[LoggerMessage(7, LogLevel.Debug, \"one\")]", "[LoggerMessage(7, LogLevel.Error, \"other\")]")]
     [InlineData("[LoggerMessage(7, LogLevel.Debug, \"one\")]", "[LoggerMessage(Message = \"other\", EventId = 7)]")]
-    public void Ids_WhenTwoMessagesHaveOne_NamesTheSecond(string one, string other)
+    public void Ids_WithDuplicate_ReportsSecondUse(string one, string other)
     {
         Planted.AssertFound(EventRules.Ids([Message("src/A/One.cs", one), Message("src/B/Other.cs", other)]), 3);
     }
 
     [Fact]
-    public void Ids_WhenEachHasItsOwn_FindsNothing()
+    public void Ids_WhenUnique_FindsNothing()
     {
         Assert.Empty(EventRules.Ids(
         [

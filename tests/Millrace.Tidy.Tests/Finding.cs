@@ -1,9 +1,9 @@
 namespace Millrace.Tidy.Tests;
 
-/// <summary>One place where a rule does not hold.</summary>
-/// <param name="Path">Relative to the root, with slashes.</param>
-/// <param name="Line">Counted from 1.</param>
-/// <param name="Advice">What is wrong and what to do.</param>
+/// <summary>One violation of a repository rule.</summary>
+/// <param name="Path">The path relative to the repository root, with forward slashes.</param>
+/// <param name="Line">The 1-based line number.</param>
+/// <param name="Advice">A description of the problem and its fix.</param>
 internal readonly record struct Finding(string Path, int Line, string Advice)
 {
     public override string ToString() => $"{Path}:{Line}: {Advice}";

@@ -2,12 +2,12 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Millrace.Tidy.Tests;
 
-/// <summary>The folders of a project use one another in one direction.</summary>
+/// <summary>Rules for dependencies between the directories of a project.</summary>
 internal static class FolderRules
 {
     /// <summary>
-    /// Using directives between a project's own namespaces form no cycle. What a folder takes from the one above it
-    /// needs no directive and is not seen.
+    /// Finds cycles among the using directives between a project's own namespaces. Uses of a parent namespace need no
+    /// directive and are not detected.
     /// </summary>
     /// <param name="files">The .cs files of one project.</param>
     public static IEnumerable<Finding> Cycles(IReadOnlyCollection<TextFile> files)
@@ -18,7 +18,7 @@ internal static class FolderRules
         return uses.DistinctBy(use => (use.From, use.To))
             .Where(use => Reaches(use.To, use.From, targets))
             .Select(use => use.File.At(use.Line,
-                $"{use.From} uses {use.To}, which leads back to it; move what both need into one of them."));
+                $"{use.From} uses {use.To}, which creates a cycle. Move the shared code into one of them."));
     }
 
     private static bool Reaches(string from, string to, ILookup<string, string> targets)
@@ -44,7 +44,9 @@ internal static class FolderRules
         from target in Targets(directive)
         select new Use(file, TextFile.FirstLine(directive), declared, target);
 
-    /// <summary>The namespace itself; of an alias or a static directive also the one that the type stands in.</summary>
+    /// <summary>
+    /// Returns the imported namespace. For an alias or a static import, also returns the containing namespace.
+    /// </summary>
     private static IEnumerable<string> Targets(UsingDirectiveSyntax directive)
     {
         var name = directive.NamespaceOrType.ToString();

@@ -3,7 +3,7 @@ namespace Millrace.Tidy.Tests;
 public sealed class FolderRulesTests
 {
     [Fact]
-    public void Cycles_WhenTwoFoldersUseEachOther_NamesBothPlaces()
+    public void Cycles_WithTwoNamespaces_ReportsBothDirectives()
     {
         TextFile[] files = [File("A", "System", "P.B"), File("B", "P.A")];
 
@@ -13,7 +13,7 @@ public sealed class FolderRulesTests
     }
 
     [Fact]
-    public void Cycles_WhenThreeFoldersFormOne_IsFound()
+    public void Cycles_WithThreeNamespaces_ReportsEachDirective()
     {
         TextFile[] files = [File("A", "P.B"), File("B", "P.C"), File("C", "static P.A.Type"), File("D", "P.A")];
 
@@ -21,7 +21,7 @@ public sealed class FolderRulesTests
     }
 
     [Fact]
-    public void Cycles_WhenFoldersUseOneAnotherDownwards_FindsNothing()
+    public void Cycles_WithAcyclicDependencies_FindsNothing()
     {
         TextFile[] files = [File("A", "P.B", "P.C", "P.A"), File("B", "P.C", "Other.A"), File("C", "System")];
 

@@ -1,8 +1,6 @@
 namespace Millrace.Tidy.Tests;
 
-/// <summary>
-/// The rules of the house that are numbers and names; to change one, change it here and say why in a record.
-/// </summary>
+/// <summary>The limits and names that the repository rules enforce. Explain any change in a decision record.</summary>
 internal static class House
 {
     public const int FileLinesMax = 400;
@@ -13,17 +11,17 @@ internal static class House
     /// <summary>Only this project may reference the packages that decode pixels.</summary>
     public const string PixelProject = "Millrace.Kernel";
 
-    /// <summary>How the names of those packages begin.</summary>
+    /// <summary>The name prefix of the packages that decode pixels.</summary>
     public const string PixelPackages = "NetVips";
 
-    /// <summary>Folders whose code is held to these rules; src to the arrows too.</summary>
+    /// <summary>The top-level directories that the rules apply to. The dependency rules apply only to src.</summary>
     public static IReadOnlyList<string> CodeFolders { get; } = ["src", "tests", "bench", "fuzz", "drills"];
 
-    /// <summary>Folders that are made and not written.</summary>
+    /// <summary>The names of generated directories, which the rules ignore.</summary>
     public static IReadOnlyList<string> MadeFolders { get; } =
         ["artifacts", "bin", "obj", "node_modules", ".git", ".vs", "data", "out", "TestResults", "Migrations"];
 
-    /// <summary>Every project under src, and what it may reference.</summary>
+    /// <summary>The allowed dependencies of every project under src.</summary>
     public static IReadOnlyDictionary<string, Arrows> ProjectArrows { get; } = new Dictionary<string, Arrows>
     {
         ["Millrace"] = new(["Millrace.Hosting"], BuiltBeside: ["Millrace.Kernel"]),
@@ -54,18 +52,18 @@ internal static class House
         ["Millrace.Imaging"] = new([], [], Packages: false),
     };
 
-    /// <summary>Folders are features, never kinds.</summary>
+    /// <summary>Directory names that describe a kind of type instead of a feature.</summary>
     public static IReadOnlyList<string> FolderNamesForbidden { get; } =
         ["Interfaces", "Services", "Helpers", "Common", "Utils"];
 
-    /// <summary>Endings of type names that say nothing.</summary>
+    /// <summary>Type name suffixes that carry no meaning.</summary>
     public static IReadOnlyList<string> TypeEndingsForbidden { get; } =
         ["Helper", "Helpers", "Util", "Utils", "Impl"];
 }
 
-/// <summary>What a project may reference.</summary>
-/// <param name="References">Projects whose types it may use.</param>
-/// <param name="BuiltBeside">Projects that are built with it, but whose types it cannot see.</param>
-/// <param name="Packages">Whether it may reference packages.</param>
+/// <summary>The allowed dependencies of a project.</summary>
+/// <param name="References">Projects whose types the project may use.</param>
+/// <param name="BuiltBeside">Projects that are built with the project but whose types it must not use.</param>
+/// <param name="Packages">Whether the project may reference packages.</param>
 internal sealed record Arrows(
     IReadOnlyList<string> References, IReadOnlyList<string> BuiltBeside, bool Packages = true);

@@ -2,21 +2,21 @@ using System.Text.RegularExpressions;
 
 namespace Millrace.Tidy.Tests;
 
-/// <summary>Words in code that put work off or switch a check off.</summary>
+/// <summary>Rules against markers that postpone work or disable a check.</summary>
 internal static partial class MarkerRules
 {
-    // Each pattern is written so that it does not find itself.
+    // Each pattern is written so that it does not match its own source text.
     private static readonly (Regex Pattern, string Advice)[] Forbidden =
     [
-        (Postponed(), "Do it now, or file an issue and write T\u004FDO(name): reason."),
-        (Skipped(), "A skipped test shows nothing; make it pass or take it out."),
-        (Vacuous(), "An assertion that cannot fail is none; assert what the test is about."),
-        (Missing(), "Write the member, or leave it out until it is needed."),
-        (Disabled(), "Say after // on the same line why the warning is wrong here, or heed it."),
-        (Suppressed(), "Give a Justification on the same line, or heed the warning."),
+        (Postponed(), "Do the work now, or file an issue and write T\u004FDO(name): reason."),
+        (Skipped(), "Tests must not be skipped. Fix the test or delete it."),
+        (Vacuous(), "This assertion cannot fail. Assert the behavior under test."),
+        (Missing(), "Implement the member, or omit it until it is needed."),
+        (Disabled(), "Fix the warning, or give the reason in a // comment on the same line."),
+        (Suppressed(), "Fix the warning, or give a Justification on the same line."),
     ];
 
-    /// <summary>Every line that holds a forbidden marker.</summary>
+    /// <summary>Finds every line that contains a forbidden marker.</summary>
     public static IEnumerable<Finding> Markers(TextFile file) =>
         from line in file.Lines.Index()
         from rule in Forbidden

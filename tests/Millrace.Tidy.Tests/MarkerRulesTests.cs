@@ -2,7 +2,7 @@ namespace Millrace.Tidy.Tests;
 
 public sealed class MarkerRulesTests
 {
-    // An escape for one letter keeps this file itself free of what it plants.
+    // One letter of each marker is escaped, so that this file does not violate the rule itself.
     [Theory]
     [InlineData("// T\u004FDO later")]
     [InlineData("// T\u004FDO(ada) later")]
@@ -19,7 +19,7 @@ public sealed class MarkerRulesTests
     [InlineData("#p\u0072agma warning disable CA1000 //")]
     [InlineData("[S\u0075ppressMessage(\"Design\", \"CA1000\")]")]
     [InlineData("[assembly: S\u0075ppressMessage(\"Design\", \"CA1000\", Justification = \"\")]")]
-    public void Markers_WhenPlanted_AreFound(string line)
+    public void Markers_WhenForbidden_AreFound(string line)
     {
         Planted.AssertFound(MarkerRules.Markers(Planted.Code($"class Thing;\n    {line}\n")), 2);
     }
@@ -32,7 +32,7 @@ public sealed class MarkerRulesTests
     [InlineData("#p\u0072agma warning restore CA1000")]
     [InlineData("[S\u0075ppressMessage(\"Design\", \"CA1000\", Justification = \"The contract asks for it\")]")]
     [InlineData("var hackney = \"todo\";")]
-    public void Markers_WhenReasonedOrOtherWords_AreNotFound(string line)
+    public void Markers_WhenJustifiedOrUnrelated_AreNotFound(string line)
     {
         Assert.Empty(MarkerRules.Markers(Planted.Code(line + "\n")));
     }

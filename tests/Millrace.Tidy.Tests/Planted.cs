@@ -1,6 +1,6 @@
 namespace Millrace.Tidy.Tests;
 
-/// <summary>Violations made up by tests: a check that cannot fail is no check.</summary>
+/// <summary>Creates files with deliberate violations, to verify that each rule can fail.</summary>
 internal static class Planted
 {
     public static TextFile Code(string text, string path = "src/Millrace.Core/Images/Thing.cs") => new(path, text);
@@ -17,7 +17,7 @@ internal static class Planted
 
     public static string Lines(int count, string line = "// .") => string.Concat(Enumerable.Repeat(line + "\n", count));
 
-    /// <summary>The rule finds exactly one thing, on that line, and its advice holds that text.</summary>
+    /// <summary>Asserts that there is exactly one finding, on the given line and containing the given text.</summary>
     public static void AssertFound(IEnumerable<Finding> findings, int line, string advice = "")
     {
         var found = Assert.Single(findings);

@@ -3,15 +3,15 @@ using System.Xml.Linq;
 
 namespace Millrace.Tidy.Tests;
 
-/// <summary>What a project file may say.</summary>
+/// <summary>Rules for project files.</summary>
 internal static class ProjectRules
 {
-    /// <summary>Every reference of a project under src is in the table of arrows.</summary>
+    /// <summary>Finds project references under src that are not in the table of allowed dependencies.</summary>
     public static IEnumerable<Finding> Arrows(TextFile project)
     {
         var name = NameOf(project.Name);
         if (!House.ProjectArrows.TryGetValue(name, out var arrows))
-            return [project.At(1, $"{name} is not in House.ProjectArrows; say there what it may reference.")];
+            return [project.At(1, $"Add {name} and its allowed references to Conventions.ProjectDependencies.")];
         return
             from reference in References(project)
             from wanted in Projects(reference)
@@ -19,7 +19,9 @@ internal static class ProjectRules
             select At(project, reference, ReferenceAdvice(name, wanted, arrows));
     }
 
-    /// <summary>Core takes no package, and only the kernel takes one that decodes pixels.</summary>
+    /// <summary>
+    /// Finds packages in projects that must have none, and pixel-decoding packages outside the kernel.
+    /// </summary>
     public static IEnumerable<Finding> Packages(TextFile project)
     {
         var name = NameOf(project.Name);
@@ -27,16 +29,16 @@ internal static class ProjectRules
         foreach (var package in Items(project, "PackageReference"))
         {
             var wanted = Include(package);
-            if (!any) yield return At(project, package, $"{name} takes no package; write what it needs from {wanted}.");
+            if (!any) yield return At(project, package, $"{name} must not reference packages. Remove {wanted}.");
             else if (wanted.StartsWith(House.PixelPackages, StringComparison.Ordinal) && name != House.PixelProject)
-                yield return At(project, package, $"{wanted} belongs into {House.PixelProject} alone.");
+                yield return At(project, package, $"Only {House.PixelProject} may reference {wanted}.");
         }
     }
 
-    /// <summary>A project file is short.</summary>
+    /// <summary>Finds project files that are too long.</summary>
     public static IEnumerable<Finding> Length(TextFile project) => project.Lines.Count > House.ProjectFileLinesMax
         ? [project.At(House.ProjectFileLinesMax + 1,
-            $"At most {House.ProjectFileLinesMax} lines are allowed; move what others share to Directory.Build.props.")]
+            $"The limit is {House.ProjectFileLinesMax} lines. Move shared settings to Directory.Build.props.")]
         : [];
 
     private static IEnumerable<XElement> References(TextFile project) => Items(project, "ProjectReference");
@@ -45,7 +47,7 @@ internal static class ProjectRules
         XDocument.Parse(project.Text, LoadOptions.SetLineInfo).Descendants(kind)
             .Where(item => item.Attribute("Include") is not null);
 
-    // One reference may name several projects.
+    // One reference can list several projects, separated by semicolons.
     private static IEnumerable<string> Projects(XElement reference) =>
         Include(reference).Split(';', StringSplitOptions.RemoveEmptyEntries).Select(NameOf);
 
@@ -62,9 +64,10 @@ internal static class ProjectRules
     private static string ReferenceAdvice(string name, string wanted, Arrows arrows)
     {
         if (arrows.BuiltBeside.Contains(wanted))
-            return $"{name} may be built beside {wanted} but not use it; set ReferenceOutputAssembly=\"false\".";
-        var allowed = arrows.References.Count == 0 ? "no project" : string.Join(", ", arrows.References);
-        return $"{name} may not reference {wanted}, only {allowed}; let them meet in Core or in the executable.";
+            return $"{name} may build {wanted} but must not use its types. Set ReferenceOutputAssembly=\"false\".";
+        var allowed = arrows.References.Count == 0 ? "none" : string.Join(", ", arrows.References);
+        return $"{name} may not reference {wanted} (allowed: {allowed}). "
+            + "Define an interface in Millrace.Core and connect the projects in Millrace.Hosting.";
     }
 
     private static string Include(XElement item) => ((string?)item.Attribute("Include"))!;

@@ -9,7 +9,7 @@ public sealed class ProjectRulesTests
     [InlineData("Millrace.Edge", "Millrace.Worker")]
     [InlineData("Millrace.Worker", "Millrace.Kernel")]
     [InlineData("Millrace.Kernel", "Millrace")]
-    public void Arrows_WhenReferenceIsNotInTheTable_IsFound(string from, string to)
+    public void Dependencies_WithDisallowedReference_IsFound(string from, string to)
     {
         var project = Planted.Project(from, Planted.Reference(to));
 
@@ -17,7 +17,7 @@ public sealed class ProjectRulesTests
     }
 
     [Fact]
-    public void Arrows_WhenOneOfSeveralInAReferenceIsNotInTheTable_IsFound()
+    public void Dependencies_WithDisallowedEntryInReferenceList_IsFound()
     {
         var project = Planted.Project(
             "Millrace.Edge",
@@ -27,33 +27,34 @@ public sealed class ProjectRulesTests
     }
 
     [Fact]
-    public void Arrows_WhenKernelIsMoreThanBuiltBeside_IsFound()
+    public void Dependencies_WhenBuildOnlyProjectIsFullyReferenced_IsFound()
     {
         var project = Planted.Project(
-            "Millrace", Planted.Reference("Millrace.Edge"), Planted.Reference("Millrace.Kernel"));
+            "Millrace", Planted.Reference("Millrace.Hosting"), Planted.Reference("Millrace.Kernel"));
 
         Planted.AssertFound(ProjectRules.Arrows(project), 4, "ReferenceOutputAssembly");
     }
 
     [Fact]
-    public void Arrows_WhenProjectIsNew_IsFound()
+    public void Dependencies_WhenProjectIsNotInTable_IsFound()
     {
-        Planted.AssertFound(ProjectRules.Arrows(Planted.Project("Millrace.Extra")), 1, "House.ProjectArrows");
+        Planted.AssertFound(
+            ProjectRules.Arrows(Planted.Project("Millrace.Extra")), 1, "Conventions.ProjectDependencies");
     }
 
     [Fact]
-    public void Arrows_WhenAllAreInTheTable_FindsNothing()
+    public void Dependencies_WhenAllAreAllowed_FindsNothing()
     {
-        var project = Planted.Project("Millrace", Planted.Reference("Millrace.Worker"),
-            Planted.Reference("Millrace.Core"), Planted.Reference("Millrace.Kernel", BuildOnly));
+        var project = Planted.Project(
+            "Millrace", Planted.Reference("Millrace.Hosting"), Planted.Reference("Millrace.Kernel", BuildOnly));
 
         Assert.Empty(ProjectRules.Arrows(project));
     }
 
     [Theory]
-    [InlineData("Millrace.Core", "Any.Package", "takes no package")]
-    [InlineData("Millrace.Worker", "NetVips", "Millrace.Kernel alone")]
-    [InlineData("Millrace.Edge", "NetVips.Native.linux-x64", "Millrace.Kernel alone")]
+    [InlineData("Millrace.Core", "Any.Package", "must not reference packages")]
+    [InlineData("Millrace.Worker", "NetVips", "Only Millrace.Kernel")]
+    [InlineData("Millrace.Edge", "NetVips.Native.linux-x64", "Only Millrace.Kernel")]
     public void Packages_WhenNotAllowed_IsFound(string name, string package, string advice)
     {
         var project = Planted.Project(name, $"<PackageReference Include=\"{package}\" />");

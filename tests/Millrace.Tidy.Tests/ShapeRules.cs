@@ -2,11 +2,11 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Millrace.Tidy.Tests;
 
-/// <summary>Where types stand and what they are called.</summary>
+/// <summary>Rules for the location, naming and design of types.</summary>
 internal static class ShapeRules
 {
     /// <summary>
-    /// A file that declares types declares the one whose name it has; <c>Thing.Part.cs</c> holds a part of Thing.
+    /// Finds files that declare types but none with the file's name. <c>Thing.Part.cs</c> must declare <c>Thing</c>.
     /// </summary>
     public static IEnumerable<Finding> TypePerFile(TextFile file)
     {
@@ -14,12 +14,13 @@ internal static class ShapeRules
         var expected = file.Name.Split('.')[0];
         return types.Count == 0 || types.Contains(expected) || IsProgram(file)
             ? []
-            : [file.At(1, $"No type here is called {expected}; name the file after its main type, {types[0]}.")];
+            : [file.At(1, $"The file declares no type named {expected}. Name it after its main type, {types[0]}.")];
     }
 
-    /// <summary>The namespace is the project's name and the folders below it.</summary>
-    /// <param name="file">A .cs file.</param>
-    /// <param name="projects">Every project file; the nearest above the file is its own.</param>
+    /// <summary>Finds namespaces that do not match the project name and directory path.</summary>
+    /// <param name="projects">
+    /// All project files. A file belongs to the project in its nearest ancestor directory.
+    /// </param>
     public static IEnumerable<Finding> NamespaceIsFolder(TextFile file, IEnumerable<TextFile> projects)
     {
         if (ProjectOf(file, projects) is not { } project || TopTypes(file).Count == 0 || IsProgram(file)) return [];
@@ -27,23 +28,23 @@ internal static class ShapeRules
         var found = file.Syntax.Members.OfType<BaseNamespaceDeclarationSyntax>().ToList();
         var wrong = found.Where(declared => declared.Name.ToString() != expected).ToList();
         return found.Count == 0
-            ? [file.At(1, $"The file has no namespace; write namespace {expected}.")]
-            : wrong.Select(declared => file.At(declared, $"The folder asks for the namespace {expected}."));
+            ? [file.At(1, $"The file has no namespace. Declare the namespace {expected}.")]
+            : wrong.Select(declared => file.At(declared, $"The namespace must match the directory: {expected}."));
     }
 
-    /// <summary>No type has a name that says nothing.</summary>
+    /// <summary>Finds type names that have a meaningless suffix.</summary>
     public static IEnumerable<Finding> TypeNames(TextFile file) => file.Syntax.DescendantNodes()
         .OfType<MemberDeclarationSyntax>()
         .Where(type => House.TypeEndingsForbidden.Any(end => NameOf(type).EndsWith(end, StringComparison.Ordinal)))
-        .Select(type => file.At(type, $"{NameOf(type)} says nothing by its ending; name what it decides or does."));
+        .Select(type => file.At(type, $"{NameOf(type)} has a meaningless suffix. Name the type after its purpose."));
 
-    /// <summary>No record owns what must be given back once: its copies would each give it back.</summary>
+    /// <summary>Finds disposable records. Each copy of such a record would dispose the same resource.</summary>
     public static IEnumerable<Finding> OwningRecords(TextFile file) => file.Syntax.DescendantNodes()
         .OfType<RecordDeclarationSyntax>()
         .Where(type => type.BaseList?.Types.Any(IsDisposable) ?? false)
-        .Select(type => file.At(type, $"{NameOf(type)} is a record that is disposed of; make it a class."));
+        .Select(type => file.At(type, $"{NameOf(type)} is a disposable record. Make it a class."));
 
-    /// <summary>No code goes by the order in which the failures of conversions are numbered.</summary>
+    /// <summary>Finds code that depends on the numeric order of conversion failures.</summary>
     public static IEnumerable<Finding> OrderedFailures(TextFile file) => file.Syntax.DescendantNodes()
         .Where(node => node switch
         {
@@ -52,7 +53,7 @@ internal static class ShapeRules
                 IsFailure(compared.Left) || IsFailure(compared.Right),
             _ => false,
         })
-        .Select(node => file.At(node, "A new failure may have any number; ask for its Kind()."));
+        .Select(node => file.At(node, "Failure values have no defined order. Check the failure's kind instead."));
 
     private static bool IsDisposable(BaseTypeSyntax type) =>
         type.Type.ToString() is "IDisposable" or "IAsyncDisposable";
@@ -60,13 +61,13 @@ internal static class ShapeRules
     private static bool IsFailure(ExpressionSyntax expression) =>
         expression.ToString().StartsWith("ConversionFailure.", StringComparison.Ordinal);
 
-    /// <summary>No folder is named for a kind of type.</summary>
+    /// <summary>Finds directories that are named after a kind of type.</summary>
     public static IEnumerable<Finding> FolderNames(string path) => path.Split('/').SkipLast(1)
         .Where(folder => House.FolderNamesForbidden.Contains(folder, StringComparer.OrdinalIgnoreCase))
         .Where(folder => !path.StartsWith($"src/{folder}/", StringComparison.Ordinal))
-        .Select(folder => new Finding(path, 1, $"{folder}/ names a kind; name the folder for its feature."));
+        .Select(folder => new Finding(path, 1, $"Name the directory {folder}/ after a feature, not a kind of type."));
 
-    /// <summary>The project whose folder is nearest above a file.</summary>
+    /// <summary>Returns the project in the nearest ancestor directory of a file.</summary>
     public static TextFile? ProjectOf(TextFile file, IEnumerable<TextFile> projects) => projects
         .Where(project => file.Path.StartsWith(project.Folder + "/", StringComparison.Ordinal))
         .MaxBy(project => project.Folder.Length);
@@ -80,7 +81,7 @@ internal static class ShapeRules
         [.. file.Syntax.Members.Concat(file.Syntax.Members.OfType<BaseNamespaceDeclarationSyntax>()
             .SelectMany(declared => declared.Members)).Where(member => NameOf(member).Length > 0)];
 
-    /// <summary>The name of a type or delegate; empty for every other member.</summary>
+    /// <summary>Returns the name of a type or delegate, or an empty string for any other member.</summary>
     private static string NameOf(MemberDeclarationSyntax member) => member switch
     {
         BaseTypeDeclarationSyntax type => type.Identifier.Text,

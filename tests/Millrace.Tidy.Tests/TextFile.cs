@@ -4,9 +4,9 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Millrace.Tidy.Tests;
 
-/// <summary>A file of the repository, or one that a test has made up.</summary>
-/// <param name="path">Relative to the root, with slashes.</param>
-/// <param name="text">All of it.</param>
+/// <summary>A file from the repository, or an in-memory file that a test created.</summary>
+/// <param name="path">The path relative to the repository root, with forward slashes.</param>
+/// <param name="text">The file contents.</param>
 internal sealed class TextFile(string path, string text)
 {
     private static readonly CSharpParseOptions Newest = new(LanguageVersion.Preview);
@@ -22,24 +22,24 @@ internal sealed class TextFile(string path, string text)
 
     public string Name { get; } = System.IO.Path.GetFileName(path);
 
-    /// <summary>The lines, without the empty one after the last newline.</summary>
+    /// <summary>The lines of the file, without trailing empty lines.</summary>
     public IReadOnlyList<string> Lines { get; } = text.TrimEnd('\n').Split('\n');
 
     public bool IsCode => Name.EndsWith(".cs", StringComparison.Ordinal);
 
     public bool IsProject => Name.EndsWith(".csproj", StringComparison.Ordinal);
 
-    /// <summary>The syntax of a .cs file.</summary>
+    /// <summary>The syntax tree of a .cs file.</summary>
     public CompilationUnitSyntax Syntax => _syntax.Value;
 
     public Finding At(int line, string advice) => new(Path, line, advice);
 
     public Finding At(SyntaxNode node, string advice) => At(FirstLine(node), advice);
 
-    /// <summary>The line on which a node begins, counted from 1, its comments aside.</summary>
+    /// <summary>Returns the 1-based line on which a node starts, excluding leading comments.</summary>
     public static int FirstLine(SyntaxNode node) => node.GetLocation().GetLineSpan().StartLinePosition.Line + 1;
 
-    /// <summary>The lines that a node takes, its comments aside.</summary>
+    /// <summary>Returns the number of lines that a node spans, excluding leading comments.</summary>
     public static int LineCount(SyntaxNode node) =>
         node.GetLocation().GetLineSpan().EndLinePosition.Line + 2 - FirstLine(node);
 }

@@ -1,12 +1,12 @@
 namespace Millrace.Tidy.Tests;
 
 /// <summary>
-/// Holds the repository to the rules of <see cref="House"/>. Each failure names file, line and what to do.
+/// Checks the repository against <see cref="House"/>. Each failure reports the file, the line and the fix.
 /// </summary>
 public sealed class TidyTests
 {
     [Fact]
-    public void Repository_IsFoundWithItsProjectsCodeAndDocuments()
+    public void Repository_ContainsProjectsCodeAndDocuments()
     {
         Assert.Contains(
             Repository.Projects, project => project.Path == "src/platform/Millrace.Core/Millrace.Core.csproj");
@@ -15,11 +15,11 @@ public sealed class TidyTests
     }
 
     [Fact]
-    public void Projects_ReferenceAlongTheArrows() =>
+    public void Projects_HaveOnlyAllowedDependencies() =>
         AssertNone(Repository.Projects.Where(IsProduct).SelectMany(ProjectRules.Arrows));
 
     [Fact]
-    public void Projects_TakeThePackagesTheyMay() =>
+    public void Projects_UseOnlyAllowedPackages() =>
         AssertNone(Repository.Projects.Where(IsProduct).SelectMany(ProjectRules.Packages));
 
     [Fact]
@@ -35,36 +35,36 @@ public sealed class TidyTests
     public void Methods_AreShort() => AssertNone(Repository.Code.SelectMany(SizeRules.MethodLength));
 
     [Fact]
-    public void Files_HoldTheTypeTheyAreNamedAfter() => AssertNone(Repository.Code.SelectMany(ShapeRules.TypePerFile));
+    public void Files_AreNamedAfterTheirType() => AssertNone(Repository.Code.SelectMany(ShapeRules.TypePerFile));
 
     [Fact]
-    public void Namespaces_AreFolders() =>
+    public void Namespaces_MatchDirectories() =>
         AssertNone(Repository.Code.SelectMany(file => ShapeRules.NamespaceIsFolder(file, Repository.Projects)));
 
     [Fact]
-    public void Folders_FormNoCycle() =>
+    public void Directories_HaveNoDependencyCycles() =>
         AssertNone(Repository.Code.GroupBy(file => ShapeRules.ProjectOf(file, Repository.Projects)?.Path)
             .SelectMany(project => FolderRules.Cycles([.. project])));
 
     [Fact]
-    public void Folders_AreNamedForFeatures() =>
+    public void Directories_AreNamedAfterFeatures() =>
         AssertNone(Repository.Code.Select(file => file.Path).SelectMany(ShapeRules.FolderNames));
 
     [Fact]
-    public void Records_OwnNothing() => AssertNone(Repository.Code.SelectMany(ShapeRules.OwningRecords));
+    public void Records_AreNotDisposable() => AssertNone(Repository.Code.SelectMany(ShapeRules.OwningRecords));
 
     [Fact]
     public void Failures_AreNotComparedByNumber() =>
         AssertNone(Repository.Code.SelectMany(ShapeRules.OrderedFailures));
 
     [Fact]
-    public void Types_HaveNamesThatSaySomething() => AssertNone(Repository.Code.SelectMany(ShapeRules.TypeNames));
+    public void Types_HaveNoForbiddenSuffix() => AssertNone(Repository.Code.SelectMany(ShapeRules.TypeNames));
 
     [Fact]
-    public void Events_HaveAnIdEach() => AssertNone(EventRules.Ids(Repository.Code.Where(IsProduct)));
+    public void LogEvents_HaveUniqueIds() => AssertNone(EventRules.Ids(Repository.Code.Where(IsProduct)));
 
     [Fact]
-    public void Code_PutsNothingOffAndSwitchesNoCheckOff() =>
+    public void Code_HasNoForbiddenMarkers() =>
         AssertNone(Repository.Code.Concat(Repository.Projects).SelectMany(MarkerRules.Markers));
 
     [Fact]
@@ -84,6 +84,6 @@ public sealed class TidyTests
     private static void AssertNone(IEnumerable<Finding> findings)
     {
         var all = findings.ToList();
-        Assert.True(all.Count == 0, $"{all.Count} to tidy:\n{string.Join('\n', all)}");
+        Assert.True(all.Count == 0, $"Found {all.Count} rule violations:\n{string.Join('\n', all)}");
     }
 }

@@ -4,29 +4,32 @@ using Millrace.Core.Objects;
 namespace Millrace.Contracts.Objects;
 
 /// <summary>
-/// What an <see cref="IObjectStore"/> does whose creates are atomic: of any number of writers, one succeeds.
+/// Contract tests for an <see cref="IObjectStore"/> with atomic creates: exactly one of several concurrent writers
+/// succeeds.
 /// </summary>
 public abstract class CreateRaceContract : IAsyncLifetime
 {
     private const int Writers = 32;
 
-    /// <summary>A store that is empty.</summary>
+    /// <summary>Creates an empty store.</summary>
     protected abstract ValueTask<IObjectStore> CreateAsync();
 
-    /// <summary>Another process, which does what Millrace.Storage.Victim does, on the store made last.</summary>
+    /// <summary>
+    /// Returns the start info for a Millrace.Storage.Victim process on the most recently created store.
+    /// </summary>
     protected abstract ProcessStartInfo Process();
 
-    /// <summary>How many objects processes race for.</summary>
+    /// <summary>The number of objects that the processes race to create.</summary>
     protected abstract int Races { get; }
 
     /// <inheritdoc/>
     public virtual ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    /// <summary>Closes every store that was made, and removes what it holds.</summary>
+    /// <summary>Closes every store that the test created and deletes its contents.</summary>
     public abstract ValueTask DisposeAsync();
 
     [Fact]
-    public async Task Create_ByManyAtOnce_SucceedsForOne()
+    public async Task Create_WithConcurrentWriters_SucceedsExactlyOnce()
     {
         var store = await CreateAsync();
         for (var round = 0; round < 5; round++)
@@ -42,7 +45,7 @@ public abstract class CreateRaceContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Create_ByManyProcesses_SucceedsForOne()
+    public async Task Create_WithConcurrentProcesses_SucceedsExactlyOnce()
     {
         var store = await CreateAsync();
         var processes = Enumerable.Range(0, 4).Select(_ => new StoreProcess(Process())).ToList();

@@ -1,17 +1,17 @@
 namespace Millrace.Contracts.Objects;
 
-/// <summary>How much more this process holds while streams move: what is garbage does not count.</summary>
-/// <param name="every">Looks when so many more bytes have moved.</param>
+/// <summary>Measures the growth of live managed memory while streams are read. Garbage is not counted.</summary>
+/// <param name="every">The number of bytes read between two measurements.</param>
 public sealed class HeldBytes(long every)
 {
     private readonly long _before = GC.GetTotalMemory(forceFullCollection: true);
     private long _moved;
     private long _looked;
 
-    /// <summary>The most that was seen, above what was held when this was made.</summary>
+    /// <summary>The largest growth observed since this instance was created, in bytes.</summary>
     public long Most { get; private set; }
 
-    /// <summary>The same stream, watched as it is read.</summary>
+    /// <summary>Wraps a stream so that reading it triggers measurements.</summary>
     public Stream Watch(Stream stream) => new WatchedStream(stream, Moved);
 
     private void Moved(int bytes)

@@ -1,8 +1,8 @@
 namespace Millrace.Contracts.Objects;
 
-/// <summary>Bytes that are made as they are read, and never held; each follows from its place.</summary>
-/// <param name="length">Of them all.</param>
-/// <param name="end">What happens there instead of the end; null for nothing.</param>
+/// <summary>A stream that computes each byte from its position, without buffering.</summary>
+/// <param name="length">The total length in bytes.</param>
+/// <param name="end">Creates an exception to throw at the end of the stream; null to end normally.</param>
 public sealed class MadeStream(long length, Func<Exception>? end = null) : Stream
 {
     private long _position;
@@ -26,11 +26,11 @@ public sealed class MadeStream(long length, Func<Exception>? end = null) : Strea
         set => throw new NotSupportedException();
     }
 
-    /// <summary>The byte at a place.</summary>
+    /// <summary>Returns the byte at the given position.</summary>
     public static byte At(long place) => (byte)((place * 31) ^ (place >> 13));
 
-    /// <summary>Reads to the end, and holds each byte against what it must be.</summary>
-    /// <returns>How many there were.</returns>
+    /// <summary>Reads a stream to the end and compares each byte with the generated value.</summary>
+    /// <returns>The number of bytes read.</returns>
     public static async Task<long> CheckAsync(Stream content, CancellationToken cancellationToken)
     {
         var buffer = new byte[64 * 1024];
@@ -39,7 +39,7 @@ public sealed class MadeStream(long length, Func<Exception>? end = null) : Strea
         {
             for (var i = 0; i < read; i++, place++)
             {
-                if (buffer[i] != At(place)) Assert.Fail($"The byte at {place} is another.");
+                if (buffer[i] != At(place)) Assert.Fail($"Unexpected byte at position {place}.");
             }
         }
         return place;

@@ -4,7 +4,7 @@ namespace Millrace.Contracts.Objects;
 
 public abstract partial class ObjectStoreContract
 {
-    // In the order of their bytes: dash and dot stand before the slash, digits and letters after it.
+    // Sorted by byte value: dash and dot sort before the slash, digits and letters after it.
     private static readonly string[] Tricky =
     [
         "-", "0/~/=", "=", "A", "A/B", "Z", "a", "a-", "a-/b", "a-b/c", "a.", "a..", "a../b", "a.b", "a/-", "a/=",
@@ -13,7 +13,7 @@ public abstract partial class ObjectStoreContract
     ];
 
     [Fact]
-    public async Task List_OfEverything_IsInTheOrderOfBytes()
+    public async Task List_WithoutPrefix_ReturnsKeysInByteOrder()
     {
         var store = await CreateTrickyAsync();
 
@@ -22,7 +22,7 @@ public abstract partial class ObjectStoreContract
     }
 
     [Fact]
-    public async Task List_UnderAPrefixAndAfterAKey_IsThatPart()
+    public async Task List_WithPrefixAndStartKey_ReturnsMatchingKeys()
     {
         var store = await CreateTrickyAsync();
 
@@ -51,7 +51,7 @@ public abstract partial class ObjectStoreContract
     [InlineData("../")]
     [InlineData("a/./")]
     [InlineData("a+/")]
-    public async Task List_UnderWhatIsNoPrefix_IsRefused(string prefix)
+    public async Task List_WithInvalidPrefix_Throws(string prefix)
     {
         var store = await CreateAsync();
 
@@ -59,7 +59,7 @@ public abstract partial class ObjectStoreContract
     }
 
     [Fact]
-    public async Task List_OfMany_GivesEachOncePageByPage()
+    public async Task List_WithSeveralPages_ReturnsEachKeyOnce()
     {
         var store = await CreateAsync();
         var keys = Enumerable.Range(0, Many).Select(i => $"flat/{(i * 7919) % Many:d6}-{i % 3}").ToList();
@@ -74,7 +74,7 @@ public abstract partial class ObjectStoreContract
     }
 
     [Fact]
-    public async Task List_WhileObjectsComeAndGo_GivesThoseThatStay()
+    public async Task List_DuringPutsAndDeletes_ReturnsUnchangedKeys()
     {
         var store = await CreateAsync();
         var stay = Enumerable.Range(0, Many / 8).Select(i => $"flat/{i:d6}").ToList();
@@ -99,7 +99,7 @@ public abstract partial class ObjectStoreContract
     }
 
     [Fact]
-    public async Task Calls_InRandomOrder_DoWhatADictionaryDoes()
+    public async Task Operations_InRandomOrder_MatchDictionaryModel()
     {
         var store = await CreateAsync();
         var (random, model) = (new Random(4), new SortedDictionary<string, string>(StringComparer.Ordinal));

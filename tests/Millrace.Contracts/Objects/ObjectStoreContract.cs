@@ -2,26 +2,28 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Contracts.Objects;
 
-/// <summary>What every <see cref="IObjectStore"/> does; one subclass an adapter, on its real engine.</summary>
+/// <summary>
+/// Contract tests for <see cref="IObjectStore"/>. Each adapter has a subclass that runs on the real engine.
+/// </summary>
 public abstract partial class ObjectStoreContract : IAsyncLifetime
 {
-    /// <summary>A store that is empty.</summary>
+    /// <summary>Creates an empty store.</summary>
     protected abstract ValueTask<IObjectStore> CreateAsync();
 
-    /// <summary>How many objects a test makes that wants several pages of a list.</summary>
+    /// <summary>The number of objects needed for a listing of several pages.</summary>
     protected abstract int Many { get; }
 
-    /// <summary>Bytes of the object that does not fit into the memory that a put may take.</summary>
+    /// <summary>The size in bytes of an object that is larger than the memory a put may use.</summary>
     protected abstract long BigBytes { get; }
 
     /// <inheritdoc/>
     public virtual ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    /// <summary>Closes every store that was made, and removes what it holds.</summary>
+    /// <summary>Closes every store that the test created and deletes its contents.</summary>
     public abstract ValueTask DisposeAsync();
 
     [Fact]
-    public async Task Put_OfAnObject_CanBeReadWithItsHead()
+    public async Task Put_NewObject_CanBeReadWithMetadata()
     {
         var store = await CreateAsync();
 
@@ -34,7 +36,7 @@ public abstract partial class ObjectStoreContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Head_OfAnObject_IsThatOfItsGetAndOfItsList()
+    public async Task Head_ExistingObject_MatchesListing()
     {
         var store = await CreateAsync();
         await store.PutAsync("a/b", "text");
@@ -50,7 +52,7 @@ public abstract partial class ObjectStoreContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Calls_WhenThereIsNoSuchObject_SayNothing()
+    public async Task Operations_WhenObjectIsMissing_ReturnNullOrDoNothing()
     {
         var store = await CreateAsync();
         await store.PutAsync("a/b/c", "text");
@@ -66,7 +68,7 @@ public abstract partial class ObjectStoreContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Put_OfNothing_IsAnEmptyObject()
+    public async Task Put_EmptyContent_StoresEmptyObject()
     {
         var store = await CreateAsync();
 
@@ -78,7 +80,7 @@ public abstract partial class ObjectStoreContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Create_WhenItIsThere_LeavesItUnchanged()
+    public async Task Create_WhenObjectExists_LeavesItUnchanged()
     {
         var store = await CreateAsync();
         await store.PutAsync("a", "first");
@@ -89,7 +91,7 @@ public abstract partial class ObjectStoreContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Replace_WhenItIsThereOrNot_Stores()
+    public async Task Replace_WhetherOrNotObjectExists_Stores()
     {
         var store = await CreateAsync();
 
@@ -101,7 +103,7 @@ public abstract partial class ObjectStoreContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Replace_WhileItIsRead_IsSeenWhole()
+    public async Task Replace_DuringReads_IsAtomic()
     {
         var store = await CreateAsync();
         var (replaces, ended) = (0, false);
@@ -124,7 +126,7 @@ public abstract partial class ObjectStoreContract : IAsyncLifetime
             return count;
         }
 
-        // Of another length each time, so that a mixture shows.
+        // Each version has a different length, so that a mix of two versions is detected.
         static string Letters(int number) => new((char)('a' + number), 300_000 + number * 1_000);
     }
 
@@ -138,7 +140,7 @@ public abstract partial class ObjectStoreContract : IAsyncLifetime
     [InlineData(8L, 100L, "89")]
     [InlineData(10L, null, "")]
     [InlineData(1_000_000L, 5L, "")]
-    public async Task Get_OfARange_GivesItsBytesAndTheWholeHead(long offset, long? length, string expected)
+    public async Task Get_WithRange_ReturnsRangeAndFullLength(long offset, long? length, string expected)
     {
         var store = await CreateAsync();
         await store.PutAsync("a", "0123456789");
@@ -151,7 +153,7 @@ public abstract partial class ObjectStoreContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Delete_OfAnObject_MakesRoomForAnother()
+    public async Task Delete_ExistingObject_AllowsKeyReuse()
     {
         var store = await CreateAsync();
         await store.PutAsync("jobs/1/outcome", "first");
@@ -166,7 +168,7 @@ public abstract partial class ObjectStoreContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Put_OfContentThatIsNotAsLongAsSaid_StoresNothing()
+    public async Task Put_WithWrongDeclaredLength_StoresNothing()
     {
         var store = await CreateAsync();
         var key = ObjectKey.Parse("a/b");
@@ -184,10 +186,10 @@ public abstract partial class ObjectStoreContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Put_OfContentThatBreaksOff_ThrowsThatAndStoresNothing()
+    public async Task Put_WhenContentStreamThrows_RethrowsAndStoresNothing()
     {
         var store = await CreateAsync();
-        var content = new MadeStream(300_000, () => new InvalidDataException("The sender is gone."));
+        var content = new MadeStream(300_000, () => new InvalidDataException("The sender disconnected."));
 
         await Assert.ThrowsAsync<InvalidDataException>(() => store.PutAsync(
             ObjectKey.Parse("a"), content, 500_000, PutMode.Create, CancellationToken.None).Within());
@@ -196,7 +198,7 @@ public abstract partial class ObjectStoreContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Put_WhenItIsCancelled_StoresNothing()
+    public async Task Put_WhenCanceled_StoresNothing()
     {
         var store = await CreateAsync();
         using var cancel = new CancellationTokenSource();
@@ -213,7 +215,7 @@ public abstract partial class ObjectStoreContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Put_OfABigObject_StreamsIt()
+    public async Task Put_LargeObject_StreamsWithoutBuffering()
     {
         var store = await CreateAsync();
         await store.PutAsync("warm", new byte[1_000_000]);
@@ -226,7 +228,7 @@ public abstract partial class ObjectStoreContract : IAsyncLifetime
         await using var found = await store.GetAsync(ObjectKey.Parse("big"), null, CancellationToken.None).Within();
         var read = await MadeStream.CheckAsync(held.Watch(found!.Content), CancellationToken.None).Within();
 
-        // Far less than one copy of the object: whatever takes all of it into memory shows.
+        // The limit is far below the object size, so any code that buffers the whole object fails the test.
         Assert.Equal(BigBytes, read);
         Assert.InRange(held.Most, 0, BigBytes / 4);
     }

@@ -2,12 +2,12 @@ using System.Diagnostics;
 
 namespace Millrace.Contracts.Objects;
 
-/// <summary>Another process that uses a store, a command a line; killed when disposed.</summary>
+/// <summary>A child process that uses a store and accepts one command per line. Disposing kills the process.</summary>
 public sealed class StoreProcess : IDisposable
 {
     private readonly Process _process;
 
-    /// <summary>Starts it.</summary>
+    /// <summary>Starts the process.</summary>
     public StoreProcess(ProcessStartInfo start)
     {
         start.RedirectStandardInput = true;
@@ -15,24 +15,24 @@ public sealed class StoreProcess : IDisposable
         _process = Process.Start(start)!;
     }
 
-    /// <summary>Gives a command, and waits for the first line of its answer.</summary>
+    /// <summary>Sends a command and returns the first line of the response.</summary>
     public async Task<string> AskAsync(string command)
     {
         await TellAsync(command);
-        return await HearAsync() ?? throw new InvalidOperationException("It has ended; what it said is on stderr.");
+        return await HearAsync() ?? throw new InvalidOperationException("The process exited; see its stderr.");
     }
 
-    /// <summary>Gives a command.</summary>
+    /// <summary>Sends a command without waiting for a response.</summary>
     public async Task TellAsync(string command)
     {
         await _process.StandardInput.WriteLineAsync(command);
         await _process.StandardInput.FlushAsync();
     }
 
-    /// <summary>The next line; null when it has ended.</summary>
+    /// <summary>Reads the next output line, or returns null if the process has exited.</summary>
     public Task<string?> HearAsync() => _process.StandardOutput.ReadLineAsync().Within();
 
-    /// <summary>Kills it with -9; what it has said can still be heard.</summary>
+    /// <summary>Sends SIGKILL. Output that the process has already written can still be read.</summary>
     public void Kill() => _process.Kill();
 
     /// <inheritdoc/>

@@ -3,28 +3,28 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Contracts.Objects;
 
-/// <summary>Short calls to a store, for objects that are texts.</summary>
+/// <summary>Convenience methods for storing and reading text objects in tests.</summary>
 public static class TextObjects
 {
-    /// <summary>Puts a text.</summary>
+    /// <summary>Stores a string as UTF-8.</summary>
     public static Task<PutOutcome> PutAsync(
         this IObjectStore store, string key, string text, PutMode mode = PutMode.Create) =>
         store.PutAsync(key, Encoding.UTF8.GetBytes(text), mode);
 
-    /// <summary>Puts bytes.</summary>
+    /// <summary>Stores a byte array.</summary>
     public static Task<PutOutcome> PutAsync(
         this IObjectStore store, string key, byte[] bytes, PutMode mode = PutMode.Create) =>
         store.PutAsync(
             ObjectKey.Parse(key), new MemoryStream(bytes), bytes.Length, mode, CancellationToken.None).Within();
 
-    /// <summary>Reads a text; null when there is none.</summary>
+    /// <summary>Reads an object as a string, or returns null if the object does not exist.</summary>
     public static async Task<string?> GetAsync(this IObjectStore store, string key, ByteRange? range = null)
     {
         var bytes = await store.GetBytesAsync(key, range);
         return bytes is null ? null : Encoding.UTF8.GetString(bytes);
     }
 
-    /// <summary>Reads bytes; null when there are none.</summary>
+    /// <summary>Reads an object as bytes, or returns null if the object does not exist.</summary>
     public static async Task<byte[]?> GetBytesAsync(this IObjectStore store, string key, ByteRange? range = null)
     {
         await using var found = await store.GetAsync(ObjectKey.Parse(key), range, CancellationToken.None).Within();
@@ -34,7 +34,7 @@ public static class TextObjects
         return copy.ToArray();
     }
 
-    /// <summary>Lists keys.</summary>
+    /// <summary>Lists the keys under a prefix.</summary>
     public static async Task<List<string>> KeysAsync(this IObjectStore store, string prefix = "", string? after = null)
     {
         var keys = new List<string>();
@@ -43,7 +43,7 @@ public static class TextObjects
         return keys;
     }
 
-    /// <summary>Deletes.</summary>
+    /// <summary>Deletes an object.</summary>
     public static Task DeleteAsync(this IObjectStore store, string key) =>
         store.DeleteAsync(ObjectKey.Parse(key), CancellationToken.None).WaitAsync(Deadline.Limit, TimeProvider.System);
 }

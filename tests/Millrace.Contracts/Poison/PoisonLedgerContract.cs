@@ -3,26 +3,24 @@ using Millrace.Core.Poison;
 namespace Millrace.Contracts.Poison;
 
 /// <summary>
-/// What every <see cref="IPoisonLedger"/> does; one subclass an adapter, on its real engine, with the default
-/// <see cref="PoisonRules"/>.
+/// Contract tests for <see cref="IPoisonLedger"/> with the default <see cref="PoisonRules"/>. Each adapter has a
+/// subclass that runs on the real engine.
 /// </summary>
 public abstract class PoisonLedgerContract : IAsyncLifetime
 {
     private static readonly WorkKind Work = new("jpeg/webp");
     private int _strikes;
 
-    /// <summary>A ledger on a fresh and empty store.</summary>
+    /// <summary>Creates a ledger on a new, empty store.</summary>
     protected abstract ValueTask<IPoisonLedger> CreateAsync();
 
-    /// <summary>
-    /// Closes a ledger as a stop of its process does, and opens another on the same store.
-    /// </summary>
+    /// <summary>Closes a ledger as a graceful shutdown does, and opens a new ledger on the same store.</summary>
     protected abstract ValueTask<IPoisonLedger> ReopenAsync(IPoisonLedger ledger);
 
     /// <inheritdoc/>
     public virtual ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    /// <summary>Closes every ledger that was made, and removes their stores.</summary>
+    /// <summary>Closes every ledger that the test created and deletes the stores.</summary>
     public abstract ValueTask DisposeAsync();
 
     [Fact]
@@ -40,7 +38,7 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Strike_AgainstARequest_IsNotHeldAgainstOtherTransforms()
+    public async Task Strike_AgainstRequest_DoesNotAffectOtherTransforms()
     {
         var ledger = await CreateAsync();
         var request = Fingerprint.ForRequest(Hash(1), "build", "width=1");
@@ -55,7 +53,7 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Strike_ToldTwice_CountsOnce()
+    public async Task Strike_ReportedTwice_CountsOnce()
     {
         var ledger = await CreateAsync();
         var strike = NextStrike(Image(1), "culprit");
@@ -68,7 +66,7 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Strike_ByManyAtOnce_CountsEach()
+    public async Task Strike_WhenConcurrent_CountsEach()
     {
         var ledger = await CreateAsync();
 
@@ -79,7 +77,7 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Strike_PastATenantsBudget_MakesItsWorkOfThatKindSuspect()
+    public async Task Strike_OverTenantBudget_MakesThatWorkKindSuspect()
     {
         var ledger = await CreateAsync();
         for (var pill = 1; pill <= 5; pill++) await StrikeAsync(ledger, Image(pill), "culprit");
@@ -94,7 +92,7 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task List_OfWhatIsHeld_IsLatestFirstWithItsLatestStrike()
+    public async Task List_WithEntries_ReturnsNewestFirstWithLatestStrike()
     {
         var ledger = await CreateAsync();
         await StrikeAsync(ledger, Image(1));
@@ -110,7 +108,7 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Release_OfWhatIsHeld_ForgetsItOnce()
+    public async Task Release_QuarantinedImage_RemovesEntryOnce()
     {
         var ledger = await CreateAsync();
         await StrikeAsync(ledger, Image(1));
@@ -125,7 +123,7 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Reopen_AfterStrikesAndARelease_KnowsThemStill()
+    public async Task Reopen_AfterStrikesAndRelease_RestoresState()
     {
         var ledger = await CreateAsync();
         var told = NextStrike(Image(1), "tenant");
@@ -137,7 +135,7 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
         var list = ledger.List();
 
         ledger = await ReopenAsync(ledger);
-        await Deadline.Until(() => ledger.LagReason is null, "all that is stored has been read");
+        await Deadline.Until(() => ledger.LagReason is null, "the ledger has caught up");
 
         Assert.Equal(list, ledger.List());
         Assert.Equal(PoisonVerdict.Quarantined, Judge(ledger, Image(2)));
@@ -146,7 +144,7 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Acquittal_OfALoss_ClearsTheImageAndIsToldOnce()
+    public async Task Acquittal_OfWorkerLoss_ClearsImageAndIsIdempotent()
     {
         var ledger = await CreateAsync();
         var loss = NextLoss(Image(1));
@@ -162,7 +160,7 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Acquittal_ToldBeforeItsStrike_LiftsIt()
+    public async Task Acquittal_ReportedBeforeStrike_LiftsStrike()
     {
         var ledger = await CreateAsync();
         var loss = NextLoss(Image(1));
@@ -174,7 +172,7 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Reopen_AfterAnAcquittal_KnowsItStill()
+    public async Task Reopen_AfterAcquittal_RestoresState()
     {
         var ledger = await CreateAsync();
         var loss = NextLoss(Image(1));
@@ -183,7 +181,7 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
         await StrikeAsync(ledger, Image(2));
 
         ledger = await ReopenAsync(ledger);
-        await Deadline.Until(() => ledger.LagReason is null, "all that is stored has been read");
+        await Deadline.Until(() => ledger.LagReason is null, "the ledger has caught up");
 
         Assert.Equal(PoisonVerdict.Clear, Judge(ledger, Image(1)));
         Assert.Equal(PoisonVerdict.Clear, await TellAsync(ledger, loss));
@@ -191,7 +189,7 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Behind_WhenAllIsRead_IsNull()
+    public async Task LagReason_WhenCaughtUp_IsNull()
     {
         var ledger = await CreateAsync();
 
@@ -200,41 +198,41 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
         Assert.Null(ledger.LagReason);
     }
 
-    /// <summary>A fingerprint of a made-up image.</summary>
+    /// <summary>Returns the fingerprint of a fictitious image.</summary>
     protected static Fingerprint Image(int number) => Fingerprint.ForImage(Hash(number), "build");
 
-    /// <summary>What a ledger thinks of an image, whatever the transform.</summary>
+    /// <summary>Returns the ledger's verdict for an image, using an arbitrary transform.</summary>
     protected static PoisonVerdict Judge(IPoisonLedger ledger, Fingerprint image, string tenant = "bystander") =>
         ledger.GetVerdict(image, Fingerprint.ForRequest(image.ContentHash, "build", "width=300"), tenant, Work);
 
-    /// <summary>Counts one more death.</summary>
+    /// <summary>Records a new strike for a kernel crash.</summary>
     protected Task<PoisonVerdict> StrikeAsync(IPoisonLedger ledger, Fingerprint fingerprint, string? tenant = null)
     {
         var strike = NextStrike(fingerprint, "");
         return TellAsync(ledger, strike with { Tenant = tenant ?? $"tenant-{strike.Id}" });
     }
 
-    /// <summary>Releases at an operator's request.</summary>
+    /// <summary>Releases a fingerprint as an operator would.</summary>
     protected static Task<bool> ReleaseAsync(IPoisonLedger ledger, Fingerprint fingerprint) =>
         ledger.ReleaseAsync(fingerprint, "operator", TimeProvider.System.GetUtcNow(), CancellationToken.None).Within();
 
-    /// <summary>A worker that is lost while it makes a thumbnail of an image.</summary>
+    /// <summary>Creates a strike for a worker that was lost while converting the image.</summary>
     protected Strike NextLoss(Fingerprint image) => NextStrike(image, "tenant") with
     {
         Cause = CrashCause.Worker,
         Request = Fingerprint.ForRequest(image.ContentHash, "build", "width=300"),
     };
 
-    /// <summary>Tells that what was lost has succeeded alone.</summary>
+    /// <summary>Reports that the lost conversion later succeeded in isolation.</summary>
     protected static Task<PoisonVerdict> AcquitAsync(IPoisonLedger ledger, Strike loss) => ledger.AddAsync(
         PoisonEvent.Acquitted.Create(loss, "witness", TimeProvider.System.GetUtcNow()),
         CancellationToken.None).Within();
 
-    /// <summary>Counts a death.</summary>
+    /// <summary>Records the given strike.</summary>
     protected static Task<PoisonVerdict> TellAsync(IPoisonLedger ledger, Strike strike) =>
         ledger.AddStrikeAsync(strike, CancellationToken.None).Within();
 
-    // A second apart, so that which is the latest does not hang on the clock's fineness.
+    // Strikes are one second apart, so that their order does not depend on the clock resolution.
     private Strike NextStrike(Fingerprint fingerprint, string tenant)
     {
         var number = Interlocked.Increment(ref _strikes);

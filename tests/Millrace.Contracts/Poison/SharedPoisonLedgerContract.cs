@@ -2,62 +2,62 @@ using Millrace.Core.Poison;
 
 namespace Millrace.Contracts.Poison;
 
-/// <summary>What a ledger does besides that several processes hold at once.</summary>
+/// <summary>Additional contract tests for a ledger that several processes share.</summary>
 public abstract class SharedPoisonLedgerContract : PoisonLedgerContract
 {
-    /// <summary>Another ledger, as another process opens it, on the same store.</summary>
+    /// <summary>Opens a second ledger on the same store, as another process would.</summary>
     protected abstract ValueTask<IPoisonLedger> JoinAsync(IPoisonLedger ledger);
 
     [Fact]
-    public async Task Strike_AtOne_IsSeenByAll()
+    public async Task Strike_OnOneMember_IsVisibleToAll()
     {
         var one = await CreateAsync();
         var other = await JoinAsync(one);
 
         await StrikeAsync(one, Image(1));
-        await Deadline.Until(() => Judge(other, Image(1)) == PoisonVerdict.Suspect, "the other has heard of it");
+        await Deadline.Until(() => Judge(other, Image(1)) == PoisonVerdict.Suspect, "the strike is replicated");
 
         Assert.Equal(PoisonVerdict.Quarantined, await StrikeAsync(other, Image(1)));
-        await Deadline.Until(() => Judge(one, Image(1)) == PoisonVerdict.Quarantined, "the first has heard of it");
+        await Deadline.Until(() => Judge(one, Image(1)) == PoisonVerdict.Quarantined, "the strike is replicated");
         Assert.Equal(one.List(), other.List());
     }
 
     [Fact]
-    public async Task Join_AfterStrikes_KnowsThem()
+    public async Task Join_AfterStrikes_LoadsExistingStrikes()
     {
         var one = await CreateAsync();
         await StrikeAsync(one, Image(1));
 
         var other = await JoinAsync(one);
-        await Deadline.Until(() => other.LagReason is null, "all that is stored has been read");
+        await Deadline.Until(() => other.LagReason is null, "the ledger has caught up");
 
         Assert.Equal(PoisonVerdict.Suspect, Judge(other, Image(1)));
     }
 
     [Fact]
-    public async Task Release_AtOne_IsSeenByAll()
+    public async Task Release_OnOneMember_IsVisibleToAll()
     {
         var one = await CreateAsync();
         var other = await JoinAsync(one);
         await StrikeAsync(one, Image(1));
-        await Deadline.Until(() => Judge(other, Image(1)) == PoisonVerdict.Suspect, "the other has heard of it");
+        await Deadline.Until(() => Judge(other, Image(1)) == PoisonVerdict.Suspect, "the strike is replicated");
 
         Assert.True(await ReleaseAsync(other, Image(1)));
 
-        await Deadline.Until(() => Judge(one, Image(1)) == PoisonVerdict.Clear, "the first has heard of it");
+        await Deadline.Until(() => Judge(one, Image(1)) == PoisonVerdict.Clear, "the release is replicated");
     }
 
     [Fact]
-    public async Task Acquittal_AtOne_IsSeenByAll()
+    public async Task Acquittal_OnOneMember_IsVisibleToAll()
     {
         var one = await CreateAsync();
         var other = await JoinAsync(one);
         var loss = NextLoss(Image(1));
         await TellAsync(one, loss);
-        await Deadline.Until(() => Judge(other, Image(1)) == PoisonVerdict.Suspect, "the other has heard of it");
+        await Deadline.Until(() => Judge(other, Image(1)) == PoisonVerdict.Suspect, "the strike is replicated");
 
         await AcquitAsync(other, Assert.Single(other.GetLiftableStrikes(Image(1), loss.Request!.Value)));
 
-        await Deadline.Until(() => Judge(one, Image(1)) == PoisonVerdict.Clear, "the first has heard of it");
+        await Deadline.Until(() => Judge(one, Image(1)) == PoisonVerdict.Clear, "the acquittal is replicated");
     }
 }

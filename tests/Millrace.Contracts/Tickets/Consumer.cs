@@ -2,14 +2,16 @@ using Millrace.Core.Tickets;
 
 namespace Millrace.Contracts.Tickets;
 
-/// <summary>One stream of leases.</summary>
+/// <summary>A test consumer that reads one lease stream.</summary>
 public sealed class Consumer : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
     private readonly IAsyncEnumerator<ILease> _stream;
     private Task<bool>? _move;
 
-    /// <summary>Leases from a queue with this credit: the lanes of images, or those given.</summary>
+    /// <summary>
+    /// Starts leasing with the given credit from the given lanes, or from the image lanes by default.
+    /// </summary>
     public Consumer(IJobQueue queue, int credit, IReadOnlyList<Lane>? lanes = null)
     {
         Credit = new LeaseCredit(credit);
@@ -17,19 +19,19 @@ public sealed class Consumer : IAsyncDisposable
             .GetAsyncEnumerator(CancellationToken.None);
     }
 
-    /// <summary>How many leases it may hold; a test may change it.</summary>
+    /// <summary>The maximum number of leases that the consumer may hold. Tests can change the value.</summary>
     public LeaseCredit Credit { get; }
 
-    /// <summary>The next lease, within <see cref="Deadline.Limit"/>.</summary>
+    /// <summary>Returns the next lease, waiting at most <see cref="Deadline.Limit"/>.</summary>
     public async Task<ILease> NextAsync()
     {
         Ask();
-        Assert.True(await _move!.Within(), "A stream of leases has ended by itself.");
+        Assert.True(await _move!.Within(), "The lease stream ended unexpectedly.");
         _move = null;
         return _stream.Current;
     }
 
-    /// <summary>The next leases.</summary>
+    /// <summary>Returns the given number of leases.</summary>
     public async Task<List<ILease>> NextAsync(int count)
     {
         var leases = new List<ILease>();
@@ -37,10 +39,10 @@ public sealed class Consumer : IAsyncDisposable
         return leases;
     }
 
-    /// <summary>Asks for the next lease without waiting for it.</summary>
+    /// <summary>Requests the next lease without waiting for it.</summary>
     public void Ask() => _move ??= _stream.MoveNextAsync().AsTask();
 
-    /// <summary>Takes and holds whatever comes, telling each, until stopped.</summary>
+    /// <summary>Accepts leases until the consumer is stopped, and passes each lease to the callback.</summary>
     public async Task HoldAllAsync(Action<ILease> taken)
     {
         while (true)
@@ -52,7 +54,7 @@ public sealed class Consumer : IAsyncDisposable
         }
     }
 
-    /// <summary>Asks for no more. Leases that are held stay held.</summary>
+    /// <summary>Stops requesting leases. Existing leases remain valid.</summary>
     public Task StopAsync() => _stop.CancelAsync();
 
     /// <inheritdoc/>

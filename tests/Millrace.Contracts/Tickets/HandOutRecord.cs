@@ -3,22 +3,22 @@ using Millrace.Core.Tickets;
 
 namespace Millrace.Contracts.Tickets;
 
-/// <summary>
-/// A history of enqueues and first hand-outs on one counter, and the judge of its order. An enqueue lies between its
-/// call and its return. A hand-out to a consumer lies between the moment when that consumer's credit had room for it
-/// (an engine may send it ahead from then on) and its arrival in the stream. The order holds when, within tenant and
-/// lane, an enqueue that returned before another was called has its hand-out before the other's: the other's arrival
-/// must not lie before the first could have been handed out, and in one stream the first arrives first.
-/// </summary>
+/// <summary>Records enqueues and first deliveries on a logical clock and verifies FIFO order.</summary>
+/// <remarks>
+/// An enqueue takes effect between its call and its return. A delivery takes effect between the time the consumer had
+/// credit for it (the engine may prefetch from then on) and its arrival in the stream. If enqueue A returned before
+/// enqueue B was called, in the same tenant and lane, then B must not arrive before A could have been delivered. If
+/// both arrive in the same stream, A must arrive first.
+/// </remarks>
 internal sealed class HandOutRecord
 {
     private readonly ConcurrentDictionary<int, Entry> _entries = new();
     private int _clock;
 
-    /// <summary>The next moment.</summary>
+    /// <summary>Advances the logical clock and returns the new time.</summary>
     public int Tick() => Interlocked.Increment(ref _clock);
 
-    /// <summary>Enqueues and notes when.</summary>
+    /// <summary>Enqueues a ticket and records the times of the call and the return.</summary>
     public async Task EnqueueAsync(IJobQueue queue, Ticket ticket)
     {
         var entry = new Entry(ticket) { Called = Tick() };
@@ -28,10 +28,9 @@ internal sealed class HandOutRecord
         Assert.Equal(EnqueueOutcome.Stored, outcome);
     }
 
-    /// <summary>Notes a hand-out.</summary>
-    /// <param name="lease">What came.</param>
-    /// <param name="stream">Which consumer's.</param>
-    /// <param name="room">The moment from which the consumer's credit had room for it.</param>
+    /// <summary>Records a delivery.</summary>
+    /// <param name="stream">The index of the consumer that received the lease.</param>
+    /// <param name="room">The logical time at which the consumer first had credit for the lease.</param>
     public void HandedOut(ILease lease, int stream, int room)
     {
         Assert.Equal(1, lease.Deliveries);
@@ -40,7 +39,7 @@ internal sealed class HandOutRecord
         (entry.Stream, entry.Room, entry.Arrived) = (stream, room, Tick());
     }
 
-    /// <summary>Judges the whole history.</summary>
+    /// <summary>Verifies the order of the whole history.</summary>
     public void AssertOrder()
     {
         foreach (var group in _entries.Values.GroupBy(entry => (entry.Ticket.Tenant, entry.Ticket.Lane)))
@@ -55,7 +54,7 @@ internal sealed class HandOutRecord
 
     private static void AssertOrder(Entry first, Entry then)
     {
-        var text = $"{first.Ticket.Number()} was stored before {then.Ticket.Number()} and handed out after it.";
+        var text = $"Ticket {first.Ticket.Number()} was stored before {then.Ticket.Number()} but delivered later.";
         Assert.False(then.Arrived < first.Room, text);
         Assert.False(first.Stream == then.Stream && then.Arrived < first.Arrived, text);
     }

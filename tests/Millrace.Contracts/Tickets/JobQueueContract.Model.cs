@@ -3,7 +3,7 @@ using Millrace.Core.Tickets;
 
 namespace Millrace.Contracts.Tickets;
 
-/// <summary>Random histories of one consumer, each of 100 operations, held against a model.</summary>
+/// <summary>Compares random single-consumer histories of 100 operations with a model.</summary>
 public abstract partial class JobQueueContract
 {
     private const int ModelCredit = 4;
@@ -13,7 +13,7 @@ public abstract partial class JobQueueContract
     [Theory]
     [InlineData(25)]
     [InlineData(200, Traits = ["Length", "long"])]
-    public async Task Queue_WhateverIsDone_LosesNothingDoublesNothingAndKeepsOrder(int histories)
+    public async Task Queue_WithRandomOperations_DeliversEachTicketOnceInOrder(int histories)
     {
         var queue = await CreateAsync();
         var number = 0;
@@ -29,13 +29,15 @@ public abstract partial class JobQueueContract
             iter: histories, threads: 1);
     }
 
-    /// <summary>What one consumer has enqueued, holds and may yet expect.</summary>
+    /// <summary>Tracks the tickets that are waiting and the leases that the consumer holds.</summary>
     private sealed class QueueModel(IJobQueue queue, Consumer consumer, Func<int> nextNumber)
     {
         private readonly Dictionary<int, (Ticket Ticket, int Deliveries)> _waiting = [];
         private readonly List<ILease> _held = [];
 
-        /// <summary>An operation from a number; one that is not possible now is another enqueue.</summary>
+        /// <summary>
+        /// Runs the operation that a number encodes. An operation that is not possible becomes an enqueue.
+        /// </summary>
         public Task DoAsync(int operation) => (operation % 10) switch
         {
             < 3 when MayLease => LeaseAsync(),
@@ -44,7 +46,7 @@ public abstract partial class JobQueueContract
             _ => EnqueueAsync(operation / 10),
         };
 
-        /// <summary>Completes all that is left; every ticket must come.</summary>
+        /// <summary>Completes all remaining tickets. Every ticket must be delivered.</summary>
         public async Task DrainAsync()
         {
             while (_held.Count > 0) await CompleteAsync(Taken(0));
@@ -55,7 +57,7 @@ public abstract partial class JobQueueContract
             }
         }
 
-        // One place may be kept free of slow work.
+        // The queue may reserve one slot for the interactive lane.
         private bool MayLease => _held.Count < (
             _waiting.Values.Any(one => one.Ticket.Lane == Lane.Interactive) ? ModelCredit
             : _waiting.Count > 0 ? ModelCredit - 1
@@ -73,7 +75,7 @@ public abstract partial class JobQueueContract
         {
             var lease = await consumer.NextAsync();
             var number = lease.Ticket.Number();
-            Assert.True(_waiting.Remove(number, out var known), $"{number} came, and was held or completed.");
+            Assert.True(_waiting.Remove(number, out var known), $"Ticket {number} is already leased or completed.");
             Assert.Equal(known.Ticket, lease.Ticket);
             Assert.Equal(known.Deliveries + 1, lease.Deliveries);
             if (known.Deliveries == 0) AssertNoneBefore(known.Ticket);
@@ -85,7 +87,7 @@ public abstract partial class JobQueueContract
             var before = _waiting.Values.Where(one => one.Deliveries == 0
                 && (one.Ticket.Tenant, one.Ticket.Lane) == (ticket.Tenant, ticket.Lane)
                 && one.Ticket.Number() < ticket.Number());
-            Assert.True(!before.Any(), $"{ticket.Number()} came before one that was enqueued before it.");
+            Assert.True(!before.Any(), $"Ticket {ticket.Number()} was delivered before an earlier ticket.");
         }
 
         private static async Task CompleteAsync(ILease lease) => Assert.True(await lease.CompleteAsync());

@@ -4,12 +4,12 @@ using Millrace.Core.Tickets;
 namespace Millrace.Contracts.Tickets;
 
 /// <summary>
-/// Many who enqueue and several who lease at once; see <see cref="HandOutRecord"/> for what order is.
+/// Tests with concurrent producers and consumers. <see cref="HandOutRecord"/> defines the required order.
 /// </summary>
 public abstract partial class JobQueueContract
 {
     [Fact]
-    public async Task Lease_WhenSlowWorkFillsALoweredCredit_StillGivesQuickWorkItsPlace()
+    public async Task Lease_WhenBulkFillsLoweredCredit_StillDeliversInteractive()
     {
         var queue = await CreateAsync();
         await using var consumer = new Consumer(queue, credit: 4);
@@ -28,7 +28,7 @@ public abstract partial class JobQueueContract
     private const int ConsumerCredit = 3;
 
     [Fact]
-    public async Task Lease_WhenManyEnqueueAndSeveralLease_HandsOutEachOnceInOrder()
+    public async Task Lease_WithConcurrentProducersAndConsumers_DeliversEachOnceInOrder()
     {
         var queue = await CreateAsync();
         var record = new HandOutRecord();
@@ -46,7 +46,7 @@ public abstract partial class JobQueueContract
         record.AssertOrder();
     }
 
-    // Two enqueuers share each tenant; every enqueuer goes from lane to lane.
+    // Each tenant has two producers, and each producer cycles through the lanes.
     private static async Task EnqueueManyAsync(IJobQueue queue, int enqueuer, HandOutRecord record)
     {
         await Task.Yield();
@@ -58,7 +58,7 @@ public abstract partial class JobQueueContract
         }
     }
 
-    // Holds up to its credit, completing the oldest: the credit has room for the next from that completion's call on.
+    // Completes each lease on arrival. Credit for the next lease is available from the start of that call.
     private async Task ConsumeAsync(Consumer consumer, int stream, HandOutRecord record, Countdown left)
     {
         var shared = Rooms(CreditBound(ConsumerCredit));

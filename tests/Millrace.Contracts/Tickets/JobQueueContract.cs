@@ -4,42 +4,42 @@ using Millrace.Core.Tickets;
 namespace Millrace.Contracts.Tickets;
 
 /// <summary>
-/// What every <see cref="IJobQueue"/> does; one subclass an adapter, on its real engine. The other files of this class
-/// hold the parts that need more than a few lines: order, and random histories.
+/// Contract tests for <see cref="IJobQueue"/>. Each adapter has a subclass that runs on the real engine. The ordering
+/// tests and the model-based tests are in the other files of this class.
 /// </summary>
 public abstract partial class JobQueueContract : IAsyncLifetime
 {
-    /// <summary>More than any test enqueues where the limit is not its matter.</summary>
+    /// <summary>A lane capacity that no test reaches, for tests that are not about the limit.</summary>
     protected const int Plenty = 20_000;
 
-    /// <summary>A queue with one cell on a fresh and empty store.</summary>
-    /// <param name="ticketsMax">How many tickets may wait in each lane.</param>
+    /// <summary>Creates a queue with one cell on a new, empty store.</summary>
+    /// <param name="ticketsMax">The maximum number of waiting tickets per lane.</param>
     protected abstract ValueTask<IJobQueue> CreateAsync(int ticketsMax = Plenty);
 
     /// <summary>
-    /// Closes a queue as a stop of its process does, and opens another with the same settings on the same store.
+    /// Closes a queue as a graceful shutdown does, and opens a new queue with the same settings and store.
     /// </summary>
     protected abstract ValueTask<IJobQueue> ReopenAsync(IJobQueue queue);
 
-    /// <summary>Keeps the queue's store from answering until disposed.</summary>
+    /// <summary>Blocks the queue's store until the result is disposed.</summary>
     protected abstract ValueTask<IAsyncDisposable> StallAsync(IJobQueue queue);
 
-    /// <summary>Most leases of one lane that a consumer of this credit ever holds.</summary>
+    /// <summary>Returns the maximum number of leases per lane that a consumer with this credit can hold.</summary>
     protected virtual int CreditBound(int credit) => credit;
 
     /// <summary>
-    /// How many tickets of a lane a stream may have been sent, taken or not, where each lane has room of its own; null
-    /// where they share the credit. A slow ticket may be there for long while quick ones pass it.
+    /// Returns how many tickets of a lane a stream can prefetch, or null if all lanes share the credit. A prefetched
+    /// ticket of a slow lane can wait a long time while interactive tickets overtake it.
     /// </summary>
     protected virtual int? SentAhead(Lane lane, int credit) => null;
 
-    /// <summary>How many tickets beyond its limit a lane may take before it refuses.</summary>
+    /// <summary>The number of tickets beyond its limit that a lane may accept before it rejects tickets.</summary>
     protected virtual int RoomBeyondLimit => 0;
 
     /// <inheritdoc/>
     public virtual ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    /// <summary>Closes every queue that was made, and removes their stores.</summary>
+    /// <summary>Closes every queue that the test created and deletes the stores.</summary>
     public abstract ValueTask DisposeAsync();
 
     [Theory]
@@ -47,7 +47,7 @@ public abstract partial class JobQueueContract : IAsyncLifetime
     [InlineData(Lane.Heavy)]
     [InlineData(Lane.Bulk)]
     [InlineData(Lane.Webhook)]
-    public async Task Lease_WhatWasEnqueued_ComesOnceAsItWas(Lane lane)
+    public async Task Lease_AfterEnqueue_DeliversTicketOnceUnchanged(Lane lane)
     {
         var queue = await CreateAsync();
         await using var consumer = new Consumer(queue, credit: 5, [lane]);
@@ -69,7 +69,7 @@ public abstract partial class JobQueueContract : IAsyncLifetime
     [Theory]
     [InlineData(Lane.Interactive)]
     [InlineData(Lane.Bulk)]
-    public async Task Lease_WhenTheConsumerCameFirst_GetsWhatComesLater(Lane lane)
+    public async Task Lease_WhenConsumerIsWaiting_DeliversNewTicket(Lane lane)
     {
         var queue = await CreateAsync();
         await using var consumer = new Consumer(queue, credit: 1);
@@ -81,7 +81,7 @@ public abstract partial class JobQueueContract : IAsyncLifetime
     [Theory]
     [InlineData(Lane.Interactive)]
     [InlineData(Lane.Bulk)]
-    public async Task Lease_WhenATicketHasNewerFields_GivesThem(Lane lane)
+    public async Task Lease_WhenTicketHasUnknownFields_PreservesThem(Lane lane)
     {
         var queue = await CreateAsync();
         await using var consumer = new Consumer(queue, credit: 1);
@@ -93,7 +93,7 @@ public abstract partial class JobQueueContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Lease_WhenAllLanesWait_StarvesNoneAndPrefersTheUrgent()
+    public async Task Lease_WhenAllLanesHaveTickets_PrefersInteractiveWithoutStarvation()
     {
         var queue = await CreateAsync();
         foreach (var lane in Lanes.Images)
@@ -112,13 +112,13 @@ public abstract partial class JobQueueContract : IAsyncLifetime
         }
 
         Assert.Equal(Lanes.Images, lanes.Distinct().Order());
-        // More than an equal share. No more is certain: a broker may be slow to refill a lane of which it gave all
-        // that it may, and meanwhile another has its turn. The shares themselves are held by LaneSchedulerTests.
+        // Only more than an equal fraction is guaranteed: a broker may be slow to refill an exhausted prefetch window,
+        // and another lane is served in the meantime. LaneSchedulerTests checks the exact weights.
         Assert.InRange(lanes.Count(lane => lane == Lane.Interactive), 34, 99);
     }
 
     [Fact]
-    public async Task Lease_OfSomeLanes_LeavesTheOthersToOthers()
+    public async Task Lease_WithLaneSubset_DeliversOnlyThoseLanes()
     {
         var queue = await CreateAsync();
         await using var sender = new Consumer(queue, credit: 2, [Lane.Webhook]);
@@ -135,7 +135,7 @@ public abstract partial class JobQueueContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Lease_OfSlowLanesAlone_KeepsNoPlaceForQuickWork()
+    public async Task Lease_WithOnlySlowLanes_ReservesNoInteractiveSlot()
     {
         var queue = await CreateAsync();
         await using var consumer = new Consumer(queue, credit: 2, [Lane.Bulk]);
@@ -147,7 +147,7 @@ public abstract partial class JobQueueContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Lease_WhateverTheCredit_HoldsNoMoreThanItsBound()
+    public async Task Lease_WithFixedCredit_StaysWithinBound()
     {
         var queue = await CreateAsync();
         await using var consumer = new Consumer(queue, credit: 3);
@@ -156,7 +156,7 @@ public abstract partial class JobQueueContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Lease_WhenTheCreditIsRaised_TakesMoreAtOnce()
+    public async Task Lease_WhenCreditIsRaised_DeliversMoreImmediately()
     {
         var queue = await CreateAsync();
         await using var consumer = new Consumer(queue, credit: 1);
@@ -171,7 +171,7 @@ public abstract partial class JobQueueContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Lease_WhenTheCreditIsLowered_HoldsNoMoreThanTheNewBound()
+    public async Task Lease_WhenCreditIsLowered_StaysWithinNewBound()
     {
         var queue = await CreateAsync();
         await using var consumer = new Consumer(queue, credit: 4);
@@ -187,7 +187,7 @@ public abstract partial class JobQueueContract : IAsyncLifetime
     [Theory]
     [InlineData(Lane.Interactive)]
     [InlineData(Lane.Bulk)]
-    public async Task Release_WithoutDelay_ComesAgainBeforeThoseBehind(Lane lane)
+    public async Task Release_WithoutDelay_RedeliversBeforeLaterTickets(Lane lane)
     {
         var queue = await CreateAsync();
         await using var consumer = new Consumer(queue, credit: 1);
@@ -205,7 +205,7 @@ public abstract partial class JobQueueContract : IAsyncLifetime
     [Theory]
     [InlineData(Lane.Interactive)]
     [InlineData(Lane.Bulk)]
-    public async Task Release_WithADelay_ComesNoEarlier(Lane lane)
+    public async Task Release_WithDelay_RedeliversAfterDelay(Lane lane)
     {
         var delay = TimeSpan.FromMilliseconds(300);
         var queue = await CreateAsync();
@@ -217,14 +217,14 @@ public abstract partial class JobQueueContract : IAsyncLifetime
         await lease.ReleaseAsync(delay);
         var again = await consumer.NextAsync();
 
-        // A timer may be a tick of the system's clock early.
+        // A timer can fire one system clock tick early.
         var waited = TimeProvider.System.GetElapsedTime(start) + TimeSpan.FromMilliseconds(20);
-        Assert.True(waited >= delay, $"It came again after {waited}.");
+        Assert.True(waited >= delay, $"The ticket was redelivered after only {waited}.");
         Assert.Equal((1, 2), (again.Ticket.Number(), again.Deliveries));
     }
 
     [Fact]
-    public async Task Stop_WhileLeasesAreHeld_LeavesThemToBeCompletedAndGivesTheRestToOthers()
+    public async Task Stop_WithHeldLeases_KeepsThemValidAndRequeuesTheRest()
     {
         var queue = await CreateAsync();
         await using var other = new Consumer(queue, credit: 10);
@@ -245,7 +245,7 @@ public abstract partial class JobQueueContract : IAsyncLifetime
     [Theory]
     [InlineData(Lane.Interactive)]
     [InlineData(Lane.Bulk)]
-    public async Task Enqueue_WhenALaneIsFull_RefusesUntilThereIsRoom(Lane lane)
+    public async Task Enqueue_WhenLaneIsFull_RejectsUntilDrained(Lane lane)
     {
         const int limit = 10;
         var queue = await CreateAsync(limit);
@@ -261,7 +261,7 @@ public abstract partial class JobQueueContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Enqueue_WhenOneLaneIsFull_LeavesTheOthersOpen()
+    public async Task Enqueue_WhenOneLaneIsFull_AcceptsOtherLanes()
     {
         var queue = await CreateAsync(ticketsMax: 10);
         var number = 1;
@@ -273,7 +273,7 @@ public abstract partial class JobQueueContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Enqueue_WhenCancelledWhileTheStoreStalls_GivesUpTheWait()
+    public async Task Enqueue_WhenCanceledWhileStoreIsStalled_Throws()
     {
         var queue = await CreateAsync();
         using var given = new CancellationTokenSource();
@@ -288,14 +288,14 @@ public abstract partial class JobQueueContract : IAsyncLifetime
         await using var consumer = new Consumer(queue, credit: 5);
         await EnqueueAsync(queue, [NumberedTicket.Of(2, Lane.Bulk)]);
 
-        // The first may be stored or not; the second is.
+        // The canceled ticket may or may not have been stored. The second ticket must have been.
         var lease = await consumer.NextAsync();
         if (lease.Ticket.Number() == 1) lease = await consumer.NextAsync();
         Assert.Equal(2, lease.Ticket.Number());
     }
 
     [Fact]
-    public async Task Reopen_WithDurableTickets_HasAllThatWereNotCompletedInOrder()
+    public async Task Reopen_WithDurableTickets_RedeliversUncompletedInOrder()
     {
         var queue = await CreateAsync();
         await EnqueueAsync(queue, Enumerable.Range(1, 6).Select(number => NumberedTicket.Of(number, Lane.Bulk)));
@@ -317,25 +317,26 @@ public abstract partial class JobQueueContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Health_WhenTicketsWait_TellsDepthAndAgeByLane()
+    public async Task Health_WithWaitingTickets_ReportsDepthAndAgePerLane()
     {
         var queue = await CreateAsync();
         await EnqueueAsync(queue, Enumerable.Range(1, 3).Select(number => NumberedTicket.Of(number, Lane.Bulk)));
         await EnqueueAsync(queue, [NumberedTicket.Of(4, Lane.Webhook)]);
 
-        await Deadline.Until(() => Depth(queue, Lane.Bulk) == 3 && Depth(queue, Lane.Webhook) == 1, "the depths");
+        await Deadline.Until(
+            () => Depth(queue, Lane.Bulk) == 3 && Depth(queue, Lane.Webhook) == 1, "the lane depths are reported");
         await using var consumer = new Consumer(queue, credit: 1);
         await consumer.NextAsync();
 
-        await Deadline.Until(() => Depth(queue, Lane.Bulk) == 2, "one less waits");
-        await Deadline.Until(() => Of(queue, Lane.Bulk).OldestAge > TimeSpan.Zero, "the oldest has an age");
+        await Deadline.Until(() => Depth(queue, Lane.Bulk) == 2, "the depth decreases");
+        await Deadline.Until(() => Of(queue, Lane.Bulk).OldestAge > TimeSpan.Zero, "the oldest age is reported");
         var cell = Assert.Single(queue.Health);
         Assert.Equal((0, true, ""), (cell.Cell, cell.IsHealthy, cell.Reason));
         Assert.Equal(Lanes.All, cell.Lanes.Select(lane => lane.Lane).Order());
         Assert.Equal(0, Depth(queue, Lane.Interactive));
     }
 
-    /// <summary>Enqueues one after the other; each must be stored.</summary>
+    /// <summary>Enqueues tickets sequentially and asserts that each is stored.</summary>
     protected static async Task EnqueueAsync(IJobQueue queue, IEnumerable<Ticket> tickets)
     {
         foreach (var ticket in tickets) Assert.True(await TryEnqueueAsync(queue, ticket));
@@ -365,7 +366,7 @@ public abstract partial class JobQueueContract : IAsyncLifetime
         Assert.True(await lease.CompleteAsync());
     }
 
-    // What the consumer does not hold another gets: so nothing need be waited for that must not come.
+    // A second consumer receives the remaining tickets, so the test need not wait to prove that no more arrive.
     private static async Task AssertHoldsAtMostAsync(IJobQueue queue, Consumer consumer, int bound, int firstNumber)
     {
         var count = bound + 5;
@@ -374,7 +375,7 @@ public abstract partial class JobQueueContract : IAsyncLifetime
         await EnqueueAsync(queue, Enumerable.Range(firstNumber, count).Select(number => NumberedTicket.Of(number)));
         await using var other = new Consumer(queue, credit: count + 1);
         var getting = other.HoldAllAsync(got.Add);
-        await Deadline.Until(() => held.Count + got.Count >= count, "every ticket is leased by one of the two");
+        await Deadline.Until(() => held.Count + got.Count >= count, "all tickets are leased");
 
         Assert.InRange(held.Count, 1, bound);
         Assert.Equal(count, held.Concat(got).Select(lease => lease.Ticket.Number()).Distinct().Count());

@@ -3,12 +3,12 @@ using Millrace.Core.Tickets;
 
 namespace Millrace.Contracts.Tickets;
 
-/// <summary>Tickets that are told apart by a number.</summary>
+/// <summary>Creates tickets that are identified by a number.</summary>
 public static class NumberedTicket
 {
     private static readonly JsonElement Newer = JsonDocument.Parse("""{"of":"tomorrow"}""").RootElement;
 
-    /// <summary>A ticket with this number in its id; the number is also its source's bytes.</summary>
+    /// <summary>Creates a ticket that has the number in both its ID and its source size.</summary>
     public static Ticket Of(int number, Lane lane = Lane.Interactive, string tenant = "tenant-a") => new()
     {
         Id = new Guid(number, 0, 0, new byte[8]),
@@ -25,10 +25,10 @@ public static class NumberedTicket
         Trace = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01",
     };
 
-    /// <summary>A ticket as a newer build writes it, with a field that this one does not know.</summary>
+    /// <summary>Creates a ticket with an unknown field, as a newer build would write.</summary>
     public static Ticket WithNewerField(int number, Lane lane) =>
         Of(number, lane) with { Newer = new Dictionary<string, JsonElement> { ["colour"] = Newer } };
 
-    /// <summary>The ticket's number.</summary>
+    /// <summary>Returns the number of a ticket.</summary>
     public static int Number(this Ticket ticket) => (int)ticket.SourceBytes;
 }

@@ -3,7 +3,7 @@ using Millrace.Core.Usage;
 
 namespace Millrace.Contracts.Usage;
 
-/// <summary>Makes batches and what is in them.</summary>
+/// <summary>Creates usage batches, sums and job records for tests.</summary>
 public static class Batches
 {
     public static UsageBatch Of(
@@ -50,7 +50,7 @@ public static class Batches
         IsBillable = results > 0,
     };
 
-    /// <summary>What a job comes to.</summary>
+    /// <summary>Returns the usage sum that a job record contributes.</summary>
     public static UsageSum SumOf(UsageRecord job) => new()
     {
         Tenant = job.Tenant,

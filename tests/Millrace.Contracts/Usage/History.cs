@@ -3,7 +3,9 @@ using Millrace.Core.Usage;
 
 namespace Millrace.Contracts.Usage;
 
-/// <summary>What several recorders saw, over midnight, in batches; and what all of it comes to.</summary>
+/// <summary>
+/// Random usage batches from several recorders over a period that spans midnight, with the expected totals.
+/// </summary>
 public sealed class History
 {
     private const int Recorders = 3;
@@ -35,7 +37,7 @@ public sealed class History
     public IReadOnlyList<UsageSum> Sums(string tenant) =>
         [.. _sums.Where(sum => sum.Key.Tenant == tenant).Select(sum => sum.Value)];
 
-    /// <summary>A ledger has all of it, and once.</summary>
+    /// <summary>Asserts that the ledger has counted every batch exactly once.</summary>
     public async Task CheckAsync(OpenLedger ledger)
     {
         foreach (var tenant in Tenants)

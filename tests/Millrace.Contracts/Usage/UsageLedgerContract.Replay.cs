@@ -8,7 +8,7 @@ public abstract partial class UsageLedgerContract
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public async Task Read_AfterEverythingCameThriceShuffledAndAtOnce_IsWhatHappened(int seed)
+    public async Task Read_AfterShuffledConcurrentReplays_ReturnsExactTotals(int seed)
     {
         var ledger = await CreateAsync();
         var history = History.Make(seed, batches: 30);
@@ -24,7 +24,7 @@ public abstract partial class UsageLedgerContract
     }
 
     [Fact]
-    public async Task Read_WhileBatchesCome_IsNeverMoreThanHappened()
+    public async Task Read_DuringPuts_NeverOvercounts()
     {
         var ledger = await CreateAsync();
         var history = History.Make(seed: 4, batches: 30);
@@ -47,7 +47,7 @@ public abstract partial class UsageLedgerContract
     }
 
     [Fact]
-    public async Task Epochs_WhateverTheOrderOfTheirWords_AreAsFarAsTheFurthest()
+    public async Task ListEpochs_AfterUpdatesInAnyOrder_ReturnsFurthestProgress()
     {
         var ledger = await CreateAsync();
         var words = Enumerable.Range(0, 40).Select(i => Epoch("edge-1", 7, i, hasEnded: i == 39)).ToArray();
@@ -60,7 +60,7 @@ public abstract partial class UsageLedgerContract
     }
 
     [Fact]
-    public async Task Epochs_OfOneDeliveryThatReachesFurther_AreTold()
+    public async Task ListEpochs_WhenOnlyTimeAdvances_ReturnsLatestTime()
     {
         var ledger = await CreateAsync();
         var word = Epoch("edge-1", 7, 3, hasEnded: false);
@@ -73,7 +73,7 @@ public abstract partial class UsageLedgerContract
     }
 
     [Fact]
-    public async Task Epochs_ThatEndedBefore_AreLeftOutAndOthersNot()
+    public async Task ListEpochs_WithCutoff_OmitsEpochsThatEndedEarlier()
     {
         var ledger = await CreateAsync();
         UsageEpoch[] epochs =

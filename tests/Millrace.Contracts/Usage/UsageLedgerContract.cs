@@ -3,22 +3,24 @@ using Millrace.Core.Usage;
 
 namespace Millrace.Contracts.Usage;
 
-/// <summary>What every <see cref="IUsageLedger"/> does; one subclass an adapter, on its real engine.</summary>
+/// <summary>
+/// Contract tests for <see cref="IUsageLedger"/>. Each adapter has a subclass that runs on the real engine.
+/// </summary>
 public abstract partial class UsageLedgerContract : IAsyncLifetime
 {
     private static readonly DateTimeOffset Noon = new(2026, 2, 28, 12, 0, 0, TimeSpan.Zero);
 
-    /// <summary>A ledger that is empty.</summary>
+    /// <summary>Creates an empty ledger.</summary>
     protected abstract ValueTask<OpenLedger> CreateAsync();
 
     /// <inheritdoc/>
     public virtual ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    /// <summary>Closes every ledger that was made, and removes what it holds.</summary>
+    /// <summary>Closes every ledger that the test created and deletes its contents.</summary>
     public abstract ValueTask DisposeAsync();
 
     [Fact]
-    public async Task Read_OfWhatSeveralTold_IsSummedByMinuteLaneAndClass()
+    public async Task Read_WithSeveralRecorders_SumsByMinuteLaneAndClass()
     {
         var ledger = await CreateAsync();
         await ledger.PutAsync(Batches.Of("edge-1", 1, [Batches.Sum("a", Noon, 3), Batches.Sum("a", Minute(1), 5)]));
@@ -36,7 +38,7 @@ public abstract partial class UsageLedgerContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Read_OfOneTenant_HasNothingOfAnothers()
+    public async Task Read_ForOneTenant_ExcludesOtherTenants()
     {
         var ledger = await CreateAsync();
         string[] tenants = ["a", "a-b", "ab", "b"];
@@ -50,7 +52,7 @@ public abstract partial class UsageLedgerContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Read_OfATime_HasItsFirstMinuteAndNotItsEnd()
+    public async Task Read_WithTimeRange_IncludesStartAndExcludesEnd()
     {
         var ledger = await CreateAsync();
         var midnight = Noon.AddHours(12);
@@ -70,7 +72,7 @@ public abstract partial class UsageLedgerContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Read_OfMoreThan400Days_IsRefused()
+    public async Task Read_WithRangeOver400Days_Throws()
     {
         var ledger = await CreateAsync();
 
@@ -80,7 +82,7 @@ public abstract partial class UsageLedgerContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Read_OfWhichTheBeginningIsWanted_ReadsNotAllOfTheDay()
+    public async Task Read_WhenPartlyEnumerated_DoesNotLoadWholeDay()
     {
         var ledger = await CreateAsync();
         await ledger.PutAsync(Batches.Of("edge-1", 1, [.. Enumerable.Range(0, 20).Select(
@@ -89,7 +91,7 @@ public abstract partial class UsageLedgerContract : IAsyncLifetime
             .GetAsyncEnumerator(TestContext.Current.CancellationToken);
         Assert.True(await reader.MoveNextAsync());
 
-        // What is put now can be read only by who has not been there yet.
+        // The reader can see this batch only if it has not already loaded that part of the day.
         await ledger.PutAsync(Batches.Of("edge-2", 1, [Batches.Sum("a", Noon.AddHours(11), 5)]));
 
         var last = reader.Current;
@@ -98,7 +100,7 @@ public abstract partial class UsageLedgerContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Put_Thrice_CountsOnce()
+    public async Task Put_SameBatchThreeTimes_CountsOnce()
     {
         var ledger = await CreateAsync();
         var batch = Batches.Of("edge", 1, [Batches.Sum("a", Noon, 3)], [Batches.Job("a", Noon, 7)]);
@@ -109,7 +111,7 @@ public abstract partial class UsageLedgerContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Put_OfAJobThatAnotherHasTold_CountsItOnce()
+    public async Task Put_SameJobFromTwoRecorders_CountsOnce()
     {
         var ledger = await CreateAsync();
         var job = Batches.Job("a", Noon.AddSeconds(30.5), 7, results: 3);
@@ -123,7 +125,7 @@ public abstract partial class UsageLedgerContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Put_OfAJobWithResultsOfSeveralClasses_CountsEachResultAsWhatItIs()
+    public async Task Put_JobWithMixedResultClasses_CountsEachResultInItsClass()
     {
         var ledger = await CreateAsync();
         var job = Batches.Job("a", Noon, 7, results: 4) with
@@ -144,7 +146,7 @@ public abstract partial class UsageLedgerContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Put_OfTwoSumsOfOneKind_IsRefused()
+    public async Task Put_WithDuplicateSumKeys_Throws()
     {
         var ledger = await CreateAsync();
         var batch = Batches.Of("edge", 1, [Batches.Sum("a", Noon, 3), Batches.Sum("a", Noon, 4)]);
@@ -155,7 +157,7 @@ public abstract partial class UsageLedgerContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Put_OfNothing_IsDone()
+    public async Task Put_EmptyBatch_Succeeds()
     {
         var ledger = await CreateAsync();
 
@@ -165,7 +167,7 @@ public abstract partial class UsageLedgerContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Put_WhenItIsCancelled_SaysSo()
+    public async Task Put_WhenCanceled_Throws()
     {
         var ledger = await CreateAsync();
         using var cancelled = new CancellationTokenSource();
@@ -176,7 +178,7 @@ public abstract partial class UsageLedgerContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Rows_OfEverybody_AreThoseOfAllTenantsEachOnce()
+    public async Task ReadRows_ForAllTenants_ReturnsEachRowOnce()
     {
         var ledger = await CreateAsync();
         var history = History.Make(seed: 5, batches: 20);
@@ -196,7 +198,7 @@ public abstract partial class UsageLedgerContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Rows_AfterAReplay_AreTheSame()
+    public async Task ReadRows_AfterReplay_ReturnsSameRows()
     {
         var ledger = await CreateAsync();
         var history = History.Make(seed: 6, batches: 5);
@@ -212,7 +214,7 @@ public abstract partial class UsageLedgerContract : IAsyncLifetime
     private static DateTimeOffset Minute(int number) => Noon.AddMinutes(number);
 }
 
-/// <summary>A ledger by both of its ports.</summary>
+/// <summary>Wraps both interfaces of a ledger and adds a timeout to each call.</summary>
 public sealed record OpenLedger(IUsageLedger Ledger, IUsageRows Rows)
 {
     public Task PutAsync(UsageBatch batch) => Ledger.PutAsync(batch, CancellationToken.None).WaitAsync(Deadline.Limit);

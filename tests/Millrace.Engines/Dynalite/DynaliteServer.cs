@@ -6,15 +6,15 @@ using System.Security.Cryptography;
 namespace Millrace.Engines.Dynalite;
 
 /// <summary>
-/// dynalite, which speaks the DynamoDB API; what it holds is in files and outlives it. It ends when it is disposed, or
-/// when this program dies.
+/// Runs dynalite, a server that implements the DynamoDB API and persists its data in files. The server is killed when
+/// this object is disposed or the current process exits.
 /// </summary>
 public sealed class DynaliteServer : IAsyncDisposable
 {
-    /// <summary>Any key is taken.</summary>
+    /// <summary>An access key for tests. The server accepts any key.</summary>
     public const string AccessKey = "test";
 
-    /// <summary>Any secret is taken.</summary>
+    /// <summary>A secret key for tests. The server accepts any secret.</summary>
     public const string SecretKey = "testing";
 
     private const int LogTailCharacters = 2_000;
@@ -29,22 +29,23 @@ public sealed class DynaliteServer : IAsyncDisposable
 
     private DynaliteServer(string folder, EngineHost host) => (_folder, Host) = (folder, host);
 
-    /// <summary>Where it runs.</summary>
+    /// <summary>The host that runs the server.</summary>
     public EngineHost Host { get; }
 
-    /// <summary>Where it speaks, for any region.</summary>
+    /// <summary>The endpoint URL, which serves every region.</summary>
     public Uri Endpoint => new($"http://{Host.Address}:{_port}");
 
-    /// <summary>Its process as it is now.</summary>
+    /// <summary>The ID of the current server process.</summary>
     public int ProcessId => _process!.Id;
 
     private string Log => Path.Combine(_folder, "dynalite.log");
 
-    /// <summary>Starts it and waits until it takes requests: about half a second.</summary>
-    /// <param name="folder">Files and log; made when missing. One server a folder.</param>
-    /// <param name="host">Where it runs.</param>
-    /// <exception cref="FileNotFoundException">It is missing; the message has the command that installs it.</exception>
-    /// <exception cref="TimeoutException">Not up within 30 s; the message has the end of the log.</exception>
+    /// <summary>Starts a server and waits until it accepts requests, which takes about half a second.</summary>
+    /// <param name="folder">The directory for this server's data and log. Created if missing.</param>
+    /// <exception cref="FileNotFoundException">
+    /// dynalite is not installed. The message has the install command.
+    /// </exception>
+    /// <exception cref="TimeoutException">Startup took over 30 seconds. The message has the end of the log.</exception>
     public static async Task<DynaliteServer> StartAsync(string folder, EngineHost host)
     {
         var server = new DynaliteServer(Path.GetFullPath(folder), host);
@@ -61,7 +62,7 @@ public sealed class DynaliteServer : IAsyncDisposable
         }
     }
 
-    /// <summary>Starts it again after a kill, with what it had.</summary>
+    /// <summary>Starts the server process. After a kill, the server restarts with its existing data.</summary>
     public async Task StartAsync()
     {
         _process?.Dispose();
@@ -69,27 +70,27 @@ public sealed class DynaliteServer : IAsyncDisposable
         var began = TimeProvider.System.GetTimestamp();
         while (!await TakesAsync())
         {
-            if (_process.HasExited) throw new InvalidOperationException($"dynalite ends while starting. {LogTail()}");
+            if (_process.HasExited) throw new InvalidOperationException($"dynalite exited at startup. {LogTail()}");
             if (TimeProvider.System.GetElapsedTime(began) > StartLimit)
-                throw new TimeoutException($"dynalite is not up. {LogTail()}");
+                throw new TimeoutException($"dynalite did not start in time. {LogTail()}");
             await Task.Delay(Knock, TimeProvider.System);
         }
     }
 
-    /// <summary>SIGKILL; returns when the process is gone.</summary>
+    /// <summary>Sends SIGKILL and waits for the process to exit.</summary>
     public async Task KillAsync()
     {
         Signals.Send(_process!, Signals.Kill);
         await _process!.WaitForExitAsync();
     }
 
-    /// <summary>SIGSTOP: alive and silent.</summary>
+    /// <summary>Sends SIGSTOP, so that the process stays alive but does not respond.</summary>
     public void Pause() => Signals.Send(_process!, Signals.Stop);
 
-    /// <summary>SIGCONT.</summary>
+    /// <summary>Sends SIGCONT.</summary>
     public void Resume() => Signals.Send(_process!, Signals.Continue);
 
-    /// <summary>Kills it, by its id, and waits until it is gone.</summary>
+    /// <summary>Kills the server process and waits for it to exit.</summary>
     public async ValueTask DisposeAsync()
     {
         if (_process is { HasExited: false }) await KillAsync();
@@ -101,7 +102,7 @@ public sealed class DynaliteServer : IAsyncDisposable
     {
         var script = Path.Combine(Root(), Package, "node_modules", "dynalite", "cli.js");
         if (!File.Exists(script))
-            throw new FileNotFoundException($"dynalite is missing: npm ci --prefix {Package}", script);
+            throw new FileNotFoundException($"dynalite is not installed. Run: npm ci --prefix {Package}", script);
         var start = new ProcessStartInfo(
             NodeProgram(),
             [script, "--host", Host.Address, "--port", _port.ToString(CultureInfo.InvariantCulture),
@@ -119,7 +120,7 @@ public sealed class DynaliteServer : IAsyncDisposable
         var folders = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator);
         return folders.Select(folder => Path.Combine(folder, "node")).FirstOrDefault(File.Exists)
             ?? throw new FileNotFoundException(
-                "node is missing; as root: apt-get update && apt-get install -y nodejs npm");
+                "Node.js is not installed. Run as root: apt-get update && apt-get install -y nodejs npm");
     }
 
     private static string Root()
@@ -145,7 +146,7 @@ public sealed class DynaliteServer : IAsyncDisposable
 
     private string LogTail()
     {
-        var log = File.Exists(Log) ? File.ReadAllText(Log) : "It has written no log.";
-        return $"The end of its log:\n{log[^Math.Min(log.Length, LogTailCharacters)..]}";
+        var log = File.Exists(Log) ? File.ReadAllText(Log) : "No log file was written.";
+        return $"End of the log:\n{log[^Math.Min(log.Length, LogTailCharacters)..]}";
     }
 }

@@ -4,11 +4,12 @@ using System.Text;
 
 namespace Millrace.Engines.Postgres;
 
-/// <summary>Finds out whether a server, or a pooler before it, answers.</summary>
+/// <summary>Checks whether a PostgreSQL server or a connection pooler is ready.</summary>
 internal static class PostgresGreeting
 {
     /// <summary>
-    /// Whether it asks for a password: a server listens before it has recovered, and then refuses everybody.
+    /// Returns true if the server requests authentication. An open port is not enough, because the server listens
+    /// during recovery but rejects all connections.
     /// </summary>
     public static async Task<bool> AnswersAsync(string host, int port, CancellationToken cancellationToken)
     {
@@ -27,7 +28,7 @@ internal static class PostgresGreeting
         }
     }
 
-    // The first message of protocol 3.0: its length, the version, and who wants what.
+    // The StartupMessage of protocol 3.0: length, protocol version, user and database.
     private static byte[] Hello()
     {
         var names = Encoding.ASCII.GetBytes($"user\0{PostgresPlan.User}\0database\0postgres\0\0");

@@ -3,16 +3,14 @@ using System.Globalization;
 
 namespace Millrace.Engines.Postgres;
 
-/// <summary>Programs, files and arguments of one server.</summary>
-/// <param name="Folder">Everything of it.</param>
-/// <param name="Host">Where it runs.</param>
-/// <param name="Port">Where it listens there.</param>
-/// <param name="Password">Of its only user.</param>
+/// <summary>The file paths and command lines of one PostgreSQL server.</summary>
+/// <param name="Folder">The directory that contains all of the server's files.</param>
+/// <param name="Password">The password of the only database user.</param>
 internal sealed record PostgresPlan(string Folder, EngineHost Host, int Port, string Password)
 {
     public const string User = "millrace";
 
-    // PostgreSQL does not run as root; its package has made this account.
+    // PostgreSQL does not run as root. The package creates this account.
     private const string Account = "postgres";
 
     private static readonly string[] EndsWithThread = ["--pdeathsig", "KILL"];
@@ -21,17 +19,19 @@ internal sealed record PostgresPlan(string Folder, EngineHost Host, int Port, st
 
     public string Log => Path.Combine(Folder, "postgres.log");
 
-    /// <summary>Who may come from where; what initdb makes lets in this machine alone.</summary>
+    /// <summary>
+    /// The client authentication file. The version that initdb creates allows only local connections.
+    /// </summary>
     public string AccessFile => Path.Combine(Store, "pg_hba.conf");
 
     public string PasswordFile => Path.Combine(Folder, "password");
 
-    /// <summary>Gives the account a folder of its own; only as root.</summary>
+    /// <summary>Returns the command that makes the postgres account own a directory. Requires root.</summary>
     public static ProcessStartInfo OwnFolder(string folder) => new("chown", ["-R", $"{Account}:", folder]);
 
     /// <summary>
-    /// Makes the files of the server. It does not end with the thread that starts it, which on a busy machine may end
-    /// first.
+    /// Returns the initdb command. The command has no parent-death signal, because on a busy machine the starting
+    /// thread can exit first.
     /// </summary>
     public ProcessStartInfo Prepare() => AsAccount(PostgresPackage.Program("initdb"),
     [
@@ -40,8 +40,8 @@ internal sealed record PostgresPlan(string Folder, EngineHost Host, int Port, st
     ], []);
 
     /// <summary>
-    /// The server, in the foreground, with its settings as a deployment has them. After a kill it flushes its disk as a
-    /// whole: file by file that takes a minute, where each of some hundred tests has made a database.
+    /// Returns the command that runs the server in the foreground with production durability settings. Crash recovery
+    /// uses syncfs, because syncing each file takes a minute after hundreds of tests have created databases.
     /// </summary>
     public ProcessStartInfo Server() => AsAccount(PostgresPackage.Program("postgres"),
     [
@@ -50,8 +50,10 @@ internal sealed record PostgresPlan(string Folder, EngineHost Host, int Port, st
         "-c", "recovery_init_sync_method=syncfs",
     ], EndsWithThread);
 
-    /// <summary>A pooler before the server, in the foreground; it runs as root as little as the server does.</summary>
-    /// <param name="settings">Path of its file of settings.</param>
+    /// <summary>
+    /// Returns the command that runs PgBouncer in the foreground, under the same account as the server.
+    /// </summary>
+    /// <param name="settings">The path of the PgBouncer configuration file.</param>
     public ProcessStartInfo Pooler(string settings) => AsAccount(
         PostgresPackage.Pooler(), ["--quiet", settings], EndsWithThread);
 

@@ -5,8 +5,8 @@ using System.Security.Cryptography;
 namespace Millrace.Engines.Postgres;
 
 /// <summary>
-/// A PgBouncer before a server: a session of the server is a client's for one transaction, and then another's. It ends
-/// when it is disposed, or when this program dies.
+/// Runs PgBouncer in transaction pooling mode in front of a server. The process is killed when this object is disposed
+/// or the current process exits.
 /// </summary>
 public sealed class PostgresPooler : IAsyncDisposable
 {
@@ -20,14 +20,13 @@ public sealed class PostgresPooler : IAsyncDisposable
 
     private PostgresPooler(PostgresPlan plan, int port) => (_plan, _port) = (plan, port);
 
-    /// <summary>What a client connects with.</summary>
-    /// <param name="database">Of the server.</param>
+    /// <summary>Returns the connection string for a database, through the pooler.</summary>
     public string ConnectionString(string database) => string.Create(
         CultureInfo.InvariantCulture,
         $"Host={_plan.Host.Address};Port={_port};Username={PostgresPlan.User};Password={_plan.Password};")
         + $"Database={database}";
 
-    /// <summary>Kills it when it runs.</summary>
+    /// <summary>Kills the process if it is running.</summary>
     public async ValueTask DisposeAsync()
     {
         if (_process is { HasExited: false })
@@ -67,7 +66,7 @@ public sealed class PostgresPooler : IAsyncDisposable
             if (_process.HasExited || TimeProvider.System.GetElapsedTime(start) > StartLimit)
             {
                 throw new TimeoutException(
-                    $"PgBouncer is not up. {await File.ReadAllTextAsync(log, cancellationToken)}");
+                    $"PgBouncer did not start. {await File.ReadAllTextAsync(log, cancellationToken)}");
             }
             await Task.Delay(Knock, TimeProvider.System, cancellationToken);
         }
@@ -75,7 +74,7 @@ public sealed class PostgresPooler : IAsyncDisposable
 
     private string InFolder(string name) => Path.Combine(_plan.Folder, name);
 
-    // Tests have a database each, and many of them: sessions and clients of each would stay for minutes.
+    // Each test has its own database. Without a short idle timeout, the connections would pile up for minutes.
     private string Settings(string users) => string.Create(
         CultureInfo.InvariantCulture,
         $"""

@@ -5,8 +5,8 @@ using System.Security.Cryptography;
 namespace Millrace.Engines.Postgres;
 
 /// <summary>
-/// A PostgreSQL server of its own on 127.0.0.1, in a folder of its own under an account that is not root, and the harm
-/// that can be done to it. It ends when it is disposed, or when this program dies.
+/// Runs a private PostgreSQL server in its own directory under a non-root account, and supports fault injection. The
+/// server is killed when this object is disposed or the current process exits.
 /// </summary>
 public sealed class PostgresServer : IAsyncDisposable
 {
@@ -21,21 +21,25 @@ public sealed class PostgresServer : IAsyncDisposable
 
     private PostgresServer(PostgresPlan plan) => _plan = plan;
 
-    /// <summary>The server's process; of the last one when it does not run.</summary>
+    /// <summary>The ID of the current or most recent server process.</summary>
     public int ProcessId => _process!.Id;
 
-    /// <summary>Where it listens, on 127.0.0.1.</summary>
+    /// <summary>The port that the server listens on.</summary>
     public int Port => _plan.Port;
 
-    /// <summary>Makes a server and starts it: 3 s.</summary>
-    /// <param name="folder">Made when missing, and given to the account, which must be able to reach it.</param>
-    /// <param name="cancellationToken">Ends the wait, and what was started.</param>
-    /// <exception cref="FileNotFoundException">It is missing; the message has the command that installs it.</exception>
-    /// <exception cref="TimeoutException">Not up within a minute; the message has the end of the log.</exception>
+    /// <summary>Initializes and starts a server, which takes about 3 seconds.</summary>
+    /// <param name="folder">
+    /// The server's directory. Created if missing. The postgres account must be able to reach it.
+    /// </param>
+    /// <param name="cancellationToken">Cancels the wait and kills the server.</param>
+    /// <exception cref="FileNotFoundException">The package is missing. The message has the install command.</exception>
+    /// <exception cref="TimeoutException">
+    /// Startup took over two minutes. The message has the end of the log.
+    /// </exception>
     public static Task<PostgresServer> StartAsync(string folder, CancellationToken cancellationToken) =>
         StartAsync(folder, EngineHost.Loopback, cancellationToken);
 
-    /// <summary>The same, on a host.</summary>
+    /// <summary>Initializes and starts a server on the given host.</summary>
     public static async Task<PostgresServer> StartAsync(
         string folder, EngineHost host, CancellationToken cancellationToken)
     {
@@ -56,61 +60,61 @@ public sealed class PostgresServer : IAsyncDisposable
         }
     }
 
-    /// <summary>What a client connects with.</summary>
-    /// <param name="database">Of this server; <c>postgres</c> is always there.</param>
+    /// <summary>Returns the connection string for a database. The database <c>postgres</c> always exists.</summary>
     public string ConnectionString(string database) =>
         $"Host={_plan.Host.Address};Port={_plan.Port};Username={PostgresPlan.User};Password={_plan.Password};"
         + $"Database={database}";
 
-    /// <summary>Starts a PgBouncer before it that lends its sessions to transactions: half a second.</summary>
-    /// <inheritdoc cref="StartAsync(string, CancellationToken)"/>
+    /// <summary>
+    /// Starts PgBouncer in transaction pooling mode in front of the server, which takes half a second.
+    /// </summary>
     public Task<PostgresPooler> PoolAsync(CancellationToken cancellationToken) =>
         PostgresPooler.StartAsync(_plan, cancellationToken);
 
-    /// <summary>Saves a database with <c>pg_dump</c> while it serves.</summary>
-    /// <param name="database">Which.</param>
-    /// <param name="path">The file, in pg_dump's own form.</param>
-    /// <param name="cancellationToken">Ends it; the file is of no use then.</param>
-    /// <exception cref="InvalidOperationException">It failed; the message says why.</exception>
+    /// <summary>Backs up a database with <c>pg_dump</c> while the server is running.</summary>
+    /// <param name="path">The backup file, in pg_dump's custom format.</param>
+    /// <param name="cancellationToken">Cancels the wait. The file is then unusable.</param>
+    /// <exception cref="InvalidOperationException">The program failed. The message has its output.</exception>
     public Task SaveAsync(string database, string path, CancellationToken cancellationToken) => RunAsync(
         Client("pg_dump", "--format", "custom", "--file", path, "--dbname", database), cancellationToken);
 
-    /// <summary>Plays back what <see cref="SaveAsync"/> saved, over what is there.</summary>
+    /// <summary>Restores a backup made by <see cref="SaveAsync"/>, replacing the current data.</summary>
     /// <inheritdoc cref="SaveAsync"/>
     public Task PlayBackAsync(string database, string path, CancellationToken cancellationToken) => RunAsync(
         Client(
             "pg_restore", "--clean", "--if-exists", "--single-transaction", "--dbname", database, path),
         cancellationToken);
 
-    /// <summary>Starts it, again after a kill, and waits until it answers.</summary>
-    /// <exception cref="InvalidOperationException">It ends while starting, each time.</exception>
-    /// <exception cref="TimeoutException">Not up within a minute.</exception>
+    /// <summary>Starts or restarts the server and waits until it is ready.</summary>
+    /// <exception cref="InvalidOperationException">The server exited during every startup attempt.</exception>
+    /// <exception cref="TimeoutException">Startup took over two minutes.</exception>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         using var limit = new CancellationTokenSource(StartLimit);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {
-            // After a kill it does not start before the last of its old processes has seen that they are orphans.
+            // After a kill, the server does not start until all of its old child processes have exited.
             for (var start = 1; !await TryStartAsync(linked.Token); start++)
             {
-                if (start == StartsMax) throw new InvalidOperationException($"It ends while starting. {LogTail()}");
+                if (start == StartsMax)
+                    throw new InvalidOperationException($"PostgreSQL exited at startup. {LogTail()}");
                 await Task.Delay(Knock, TimeProvider.System, linked.Token);
             }
         }
         catch (OperationCanceledException exception)
         {
-            throw new TimeoutException($"PostgreSQL is not up. {LogTail()}", exception);
+            throw new TimeoutException($"PostgreSQL did not start in time. {LogTail()}", exception);
         }
     }
 
     /// <summary>
-    /// SIGKILL to the server and then to the processes it has started, which would go on with what they are at until
-    /// they see that they are orphans. Returns when the server is gone.
+    /// Sends SIGKILL to the server, waits for it to exit, and then kills its child processes. The children would
+    /// otherwise keep working until they notice that the server is gone.
     /// </summary>
     public async Task KillAsync()
     {
-        // Stopped, it starts no more of them.
+        // Stop the server first, so that it cannot start more child processes.
         Signals.Send(_process!, Signals.Stop);
         var parts = Signals.ChildrenOf(_process!);
         Signals.Send(_process!, Signals.Kill);
@@ -118,13 +122,13 @@ public sealed class PostgresServer : IAsyncDisposable
         foreach (var part in parts) Signals.KillOrphan(part);
     }
 
-    /// <summary>Has it run again, whatever was done to it.</summary>
+    /// <summary>Restarts the server if it is not running.</summary>
     public async Task MendAsync(CancellationToken cancellationToken)
     {
         if (_process is null or { HasExited: true }) await StartAsync(cancellationToken);
     }
 
-    /// <summary>Kills it when it runs.</summary>
+    /// <summary>Kills the server if it is running.</summary>
     public async ValueTask DisposeAsync()
     {
         if (_process is { HasExited: false }) await KillAsync();
@@ -177,7 +181,7 @@ public sealed class PostgresServer : IAsyncDisposable
 
     private string LogTail()
     {
-        var log = File.Exists(_plan.Log) ? File.ReadAllText(_plan.Log) : "It has written no log.";
-        return $"The end of its log:\n{log[^Math.Min(log.Length, LogTailCharacters)..]}";
+        var log = File.Exists(_plan.Log) ? File.ReadAllText(_plan.Log) : "No log file was written.";
+        return $"End of the log:\n{log[^Math.Min(log.Length, LogTailCharacters)..]}";
     }
 }

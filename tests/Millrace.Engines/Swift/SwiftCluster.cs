@@ -5,15 +5,15 @@ using System.Security.Cryptography;
 namespace Millrace.Engines.Swift;
 
 /// <summary>
-/// OpenStack Swift with its S3 API on 127.0.0.1: a proxy, storage nodes that each hold everything, and the memcached
-/// that the proxy insists on. Everything ends when it is disposed, or when this program dies.
+/// Runs OpenStack Swift with its S3 API: a proxy, storage nodes that each hold a full replica, and the memcached server
+/// that the proxy requires. All processes are killed when this object is disposed or the current process exits.
 /// </summary>
 public sealed class SwiftCluster : IAsyncDisposable
 {
-    /// <summary>The one user's access key.</summary>
+    /// <summary>The access key of the only user.</summary>
     public const string AccessKey = "test:tester";
 
-    /// <summary>Its secret.</summary>
+    /// <summary>The secret key of the only user.</summary>
     public const string SecretKey = "testing";
 
     private const int PortsEach = 10;
@@ -39,25 +39,25 @@ public sealed class SwiftCluster : IAsyncDisposable
         Nodes = [.. Enumerable.Range(1, nodes).Select(Node)];
     }
 
-    /// <summary>Where it speaks S3, path style, region us-east-1.</summary>
+    /// <summary>The S3 endpoint. It uses path-style addressing and the region us-east-1.</summary>
     public Uri Endpoint => new($"http://{_host.Address}:{_port}");
 
-    /// <summary>The one process that clients speak with.</summary>
+    /// <summary>The proxy server, which handles all client requests.</summary>
     public SwiftServer Proxy { get; }
 
     /// <summary>The storage nodes.</summary>
     public IReadOnlyList<SwiftServer> Nodes { get; }
 
-    /// <summary>Starts it and waits until it takes requests: about 5 s for three nodes on two cores.</summary>
-    /// <param name="folder">Files and logs; made when missing. One cluster a folder.</param>
-    /// <param name="nodes">1 to 9; each object is on each.</param>
-    /// <param name="cancellationToken">Ends the wait, and what was started.</param>
-    /// <exception cref="FileNotFoundException">It is missing; the message has the command that installs it.</exception>
-    /// <exception cref="TimeoutException">Not up within a minute; the message has the end of the log.</exception>
+    /// <summary>Starts a cluster and waits until it is ready. Three nodes take about 5 seconds on two cores.</summary>
+    /// <param name="folder">The directory for this cluster's data and logs. Created if missing.</param>
+    /// <param name="nodes">The number of storage nodes, from 1 to 9. Every node stores every object.</param>
+    /// <param name="cancellationToken">Cancels the wait and kills the started processes.</param>
+    /// <exception cref="FileNotFoundException">Swift is not installed. The message has the install command.</exception>
+    /// <exception cref="TimeoutException">Startup took over a minute. The message has the end of the log.</exception>
     public static Task<SwiftCluster> StartAsync(string folder, int nodes, CancellationToken cancellationToken) =>
         StartAsync(folder, EngineHost.Loopback, EngineHost.Here(nodes), cancellationToken);
 
-    /// <summary>The same, with the proxy on one host and each node on another.</summary>
+    /// <summary>Starts a cluster with the proxy and the storage nodes on the given hosts.</summary>
     public static async Task<SwiftCluster> StartAsync(
         string folder, EngineHost proxy, IReadOnlyList<EngineHost> nodes, CancellationToken cancellationToken)
     {
@@ -79,10 +79,10 @@ public sealed class SwiftCluster : IAsyncDisposable
     }
 
     /// <summary>
-    /// Has all of it run again, whatever was done to it. The proxy is started again: it remembers for some seconds
-    /// which nodes failed, and asks none of them, so that the next harm would find two nodes missing.
+    /// Resumes or restarts all nodes and restarts the proxy. Without a restart, the proxy would avoid recently failed
+    /// nodes for a few seconds, and the next injected fault would leave two nodes unavailable.
     /// </summary>
-    /// <exception cref="TimeoutException">Not up within a minute; the message has the end of the log.</exception>
+    /// <exception cref="TimeoutException">Recovery took over a minute. The message has the end of the log.</exception>
     public async Task MendAsync()
     {
         using var limit = new CancellationTokenSource(StartLimit);
@@ -91,7 +91,7 @@ public sealed class SwiftCluster : IAsyncDisposable
         await Proxy.StartAsync(limit.Token);
     }
 
-    /// <summary>Kills its processes, by their ids, and waits until they are gone.</summary>
+    /// <summary>Kills all processes of the cluster and waits for them to exit.</summary>
     public async ValueTask DisposeAsync()
     {
         foreach (var server in Nodes.Append(Proxy).Append(_cache))
@@ -108,7 +108,7 @@ public sealed class SwiftCluster : IAsyncDisposable
         using var process = await _thread.StartAsync(init, Log("init"));
         await process.WaitForExitAsync(cancellationToken);
         if (process.ExitCode != 0)
-            throw new InvalidOperationException("Swift's rings cannot be made: " + File.ReadAllText(Log("init")));
+            throw new InvalidOperationException("Could not build the Swift rings: " + File.ReadAllText(Log("init")));
         await Task.WhenAll(Nodes.Append(Proxy).Append(_cache).Select(server => server.StartAsync(cancellationToken)));
     }
 
@@ -145,7 +145,7 @@ public sealed class SwiftCluster : IAsyncDisposable
             WorkingDirectory = _folder,
         };
 
-        // It refuses to be root, unless it is told who it is.
+        // memcached runs as root only if the user is given explicitly.
         if (Environment.UserName == "root") start.ArgumentList.Add("-u");
         if (Environment.UserName == "root") start.ArgumentList.Add("root");
         return start;

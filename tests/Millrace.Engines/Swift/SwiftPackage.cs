@@ -1,33 +1,33 @@
 namespace Millrace.Engines.Swift;
 
 /// <summary>
-/// Where OpenStack Swift is: 2.38 or newer, as older ones answer 501 to create-only puts. Its package is unpacked by
-/// <c>./dev engines</c>; what it depends on comes from the distribution's own, older one.
+/// Locates OpenStack Swift 2.38 or later. Older versions return 501 for create-only puts. <c>./dev engines</c> unpacks
+/// the package; its dependencies come from the distribution's older Swift package.
 /// </summary>
 internal static class SwiftPackage
 {
-    /// <summary>The oldest version that knows create-only puts.</summary>
+    /// <summary>The oldest version that supports create-only puts.</summary>
     public static readonly Version Oldest = new(2, 38);
 
     private const string Memcached = "memcached";
     private const string Library = "usr/lib/python3/dist-packages";
-    private const string Install = "as root: ./dev engines";
+    private const string Install = "Run as root: ./dev engines";
 
-    /// <summary>The folder that Python finds Swift in.</summary>
-    /// <exception cref="FileNotFoundException">It is missing; the message has the command that installs it.</exception>
+    /// <summary>Returns the directory to use as PYTHONPATH.</summary>
+    /// <exception cref="FileNotFoundException">Swift is not installed. The message has the install command.</exception>
     public static string PythonPath()
     {
         string[] roots = [Cache("/var/cache"), Cache(UserCache()), "/"];
         var found = roots.Select(root => Path.Combine(root, Library)).FirstOrDefault(IsNewEnough);
-        return found ?? throw new FileNotFoundException($"OpenStack Swift {Oldest} or newer is missing; {Install}");
+        return found ?? throw new FileNotFoundException($"OpenStack Swift {Oldest} or later is missing. {Install}");
     }
 
-    /// <summary>The cache that its proxy insists on.</summary>
-    /// <exception cref="FileNotFoundException">It is missing; the message has the command that installs it.</exception>
+    /// <summary>Returns the path of memcached, which the Swift proxy requires.</summary>
+    /// <exception cref="FileNotFoundException">The package is missing. The message has the install command.</exception>
     public static string MemcachedProgram() =>
         (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Append("/usr/bin").Append("/usr/local/bin")
             .Select(folder => Path.Combine(folder, Memcached)).FirstOrDefault(File.Exists)
-        ?? throw new FileNotFoundException($"memcached is missing; {Install}");
+        ?? throw new FileNotFoundException($"memcached is missing. {Install}");
 
     private static string Cache(string folder) => Path.Combine(folder, "millrace", "swift");
 
@@ -38,7 +38,7 @@ internal static class SwiftPackage
     private static bool IsNewEnough(string library) => Directory.Exists(library)
         && Directory.EnumerateDirectories(library, "swift-*.*-info").Any(info => Version(info) >= Oldest);
 
-    // swift-2.38.2.egg-info
+    // Parses a directory name such as swift-2.38.2.egg-info.
     private static Version? Version(string info)
     {
         var text = Path.GetFileNameWithoutExtension(info)["swift-".Length..];

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace Millrace.Engines.Swift;
 
-/// <summary>One process of a Swift cluster, and the harm that can be done to it.</summary>
+/// <summary>One process of a Swift test cluster, with methods for fault injection.</summary>
 public sealed class SwiftServer
 {
     private static readonly TimeSpan Knock = TimeSpan.FromMilliseconds(50);
@@ -19,16 +19,16 @@ public sealed class SwiftServer
         ProcessStartInfo start, EngineHost host, IReadOnlyList<int> ports, string log, EngineThread thread) =>
         (_start, Host, _ports, _log, _thread) = (host.Enter(start), host, ports, log, thread);
 
-    /// <summary>Where it runs.</summary>
+    /// <summary>The host that runs the server.</summary>
     public EngineHost Host { get; }
 
-    /// <summary>Its process; of the last one when it does not run.</summary>
-    /// <exception cref="InvalidOperationException">It has not been started.</exception>
-    public int ProcessId => (_process ?? throw new InvalidOperationException("It was not started.")).Id;
+    /// <summary>The ID of the current or most recent server process.</summary>
+    /// <exception cref="InvalidOperationException">The server has never been started.</exception>
+    public int ProcessId => (_process ?? throw new InvalidOperationException("The server was not started.")).Id;
 
-    /// <summary>Starts it, again after a kill, and waits until it takes connections.</summary>
-    /// <exception cref="InvalidOperationException">It ended while starting.</exception>
-    /// <exception cref="TimeoutException">Cancelled before it took connections.</exception>
+    /// <summary>Starts or restarts the server and waits until it accepts connections.</summary>
+    /// <exception cref="InvalidOperationException">The server exited during startup.</exception>
+    /// <exception cref="TimeoutException">The wait was canceled.</exception>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         _process?.Dispose();
@@ -39,38 +39,39 @@ public sealed class SwiftServer
             {
                 while (!await TakesAsync(port, cancellationToken))
                 {
-                    if (_process.HasExited) throw new InvalidOperationException($"It ends while starting. {LogTail()}");
+                    if (_process.HasExited)
+                        throw new InvalidOperationException($"The Swift server exited at startup. {LogTail()}");
                     await Task.Delay(Knock, TimeProvider.System, cancellationToken);
                 }
             }
         }
         catch (OperationCanceledException exception)
         {
-            throw new TimeoutException($"It is not up. {LogTail()}", exception);
+            throw new TimeoutException($"The Swift server did not start in time. {LogTail()}", exception);
         }
     }
 
-    /// <summary>SIGKILL; returns when the process is gone.</summary>
+    /// <summary>Sends SIGKILL and waits for the process to exit.</summary>
     public async Task KillAsync()
     {
         Signals.Send(_process!, Signals.Kill);
         await _process!.WaitForExitAsync();
     }
 
-    /// <summary>SIGSTOP: alive and silent.</summary>
+    /// <summary>Sends SIGSTOP, so that the process stays alive but does not respond.</summary>
     public void Pause() => Signals.Send(_process!, Signals.Stop);
 
-    /// <summary>SIGCONT.</summary>
+    /// <summary>Sends SIGCONT.</summary>
     public void Resume() => Signals.Send(_process!, Signals.Continue);
 
-    /// <summary>Has it run again: goes on when it was stopped, starts when it is gone.</summary>
+    /// <summary>Resumes the server if it is paused, or restarts it if it has exited.</summary>
     internal async Task MendAsync(CancellationToken cancellationToken)
     {
         if (_process is { HasExited: false }) Resume();
         else await StartAsync(cancellationToken);
     }
 
-    /// <summary>Kills it when it runs.</summary>
+    /// <summary>Kills the server if it is running.</summary>
     internal async Task EndAsync()
     {
         if (_process is { HasExited: false }) await KillAsync();
@@ -92,7 +93,7 @@ public sealed class SwiftServer
 
     private string LogTail()
     {
-        var log = File.Exists(_log) ? File.ReadAllText(_log) : "It has written no log.";
-        return $"The end of its log:\n{log[^Math.Min(log.Length, LogTailCharacters)..]}";
+        var log = File.Exists(_log) ? File.ReadAllText(_log) : "No log file was written.";
+        return $"End of the log:\n{log[^Math.Min(log.Length, LogTailCharacters)..]}";
     }
 }

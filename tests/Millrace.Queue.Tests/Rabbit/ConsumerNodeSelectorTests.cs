@@ -3,13 +3,13 @@ using Millrace.Queue.Rabbit.Leases;
 
 namespace Millrace.Queue.Tests.Rabbit;
 
-/// <summary>Which node a consumer trusts, seen without any.</summary>
+/// <summary>Tests how a consumer selects nodes, without a broker.</summary>
 public sealed class ConsumerNodeSelectorTests
 {
     private readonly FakeTimeProvider _time = new();
 
     [Fact]
-    public void Leave_OfANodeThatSurelySwallows_DoubtsItForAWhile()
+    public void RecordIdleNode_WhenStallIsProven_MarksNodeSuspectTemporarily()
     {
         var nodes = new ConsumerNodeSelector<string>(3, _time);
 
@@ -23,7 +23,7 @@ public sealed class ConsumerNodeSelectorTests
     }
 
     [Fact]
-    public void Leave_OfANodeThatMayHaveHadNothing_DoubtsItOnlyWhenSomethingComesBack()
+    public void RecordIdleNode_WhenStallIsUnproven_MarksNodeSuspectAfterRedelivery()
     {
         var nodes = new ConsumerNodeSelector<string>(0, _time);
 
@@ -39,7 +39,7 @@ public sealed class ConsumerNodeSelectorTests
     [InlineData("two", false, 0.5)]
     [InlineData("two", true, 1.5)]
     [InlineData("one", true, 0.5)]
-    public void Came_WhenItIsNoReturnOfWhatWasSwallowed_DoubtsNobody(string from, bool isAgain, double limits)
+    public void RecordDelivery_WhenUnrelatedToIdleNode_MarksNoSuspect(string from, bool isAgain, double limits)
     {
         var nodes = new ConsumerNodeSelector<string>(0, _time);
         nodes.RecordIdleNode("one", isProven: false);
@@ -51,7 +51,7 @@ public sealed class ConsumerNodeSelectorTests
     }
 
     [Fact]
-    public void Came_ASecondTicket_TellsNothingOfTheNodeBefore()
+    public void RecordDelivery_AfterFirstDelivery_DoesNotAffectPreviousNode()
     {
         var nodes = new ConsumerNodeSelector<string>(0, _time);
         nodes.RecordIdleNode("one", isProven: false);
@@ -63,7 +63,7 @@ public sealed class ConsumerNodeSelectorTests
     }
 
     [Fact]
-    public void Lose_GoesOnToTheNext()
+    public void RecordFailure_AdvancesToNextNode()
     {
         var nodes = new ConsumerNodeSelector<string>(0, _time);
 

@@ -8,13 +8,13 @@ using Millrace.Queue.Rabbit;
 namespace Millrace.Queue.Tests.Rabbit;
 
 /// <summary>
-/// A node runs on and its copy of a queue is dead, as after a full disk: the queue's leader leaves it to that copy to
-/// send what it hands out to the node's consumers, and nobody does.
+/// Tests a running node whose queue replica has stopped, as happens after a full disk. The queue leader relies on the
+/// local replica to forward deliveries to that node's consumers, so those deliveries never arrive.
 /// </summary>
 [Collection(nameof(RabbitTests))]
 public sealed class DeadCopyTests(SharedRabbit shared) : IAsyncLifetime
 {
-    // Enough that some begin at the node, wherever chance has them begin.
+    // Consumers start on a random node. With this many, some start on the affected node.
     private const int Consumers = 5;
 
     private readonly ConcurrentDictionary<int, bool> _seen = new();
@@ -30,21 +30,21 @@ public sealed class DeadCopyTests(SharedRabbit shared) : IAsyncLifetime
     public ValueTask DisposeAsync() => _store.DisposeAsync();
 
     [Fact]
-    public Task Tickets_ThatAreMoreThanTheNodeSwallows_ComeOverOthers() => WithDeadCopyAsync(async queue =>
+    public Task Tickets_InBurst_AreDeliveredThroughOtherNodes() => WithDeadCopyAsync(async queue =>
     {
         const int tickets = 60;
         for (var number = 1; number <= tickets; number++) await EnqueueAsync(queue, number);
 
-        await Deadline.Until(() => _seen.Count == tickets, $"all {tickets} come, of which {_seen.Count} have");
+        await Deadline.Until(() => _seen.Count == tickets, $"all {tickets} tickets arrive ({_seen.Count} so far)");
     });
 
     [Fact]
-    public Task Tickets_ThatComeOneByOneAndAreSwallowed_ComeOverOthers() => WithDeadCopyAsync(async queue =>
+    public Task Tickets_OneAtATime_AreDeliveredThroughOtherNodes() => WithDeadCopyAsync(async queue =>
     {
         for (var number = 1; number <= 6; number++)
         {
             await EnqueueAsync(queue, number);
-            await Deadline.Until(() => _seen.ContainsKey(number), $"ticket {number} comes");
+            await Deadline.Until(() => _seen.ContainsKey(number), $"ticket {number} arrives");
         }
     });
 
@@ -55,7 +55,7 @@ public sealed class DeadCopyTests(SharedRabbit shared) : IAsyncLifetime
         string? leader = null;
         await Deadline.UntilAsync(
             async () => (await _store.Cluster.Nodes[0].LeadersAsync()).TryGetValue(name, out leader),
-            "the queue is there");
+            "the queue exists");
         var node = _store.Cluster.Nodes.First(node => node.Name != leader);
         await EvaluateAsync(node, "stop_server", name);
         _consumers.AddRange(Enumerable.Range(0, Consumers).Select(_ => new Consumer(_store.Queue(), credit: 2)));

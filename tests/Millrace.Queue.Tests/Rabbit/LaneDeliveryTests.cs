@@ -11,7 +11,7 @@ public sealed class LaneDeliveryTests
     [InlineData(3, null, true, 4)]
     [InlineData(0, 3, true, 4)]
     [InlineData(3, 1, true, 4)]
-    public void Deliveries_AreTheHigherOfWhatBrokersCount(int? deliveries, int? acquired, bool isRedelivered, int total)
+    public void Deliveries_WithCountHeaders_UsesHighest(int? deliveries, int? acquired, bool isRedelivered, int total)
     {
         var headers = new Dictionary<string, object?>();
         if (deliveries is not null) headers["x-delivery-count"] = (long)deliveries;

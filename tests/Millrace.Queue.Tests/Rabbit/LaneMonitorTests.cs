@@ -11,7 +11,7 @@ public sealed class LaneMonitorTests
     public LaneMonitorTests() => _monitor = new LaneMonitor(100, _time);
 
     [Fact]
-    public void HasTicketsFor_WhenEveryLookSeesSome_IsTheTimeBetweenTheFirstAndTheLast()
+    public void BacklogDuration_WhenEveryPollSeesTickets_SpansFirstToLastPoll()
     {
         Look(3);
         Look(1);
@@ -22,7 +22,7 @@ public sealed class LaneMonitorTests
     }
 
     [Fact]
-    public void HasTicketsFor_WhenALookSawNone_BeginsAnew()
+    public void BacklogDuration_AfterEmptyPoll_Restarts()
     {
         Look(3);
         Look(0);
@@ -34,7 +34,7 @@ public sealed class LaneMonitorTests
     }
 
     [Fact]
-    public void HasTicketsFor_WhenNobodyHasLookedLately_IsNotKnown()
+    public void BacklogDuration_WithoutRecentPoll_IsZero()
     {
         Look(3);
         Look(3);

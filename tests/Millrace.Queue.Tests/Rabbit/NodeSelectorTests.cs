@@ -12,7 +12,7 @@ public sealed class NodeSelectorTests
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(5)]
-    public void Choose_WhenAllAreAlike_TakesTheHomeAndNowAndThenAnother(int home)
+    public void Choose_WhenLatenciesAreSimilar_UsesPreferredNodeAndProbesOthers(int home)
     {
         var counts = Count(home, Usable(5), Usable(9), Usable(7));
 
@@ -21,7 +21,7 @@ public sealed class NodeSelectorTests
     }
 
     [Fact]
-    public void Choose_WhenTheHomeIsSlow_TakesItNowAndThenOnly()
+    public void Choose_WhenPreferredNodeIsSlow_OnlyProbesIt()
     {
         var counts = Count(1, Usable(5), Usable(500), Usable(7));
 
@@ -29,7 +29,7 @@ public sealed class NodeSelectorTests
     }
 
     [Fact]
-    public void Choose_WhenTheHomeIsNotUsable_TakesTheNext()
+    public void Choose_WhenPreferredNodeIsUnusable_UsesNextNode()
     {
         var counts = Count(1, Usable(5), new NodePublishState(false, TimeSpan.Zero), Usable(7));
 
@@ -37,7 +37,7 @@ public sealed class NodeSelectorTests
     }
 
     [Fact]
-    public void Choose_WhenNoneIsUsable_TakesNone()
+    public void Choose_WhenNoNodeIsUsable_ReturnsMinusOne()
     {
         Assert.Equal(-1, NodeSelector.Choose([new NodePublishState(false, TimeSpan.Zero)], home: 0, turn: 3));
     }

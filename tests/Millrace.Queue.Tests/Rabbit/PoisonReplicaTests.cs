@@ -11,7 +11,7 @@ public sealed class PoisonReplicaTests
     private int Strikes => _replica.Known.CountStrikes(_struck.Subject, _struck.Time);
 
     [Fact]
-    public void Add_CountsAtOnce_AndOnlyOnceWhenItIsReadBack()
+    public void Add_BeforeAndAfterReadBack_CountsOnce()
     {
         var more = _replica.GetPending().More;
         var stored = _replica.AddAsync(_struck);
@@ -28,7 +28,7 @@ public sealed class PoisonReplicaTests
     }
 
     [Fact]
-    public void Known_WhileTheLogIsReadAgain_StaysUntilItsEnd()
+    public void Known_WhileLogIsReread_KeepsOldStateUntilCaughtUp()
     {
         _replica.BeginReading()(_struck);
         _replica.MarkCaughtUp();
@@ -41,7 +41,7 @@ public sealed class PoisonReplicaTests
     }
 
     [Fact]
-    public void Known_OnceAllIsStored_FollowsTheOrderOfTheLog()
+    public void Known_AfterReadBack_FollowsLogOrder()
     {
         var read = _replica.BeginReading();
         _replica.MarkCaughtUp();
@@ -54,7 +54,7 @@ public sealed class PoisonReplicaTests
     }
 
     [Fact]
-    public void Read_ByAnEarlierReader_IsIgnored()
+    public void Read_FromSupersededReader_IsIgnored()
     {
         var earlier = _replica.BeginReading();
         _replica.BeginReading();
@@ -65,7 +65,7 @@ public sealed class PoisonReplicaTests
     }
 
     [Fact]
-    public async Task Add_WhatNoReaderWouldAccept_IsRefusedAndHoldsNothingUp()
+    public async Task Add_InvalidEvent_ThrowsAndIsNotQueued()
     {
         var unreadable = new PoisonEvent.Struck(_struck.Strike with { Tenant = "" });
 
@@ -75,7 +75,7 @@ public sealed class PoisonReplicaTests
     }
 
     [Fact]
-    public async Task Add_PastTheLimit_IsRefusedAndStillCounts()
+    public async Task Add_OverPendingLimit_ThrowsButCountsLocally()
     {
         for (var i = 0; i < PoisonReplica.PendingMax; i++)
             _ = _replica.AddAsync(new PoisonEvent.Struck(PoisonStrike.Of(i + 2)));

@@ -2,7 +2,7 @@ using Millrace.Core.Poison;
 
 namespace Millrace.Queue.Tests.Rabbit;
 
-/// <summary>Made-up deaths.</summary>
+/// <summary>Creates strikes for tests.</summary>
 internal static class PoisonStrike
 {
     public static Strike Of(int number) => new(

@@ -12,13 +12,13 @@ public sealed class PrefetchAllocatorTests
     [InlineData(8, "x---", "8 1 1 1")]
     [InlineData(9, "x-x-", "5 1 4 1")]
     [InlineData(5, "x", "5")]
-    public void Of_WhenCellsAreBusy_SharesTheCreditAmongThem(int credit, string busy, string expected)
+    public void GetPrefetchCount_WithBusyCells_SplitsCreditAmongThem(int credit, string busy, string expected)
     {
         Assert.Equal(expected, string.Join(' ', Split(credit, busy, offset: 0)));
     }
 
     [Fact]
-    public void Of_WhateverIsBusy_SharesAllOfTheCreditAndLeavesNoCellOut()
+    public void GetPrefetchCount_WithAnyBusyCells_UsesAllCreditAndCoversEveryCell()
     {
         var anything = Gen.Select(Gen.Int[1, 64], Gen.Bool.Array[1, 16], Gen.Int[0, 1 << 16]);
 

@@ -7,7 +7,7 @@ using RabbitMQ.Client;
 
 namespace Millrace.Queue.Tests.Rabbit;
 
-/// <summary>What operators and strangers do to the broker.</summary>
+/// <summary>Tests invalid messages, misconfigured queues and an unavailable broker.</summary>
 [Collection(nameof(RabbitTests))]
 public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
 {
@@ -20,9 +20,9 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
     public ValueTask DisposeAsync() => _store.DisposeAsync();
 
     [Theory]
-    [InlineData("garbage", "no ticket")]
+    [InlineData("garbage", "not a valid ticket")]
     [InlineData("""{"v":2}""", "version is 2")]
-    public async Task Lease_WhenAMessageIsNoTicket_ParksItWithItsReasonAndGoesOn(string text, string reason)
+    public async Task Lease_WhenMessageIsInvalid_DeadLettersItAndContinues(string text, string reason)
     {
         var queue = _store.Queue();
         await EnqueueAsync(queue, 1);
@@ -47,7 +47,7 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Lease_WhenATicketWasHandedOutTooOften_ParksItWithItsReasonAndGoesOn()
+    public async Task Lease_WhenDeliveryLimitIsExceeded_DeadLettersTicketAndContinues()
     {
         _store.Options = _store.Options with { DeliveryLimit = 5 };
         var queue = _store.Queue();
@@ -67,12 +67,12 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
         await using var channel = await connection.CreateChannelAsync(cancellationToken: Token);
         var parked = await channel.BasicGetAsync($"{_store.Options.QueuePrefix}.dead", autoAck: true, Token);
         var said = Encoding.UTF8.GetString((byte[])parked!.BasicProperties.Headers!["x-millrace-reason"]!);
-        Assert.Contains("handed out 5 times", said, StringComparison.Ordinal);
+        Assert.Contains("limit of 5 deliveries", said, StringComparison.Ordinal);
         Assert.Equal(1, TicketSerializer.Read(parked.Body.Span).Ticket!.Number());
     }
 
     [Fact]
-    public async Task Broker_WhenAQueueIsOfAnotherType_NamesItAndSaysWhatToDoUntilItIsGone()
+    public async Task Broker_WhenQueueHasWrongType_ReportsFixUntilQueueIsDeleted()
     {
         await using var connection = await _store.ConnectAsync();
         await using var channel = await connection.CreateChannelAsync(cancellationToken: Token);
@@ -83,7 +83,7 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
 
         await Deadline.Until(
             () => broker.UnavailableReason?.Contains(Name("bulk"), StringComparison.Ordinal) == true,
-            "the queue is named");
+            "the reason names the queue");
         Assert.Contains($"rabbitmqctl delete_queue {Name("bulk")}", broker.UnavailableReason, StringComparison.Ordinal);
         await channel.QueueDeleteAsync(Name("bulk"), cancellationToken: Token);
 
@@ -92,21 +92,21 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Broker_WhenAQueueHasAnotherLength_NamesIt()
+    public async Task Broker_WhenQueueHasDifferentMaxLength_NamesQueue()
     {
         var before = _store.Broker();
-        await Deadline.Until(() => before.UnavailableReason is null, "the queues are made");
+        await Deadline.Until(() => before.UnavailableReason is null, "the queues are declared");
 
         var other = _store.Broker(_store.Options with { HeavyMax = _store.Options.HeavyMax + 1 });
 
         await Deadline.Until(
             () => other.UnavailableReason?.Contains(Name("heavy"), StringComparison.Ordinal) == true,
-            "the queue is named");
+            "the reason names the queue");
         Assert.Contains("x-max-length", other.UnavailableReason, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Broker_WhenThePasswordIsWrong_SaysSoWithoutIt()
+    public async Task Broker_WhenPasswordIsWrong_ReportsItWithoutThePassword()
     {
         var file = Path.GetTempFileName();
         await File.WriteAllTextAsync(file, "not-the-password", Token);
@@ -115,14 +115,14 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
 
         await Deadline.Until(
             () => broker.UnavailableReason?.Contains(
-                "refuses the user or the password", StringComparison.Ordinal) == true,
-            $"the reason is told, not: {broker.UnavailableReason}");
+                "rejected the user name or password", StringComparison.Ordinal) == true,
+            $"the login failure is reported (initial reason: {broker.UnavailableReason})");
         Assert.DoesNotContain("not-the-password", broker.UnavailableReason, StringComparison.Ordinal);
         File.Delete(file);
     }
 
     [Fact]
-    public async Task Queue_WhenNoNodeIsThereAtFirst_WaitsAndBeginsWhenThereIs()
+    public async Task Queue_WhenAllNodesAreDownAtStartup_WaitsForThem()
     {
         var nodes = _store.Cluster.Nodes;
         await Task.WhenAll(nodes.Select(node => node.KillAsync()));
@@ -133,7 +133,7 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
         await Deadline.Until(
             () => nodes.All(
                 node => broker.UnavailableReason?.Contains($"{node.Port}", StringComparison.Ordinal) == true),
-            "every node is named");
+            "the reason names every node");
         Assert.False(queue.Health[0].IsHealthy);
 
         await Task.WhenAll(nodes.Select(node => node.StartAsync(Token)));
@@ -143,7 +143,7 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Enqueue_WhenEveryNodeIsShortOfMemory_IsRefusedUntilItIsNot()
+    public async Task Enqueue_DuringMemoryAlarmOnAllNodes_IsRejectedUntilAlarmClears()
     {
         var broker = _store.Broker();
         var queue = _store.Queue(broker);
@@ -153,7 +153,7 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
         try
         {
             await UntilRefusedAsync(queue);
-            Assert.Contains("lack of memory or disk", broker.UnavailableReason, StringComparison.Ordinal);
+            Assert.Contains("memory or disk alarm", broker.UnavailableReason, StringComparison.Ordinal);
             await using var consumer = new Consumer(queue, credit: 1);
             var first = await consumer.NextAsync();
             Assert.Equal(1, first.Ticket.Number());
@@ -164,11 +164,11 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
             await SetMemoryAsync("0.4");
         }
 
-        await Deadline.Until(() => broker.UnavailableReason is null, "it takes tickets again");
+        await Deadline.Until(() => broker.UnavailableReason is null, "the broker accepts tickets again");
         await EnqueueAsync(queue, 1000);
     }
 
-    // A node says that it takes nothing only when something is published: what was on the way then stays uncertain.
+    // A node reports that it is blocked only after a publish, and the outcome of that publish remains unknown.
     private static async Task UntilRefusedAsync(RabbitJobQueue queue)
     {
         var patience = TimeSpan.FromSeconds(2);
@@ -182,10 +182,10 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
             }
             catch (OperationCanceledException)
             {
-                // The next is told.
+                // This publish was in flight when the node blocked. A later publish is rejected.
             }
         }
-        Assert.Fail("No ticket was refused.");
+        Assert.Fail("No ticket was rejected.");
     }
 
     private Task<string[]> SetMemoryAsync(string share) => Task.WhenAll(

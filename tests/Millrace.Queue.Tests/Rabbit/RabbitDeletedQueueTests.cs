@@ -5,14 +5,16 @@ using RabbitMQ.Client.Exceptions;
 
 namespace Millrace.Queue.Tests.Rabbit;
 
-/// <summary>Nobody publishes to what is unhealthy, so a deleted queue must come back without a publish.</summary>
+/// <summary>
+/// Nothing is published to an unhealthy cell, so a deleted queue must be redeclared without a publish.
+/// </summary>
 [Collection(nameof(RabbitTests))]
 public sealed class RabbitDeletedQueueTests(SharedRabbit shared)
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Ledger_WhenItsStreamIsDeleted_DeclaresItAndFollowsIt()
+    public async Task Ledger_WhenStreamIsDeleted_RedeclaresAndReadsIt()
     {
         await using var store = new RabbitStore(await shared.ClusterAsync());
         var ledger = store.Ledger();
@@ -23,16 +25,16 @@ public sealed class RabbitDeletedQueueTests(SharedRabbit shared)
         var other = store.Ledger();
         await other.AddStrikeAsync(PoisonStrike.Of(2), Token).Within();
         await Deadline.Until(
-            () => ledger.LagReason is null && ledger.List().SequenceEqual(other.List()), "both know the new stream");
+            () => ledger.LagReason is null && ledger.List().SequenceEqual(other.List()), "both read the new stream");
         Assert.Single(ledger.List());
     }
 
     [Fact]
-    public async Task Cell_WhenALaneIsDeleted_DeclaresItAndIsHealthy()
+    public async Task Cell_WhenLaneQueueIsDeleted_RedeclaresItAndRecovers()
     {
         await using var store = new RabbitStore(await shared.ClusterAsync());
         var queue = store.Queue();
-        await Deadline.Until(() => queue.Health[0].IsHealthy, "the queues are made");
+        await Deadline.Until(() => queue.Health[0].IsHealthy, "the queues are declared");
 
         await DeleteAndAwaitAsync(store, "0.heavy");
 

@@ -18,7 +18,7 @@ public sealed class RabbitDiagnosticsTests(SharedRabbit shared) : IAsyncLifetime
     public ValueTask DisposeAsync() => _store.DisposeAsync();
 
     [Fact]
-    public async Task Nodes_OfWhichOneIsNotThere_AreToldOneByOne()
+    public async Task CheckNodes_WhenOneIsUnreachable_ReportsEachNode()
     {
         var options = _store.Options with { Nodes = [.. _store.Options.Nodes, new Uri("amqp://127.0.0.1:1")] };
 
@@ -31,22 +31,23 @@ public sealed class RabbitDiagnosticsTests(SharedRabbit shared) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Nodes_OfWhichOneHungUntilItsClusterCutItOff_NameIt()
+    public async Task CheckNodes_WhenOneWasPartitionedByHang_ReportsPartition()
     {
         var nodes = _store.Cluster.Nodes;
 
-        // The broker's own default: with pause_minority the node starts again by itself.
+        // Use the broker default, "ignore". With pause_minority, the node would restart automatically.
         foreach (var node in nodes) await HandlePartitionsAsync(node, "ignore");
         try
         {
-            // By both: when it answers the one that has not yet, that one and the other leave each other too.
+            // Wait until both peers drop the node. If it resumes while one peer still has it, the two peers disconnect
+            // from each other as well.
             nodes[2].Pause();
             foreach (var other in nodes.Take(2))
-                await Deadline.UntilAsync(async () => !await KnowsAsync(other, nodes[2]), "all have given it up");
+                await Deadline.UntilAsync(async () => !await KnowsAsync(other, nodes[2]), "the peer drops the node");
             nodes[2].Resume();
-            await Deadline.UntilAsync(() => KnowsAsync(nodes[0], nodes[2]), "it takes part again");
+            await Deadline.UntilAsync(() => KnowsAsync(nodes[0], nodes[2]), "the node reconnects");
 
-            // For a moment after that the two may see each other's sight of it.
+            // The two peers may briefly disagree about the node, so poll until both are healthy.
             IReadOnlyList<NodeCheckResult> findings = [];
             await Deadline.UntilAsync(
                 async () =>
@@ -54,19 +55,19 @@ public sealed class RabbitDiagnosticsTests(SharedRabbit shared) : IAsyncLifetime
                     findings = await new RabbitDiagnostics(ToOptions.Create(_store.Options)).CheckNodesAsync(Token);
                     return findings.Take(2).All(node => node.Trouble is null);
                 },
-                "the others are well");
+                "the other nodes are healthy");
 
-            Assert.Contains("its cluster has cut it off", findings[2].Trouble);
+            Assert.Contains("partitioned from its cluster", findings[2].Trouble);
         }
         finally
         {
-            // The third starts again before the next test, with its own settings.
+            // The third node is restarted before the next test, which restores its setting.
             foreach (var node in nodes.Take(2)) await HandlePartitionsAsync(node, "pause_minority");
         }
     }
 
     [Fact]
-    public async Task Nodes_ThatRefuseThePassword_SayThat()
+    public async Task CheckNodes_WhenPasswordIsWrong_ReportsLoginFailure()
     {
         var file = Path.GetTempFileName();
         await File.WriteAllTextAsync(file, "wrong", Token);
@@ -75,11 +76,11 @@ public sealed class RabbitDiagnosticsTests(SharedRabbit shared) : IAsyncLifetime
             ToOptions.Create(_store.Options with { PasswordFile = file })).CheckNodesAsync(Token);
         File.Delete(file);
 
-        Assert.All(nodes, node => Assert.Contains("refuses the user or the password", node.Trouble));
+        Assert.All(nodes, node => Assert.Contains("rejected the user name or password", node.Trouble));
     }
 
     [Fact]
-    public async Task Nodes_WithAHeartbeatThatIsTooShort_SayWhatToSet()
+    public async Task CheckNodes_WhenHeartbeatIsTooShort_RecommendsSetting()
     {
         var options = _store.Options with { Heartbeat = TimeSpan.FromSeconds(2) };
 
@@ -91,17 +92,19 @@ public sealed class RabbitDiagnosticsTests(SharedRabbit shared) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task DeadLetters_ThatGoWhenTheyAreLookedAt_AreToldWithTheCommandThatKeepsThem()
+    public async Task CheckDeadLetterQueue_WithDeliveryLimit_ReturnsWorkingFixCommand()
     {
         var node = _store.Cluster.Nodes[0];
         var diagnostics = new RabbitDiagnostics(ToOptions.Create(_store.Options));
         var server = (await diagnostics.CheckNodesAsync(Token))[0].Server;
 
-        // RabbitMQ 4 has it so of itself, and 3 knows no policy against it.
+        // RabbitMQ 4 has a delivery limit by default. RabbitMQ 3 needs a policy to set one and has no policy to disable
+        // it.
         var is3 = server.StartsWith("RabbitMQ 3.", StringComparison.Ordinal);
         if (is3) await LimitAsync(node, "20");
         var advice = await diagnostics.CheckDeadLetterQueueAsync(Token) ?? "";
-        Assert.Contains("looked at 20 times is deleted: rabbitmqctl ", advice, StringComparison.Ordinal);
+        Assert.Contains("deleted after 20 deliveries", advice, StringComparison.Ordinal);
+        Assert.Contains("run: rabbitmqctl ", advice, StringComparison.Ordinal);
 
         var command = Regex.Matches(advice[advice.IndexOf("set_policy", StringComparison.Ordinal)..], "'[^']*'|[^ ]+");
         await node.ControlAsync(is3 ? ["clear_policy", "limit"] : [.. command.Select(word => word.Value.Trim('\''))]);
@@ -119,9 +122,9 @@ public sealed class RabbitDiagnosticsTests(SharedRabbit shared) : IAsyncLifetime
         (await one.EvaluateAsync("nodes()")).Contains(other.Name, StringComparison.Ordinal);
 
     [Fact]
-    public async Task Queues_OfWhichOneHasOtherSettings_NameItAndSayWhatToDo()
+    public async Task CheckQueues_WhenOneHasDifferentArguments_NamesQueueAndFix()
     {
-        // Told of, so that it is removed at the end.
+        // Creating a broker registers the queues for cleanup.
         _store.Broker();
         var diagnostics = new RabbitDiagnostics(ToOptions.Create(_store.Options));
         var (fit, none) = await diagnostics.CheckQueuesAsync(Token);
@@ -132,7 +135,7 @@ public sealed class RabbitDiagnosticsTests(SharedRabbit shared) : IAsyncLifetime
 
         Assert.Equal((6, 5), (fit, fewer));
         var misfit = Assert.Single(misfits);
-        Assert.Contains(".0.bulk' exists and is another", misfit, StringComparison.Ordinal);
+        Assert.Contains(".0.bulk' already exists with a different", misfit, StringComparison.Ordinal);
         Assert.Contains("delete_queue", misfit, StringComparison.Ordinal);
     }
 }

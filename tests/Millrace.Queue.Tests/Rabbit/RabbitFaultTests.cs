@@ -6,7 +6,7 @@ using Millrace.Engines;
 
 namespace Millrace.Queue.Tests.Rabbit;
 
-/// <summary>What the queue's nodes may do, while tickets go through it.</summary>
+/// <summary>Tests node failures while tickets flow through the queue.</summary>
 [Collection(nameof(RabbitTests))]
 public sealed class RabbitFaultTests(SharedRabbit shared) : IAsyncLifetime
 {
@@ -17,7 +17,7 @@ public sealed class RabbitFaultTests(SharedRabbit shared) : IAsyncLifetime
     public ValueTask DisposeAsync() => _store.DisposeAsync();
 
     [Fact]
-    public async Task Flow_WhenTheLeaderIsKilled_GoesOnWithoutLossInOrder()
+    public async Task Flow_WhenLeaderIsKilled_ContinuesInOrderWithoutLoss()
     {
         await using var flow = await TicketFlow.StartAsync(_store);
         var leader = await LeaderAsync();
@@ -30,7 +30,7 @@ public sealed class RabbitFaultTests(SharedRabbit shared) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Flow_WhenTheLeaderHangsForFiveSeconds_GoesOnWithoutLossInOrder()
+    public async Task Flow_WhenLeaderHangsForFiveSeconds_ContinuesInOrderWithoutLoss()
     {
         await using var flow = await TicketFlow.StartAsync(_store);
         var leader = await LeaderAsync();
@@ -44,7 +44,7 @@ public sealed class RabbitFaultTests(SharedRabbit shared) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Flow_WhenTheLeaderGoesOnHanging_GoesOnWithoutIt()
+    public async Task Flow_WhileLeaderHangs_ContinuesOnOtherNodes()
     {
         await using var flow = await TicketFlow.StartAsync(_store);
         var leader = await LeaderAsync();
@@ -64,7 +64,7 @@ public sealed class RabbitFaultTests(SharedRabbit shared) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Flow_WhenAFollowerIsKilled_GoesOnWithoutLossInOrder()
+    public async Task Flow_WhenFollowerIsKilled_ContinuesInOrderWithoutLoss()
     {
         await using var flow = await TicketFlow.StartAsync(_store);
         var leader = await LeaderAsync();
@@ -78,13 +78,13 @@ public sealed class RabbitFaultTests(SharedRabbit shared) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Flow_WhenAMajorityIsKilled_WaitsAndGoesOnWhenItIsBack()
+    public async Task Flow_WhenMajorityIsKilled_ResumesAfterRestart()
     {
         await using var flow = await TicketFlow.StartAsync(_store);
         var killed = _store.Cluster.Nodes.Take(2).ToList();
 
         foreach (var node in killed) await node.KillAsync();
-        await Deadline.Until(() => !flow.IsHealthy, "the cell is told to be unhealthy");
+        await Deadline.Until(() => !flow.IsHealthy, "the cell is reported unhealthy");
         await Task.WhenAll(killed.Select(node => node.StartAsync(TestContext.Current.CancellationToken)));
         await flow.PassesAsync(200);
 
@@ -92,7 +92,7 @@ public sealed class RabbitFaultTests(SharedRabbit shared) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Stored_WhenAllNodesAreKilledAndRestarted_ComesInOrder()
+    public async Task StoredData_WhenAllNodesAreKilledAndRestarted_SurvivesInOrder()
     {
         var queue = _store.Queue();
         for (var number = 1; number <= 300; number++)
@@ -106,7 +106,7 @@ public sealed class RabbitFaultTests(SharedRabbit shared) : IAsyncLifetime
         await ledger.AddStrikeAsync(strike, CancellationToken.None).Within();
 
         await Task.WhenAll(_store.Cluster.Nodes.Select(node => node.KillAsync()));
-        await Deadline.Until(() => ledger.LagReason is not null, "the ledger knows that it is behind");
+        await Deadline.Until(() => ledger.LagReason is not null, "the ledger reports lag");
         using var impatient = new CancellationTokenSource();
         var abandoned = ledger.AddStrikeAsync(strike with { Id = PoisonStrike.Of(2).Id }, impatient.Token);
         await impatient.CancelAsync();
@@ -122,15 +122,15 @@ public sealed class RabbitFaultTests(SharedRabbit shared) : IAsyncLifetime
             Assert.Equal(number, lease.Ticket.Number());
             Assert.True(await lease.CompleteAsync());
         }
-        await Deadline.Until(() => ledger.LagReason is null, "the ledger follows again");
+        await Deadline.Until(() => ledger.LagReason is null, "the ledger has caught up");
         var after = _store.Ledger();
-        await Deadline.Until(() => after.List() is [{ Strikes: 2 }], "a new member knows of the strike made meanwhile");
+        await Deadline.Until(() => after.List() is [{ Strikes: 2 }], "a new member sees both strikes");
         Assert.Equal(ledger.List(), after.List());
         Assert.Equal(strike.Fingerprint, Assert.Single(after.List()).Fingerprint);
     }
 
     [Fact]
-    public async Task Strike_WhenTheLogsLeaderIsKilled_IsCountedByAll()
+    public async Task Strike_WhenStreamLeaderIsKilled_ReachesAllMembers()
     {
         var (one, other) = (_store.Ledger(), _store.Ledger());
         var strike = PoisonStrike.Of(1);
@@ -143,7 +143,7 @@ public sealed class RabbitFaultTests(SharedRabbit shared) : IAsyncLifetime
 
         Assert.Equal(PoisonVerdict.Quarantined, verdict);
         await Deadline.Until(
-            () => other.List() is [{ IsQuarantined: true }] && other.LagReason is null, "the other has heard of both");
+            () => other.List() is [{ IsQuarantined: true }] && other.LagReason is null, "both strikes are replicated");
         await leader.StartAsync(TestContext.Current.CancellationToken);
     }
 

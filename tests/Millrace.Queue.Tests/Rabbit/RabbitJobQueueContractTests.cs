@@ -8,13 +8,13 @@ public sealed class RabbitJobQueueContractTests(SharedRabbit shared) : JobQueueC
 {
     private RabbitStore? _store;
 
-    // Each lane is sent ahead apart: the credit of quick tickets, and of slow ones what may be worked on of them.
+    // Each lane has its own prefetch window: the full credit for the interactive lane, and one less for each slow lane.
     protected override int CreditBound(int credit) => credit + (2 * Math.Max(1, credit - 1));
 
     protected override int? SentAhead(Lane lane, int credit) =>
         lane == Lane.Interactive ? credit : Math.Max(1, credit - 1);
 
-    // A broker tells its publishers that a queue is full; what was on the way until they heard it is stored.
+    // The broker notifies publishers asynchronously that a queue is full, and stores the messages already in flight.
     protected override int RoomBeyondLimit => 64;
 
     protected override async ValueTask<IJobQueue> CreateAsync(int ticketsMax)

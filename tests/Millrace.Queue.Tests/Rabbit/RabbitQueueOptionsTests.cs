@@ -17,8 +17,8 @@ public sealed class RabbitQueueOptionsTests
     [Theory]
     [InlineData("http://a", "http://a")]
     [InlineData("amqp://a/vhost", "amqp://a")]
-    [InlineData("amqp://user:secret@a", "has a password in it")]
-    public void Validate_WhenANodeIsNone_NamesItWithoutItsSecret(string node, string expected)
+    [InlineData("amqp://user:secret@a", "contains credentials")]
+    public void Validate_WhenNodeUriIsInvalid_NamesItWithoutCredentials(string node, string expected)
     {
         var failure = Failure(Good with { Nodes = [new Uri(node)] });
 
@@ -27,7 +27,7 @@ public sealed class RabbitQueueOptionsTests
     }
 
     [Fact]
-    public void Validate_WhenWithoutNodesOrOutOfRange_SaysSo()
+    public void Validate_WhenSettingIsMissingOrOutOfRange_NamesSetting()
     {
         Assert.Contains("Nodes", Failure(Good with { Nodes = [] }), StringComparison.Ordinal);
         Assert.Contains("Cells", Failure(Good with { Cells = 0 }), StringComparison.Ordinal);

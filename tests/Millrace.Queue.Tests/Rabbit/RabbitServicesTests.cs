@@ -15,7 +15,7 @@ namespace Millrace.Queue.Tests.Rabbit;
 public sealed class RabbitServicesTests(SharedRabbit shared)
 {
     [Fact]
-    public async Task AddRabbitQueue_WithSettings_MakesAQueueAndALedgerThatWork()
+    public async Task AddRabbitQueue_WithSettings_RegistersWorkingQueueAndLedger()
     {
         await using var store = new RabbitStore(await shared.ClusterAsync());
         using var host = Host(store.Settings());

@@ -3,18 +3,18 @@ using Millrace.Core.Poison;
 
 namespace Millrace.Queue.Tests.Rabbit;
 
-/// <summary>After a partition, RabbitMQ's record of a stream can name a leader that has long ended.</summary>
+/// <summary>After a network partition, RabbitMQ's metadata for a stream can name a leader that has exited.</summary>
 [Collection(nameof(RabbitTests))]
 public sealed class RabbitStaleLeaderTests(SharedRabbit shared)
 {
     [Fact]
-    public async Task Ledger_WhenTheStreamsRecordNamesADeadLeader_StillStores()
+    public async Task Ledger_WhenStreamMetadataNamesStaleLeader_StillStores()
     {
         await using var store = new RabbitStore(await shared.ClusterAsync());
         var ledger = store.Ledger();
         await ledger.AddStrikeAsync(PoisonStrike.Of(1), CancellationToken.None).Within();
 
-        // Newer releases open the transaction themselves.
+        // In newer RabbitMQ releases, the update function opens the transaction itself.
         await store.Cluster.Nodes[^1].ControlAsync("eval", $"""
             Name = rabbit_misc:r(<<"/">>, queue, <<"{store.Options.QueuePrefix}.poison">>),
             Dead = spawn(fun() -> ok end),
@@ -27,7 +27,7 @@ public sealed class RabbitStaleLeaderTests(SharedRabbit shared)
 
         await ledger.AddStrikeAsync(PoisonStrike.Of(2), CancellationToken.None).Within();
         var newcomer = store.Ledger();
-        await Deadline.Until(() => newcomer.LagReason is null, "a new member has read all");
+        await Deadline.Until(() => newcomer.LagReason is null, "the new member has caught up");
         Assert.Equal(2, newcomer.List().Count);
     }
 }

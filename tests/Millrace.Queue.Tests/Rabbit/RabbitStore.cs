@@ -12,7 +12,9 @@ using ToOptions = Microsoft.Extensions.Options.Options;
 
 namespace Millrace.Queue.Tests.Rabbit;
 
-/// <summary>Queues of its own on the shared cluster, and members that use them; removed at the end.</summary>
+/// <summary>
+/// Gives one test its own queues on the shared cluster, and creates clients for them. Disposing deletes the queues.
+/// </summary>
 internal sealed class RabbitStore : IAsyncDisposable
 {
     private static readonly TimeSpan TidyLimit = TimeSpan.FromSeconds(20);
@@ -44,10 +46,10 @@ internal sealed class RabbitStore : IAsyncDisposable
 
     public RabbitCluster Cluster { get; }
 
-    /// <summary>What members get unless told otherwise.</summary>
+    /// <summary>The default options for new clients.</summary>
     public RabbitQueueOptions Options { get; set; }
 
-    /// <summary>A broker, as each process has one.</summary>
+    /// <summary>Creates a broker client. Each product process has one.</summary>
     public RabbitBroker Broker(RabbitQueueOptions? options = null)
     {
         var used = options ?? Options;
@@ -61,7 +63,7 @@ internal sealed class RabbitStore : IAsyncDisposable
         return broker;
     }
 
-    /// <summary>A queue with a broker of its own.</summary>
+    /// <summary>Creates a job queue, with a new broker client unless one is given.</summary>
     public RabbitJobQueue Queue(RabbitBroker? broker = null, RabbitQueueOptions? options = null)
     {
         var queue = new RabbitJobQueue(
@@ -72,7 +74,7 @@ internal sealed class RabbitStore : IAsyncDisposable
         return queue;
     }
 
-    /// <summary>A ledger with a broker of its own.</summary>
+    /// <summary>Creates a poison ledger with a new broker client.</summary>
     public RabbitPoisonLedger Ledger()
     {
         var ledger = new RabbitPoisonLedger(
@@ -82,7 +84,7 @@ internal sealed class RabbitStore : IAsyncDisposable
         return ledger;
     }
 
-    /// <summary>The options as a configuration file has them.</summary>
+    /// <summary>Returns the options as configuration keys and values.</summary>
     public Dictionary<string, string?> Settings()
     {
         _used.Add(Options);
@@ -97,7 +99,9 @@ internal sealed class RabbitStore : IAsyncDisposable
         return settings;
     }
 
-    /// <summary>A plain connection, for what an operator or a stranger does by hand.</summary>
+    /// <summary>
+    /// Opens a plain AMQP connection, to simulate manual changes by an operator or another application.
+    /// </summary>
     public Task<IConnection> ConnectAsync() => new ConnectionFactory
     {
         Uri = Cluster.Nodes[0].Address,
@@ -111,14 +115,15 @@ internal sealed class RabbitStore : IAsyncDisposable
         foreach (var open in Enumerable.Reverse(_open)) await open.DisposeAsync();
         if (Cluster.Broken is null) await TidyAsync(wasHarmed);
         if (Cluster.Broken is { } reason)
-            TestContext.Current.SendDiagnosticMessage("The next test has another cluster. {0}", reason);
+            TestContext.Current.SendDiagnosticMessage("The next test uses a new cluster. {0}", reason);
         await _services.DisposeAsync();
         File.Delete(_passwordFile);
         File.Delete(_passwordFile + ".user");
     }
 
-    // A node that was killed is there before all its queues are. And a cluster of 3.10 whose majority is killed may
-    // lose its coordinator of streams for good: it deletes and makes none any more, so no test after it can begin.
+    // Retry, because a restarted node accepts connections before all of its queues are available. A RabbitMQ 3.10
+    // cluster that lost its majority can also lose its stream coordinator permanently. Such a cluster cannot create or
+    // delete streams and must be replaced.
     private async Task TidyAsync(bool wasHarmed)
     {
         var start = TimeProvider.System.GetTimestamp();
@@ -127,7 +132,7 @@ internal sealed class RabbitStore : IAsyncDisposable
             await Task.Delay(TidyPause, TimeProvider.System, CancellationToken.None);
             if (TimeProvider.System.GetElapsedTime(start) > TidyLimit)
             {
-                Cluster.GiveUp($"It has not got over this test within {TidyLimit.TotalSeconds} s: {reason}");
+                Cluster.GiveUp($"The cluster did not recover within {TidyLimit.TotalSeconds} s: {reason}");
                 return;
             }
         }
@@ -152,7 +157,7 @@ internal sealed class RabbitStore : IAsyncDisposable
         }
     }
 
-    // Whether what the next test begins with can be had.
+    // Checks that the cluster can declare the queues that the next test needs.
     private async Task TryAsync(IChannel channel, CancellationToken cancellationToken)
     {
         var queues = new RabbitTopology(Options with { QueuePrefix = Options.QueuePrefix + "-try" }).Queues;

@@ -24,7 +24,7 @@ public sealed class RabbitTlsTests(SharedRabbit shared) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Enqueue_WhenBothSidesShowWhatIsAskedFor_IsStored()
+    public async Task Enqueue_WithMutualTls_IsStored()
     {
         var queue = _store.Queue(options: Options());
 
@@ -34,21 +34,23 @@ public sealed class RabbitTlsTests(SharedRabbit shared) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Broker_WhenTheCertificateIsOfAnotherName_SaysThatTlsFails()
+    public async Task Broker_WhenCertificateNameMismatches_ReportsTlsFailure()
     {
         var broker = _store.Broker(Options() with { ServerName = "another.test" });
 
         await Deadline.Until(
-            () => broker.UnavailableReason?.Contains("TLS fails", StringComparison.Ordinal) == true, "TLS is named");
+            () => broker.UnavailableReason?.Contains("TLS handshake failed", StringComparison.Ordinal) == true,
+            "the TLS failure is reported");
     }
 
     [Fact]
-    public async Task Broker_WhenTheAuthorityIsNotOurs_SaysThatTlsFails()
+    public async Task Broker_WhenAuthorityIsUntrusted_ReportsTlsFailure()
     {
         var broker = _store.Broker(Options() with { CaFile = null });
 
         await Deadline.Until(
-            () => broker.UnavailableReason?.Contains("TLS fails", StringComparison.Ordinal) == true, "TLS is named");
+            () => broker.UnavailableReason?.Contains("TLS handshake failed", StringComparison.Ordinal) == true,
+            "the TLS failure is reported");
     }
 
     private RabbitQueueOptions Options() => _store.Options with

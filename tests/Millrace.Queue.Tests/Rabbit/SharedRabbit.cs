@@ -5,8 +5,7 @@ using Millrace.Engines;
 namespace Millrace.Queue.Tests.Rabbit;
 
 /// <summary>
-/// The cluster of three nodes that all tests of this assembly share, started by the first that asks. They ask one after
-/// the other.
+/// The three-node cluster that all tests in this assembly share. It starts on first use. Not thread-safe.
 /// </summary>
 public sealed class SharedRabbit : IAsyncDisposable
 {
@@ -14,8 +13,8 @@ public sealed class SharedRabbit : IAsyncDisposable
     private string _folder = "";
 
     /// <summary>
-    /// The cluster, all nodes up. Tests that harm it repair it; one that is broken, or of which a node has ended since,
-    /// is replaced.
+    /// Returns a cluster with all nodes running. Tests that inject faults recover the cluster afterwards. A cluster
+    /// that is broken or has lost a node is replaced.
     /// </summary>
     public async Task<RabbitCluster> ClusterAsync()
     {
@@ -34,6 +33,6 @@ public sealed class SharedRabbit : IAsyncDisposable
     }
 }
 
-/// <summary>Tests that share the cluster run one after the other: some of them kill its nodes.</summary>
+/// <summary>Tests that share the cluster run sequentially, because some of them kill nodes.</summary>
 [CollectionDefinition(nameof(RabbitTests))]
 public sealed class RabbitTests;

@@ -7,8 +7,8 @@ using Millrace.Queue.Rabbit;
 namespace Millrace.Queue.Tests.Rabbit;
 
 /// <summary>
-/// Tickets one after the other from one enqueuer to one consumer, without pause: what is stored must come, and what is
-/// handed out for the first time in the order of storing, whatever happens to the broker.
+/// Sends tickets continuously from one producer to one consumer. Despite broker faults, every stored ticket must
+/// arrive, and first deliveries must be in enqueue order.
 /// </summary>
 internal sealed class TicketFlow : IAsyncDisposable
 {
@@ -32,10 +32,10 @@ internal sealed class TicketFlow : IAsyncDisposable
         _consuming = _consumer.HoldAllAsync(Take);
     }
 
-    /// <summary>Whether its cell says that it takes tickets.</summary>
+    /// <summary>Whether the cell reports that it accepts tickets.</summary>
     public bool IsHealthy => _queue.Health[0].IsHealthy;
 
-    /// <summary>A flow that has passed its first tickets.</summary>
+    /// <summary>Starts a flow and waits for the first tickets to arrive.</summary>
     public static async Task<TicketFlow> StartAsync(RabbitStore store)
     {
         var flow = new TicketFlow(store);
@@ -43,25 +43,25 @@ internal sealed class TicketFlow : IAsyncDisposable
         return flow;
     }
 
-    /// <summary>So many more tickets are stored and come out.</summary>
+    /// <summary>Waits until the given number of additional tickets have been stored and delivered.</summary>
     public async Task PassesAsync(int count)
     {
         var (stored, come) = (Volatile.Read(ref _stored), _seen.Count);
         await Deadline.Until(
             () => Volatile.Read(ref _stored) >= stored + count && _seen.Count >= come + count,
-            $"{count} more tickets pass; {_stored} are stored, {_seen.Count} have come");
+            $"{count} more tickets are delivered ({_stored} stored and {_seen.Count} delivered so far)");
     }
 
-    /// <summary>Enqueues no more, and waits for what is stored.</summary>
+    /// <summary>Stops enqueuing, waits for all stored tickets, and asserts their order.</summary>
     public async Task AssertAllComeInOrderAsync()
     {
         await _stop.CancelAsync();
         await _enqueuing.WaitAsync(Deadline.Limit, TimeProvider.System);
-        await Deadline.Until(() => _seen.Count >= _stored, $"all {_stored} come, of which {_seen.Count} have");
+        await Deadline.Until(() => _seen.Count >= _stored, $"all {_stored} tickets arrive ({_seen.Count} so far)");
         Assert.Equal(_firsts.Order(), _firsts);
         TestContext.Current.TestOutputHelper?.WriteLine(
-            $"{_stored} stored, {_seen.Values.Sum() - _seen.Count} came again, "
-            + $"longest enqueue {_longest.TotalSeconds:F2} s, longest gap of leases {_longestGap.TotalSeconds:F2} s");
+            $"{_stored} stored, {_seen.Values.Sum() - _seen.Count} redelivered, "
+            + $"longest enqueue {_longest.TotalSeconds:F2} s, longest delivery gap {_longestGap.TotalSeconds:F2} s");
     }
 
     public async ValueTask DisposeAsync()
@@ -87,7 +87,7 @@ internal sealed class TicketFlow : IAsyncDisposable
         }
     }
 
-    // What the broker had handed out to a consumer that was lost comes again, after what was behind it.
+    // Tickets of a lost consumer are redelivered after later tickets, so only first deliveries count for the order.
     private void Take(ILease lease)
     {
         var gap = TimeProvider.System.GetElapsedTime(_taken);

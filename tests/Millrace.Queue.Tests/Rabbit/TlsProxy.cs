@@ -7,9 +7,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Millrace.Queue.Tests.Rabbit;
 
-/// <summary>
-/// TLS before a node that speaks none: shows the server's certificate, demands the client's, and passes bytes on.
-/// </summary>
+/// <summary>A TLS-terminating proxy in front of a plaintext node. The proxy requires a client certificate.</summary>
 internal sealed class TlsProxy : IAsyncDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
@@ -83,7 +81,7 @@ internal sealed class TlsProxy : IAsyncDisposable
         catch (Exception exception) when (exception
             is AuthenticationException or IOException or SocketException or OperationCanceledException)
         {
-            // The client hears that the connection has ended.
+            // The client observes the failure as a closed connection.
         }
         client.Dispose();
     }

@@ -7,7 +7,9 @@ using Millrace.Queue.Sqlite;
 
 namespace Millrace.Queue.Tests.Sqlite;
 
-/// <summary>A folder with the embedded queue and ledger of one test; removed with what is open in it.</summary>
+/// <summary>
+/// A temporary directory for one test's embedded queue and ledger. Disposing closes both and deletes the directory.
+/// </summary>
 internal sealed class QueueFolder : IAsyncDisposable
 {
     private readonly ServiceProvider _services = new ServiceCollection().AddMetrics().BuildServiceProvider();
@@ -52,7 +54,7 @@ internal sealed class QueueFolder : IAsyncDisposable
         return ledger;
     }
 
-    /// <summary>A second connection to the queue's file, as an operator's tool has it.</summary>
+    /// <summary>Opens a separate connection to a database file, as an operator's tool would.</summary>
     public static SqliteConnection Connect(string path)
     {
         var connection = new SqliteConnection($"Data Source={path};Pooling=False");
@@ -64,7 +66,7 @@ internal sealed class QueueFolder : IAsyncDisposable
     {
         using var connection = Connect(path);
         using var command = connection.CreateCommand();
-#pragma warning disable CA2100 // every statement is a constant of a test
+#pragma warning disable CA2100 // The SQL statements are test constants.
         command.CommandText = sql;
 #pragma warning restore CA2100
         return command.ExecuteScalar();

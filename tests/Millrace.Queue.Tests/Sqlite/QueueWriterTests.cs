@@ -6,10 +6,10 @@ using Millrace.Sqlite;
 
 namespace Millrace.Queue.Tests.Sqlite;
 
-/// <summary>When the writer waits for the disk.</summary>
+/// <summary>Tests which commits the writer flushes to disk.</summary>
 public sealed class QueueWriterTests : IDisposable
 {
-    // What SQLite's "synchronous" reads when each commit waits for the disk, and when none does.
+    // Values of PRAGMA synchronous: FULL flushes on every commit, and NORMAL does not.
     private const long Full = 2;
     private const long Normal = 1;
 
@@ -30,7 +30,7 @@ public sealed class QueueWriterTests : IDisposable
     }
 
     [Fact]
-    public async Task Do_OfWhatMustOutliveThePower_WaitsForTheDiskAndTheOthersDoNot()
+    public async Task Execute_SeparateChanges_FlushesOnlyDurableOnes()
     {
         await using var writer = new QueueWriter(_connection);
         bool[] works = [false, true, false, true, true];
@@ -42,7 +42,7 @@ public sealed class QueueWriterTests : IDisposable
     }
 
     [Fact]
-    public async Task Do_OfBothInOneTransaction_WaitsForTheDisk()
+    public async Task Execute_MixedChangesInOneTransaction_Flushes()
     {
         await using var writer = new QueueWriter(_connection);
         using var hold = new ManualResetEventSlim();
@@ -71,7 +71,7 @@ public sealed class QueueWriterTests : IDisposable
         IsSynced = false,
     };
 
-    // Asked within the transaction, in which it cannot be changed any more.
+    // Reads the setting inside the transaction, where it can no longer change.
     private long Level()
     {
         _connection.Execute("INSERT INTO noted VALUES (1)");

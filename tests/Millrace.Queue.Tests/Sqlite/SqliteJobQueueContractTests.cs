@@ -34,7 +34,7 @@ public sealed class SqliteJobQueueContractTests : JobQueueContract
         return new Stall(connection, (SqliteTransaction)transaction);
     }
 
-    /// <summary>Another holds the file's write lock.</summary>
+    /// <summary>Holds the database write lock from another connection.</summary>
     private sealed class Stall(SqliteConnection connection, SqliteTransaction transaction) : IAsyncDisposable
     {
         public async ValueTask DisposeAsync()

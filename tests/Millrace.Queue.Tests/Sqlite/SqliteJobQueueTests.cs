@@ -6,7 +6,7 @@ using Millrace.Queue.Sqlite;
 
 namespace Millrace.Queue.Tests.Sqlite;
 
-/// <summary>What the embedded queue does besides the contract.</summary>
+/// <summary>Tests behavior of the embedded queue that the contract does not cover.</summary>
 public sealed class SqliteJobQueueTests : IAsyncDisposable
 {
     private readonly QueueFolder _folder = new();
@@ -14,20 +14,21 @@ public sealed class SqliteJobQueueTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _folder.DisposeAsync();
 
     [Fact]
-    public async Task Start_WhenAnotherHoldsTheFolder_SaysWhatToDo()
+    public async Task Start_WhenDirectoryIsLocked_ExplainsFix()
     {
         await _folder.OpenQueueAsync();
 
         var refused = await Assert.ThrowsAsync<SqliteOpenException>(_folder.OpenQueueAsync);
 
-        Assert.Contains("Another process uses " + _folder.Options.Folder, refused.Message, StringComparison.Ordinal);
-        Assert.Contains("Stop it, or give this one a folder", refused.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "Another process is using " + _folder.Options.Folder, refused.Message, StringComparison.Ordinal);
+        Assert.Contains("use a different directory", refused.Message, StringComparison.Ordinal);
     }
 
     [Theory]
     [InlineData(Lane.Bulk)]
     [InlineData(Lane.Webhook)]
-    public async Task Enqueue_OfALaneOnDisk_WaitsForTheDiskAndLeaseAndCompletionDoNot(Lane lane)
+    public async Task DurableLane_FlushesEnqueueButNotLeaseOrCompletion(Lane lane)
     {
         var queue = await _folder.OpenQueueAsync();
         await using var consumer = new Consumer(queue, credit: 1, [lane]);
@@ -43,21 +44,21 @@ public sealed class SqliteJobQueueTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Start_WhenTheFileIsOfANewerBuild_SaysWhatToDoAndLeavesIt()
+    public async Task Start_WhenSchemaIsNewer_FailsAndLeavesFileUnchanged()
     {
         await (await _folder.OpenQueueAsync()).DisposeAsync();
         QueueFolder.Execute(_folder.QueueFile, "PRAGMA user_version = 2");
 
         var refused = await Assert.ThrowsAsync<SqliteOpenException>(_folder.OpenQueueAsync);
 
-        Assert.Contains("layout is version 2, this build knows 1", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("schema version 2; this build supports 1", refused.Message, StringComparison.Ordinal);
         Assert.Equal(2L, QueueFolder.Execute(_folder.QueueFile, "PRAGMA user_version"));
     }
 
     [Theory]
     [InlineData(0)]
     [InlineData(4096)]
-    public async Task Start_WhenTheFileIsDamaged_SaysWhatToDo(int fromByte)
+    public async Task Start_WhenFileIsCorrupted_ExplainsFix(int fromByte)
     {
         var queue = await _folder.OpenQueueAsync();
         await EnqueueAsync(queue, 100, Lane.Bulk);
@@ -68,13 +69,13 @@ public sealed class SqliteJobQueueTests : IAsyncDisposable
 
         var refused = await Assert.ThrowsAsync<SqliteOpenException>(_folder.OpenQueueAsync);
 
-        Assert.Contains("queue.db is damaged", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("queue.db is corrupted", refused.Message, StringComparison.Ordinal);
         Assert.Contains("queue.db-wal", refused.Message, StringComparison.Ordinal);
         await Assert.ThrowsAsync<SqliteOpenException>(_folder.OpenQueueAsync);
     }
 
     [Fact]
-    public async Task Start_WhenTheFolderCannotBeMade_SaysWhich()
+    public async Task Start_WhenDirectoryCannotBeCreated_NamesIt()
     {
         var file = Path.Combine(_folder.Options.Folder, "file");
         await File.WriteAllTextAsync(file, "", CancellationToken.None);
@@ -88,7 +89,7 @@ public sealed class SqliteJobQueueTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Reopen_WithTicketsInMemory_HasThemNoMore()
+    public async Task Reopen_WithInMemoryTickets_DiscardsThem()
     {
         var queue = await _folder.OpenQueueAsync();
         await EnqueueAsync(queue, 3, Lane.Interactive);
@@ -101,7 +102,7 @@ public sealed class SqliteJobQueueTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Enqueue_WhenTheFileIsFull_SaysSoAndTakesMoreOnceThereIsRoom()
+    public async Task Enqueue_WhenFileIsFull_ThrowsUntilSpaceIsFreed()
     {
         _folder.Options = _folder.Options with { FileBytesMax = 1 << 20 };
         var queue = await _folder.OpenQueueAsync();
@@ -113,7 +114,7 @@ public sealed class SqliteJobQueueTests : IAsyncDisposable
             if (refused is null) stored++;
         }
 
-        Assert.Contains("is not stored", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("was not saved", refused.Message, StringComparison.Ordinal);
         Assert.False(queue.Health[0].IsHealthy);
         Assert.Contains("full", queue.Health[0].Reason, StringComparison.Ordinal);
         await using var consumer = new Consumer(queue, credit: 3);
@@ -128,7 +129,7 @@ public sealed class SqliteJobQueueTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Enqueue_WhenTheFileIsFull_LeavesTheLanesInMemoryOpen()
+    public async Task Enqueue_WhenFileIsFull_StillAcceptsInMemoryLanes()
     {
         _folder.Options = _folder.Options with { FileBytesMax = 1 << 20 };
         var queue = await _folder.OpenQueueAsync();
@@ -141,7 +142,7 @@ public sealed class SqliteJobQueueTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Lease_WhenATicketCannotBeRead_ParksItAndGoesOn()
+    public async Task Lease_WhenTicketIsUnreadable_ParksItAndContinues()
     {
         var queue = await _folder.OpenQueueAsync();
         await EnqueueAsync(queue, 2, Lane.Bulk);
@@ -155,15 +156,14 @@ public sealed class SqliteJobQueueTests : IAsyncDisposable
         var lease = await consumer.NextAsync();
 
         Assert.Equal(2, lease.Ticket.Number());
-        Assert.Equal(
-            "Its lane is none that this build keeps on disk.|It is no ticket",
-            $"{Parked(1)}|{Parked(2)[..15]}");
+        Assert.Contains("not a durable lane", Parked(1), StringComparison.Ordinal);
+        Assert.Contains("not a valid ticket", Parked(2), StringComparison.Ordinal);
         Assert.Equal(
             "garbage", QueueFolder.Execute(_folder.QueueFile, "SELECT CAST(body AS TEXT) FROM parked LIMIT 1"));
     }
 
     [Fact]
-    public async Task Lease_WhenTheLeaseCannotBeWritten_ComesAfterTheRetryDelay()
+    public async Task Lease_WhenWriteFails_DeliversAfterRetryDelay()
     {
         var queue = await _folder.OpenQueueAsync();
         await EnqueueAsync(queue, 1, Lane.Bulk);
@@ -182,7 +182,7 @@ public sealed class SqliteJobQueueTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Complete_WhenItCannotBeWritten_SaysSoAndTheTicketComesAgain()
+    public async Task Complete_WhenWriteFails_ThrowsAndRedelivers()
     {
         var queue = await _folder.OpenQueueAsync();
         await EnqueueAsync(queue, 1, Lane.Bulk);
@@ -201,7 +201,7 @@ public sealed class SqliteJobQueueTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Release_WithADelay_ComesWhenTheClockSays()
+    public async Task Release_WithDelay_RedeliversWhenClockAdvances()
     {
         var time = new FakeTimeProvider();
         _folder.Time = time;
@@ -220,7 +220,7 @@ public sealed class SqliteJobQueueTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Health_AfterARestart_CountsTheAgeFromTheEnqueue()
+    public async Task Health_AfterRestart_MeasuresAgeFromEnqueue()
     {
         var time = new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddYears(56));
         _folder.Time = time;
@@ -236,7 +236,7 @@ public sealed class SqliteJobQueueTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Complete_Twice_IsAFaultOfTheCaller()
+    public async Task Complete_Twice_Throws()
     {
         var queue = await _folder.OpenQueueAsync();
         await EnqueueAsync(queue, 1, Lane.Interactive);
@@ -248,7 +248,7 @@ public sealed class SqliteJobQueueTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Enqueue_BeforeOrAfterTheQueueIsOpen_Throws()
+    public async Task Enqueue_AfterDisposeOrWithUnknownCell_Throws()
     {
         var queue = await _folder.OpenQueueAsync();
         await queue.DisposeAsync();
@@ -260,7 +260,7 @@ public sealed class SqliteJobQueueTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Dispose_WhileAStreamAsks_EndsIt()
+    public async Task Dispose_WhileLeaseStreamWaits_EndsStream()
     {
         var queue = await _folder.OpenQueueAsync();
         var stream = queue.LeaseAsync(Lanes.Images, new LeaseCredit(1), CancellationToken.None)

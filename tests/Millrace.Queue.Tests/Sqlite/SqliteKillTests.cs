@@ -6,7 +6,9 @@ using Millrace.Core.Tickets;
 
 namespace Millrace.Queue.Tests.Sqlite;
 
-/// <summary>A process that uses the queue is killed with -9 at random instants: nothing acknowledged is lost.</summary>
+/// <summary>
+/// Kills a process that uses the queue at random times and verifies that no acknowledged ticket is lost.
+/// </summary>
 public sealed class SqliteKillTests
 {
     private const int Chains = 2;
@@ -19,7 +21,7 @@ public sealed class SqliteKillTests
     [Theory]
     [InlineData(20)]
     [InlineData(100, Traits = ["Length", "long"])]
-    public async Task Queue_WhenItsProcessIsKilledAgainAndAgain_LosesNothingAcknowledged(int killsEach)
+    public async Task Queue_WhenProcessIsKilledRepeatedly_LosesNothingAcknowledged(int killsEach)
     {
         var histories = await Task.WhenAll(
             Enumerable.Range(1, Chains).Select(seed => Task.Run(() => ChainAsync(seed, killsEach))));
@@ -35,14 +37,14 @@ public sealed class SqliteKillTests
         var (random, history) = (new Random(seed), new VictimHistory());
         for (var kill = 0; kill < kills; kill++)
         {
-            // Some die before they have opened the file.
+            // One run in ten is killed before it has opened the file.
             await LiveAndDieAsync(folder.Options.Folder, history, random.Next(10) == 0 ? 0 : random.Next(LinesMax));
             await JudgeAsync(folder, history, takeOut: random.Next(4) == 0);
         }
         return history;
     }
 
-    // The kill follows the line that was heard at some distance, as the victim goes on: it hits any instant.
+    // The process keeps running while the test reads its output, so the kill can land at any instruction.
     private static async Task LiveAndDieAsync(string folder, VictimHistory history, int lines)
     {
         var start = new ProcessStartInfo("dotnet", [Victim, folder, Number(history.NextFirst)])
@@ -54,7 +56,7 @@ public sealed class SqliteKillTests
         for (var heard = 0; heard < lines; heard++)
         {
             var line = await victim.StandardOutput.ReadLineAsync().Within();
-            Assert.True(line is not null, "The victim has ended by itself; what it wrote to stderr is above.");
+            Assert.True(line is not null, "The child process exited unexpectedly; see its stderr above.");
             history.Heard(line);
         }
         victim.Kill();

@@ -4,7 +4,7 @@ using Millrace.Queue.Sqlite;
 
 namespace Millrace.Queue.Tests.Sqlite;
 
-/// <summary>What the embedded ledger does besides the contract.</summary>
+/// <summary>Tests behavior of the embedded poison ledger that the contract does not cover.</summary>
 public sealed class SqlitePoisonLedgerTests : IAsyncDisposable
 {
     private static readonly DateTimeOffset Start = new(2026, 11, 24, 0, 0, 0, TimeSpan.Zero);
@@ -18,7 +18,7 @@ public sealed class SqlitePoisonLedgerTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _folder.DisposeAsync();
 
     [Fact]
-    public async Task Start_BesideTheQueueOfItsProcess_IsAllowedAndOnceOnly()
+    public async Task Start_InQueueDirectory_SucceedsOnlyOnce()
     {
         await _folder.OpenQueueAsync();
         await _folder.OpenLedgerAsync();
@@ -29,7 +29,7 @@ public sealed class SqlitePoisonLedgerTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Start_WhenWhatIsStoredNoLongerCounts_PrunesIt()
+    public async Task Start_WithExpiredEvents_PrunesThem()
     {
         var ledger = await _folder.OpenLedgerAsync();
         await StrikeAsync(ledger, 1);
@@ -46,7 +46,7 @@ public sealed class SqlitePoisonLedgerTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Start_WhenAReleasedStrikeIsDatedAhead_KeepsTheRelease()
+    public async Task Start_WhenReleasedStrikeHasFutureTime_KeepsRelease()
     {
         var ledger = await _folder.OpenLedgerAsync();
         await StrikeAsync(ledger, 1, Start + TimeSpan.FromHours(48));
@@ -61,7 +61,7 @@ public sealed class SqlitePoisonLedgerTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Start_WhenAnEventCannotBeRead_PassesItOver()
+    public async Task Start_WhenEventIsUnreadable_SkipsIt()
     {
         var ledger = await _folder.OpenLedgerAsync();
         await StrikeAsync(ledger, 1);
@@ -76,7 +76,7 @@ public sealed class SqlitePoisonLedgerTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Strike_ByTheThousand_KeepsTheLogShort()
+    public async Task Strike_ThousandsOfTimes_KeepsLogBounded()
     {
         var ledger = await _folder.OpenLedgerAsync();
         for (var batch = 0; batch < 4; batch++)
@@ -89,7 +89,7 @@ public sealed class SqlitePoisonLedgerTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Strike_WhenTheFileIsFull_ThrowsAndCountsNothing()
+    public async Task Strike_WhenWriteFails_ThrowsAndCountsNothing()
     {
         var ledger = await _folder.OpenLedgerAsync();
         QueueFolder.Execute(_folder.PoisonFile, """
@@ -98,12 +98,12 @@ public sealed class SqlitePoisonLedgerTests : IAsyncDisposable
 
         var refused = await Assert.ThrowsAsync<IOException>(() => StrikeAsync(ledger, 1));
 
-        Assert.Contains("is not stored", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("was not saved", refused.Message, StringComparison.Ordinal);
         Assert.Empty(ledger.List());
     }
 
     [Fact]
-    public async Task Behind_BeforeTheLedgerIsOpen_SaysSo()
+    public async Task LagReason_BeforeStart_IsSet()
     {
         await using var closed = new SqlitePoisonLedger(
             Microsoft.Extensions.Options.Options.Create(_folder.Options), new PoisonRules(), _time,

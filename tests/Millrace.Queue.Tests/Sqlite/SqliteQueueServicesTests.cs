@@ -14,7 +14,7 @@ public sealed class SqliteQueueServicesTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _folder.DisposeAsync();
 
     [Fact]
-    public async Task AddSqliteQueue_WhenTheHostStarts_OpensBoth()
+    public async Task AddSqliteQueue_WhenHostStarts_OpensQueueAndLedger()
     {
         using var host = Build(("Folder", _folder.Options.Folder), ("MemoryTicketsMax", "7"));
 

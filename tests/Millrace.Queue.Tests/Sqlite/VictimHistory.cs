@@ -5,8 +5,8 @@ using Millrace.Core.Tickets;
 namespace Millrace.Queue.Tests.Sqlite;
 
 /// <summary>
-/// What the lives of a victim have said, and what may and must be in its queue after each: everything acknowledged and
-/// not taken out, nothing whose completion was acknowledged, all in order.
+/// Records the output of successive runs of the child process and verifies the queue after each run. The queue must
+/// contain every acknowledged ticket that was not completed, in order, and no ticket whose completion was acknowledged.
 /// </summary>
 internal sealed class VictimHistory
 {
@@ -16,16 +16,16 @@ internal sealed class VictimHistory
     private readonly int[] _lastFirst = [-1, -1, -1];
     private int _next = 1;
 
-    /// <summary>Enqueues that were acknowledged in all lives.</summary>
+    /// <summary>The number of acknowledged enqueues in all runs.</summary>
     public int Stored { get; private set; }
 
-    /// <summary>Completions that were acknowledged in all lives.</summary>
+    /// <summary>The number of acknowledged completions in all runs.</summary>
     public int Completed { get; private set; }
 
-    /// <summary>The next life's first number: above all before, and of the first tenant.</summary>
+    /// <summary>The first ticket number for the next run. It is unused and maps to the first tenant.</summary>
     public int NextFirst => _next + ((Tenants - (_next % Tenants)) % Tenants);
 
-    /// <summary>Takes down one line.</summary>
+    /// <summary>Records one line of output.</summary>
     public void Heard(string line)
     {
         var words = line.Split(' ');
@@ -47,7 +47,7 @@ internal sealed class VictimHistory
                 _known[number].IsEnding = true;
                 break;
             case "-":
-                Assert.False(_known[number].IsGone, $"The completion of {number} was acknowledged twice.");
+                Assert.False(_known[number].IsGone, $"The completion of ticket {number} was acknowledged twice.");
                 _known[number].IsGone = true;
                 Completed++;
                 break;
@@ -55,9 +55,9 @@ internal sealed class VictimHistory
     }
 
     /// <summary>
-    /// Holds what the queue has after a life against what was said, and takes it for known from then on.
+    /// Compares the queue contents with the recorded output, then uses the contents as the new baseline.
     /// </summary>
-    /// <param name="leases">All of it, in the order in which it came.</param>
+    /// <param name="leases">All tickets in the queue, in delivery order.</param>
     public void Judge(IReadOnlyList<ILease> leases)
     {
         var found = leases.ToDictionary(lease => lease.Ticket.Number());
@@ -65,14 +65,14 @@ internal sealed class VictimHistory
             Assert.Equal(tenant.Order(), tenant);
         foreach (var (number, lease) in found)
         {
-            Assert.True(_known.TryGetValue(number, out var known), $"Nobody has enqueued {number}.");
-            Assert.False(known.IsGone, $"{number} is there again.");
-            Assert.True(lease.Deliveries > known.Deliveries, $"A hand-out of {number} was forgotten.");
+            Assert.True(_known.TryGetValue(number, out var known), $"Ticket {number} was never enqueued.");
+            Assert.False(known.IsGone, $"Ticket {number} reappeared after it was removed.");
+            Assert.True(lease.Deliveries > known.Deliveries, $"A delivery of ticket {number} was not counted.");
             (known.IsStored, known.IsEnding, known.Deliveries) = (true, false, lease.Deliveries);
         }
         foreach (var (number, known) in _known.Where(one => !found.ContainsKey(one.Key)))
         {
-            Assert.True(!known.IsStored || known.IsEnding || known.IsGone, $"{number} was acknowledged and is lost.");
+            Assert.True(!known.IsStored || known.IsEnding || known.IsGone, $"Acknowledged ticket {number} was lost.");
             known.IsGone = true;
         }
     }
@@ -80,11 +80,11 @@ internal sealed class VictimHistory
     private void Leased(int number, int deliveries)
     {
         var known = _known[number];
-        Assert.False(known.IsGone, $"{number} was handed out after its completion.");
-        Assert.True(deliveries > known.Deliveries, $"A hand-out of {number} was forgotten.");
+        Assert.False(known.IsGone, $"Ticket {number} was delivered after its completion.");
+        Assert.True(deliveries > known.Deliveries, $"A delivery of ticket {number} was not counted.");
         known.Deliveries = deliveries;
         if (deliveries > 1) return;
-        Assert.True(number > _lastFirst[number % Tenants], $"{number} was handed out after one that came later.");
+        Assert.True(number > _lastFirst[number % Tenants], $"Ticket {number} was delivered after a later ticket.");
         _lastFirst[number % Tenants] = number;
     }
 

@@ -3,10 +3,10 @@ using Millrace.Edge.Dispatch.State;
 
 namespace Millrace.Simulation.Bugs;
 
-/// <summary>Planted bugs in the steps of an edge's conversion.</summary>
+/// <summary>Plants bugs in the edge's dispatch state machine.</summary>
 internal static class Distortion
 {
-    /// <summary>What a bug makes of a step.</summary>
+    /// <summary>Returns a hook that alters dispatch steps according to the bug.</summary>
     public static Func<DispatchState, DispatchStep, DispatchStep> Of(PlantedBug bug) => bug switch
     {
         PlantedBug.RetryForgotten => static (_, step) =>

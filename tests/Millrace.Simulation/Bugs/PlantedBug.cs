@@ -1,80 +1,80 @@
 namespace Millrace.Simulation.Bugs;
 
-/// <summary>What the simulation can be told to do wrong, to show that it finds it.</summary>
+/// <summary>Bugs that can be injected deliberately, to prove that the simulation detects them.</summary>
 public enum PlantedBug
 {
     None,
 
-    /// <summary>An edge whose worker is lost does not try again.</summary>
+    /// <summary>The edge does not retry after losing a worker.</summary>
     RetryForgotten,
 
-    /// <summary>An edge whose worker is lost tries again without counting the death.</summary>
+    /// <summary>The edge retries after losing a worker but records no strike.</summary>
     LossNotCounted,
 
-    /// <summary>The end of a worker's session is not heard.</summary>
+    /// <summary>The edge does not notice that a worker session has ended.</summary>
     LossUnnoticed,
 
-    /// <summary>The queue confirms a ticket before it is on the majority's disks.</summary>
+    /// <summary>The queue confirms a ticket before a majority of nodes has stored it.</summary>
     ConfirmBeforeStore,
 
-    /// <summary>A lease is completed as it is handed out.</summary>
+    /// <summary>A lease is completed as soon as it is delivered.</summary>
     CompletedAtHandout,
 
-    /// <summary>A ticket that waits is overtaken by one that came later.</summary>
+    /// <summary>The queue delivers a later ticket before an earlier one.</summary>
     QueueOvertakes,
 
-    /// <summary>Edges take a cell that is well for one that is not, now and then.</summary>
+    /// <summary>Edges occasionally treat a healthy cell as unhealthy.</summary>
     CellsFlap,
 
-    /// <summary>The ledger says that a strike is stored, and it is not.</summary>
+    /// <summary>The poison ledger acknowledges a strike without storing it.</summary>
     StrikeLost,
 
-    /// <summary>Four strikes quarantine, not two.</summary>
+    /// <summary>Quarantine requires four strikes instead of two.</summary>
     FourStrikes,
 
-    /// <summary>An acquittal is said to be stored, and it is not.</summary>
+    /// <summary>The poison ledger acknowledges an acquittal without storing it.</summary>
     AcquittalLost,
 
-    /// <summary>Successes lift any number of losses.</summary>
+    /// <summary>There is no limit on the number of acquittals.</summary>
     AcquitsForEver,
 
-    /// <summary>Equal images do not wait for their first.</summary>
+    /// <summary>Copies of an unseen image do not wait for the first copy's result.</summary>
     GateOpen,
 
-    /// <summary>An outcome is written whether or not there is one.</summary>
+    /// <summary>A job outcome is written even if one already exists.</summary>
     OutcomeOverwritten,
 
-    /// <summary>A page of changes reaches further than its entries.</summary>
+    /// <summary>A page of changes reports a later revision than its entries cover.</summary>
     PageCut,
 
-    /// <summary>A key asked for is told as it was, under the revision of now.</summary>
+    /// <summary>A key lookup returns a revoked key as valid, with the current revision.</summary>
     KeyToldLate,
 
-    /// <summary>An edge takes the whole rate of a tenant for its own.</summary>
+    /// <summary>Each edge allows a tenant's full rate instead of its own fraction.</summary>
     RateNotShared,
 
-    /// <summary>A request that is refused keeps its place.</summary>
+    /// <summary>A request does not release its admission slot when the client disconnects.</summary>
     PlaceKept,
 
-    /// <summary>A cut is shipped without being written down: after a crash it has other bounds.</summary>
+    /// <summary>Batch boundaries are not persisted before shipping, so they differ after a crash.</summary>
     CutNotWritten,
 
-    /// <summary>Records are removed as soon as they are on their way.</summary>
+    /// <summary>Records are deleted from the journal before the store confirms them.</summary>
     RemovedUnconfirmed,
 
-    /// <summary>Something is recorded before any store knows of the boot.</summary>
+    /// <summary>Usage is recorded before the epoch is registered in any store.</summary>
     RecordedUnannounced,
 
-    /// <summary>The ledger adds a batch that comes again to what it has.</summary>
+    /// <summary>The usage ledger counts a replayed batch again.</summary>
     LedgerAddsUp,
 
-    /// <summary>An hour is sealed whether or not an epoch has delivered past it.</summary>
+    /// <summary>An hour is sealed before every epoch has delivered its records for that hour.</summary>
     SealedUnwaited,
 }
 
-/// <summary>Which bugs are of what.</summary>
+/// <summary>Classifies planted bugs.</summary>
 internal static class PlantedBugs
 {
-    /// <summary>Whether it is in what records, ships and seals.</summary>
+    /// <summary>Returns whether the bug affects usage recording, shipping or sealing.</summary>
     public static bool IsOfUsage(this PlantedBug bug) => bug >= PlantedBug.CutNotWritten;
 }

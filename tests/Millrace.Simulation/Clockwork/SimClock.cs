@@ -1,6 +1,8 @@
 namespace Millrace.Simulation.Clockwork;
 
-/// <summary>A process's clocks: the monotonic one is the timeline's, the one on the wall may be wrong.</summary>
+/// <summary>
+/// The clocks of a simulated process. The monotonic clock follows virtual time; the wall clock is skewed.
+/// </summary>
 internal sealed class SimClock(SimProcess process, TimeSpan skew) : TimeProvider
 {
     private static readonly DateTimeOffset Epoch = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
@@ -22,7 +24,7 @@ internal sealed class SimClock(SimProcess process, TimeSpan skew) : TimeProvider
 
     private sealed class SimTimer(SimProcess process, TimerCallback callback, object? state) : ITimer
     {
-        // A timer that is due at once rings a little later, as everywhere.
+        // Like a real timer, a simulated timer always fires slightly late.
         private static readonly TimeSpan Least = TimeSpan.FromMicroseconds(20);
 
         private int _setting;

@@ -3,15 +3,14 @@ using System.Runtime.CompilerServices;
 namespace Millrace.Simulation.Clockwork;
 
 /// <summary>
-/// One process: real code runs in it on its own <see cref="SynchronizationContext"/> and its own clock. A killed one
-/// does nothing any more, in the middle of whatever it did: its continuations and timers do not happen.
+/// A simulated process that runs product code on its own <see cref="SynchronizationContext"/> and clock. After a kill,
+/// none of its pending continuations or timers run.
 /// </summary>
 internal sealed class SimProcess
 {
-    /// <summary>A living process.</summary>
-    /// <param name="line">Where it runs.</param>
-    /// <param name="name">For people.</param>
-    /// <param name="skew">Its wall clock's error.</param>
+    /// <summary>Creates a running process.</summary>
+    /// <param name="name">The name shown in the trace.</param>
+    /// <param name="skew">The offset of the wall clock from virtual time.</param>
     public SimProcess(Timeline line, string name, TimeSpan skew)
     {
         (Line, Name) = (line, name);
@@ -29,10 +28,10 @@ internal sealed class SimProcess
 
     public SimClock Time { get; }
 
-    /// <summary>Told once it is dead, in the world's own time.</summary>
+    /// <summary>Raised after the process is killed, outside the context of any process.</summary>
     public event Action? Died;
 
-    /// <summary>Ids that the seed gives, as good as those of version 7.</summary>
+    /// <summary>Creates a version 7 UUID that is determined by the seed.</summary>
     public Guid NewId()
     {
         Span<byte> bytes = stackalloc byte[16];
@@ -44,19 +43,19 @@ internal sealed class SimProcess
         return new Guid(bytes, bigEndian: true);
     }
 
-    /// <summary>Kill -9.</summary>
+    /// <summary>Kills the process, like SIGKILL.</summary>
     public void Kill(string why)
     {
         if (!IsAlive) return;
-        Say($"DIES: {why}");
+        Say($"KILLED: {why}");
         IsAlive = false;
         Line.After(TimeSpan.Zero, null, () => Died?.Invoke());
     }
 
-    /// <summary>Has it do something later.</summary>
+    /// <summary>Schedules an action in this process.</summary>
     public void After(TimeSpan delay, Action act) => Line.After(delay, this, act);
 
-    /// <summary>Watches a task that nobody awaits: what it throws is a bug.</summary>
+    /// <summary>Observes a background task and reports any unexpected exception as a bug.</summary>
     public void Watch(Task task)
     {
         if (!task.IsCompletedSuccessfully) Watched = WatchAsync(task);
@@ -64,13 +63,13 @@ internal sealed class SimProcess
 
     private Task Watched { get; set; } = Task.CompletedTask;
 
-    /// <summary>Whether it may die at a step: somebody starts it again then.</summary>
+    /// <summary>Whether random crashes may be injected. The process's host must then restart it.</summary>
     public bool MayCrash { get; init; }
 
-    /// <summary>Told of what no code expected.</summary>
+    /// <summary>Called with unexpected exceptions.</summary>
     public Action<Exception>? Bug { get; init; }
 
-    /// <summary>A line in the trace; costs nothing when nobody reads.</summary>
+    /// <summary>Writes a line to the trace. The text is not formatted when tracing is off.</summary>
     public void Say([InterpolatedStringHandlerArgument("")] ref SayText text)
     {
         if (Line.Trace is { } trace) trace.Say(Line.Now, Name, text.ToString());
@@ -84,11 +83,11 @@ internal sealed class SimProcess
         }
         catch (OperationCanceledException)
         {
-            // Whoever cancelled it knows.
+            // Cancellation is expected.
         }
         catch (SimDeathException)
         {
-            // It was killed between two awaits: nobody is left to hear of it.
+            // The process crashed in synchronous code. The exception only unwinds the stack.
         }
         catch (Exception exception) when (Bug is not null)
         {
@@ -102,16 +101,16 @@ internal sealed class SimProcess
             process.Line.Post(process, () => d(state));
 
         public override void Send(SendOrPostCallback d, object? state) =>
-            throw new NotSupportedException("Nothing waits in a simulated process.");
+            throw new NotSupportedException("A simulated process cannot block.");
 
         public override SynchronizationContext CreateCopy() => this;
     }
 }
 
-/// <summary>The process is dead: nothing of its code goes on.</summary>
-internal sealed class SimDeathException() : Exception("Killed.");
+/// <summary>Unwinds the stack of a simulated process that has crashed.</summary>
+internal sealed class SimDeathException() : Exception("The simulated process was killed.");
 
-/// <summary>Text that is only written when there is a trace.</summary>
+/// <summary>An interpolated string handler that formats text only when tracing is on.</summary>
 [InterpolatedStringHandler]
 internal readonly ref struct SayText
 {
@@ -130,6 +129,6 @@ internal readonly ref struct SayText
 
     public override string ToString() => _text?.ToString() ?? "";
 
-    // The end of an id: its beginning is the time.
+    // Uses the end of the ID, because the beginning is a timestamp.
     private static string ShortOf(Guid id) => id.ToString("N")[^6..];
 }

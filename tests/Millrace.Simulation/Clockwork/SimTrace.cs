@@ -3,17 +3,16 @@ using Microsoft.Extensions.Logging;
 
 namespace Millrace.Simulation.Clockwork;
 
-/// <summary>What happened, line by line: only kept when a seed is run again to be read.</summary>
+/// <summary>A log of simulation events. It is recorded only when a seed is run for inspection.</summary>
 internal sealed class SimTrace
 {
     private const int LinesMax = 20_000;
     private readonly Queue<string> _lines = new();
 
-    /// <summary>The last lines, oldest first.</summary>
-    /// <param name="linesMax">How many at most.</param>
+    /// <summary>Returns at most the given number of the most recent lines, oldest first.</summary>
     public string Tell(int linesMax) => string.Join('\n', _lines.TakeLast(linesMax));
 
-    /// <summary>Adds a line.</summary>
+    /// <summary>Appends a line.</summary>
     public void Say(TimeSpan now, string who, string what)
     {
         if (_lines.Count >= LinesMax) _lines.Dequeue();
@@ -21,7 +20,7 @@ internal sealed class SimTrace
     }
 }
 
-/// <summary>The log of a process, told to the trace.</summary>
+/// <summary>A logger that writes to the trace.</summary>
 internal sealed class SimLog<T>(SimProcess process) : ILogger<T>
 {
     public IDisposable? BeginScope<TState>(TState state)
@@ -35,15 +34,15 @@ internal sealed class SimLog<T>(SimProcess process) : ILogger<T>
         process.Say($"log {formatter(state, exception)} {exception?.GetType().Name} {exception?.Message}");
 }
 
-/// <summary>Makes such logs.</summary>
+/// <summary>Creates loggers that write to the trace.</summary>
 internal sealed class SimLogs(SimProcess process) : ILoggerFactory
 {
     public ILogger CreateLogger(string categoryName) => new SimLog<SimLogs>(process);
 
-    public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException("Its log is the trace.");
+    public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException("Logs go to the trace only.");
 
     public void Dispose()
     {
-        // Nothing is held.
+        // There is nothing to release.
     }
 }

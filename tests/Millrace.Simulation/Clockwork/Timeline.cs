@@ -1,15 +1,15 @@
 namespace Millrace.Simulation.Clockwork;
 
 /// <summary>
-/// All that happens in a region, one event after another on one thread, in the order of virtual time. The same seed
-/// gives the same events: <see cref="Print"/> is equal then.
+/// A single-threaded event loop that runs on virtual time. The same seed always produces the same events and the same
+/// <see cref="Print"/>.
 /// </summary>
-/// <param name="seed">Of every choice.</param>
+/// <param name="seed">The seed for all random choices.</param>
 internal sealed class Timeline(int seed)
 {
     private const ulong FnvPrime = 1099511628211;
 
-    // What is ready at the same moment runs in an order of chance, as on a machine with several cores.
+    // Posted continuations get a small random delay, so that they run in random order, as on a multi-core machine.
     private const int PostTicksMax = 200;
 
     private readonly PriorityQueue<SimEvent, (long At, long Turn)> _events = new();
@@ -17,30 +17,31 @@ internal sealed class Timeline(int seed)
     private long _turn;
     private volatile bool _isTorn;
 
-    /// <summary>Of every choice.</summary>
+    /// <summary>The source of all random choices.</summary>
     public Random Chance { get; } = new(seed);
 
     /// <summary>Virtual time since the start.</summary>
     public TimeSpan Now { get; private set; }
 
-    /// <summary>Events so far.</summary>
+    /// <summary>The number of events that have run.</summary>
     public long Events { get; private set; }
 
-    /// <summary>Fingerprint of all events so far.</summary>
+    /// <summary>A hash of all events that have run.</summary>
     public ulong Print { get; private set; } = 14695981039346656037;
 
     /// <summary>
-    /// Whether something came from another thread: code has left its context, and the seed is not repeatable.
+    /// Whether another thread tried to schedule an event. If so, code has escaped its synchronization context and the
+    /// seed is not reproducible.
     /// </summary>
     public bool IsTorn => _isTorn;
 
-    /// <summary>What happens, as people read it; null: nobody reads.</summary>
+    /// <summary>The trace, or null if tracing is off.</summary>
     public SimTrace? Trace { get; init; }
 
-    /// <summary>Has something happen later.</summary>
-    /// <param name="delay">From now.</param>
-    /// <param name="process">Whose it is; a dead one's does not happen. Null: the world's.</param>
-    /// <param name="act">What.</param>
+    /// <summary>Schedules an action after a delay.</summary>
+    /// <param name="process">
+    /// The process that runs the action, or null for none. Actions of a killed process are skipped.
+    /// </param>
     public void After(TimeSpan delay, SimProcess? process, Action act)
     {
         if (Environment.CurrentManagedThreadId != _thread)
@@ -52,13 +53,13 @@ internal sealed class Timeline(int seed)
         _events.Enqueue(new SimEvent(process, act), (at, _turn++));
     }
 
-    /// <summary>Has something happen as soon as a thread is free.</summary>
+    /// <summary>Schedules an action to run as soon as possible.</summary>
     public void Post(SimProcess process, Action act) =>
         After(TimeSpan.FromTicks(Chance.Next(PostTicksMax)), process, act);
 
-    /// <summary>The next event.</summary>
-    /// <param name="until">Nothing later than this happens.</param>
-    /// <returns>False when there is none until then; it is that time then.</returns>
+    /// <summary>Runs the next event.</summary>
+    /// <param name="until">The latest time at which an event may run.</param>
+    /// <returns>False if no event is due by that time. The clock then advances to that time.</returns>
     public bool Step(TimeSpan until)
     {
         if (!_events.TryPeek(out _, out var due) || due.At > until.Ticks)
@@ -76,10 +77,10 @@ internal sealed class Timeline(int seed)
         return true;
     }
 
-    /// <summary>Chance of so much.</summary>
+    /// <summary>Returns true with the given probability.</summary>
     public bool Hits(double share) => share > 0 && Chance.NextDouble() < share;
 
-    /// <summary>A time between two.</summary>
+    /// <summary>Returns a random duration in the given range.</summary>
     public TimeSpan Between(double fromMs, double toMs) =>
         TimeSpan.FromTicks((long)((fromMs + (Chance.NextDouble() * (toMs - fromMs))) * TimeSpan.TicksPerMillisecond));
 

@@ -1,15 +1,18 @@
 namespace Millrace.Simulation.Clockwork;
 
-/// <summary>How bad things are in a seed: every share is drawn again for each, so that some seeds are calm.</summary>
+/// <summary>
+/// The fault probabilities of one seed. They are chosen randomly for each seed, so some seeds have few faults.
+/// </summary>
 internal sealed class Weather
 {
     private readonly Timeline _line;
     private readonly HashSet<(string, string)> _cuts = [];
     private bool _fair;
 
-    /// <summary>Draws it.</summary>
-    /// <param name="line">Of the seed.</param>
-    /// <param name="crashMost">The largest chance of a death at one step: few steps want a larger one.</param>
+    /// <summary>Chooses the probabilities.</summary>
+    /// <param name="crashMost">
+    /// The maximum crash probability per step. Use a higher value for scenarios with few steps.
+    /// </param>
     public Weather(Timeline line, double crashMost = 0.006)
     {
         _line = line;
@@ -31,20 +34,20 @@ internal sealed class Weather
 
     public double KernelKillShare { get; }
 
-    /// <summary>Crashes that chance may still make.</summary>
+    /// <summary>The number of random crashes that may still be injected.</summary>
     public int CrashesLeft { get; private set; }
 
-    /// <summary>Whether nothing goes wrong any more.</summary>
+    /// <summary>Whether fault injection has stopped.</summary>
     public bool IsFair => _fair;
 
-    /// <summary>From now on nothing is lost, cut, repeated or slow, and nobody dies.</summary>
+    /// <summary>Stops all message loss, partitions, duplicates, extra delays and crashes.</summary>
     public void Clear()
     {
         _fair = true;
         _cuts.Clear();
     }
 
-    /// <summary>Whether it has been fair for so long that all know of all.</summary>
+    /// <summary>Whether faults stopped long enough ago for all processes to have recovered.</summary>
     public bool IsSettled { get; private set; }
 
     public void Settle() => IsSettled = true;
@@ -52,7 +55,7 @@ internal sealed class Weather
     public bool IsCut(SimProcess one, SimProcess other) =>
         _cuts.Count > 0 && _cuts.Contains(Pair(one.Name, other.Name));
 
-    /// <summary>Cuts two names off from each other for some time.</summary>
+    /// <summary>Partitions two processes from each other for the given time.</summary>
     public void Cut(string one, string other, TimeSpan time)
     {
         if (_fair) return;
@@ -61,7 +64,7 @@ internal sealed class Weather
         _line.After(time, null, () => _cuts.Remove(pair));
     }
 
-    /// <summary>One way's delay.</summary>
+    /// <summary>Returns a random one-way network delay.</summary>
     public TimeSpan Delay() =>
         !_fair && _line.Hits(SlowShare) ? _line.Between(20, 800) : _line.Between(0.1, 3);
 
@@ -71,7 +74,7 @@ internal sealed class Weather
 
     public bool KillsKernel() => !_fair && _line.Hits(KernelKillShare);
 
-    /// <summary>Whether a process dies at this step.</summary>
+    /// <summary>Kills the process at random and returns whether it was killed.</summary>
     public bool Crashes(SimProcess process, string step)
     {
         if (_fair || CrashesLeft == 0 || !process.MayCrash || !process.IsAlive || !_line.Hits(CrashShare)) return false;
@@ -80,7 +83,7 @@ internal sealed class Weather
         return true;
     }
 
-    // Half of the seeds do without a fault of this kind.
+    // Each kind of fault is disabled in half of the seeds.
     private double Draw(double most) => _line.Hits(0.5) ? _line.Chance.NextDouble() * most : 0;
 
     private static (string, string) Pair(string one, string other) =>

@@ -3,66 +3,65 @@ using System.Net.Sockets;
 namespace Millrace.Simulation.Clockwork;
 
 /// <summary>
-/// Calls between processes: delayed, lost on the way there or back, repeated, and broken off by the death of either
-/// side before or after the call's effect.
+/// The simulated network. Requests and responses can be delayed or lost, and requests can be duplicated. Either process
+/// can crash before or after a call takes effect.
 /// </summary>
-internal sealed class Wire(Timeline line, Weather weather)
+internal sealed class Wire(Timeline line, Weather faults)
 {
-    public Weather Weather => weather;
+    public Weather Weather => faults;
 
     /// <summary>Calls another process.</summary>
-    /// <param name="from">Who calls: runs on with the answer, unless it dies at this step.</param>
-    /// <param name="to">Who serves.</param>
-    /// <param name="step">For people.</param>
-    /// <param name="serve">The effect, in the process that serves; may happen twice.</param>
-    /// <param name="patience">When a call without an answer fails.</param>
-    /// <param name="cancellationToken">Abandons the wait.</param>
-    /// <exception cref="IOException">No answer came; the effect may have happened.</exception>
+    /// <param name="from">The caller, which may crash during the call.</param>
+    /// <param name="to">The process that handles the call.</param>
+    /// <param name="step">The name of the call in the trace.</param>
+    /// <param name="serve">The handler. It runs in the target process and may run twice.</param>
+    /// <param name="timeout">The timeout.</param>
+    /// <exception cref="IOException">No response arrived. The call may still have taken effect.</exception>
     public Task<T> CallAsync<T>(
-        SimProcess from, SimProcess to, string step, Func<Task<T>> serve, TimeSpan patience,
+        SimProcess from, SimProcess to, string step, Func<Task<T>> serve, TimeSpan timeout,
         CancellationToken cancellationToken)
     {
         var call = new Call<T>(this, from, to, step, serve);
-        return call.StartAsync(patience, cancellationToken);
+        return call.StartAsync(timeout, cancellationToken);
     }
 
-    /// <summary>Sends a message that nobody answers; it may be lost.</summary>
+    /// <summary>Sends a one-way message, which may be lost.</summary>
     public void Send(SimProcess from, SimProcess to, Action receive)
     {
-        if (weather.IsCut(from, to) || weather.Loses()) return;
-        line.After(weather.Delay(), to, receive);
+        if (faults.IsCut(from, to) || faults.Loses()) return;
+        line.After(faults.Delay(), to, receive);
     }
 
-    private sealed class Call<T>(Wire wire, SimProcess from, SimProcess to, string step, Func<Task<T>> serve)
+    private sealed class Call<T>(Wire network, SimProcess from, SimProcess to, string step, Func<Task<T>> serve)
     {
         private readonly TaskCompletionSource<T> _answer = new();
         private CancellationTokenRegistration _cancelling;
         private TimeSpan _fails;
         private bool _mayFail;
 
-        public Task<T> StartAsync(TimeSpan patience, CancellationToken cancellationToken)
+        public Task<T> StartAsync(TimeSpan timeout, CancellationToken cancellationToken)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            // A dead process waits for ever: none of its code runs on.
-            if (wire.Weather.Crashes(from, $"before {step}")) return _answer.Task;
+            // The task of a crashed process never completes, so none of its code continues.
+            if (network.Weather.Crashes(from, $"before {step}")) return _answer.Task;
             _cancelling = cancellationToken.UnsafeRegister(
                 static (call, token) => ((Call<T>)call!)._answer.TrySetCanceled(token), this);
-            _fails = from.Line.Now + patience;
+            _fails = from.Line.Now + timeout;
             Request();
-            if (wire.Weather.Repeats()) Request();
+            if (network.Weather.Repeats()) Request();
             return _answer.Task;
         }
 
         private void Request()
         {
-            if (wire.Weather.IsCut(from, to) || wire.Weather.Loses()) MayFail();
-            else from.Line.After(wire.Weather.Delay(), null, Arrive);
+            if (network.Weather.IsCut(from, to) || network.Weather.Loses()) MayFail();
+            else from.Line.After(network.Weather.Delay(), null, Arrive);
         }
 
-        // Most calls are answered at once: an event for each that then does nothing would be a fifth of all.
+        // The timeout is scheduled only when needed. Scheduling it for every call would make up a fifth of all events.
         private void MayFail()
         {
-            if (!_mayFail) from.After(_fails - from.Line.Now, () => Fail("no answer in time"));
+            if (!_mayFail) from.After(_fails - from.Line.Now, () => Fail("timed out"));
             _mayFail = true;
         }
 
@@ -70,7 +69,7 @@ internal sealed class Wire(Timeline line, Weather weather)
         {
             if (!to.IsAlive)
             {
-                from.After(wire.Weather.Delay(), () => Fail("refused", new SocketException(
+                from.After(network.Weather.Delay(), () => Fail("connection refused", new SocketException(
                     (int)SocketError.ConnectionRefused)));
                 return;
             }
@@ -83,12 +82,12 @@ internal sealed class Wire(Timeline line, Weather weather)
             var isAnswered = false;
             try
             {
-                if (wire.Weather.Crashes(to, $"as it is to serve {step}")) return;
+                if (network.Weather.Crashes(to, $"before handling {step}")) return;
                 var serving = serve();
                 if (!serving.IsCompleted) MayFail();
                 var served = await serving;
-                if (wire.Weather.Crashes(from, $"after {step}")) return;
-                if (wire.Weather.Crashes(to, $"having served {step}")) return;
+                if (network.Weather.Crashes(from, $"after {step}")) return;
+                if (network.Weather.Crashes(to, $"after handling {step}")) return;
                 isAnswered = Reply(() => _answer.TrySetResult(served));
             }
             catch (IOException exception)
@@ -101,11 +100,11 @@ internal sealed class Wire(Timeline line, Weather weather)
             }
         }
 
-        /// <returns>Whether it comes in time.</returns>
+        /// <summary>Sends the response and returns whether it will arrive before the timeout.</summary>
         private bool Reply(Action reply)
         {
-            if (wire.Weather.IsCut(from, to) || wire.Weather.Loses()) return false;
-            var delay = wire.Weather.Delay();
+            if (network.Weather.IsCut(from, to) || network.Weather.Loses()) return false;
+            var delay = network.Weather.Delay();
             from.After(delay, () =>
             {
                 reply();

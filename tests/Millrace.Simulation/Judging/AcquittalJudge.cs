@@ -4,18 +4,18 @@ using Millrace.Simulation.Clockwork;
 namespace Millrace.Simulation.Judging;
 
 /// <summary>
-/// A picture that is struck by nothing but losses of workers, no more of them than may be lifted, and is then converted
-/// twice in fair weather, is held nothing against in the end. Twice, as the worker may die of another picture before it
-/// has told of the first success.
+/// Checks acquittals. If all strikes of an image are worker losses within the acquittal limit, and the image is
+/// converted twice after faults stop, then the image must end with no strikes. Two successes are required because
+/// another image can crash the worker before it reports the first.
 /// </summary>
-internal sealed class AcquittalJudge(Judge judge, Timeline line, Weather weather)
+internal sealed class AcquittalJudge(Judge checker, Timeline line, Weather faults)
 {
     private const int SuccessesMin = 2;
     private static readonly TimeSpan Heard = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<string, Case> _cases = [];
 
-    /// <summary>The log has an event more, or one of those it had once more.</summary>
+    /// <summary>Records an event that was appended to the poison log. Duplicates are ignored.</summary>
     public void Stored(PoisonEvent happened)
     {
         if (happened is not PoisonEvent.Struck { Strike: var strike }) return;
@@ -25,19 +25,19 @@ internal sealed class AcquittalJudge(Judge judge, Timeline line, Weather weather
         (held.LastAt, held.Successes) = (line.Now, 0);
     }
 
-    /// <summary>A request was answered with its result.</summary>
-    /// <param name="hash">Of its picture.</param>
-    /// <param name="sentAt">When it was sent.</param>
+    /// <summary>Records a successful conversion.</summary>
+    /// <param name="hash">The content hash of the image.</param>
+    /// <param name="sentAt">The time at which the request was sent.</param>
     public void Made(string hash, TimeSpan sentAt)
     {
-        if (!_cases.TryGetValue(hash, out var held) || !weather.IsSettled || sentAt < held.LastAt + Heard) return;
+        if (!_cases.TryGetValue(hash, out var held) || !faults.IsSettled || sentAt < held.LastAt + Heard) return;
         held.Successes++;
         held.MadeAt = line.Now;
     }
 
-    /// <summary>All has ended.</summary>
-    /// <param name="who">A member of the ledger.</param>
-    /// <param name="strikes">How many it counts.</param>
+    /// <summary>Checks one ledger member at the end of the run.</summary>
+    /// <param name="who">The name of the member.</param>
+    /// <param name="strikes">Returns the member's strike count for a fingerprint.</param>
     public void JudgeEnd(string who, Func<Fingerprint, int> strikes)
     {
         foreach (var (hash, held) in _cases)
@@ -46,7 +46,7 @@ internal sealed class AcquittalJudge(Judge judge, Timeline line, Weather weather
             foreach (var fingerprint in held.Strikes.Values.Select(strike => strike.Fingerprint).Distinct())
             {
                 if (strikes(fingerprint) is var count and > 0)
-                    judge.Broken("acquittal", $"{hash[..6]} was lost, then made twice; {who} still counts {count}");
+                    checker.Broken("acquittal", $"{hash[..6]} was converted twice, but {who} counts {count} strikes");
             }
         }
     }

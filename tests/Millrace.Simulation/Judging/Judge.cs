@@ -2,28 +2,30 @@ using Millrace.Simulation.Clockwork;
 
 namespace Millrace.Simulation.Judging;
 
-/// <summary>Hears of what breaks a promise; the first is kept, as what follows may follow from it.</summary>
+/// <summary>
+/// Collects invariant violations. Only the first is retained, because later ones may be its consequences.
+/// </summary>
 internal sealed class Judge(Timeline line)
 {
-    /// <summary>What was broken first; null: nothing.</summary>
+    /// <summary>The first violation, or null if there is none.</summary>
     public Violation? First { get; private set; }
 
-    /// <summary>A promise is broken.</summary>
-    /// <param name="promise">Which, a word.</param>
-    /// <param name="what">What happened.</param>
-    public void Broken(string promise, string what)
+    /// <summary>Reports a violation.</summary>
+    /// <param name="invariant">The one-word name of the invariant.</param>
+    /// <param name="what">A description of the violation.</param>
+    public void Broken(string invariant, string what)
     {
         if (First is not null) return;
-        First = new Violation(promise, what, line.Now);
-        line.Trace?.Say(line.Now, "JUDGE", $"BROKEN {promise}: {what}");
+        First = new Violation(invariant, what, line.Now);
+        line.Trace?.Say(line.Now, "CHECKER", $"VIOLATED {invariant}: {what}");
     }
 
-    /// <summary>Code threw what no code expects.</summary>
+    /// <summary>Reports an unexpected exception.</summary>
     public void Bug(string process, Exception exception) => Broken("bug", $"{process}: {exception}");
 }
 
-/// <summary>A broken promise.</summary>
-/// <param name="Promise">A word.</param>
-/// <param name="What">What happened.</param>
-/// <param name="At">Virtual time.</param>
-internal sealed record Violation(string Promise, string What, TimeSpan At);
+/// <summary>An invariant violation.</summary>
+/// <param name="Invariant">The one-word name of the invariant.</param>
+/// <param name="What">A description of the violation.</param>
+/// <param name="At">The virtual time of the violation.</param>
+internal sealed record Violation(string Invariant, string What, TimeSpan At);

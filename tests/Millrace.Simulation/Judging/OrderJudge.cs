@@ -3,17 +3,17 @@ using Millrace.Core.Tickets;
 namespace Millrace.Simulation.Judging;
 
 /// <summary>
-/// First in, first out by tenant and lane: of two tickets of which the first was confirmed before the second was sent,
-/// the first is handed out first. Only first hand-outs count. While a tenant's cell is away its tickets go to another,
-/// and those that wait in the first are overtaken: that is said, and not judged.
+/// Checks FIFO order per tenant and lane: a ticket that was confirmed before another was sent must be delivered first.
+/// Only first deliveries count. While a cell is down, new tickets go to another cell and overtake the waiting ones.
+/// That behavior is documented and is not a violation.
 /// </summary>
-internal sealed class OrderJudge(Judge judge)
+internal sealed class OrderJudge(Judge checker)
 {
     private readonly Dictionary<Guid, Way> _ways = [];
     private readonly Dictionary<(string, Lane), List<Way>> _lanes = [];
     private int _moment;
 
-    /// <summary>A first ticket is sent to the queue.</summary>
+    /// <summary>Records that a ticket is being enqueued. Retries and hedges are ignored.</summary>
     public void Sent(Ticket ticket)
     {
         if (ticket.Attempt > 1 || ticket.Hedge || _ways.ContainsKey(ticket.Id)) return;
@@ -24,16 +24,16 @@ internal sealed class OrderJudge(Judge judge)
         lane.Add(way);
     }
 
-    /// <summary>The sender was told that it is stored.</summary>
+    /// <summary>Records that the producer received the confirmation.</summary>
     public void Confirmed(Ticket ticket)
     {
         if (_ways.TryGetValue(ticket.Id, out var way) && way.ConfirmedAt == 0) way.ConfirmedAt = ++_moment;
     }
 
-    /// <summary>A cell is away: who goes elsewhere meanwhile is not judged.</summary>
+    /// <summary>Whether a cell has been down. If so, order is not checked across cells.</summary>
     public bool CellsMayDiffer { get; set; }
 
-    /// <summary>The queue hands it out.</summary>
+    /// <summary>Records a delivery and checks its order.</summary>
     public void HandedOut(Ticket ticket)
     {
         if (!_ways.TryGetValue(ticket.Id, out var way) || way.IsOut) return;
@@ -42,7 +42,7 @@ internal sealed class OrderJudge(Judge judge)
         foreach (var other in lane)
         {
             if (IsOvertaken(other, way))
-                judge.Broken("order", $"{way.Id:N} of {ticket.Tenant}, {ticket.Lane}, overtook {other.Id:N}");
+                checker.Broken("order", $"{way.Id:N} of {ticket.Tenant}, {ticket.Lane}, overtook {other.Id:N}");
         }
     }
 
@@ -53,7 +53,7 @@ internal sealed class OrderJudge(Judge judge)
         return waits && wasBefore && (other.Cell == way.Cell || !CellsMayDiffer);
     }
 
-    /// <summary>Nobody waits for it: it may be handed out whenever.</summary>
+    /// <summary>Records that the ticket's request has ended, so its order no longer matters.</summary>
     public void Over(Guid id)
     {
         if (_ways.TryGetValue(id, out var way)) way.IsOver = true;

@@ -3,48 +3,50 @@ using Millrace.Simulation.Clockwork;
 
 namespace Millrace.Simulation.Judging;
 
-/// <summary>
-/// Counts what images have killed. In fair weather, where the fleet hears of each death, a pill kills two kernels when
-/// its copies come in turn, and one an edge and one more when they come at once; one more for each second copy, as of a
-/// pill that holds its kernel for long. One that lets its worker live now and then kills as many more as successes may
-/// lift. In any weather a worker counts its own: so many as it has kernels, and one more.
-/// </summary>
-internal sealed class PoisonJudge(Judge judge, Timeline line, Weather weather, int edges, int kernels)
+/// <summary>Checks how many kernels a poison image crashes.</summary>
+/// <remarks>
+/// After faults stop, an image may crash two kernels if its copies arrive sequentially, or one per edge plus one if
+/// they arrive concurrently. Each duplicate attempt, such as a hedge, allows one more crash. An image that crashes only
+/// some workers is allowed one more crash per possible acquittal. Even during faults, the limit for a single worker is
+/// its number of kernels plus one.
+/// </remarks>
+internal sealed class PoisonJudge(Judge checker, Timeline line, Weather faults, int edges, int kernels)
 {
     private static readonly PoisonRules Rules = new();
 
     private readonly Dictionary<string, Pill> _pills = [];
 
     /// <summary>
-    /// A kernel gets a second copy, which may die beside the first: a hedge, or a ticket that the broker handed once
-    /// more to the worker that had it, whose claim ends with the result of either.
+    /// Records a duplicate attempt, which can crash a second kernel. A duplicate is a hedge, or a ticket redelivered to
+    /// the worker that already has it.
     /// </summary>
     public void Doubled(string hash) => Find(hash).Doubles++;
 
-    /// <summary>A kernel died of an image, or the worker with it.</summary>
-    /// <param name="hash">Which.</param>
-    /// <param name="worker">This start of the worker.</param>
-    /// <param name="inTurn">Whether its copies come one after another.</param>
-    /// <param name="byTurns">Whether it lets every second worker live.</param>
-    public void Killed(string hash, SimProcess worker, bool inTurn, bool byTurns)
+    /// <summary>Records that an image crashed a kernel or a whole worker.</summary>
+    /// <param name="hash">The content hash of the image.</param>
+    /// <param name="worker">The worker process. A restarted worker is a different process.</param>
+    /// <param name="isSequential">Whether the copies of the image are sent sequentially.</param>
+    /// <param name="isIntermittent">Whether the image crashes the worker only on every second attempt.</param>
+    public void Killed(string hash, SimProcess worker, bool isSequential, bool isIntermittent)
     {
-        var pill = Find(hash);
-        pill.Deaths++;
-        var here = pill.Here[worker] = pill.Here.GetValueOrDefault(worker) + 1;
-        worker.Say($"{hash[..6]} kills a kernel, the {pill.Deaths}.");
-        var lifted = byTurns ? Rules.AcquittalsMax : 0;
-        var most = (inTurn ? Rules.StrikesToQuarantine : edges + 1) + lifted + pill.Doubles;
-        if (pill.IsHeardOf && pill.Deaths > most) Broken(hash, $"killed {pill.Deaths}, at most {most} may be");
-        if (here > kernels + 1) Broken(hash, $"killed {here} of one worker, at most {kernels + 1} may be");
+        var poison = Find(hash);
+        poison.Deaths++;
+        var here = poison.Here[worker] = poison.Here.GetValueOrDefault(worker) + 1;
+        worker.Say($"{hash[..6]} crashes a kernel (crash {poison.Deaths})");
+        var lifted = isIntermittent ? Rules.AcquittalsMax : 0;
+        var most = (isSequential ? Rules.StrikesToQuarantine : edges + 1) + lifted + poison.Doubles;
+        if (poison.IsHeardOf && poison.Deaths > most)
+            Broken(hash, $"crashed {poison.Deaths} kernels; the limit is {most}");
+        if (here > kernels + 1) Broken(hash, $"crashed {here} kernels of one worker; the limit is {kernels + 1}");
     }
 
     private Pill Find(string hash)
     {
-        if (!_pills.TryGetValue(hash, out var pill)) _pills.Add(hash, pill = new Pill(weather.IsSettled));
-        return pill;
+        if (!_pills.TryGetValue(hash, out var poison)) _pills.Add(hash, poison = new Pill(faults.IsSettled));
+        return poison;
     }
 
-    private void Broken(string hash, string what) => judge.Broken("poison", $"{hash[..6]} {what} ({line.Now})");
+    private void Broken(string hash, string what) => checker.Broken("poison", $"{hash[..6]} {what} ({line.Now})");
 
     private sealed class Pill(bool isHeardOf)
     {

@@ -3,24 +3,24 @@ using Millrace.Simulation.Clockwork;
 namespace Millrace.Simulation.Judging;
 
 /// <summary>
-/// What is let through: in any span of a tenant that all edges know the number of, no more than its burst and its rate,
-/// and one more an edge for the rounding up.
+/// Checks rate limits while every edge knows the number of live edges. In any interval, a tenant may be admitted at
+/// most its burst plus its rate, plus one request per edge for rounding.
 /// </summary>
-internal sealed class RateJudge(Judge judge, Timeline line, double perSecond, int burst, int edges)
+internal sealed class RateJudge(Judge checker, Timeline line, double perSecond, int burst, int edges)
 {
     private readonly Dictionary<string, List<TimeSpan>> _taken = [];
     private TimeSpan? _settledAt;
 
-    /// <summary>From now on all edges know how many they are.</summary>
+    /// <summary>Starts checking, once all edges know the number of live edges.</summary>
     public void Settled() => _settledAt = line.Now;
 
-    /// <summary>An edge was asked for a token.</summary>
+    /// <summary>Records a token request at an edge and checks the rate.</summary>
     public void Asked(SimProcess edge, string tenant, bool isTaken, int liveEdges)
     {
         if (_settledAt is null || !isTaken) return;
         if (liveEdges != edges)
         {
-            edge.Say($"divides by {liveEdges}");
+            edge.Say($"counts {liveEdges} live edges");
             _taken.Clear();
             return;
         }
@@ -31,7 +31,7 @@ internal sealed class RateJudge(Judge judge, Timeline line, double perSecond, in
             var most = burst + edges + (perSecond * (line.Now - taken[first]).TotalSeconds) + 1;
             if (taken.Count - first > most)
             {
-                judge.Broken("rate", $"{taken.Count - first} requests of {tenant} in {line.Now - taken[first]}");
+                checker.Broken("rate", $"{taken.Count - first} requests of {tenant} in {line.Now - taken[first]}");
                 return;
             }
         }

@@ -3,7 +3,7 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Simulation.Ports;
 
-/// <summary>What becomes of a kernel that decodes a picture.</summary>
+/// <summary>The effect of an image on the kernel that decodes it.</summary>
 internal enum PictureKind
 {
     Harmless,
@@ -11,22 +11,22 @@ internal enum PictureKind
     /// <summary>Crashes the kernel.</summary>
     Crashes,
 
-    /// <summary>Holds the kernel until it is killed for it.</summary>
+    /// <summary>Hangs the kernel until the deadline kills it.</summary>
     Hangs,
 
-    /// <summary>Takes the whole worker with it.</summary>
+    /// <summary>Crashes the whole worker.</summary>
     KillsWorker,
 
-    /// <summary>Takes the whole worker with it, every second time.</summary>
+    /// <summary>Crashes the whole worker on every second attempt.</summary>
     KillsWorkerByTurns,
 }
 
-/// <summary>A picture of the simulation: a few bytes that stand for an image.</summary>
+/// <summary>A simulated image, represented by a few bytes.</summary>
 internal sealed class Picture
 {
-    public Picture(int number, PictureKind kind, bool inTurn)
+    public Picture(int number, PictureKind kind, bool isSequential)
     {
-        (Kind, InTurn) = (kind, inTurn);
+        (Kind, InTurn) = (kind, isSequential);
         Bytes = BitConverter.GetBytes(number);
         Hash = Convert.ToHexStringLower(SHA256.HashData(Bytes));
     }
@@ -35,31 +35,31 @@ internal sealed class Picture
 
     public PictureKind Kind { get; }
 
-    /// <summary>Whether its copies come one after another.</summary>
+    /// <summary>Whether copies of the image are sent sequentially.</summary>
     public bool InTurn { get; }
 
     public byte[] Bytes { get; }
 
     public string Hash { get; }
 
-    /// <summary>What a kernel makes of it.</summary>
+    /// <summary>The expected conversion result.</summary>
     public byte[] Made => [.. Bytes, 0xFF];
 
-    /// <summary>Kernels that got it.</summary>
+    /// <summary>The number of conversion attempts.</summary>
     public int Tries { get; set; }
 
-    /// <summary>Kernels that somebody killed while they had it.</summary>
+    /// <summary>The number of kernels that fault injection killed while they were converting this image.</summary>
     public int Blamed { get; set; }
 }
 
-/// <summary>All pictures of a region, found by their bytes.</summary>
+/// <summary>All images of a simulated region, with lookup by content or hash.</summary>
 internal sealed class Pictures
 {
     private readonly List<Picture> _all = [];
 
-    public Picture Add(PictureKind kind, bool inTurn = false)
+    public Picture Add(PictureKind kind, bool isSequential = false)
     {
-        _all.Add(new Picture(_all.Count, kind, inTurn));
+        _all.Add(new Picture(_all.Count, kind, isSequential));
         return _all[^1];
     }
 
@@ -67,5 +67,5 @@ internal sealed class Pictures
 
     public Picture Find(ReadOnlySpan<byte> bytes) => _all[BitConverter.ToInt32(bytes)];
 
-    public Picture Find(string hash) => _all.First(picture => picture.Hash == hash);
+    public Picture Find(string hash) => _all.First(image => image.Hash == hash);
 }

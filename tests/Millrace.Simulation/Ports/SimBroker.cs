@@ -7,9 +7,8 @@ using Millrace.Simulation.Judging;
 namespace Millrace.Simulation.Ports;
 
 /// <summary>
-/// The broker: cells of tickets that survive everything, with the product's own dispatcher (order, lanes, credit,
-/// returns)
-/// handing them out. Confirms may be lost, connections break, a cell may be without a leader for some time.
+/// The simulated broker. Its cells store tickets durably and use the product's own dispatcher for ordering, lanes,
+/// credit and redelivery. Confirms can be lost, connections can fail, and a cell can temporarily lose its leader.
 /// </summary>
 internal sealed class SimBroker
 {
@@ -18,11 +17,11 @@ internal sealed class SimBroker
     private readonly PlantedBug _bug;
     private readonly List<SimQueue> _members = [];
 
-    public SimBroker(Timeline line, int cells, Judge judge, OrderJudge order, PlantedBug bug)
+    public SimBroker(Timeline line, int cells, Judge checker, OrderJudge order, PlantedBug bug)
     {
         _bug = bug;
         Order = order;
-        Process = new SimProcess(line, "broker", TimeSpan.Zero) { Bug = fault => judge.Bug("broker", fault) };
+        Process = new SimProcess(line, "broker", TimeSpan.Zero) { Bug = fault => checker.Bug("broker", fault) };
         Cells = [.. Enumerable.Range(0, cells)
             .Select(cell => new SimCell(this, cell, new LeaseDispatcher(Roomy, Process.Time), bug))];
     }
@@ -33,19 +32,19 @@ internal sealed class SimBroker
 
     public IReadOnlyList<SimCell> Cells { get; }
 
-    /// <summary>Tickets that wait or are leased.</summary>
+    /// <summary>The number of waiting and leased tickets.</summary>
     public int Depth => Cells.Sum(cell => cell.Depth);
 
     public void Join(SimQueue member) => _members.Add(member);
 
     public void Leave(SimQueue member) => _members.Remove(member);
 
-    /// <summary>A cell is without a leader for some time; what hears of it hears of it late.</summary>
+    /// <summary>Removes a cell's leader for the given time. Clients learn of each change after a delay.</summary>
     public void Depose(int cell, TimeSpan time)
     {
         var line = Process.Line;
         Order.CellsMayDiffer = true;
-        Process.Say($"cell {cell} is without a leader for {time}");
+        Process.Say($"cell {cell} has no leader for {time}");
         Cells[cell].Depose();
         TellAll(cell, false);
         line.After(time, Process, () =>
@@ -77,11 +76,11 @@ internal sealed class SimCell(SimBroker broker, int number, LeaseDispatcher disp
 
     public bool HasLeader { get; private set; } = true;
 
-    /// <summary>Tickets that wait or are leased.</summary>
+    /// <summary>The number of waiting and leased tickets.</summary>
     public int Depth => (int)dispatcher.GetLaneHealth().Sum(lane => lane.Depth) + _connections.Sum(each => each.Held);
 
-    /// <summary>Takes a ticket; it is stored for good when this returns.</summary>
-    /// <exception cref="IOException">There is no leader.</exception>
+    /// <summary>Enqueues a ticket. The ticket is durable when the task completes.</summary>
+    /// <exception cref="IOException">The cell has no leader.</exception>
     public async Task<EnqueueOutcome> StoreAsync(Ticket ticket)
     {
         if (!HasLeader) throw new IOException("There is no leader.");
@@ -94,7 +93,7 @@ internal sealed class SimCell(SimBroker broker, int number, LeaseDispatcher disp
             });
             return EnqueueOutcome.Stored;
         }
-        // In the order of their coming, and on the majority's disks a little later.
+        // The order is fixed on arrival. The delay simulates replication to a majority.
         var isStored = dispatcher.TryAdd(ticket);
         await Task.Delay(broker.Process.Line.Between(0.5, 5), broker.Process.Time);
         return isStored ? EnqueueOutcome.Stored : EnqueueOutcome.Full;
@@ -107,14 +106,14 @@ internal sealed class SimCell(SimBroker broker, int number, LeaseDispatcher disp
     public void Depose()
     {
         HasLeader = false;
-        // What no majority had is gone with the leader.
+        // Tickets that were not replicated are lost with the leader.
         _unstored.Clear();
-        foreach (var connection in _connections.ToArray()) connection.Break("its leader is gone");
+        foreach (var connection in _connections.ToArray()) connection.Break("the cell lost its leader");
     }
 
     public void Elect() => HasLeader = true;
 
-    /// <summary>A planted bug lets one that came later go first.</summary>
+    /// <summary>Returns whether the planted bug delays this ticket, so that a later ticket overtakes it.</summary>
     public bool Overtakes(WaitingTicket ticket) => bug == PlantedBug.QueueOvertakes
         && ticket.Deliveries == 0 && _overtaken.Add(ticket) && broker.Process.Line.Hits(0.1);
 }

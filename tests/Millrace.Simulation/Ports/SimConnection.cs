@@ -5,8 +5,8 @@ using Millrace.Simulation.Clockwork;
 namespace Millrace.Simulation.Ports;
 
 /// <summary>
-/// A worker's connection to a cell: leases go one way, what becomes of them the other, each in order. When it breaks,
-/// what was leased over it is handed out again.
+/// A worker's connection to a cell. Leases and acknowledgments each arrive in order. When the connection fails, its
+/// leased tickets are redelivered.
 /// </summary>
 internal sealed class SimConnection : IDisposable
 {
@@ -31,20 +31,20 @@ internal sealed class SimConnection : IDisposable
 
     public SimCell Cell => _cell;
 
-    /// <summary>Leases that are held over it.</summary>
+    /// <summary>The number of leases held on this connection.</summary>
     public int Held => _held.Count;
 
-    /// <summary>Whether it holds, as far as the worker knows.</summary>
+    /// <summary>Whether the worker still considers the connection open.</summary>
     public bool IsOpenThere { get; private set; } = true;
 
     private SimProcess Broker => _cell.Broker.Process;
 
-    /// <summary>It ends for the broker now, for the worker when it hears of it.</summary>
+    /// <summary>Closes the connection immediately on the broker, and after a delay on the worker.</summary>
     public void Break(string why)
     {
         if (!_isOpen) return;
         _isOpen = false;
-        Broker.Say($"{_member.Process.Name}'s connection to cell {_cell.Number} breaks, {_held.Count} held: {why}");
+        Broker.Say($"{_member.Process.Name} loses cell {_cell.Number} with {_held.Count} leases: {why}");
         SynchronizationContext.SetSynchronizationContext(Broker.Context);
         _cell.Remove(this);
         Dispose();
@@ -66,9 +66,11 @@ internal sealed class SimConnection : IDisposable
         _closing.Dispose();
     }
 
-    /// <summary>The worker says what becomes of a lease; unheard when the connection is gone.</summary>
-    /// <param name="order">Which.</param>
-    /// <param name="delay">Null: it is completed; otherwise how long nobody gets it.</param>
+    /// <summary>
+    /// Sends a completion or release to the broker. The message is dropped if the connection has failed.
+    /// </summary>
+    /// <param name="order">The sequence number of the ticket.</param>
+    /// <param name="delay">The redelivery delay for a release, or null for a completion.</param>
     public void Tell(long order, TimeSpan? delay)
     {
         _backAt = Later(_backAt);
@@ -113,20 +115,20 @@ internal sealed class SimConnection : IDisposable
         var ticket = taken.Ticket!;
         var copy = ticket.Hedge ? "hedge" : "attempt";
         var way = $"{ticket.Tenant} {taken.Lane}, {copy} {ticket.Attempt}, delivery {taken.Deliveries}";
-        Broker.Say($"hands {ticket.Id} to {_member.Process.Name}: {way}");
+        Broker.Say($"delivers {ticket.Id} to {_member.Process.Name}: {way}");
     }
 
-    // Nothing overtakes on a connection.
+    // Returns an arrival time after that of the previous message, so that messages stay in order.
     private TimeSpan Later(TimeSpan last)
     {
         var at = Broker.Line.Now + _member.Delay();
         return at > last ? at : last + TimeSpan.FromTicks(1);
     }
 
-    private void OnDeath() => Broker.After(Broker.Line.Between(1, 200), () => Break("the worker died"));
+    private void OnDeath() => Broker.After(Broker.Line.Between(1, 200), () => Break("the worker crashed"));
 }
 
-/// <summary>A ticket in a worker's hands.</summary>
+/// <summary>A lease held by a simulated worker.</summary>
 internal sealed class SimLease(SimConnection connection, WaitingTicket held) : ILease
 {
     private bool _ended;
@@ -149,7 +151,7 @@ internal sealed class SimLease(SimConnection connection, WaitingTicket held) : I
 
     private void End(TimeSpan? delay)
     {
-        if (_ended) throw new InvalidOperationException("A lease is completed or released once.");
+        if (_ended) throw new InvalidOperationException("The lease has already been completed or released.");
         _ended = true;
         if (connection.IsOpenThere) connection.Tell(held.Order, delay);
     }

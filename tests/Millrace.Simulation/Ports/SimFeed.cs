@@ -4,8 +4,8 @@ using Millrace.Simulation.Clockwork;
 
 namespace Millrace.Simulation.Ports;
 
-/// <summary>Management's feed as one edge reads it.</summary>
-internal sealed class SimFeed(SimManagement management, Wire wire, SimProcess process) : IIdentityFeed
+/// <summary>One edge's client for the simulated identity feed.</summary>
+internal sealed class SimFeed(SimManagement management, Wire network, SimProcess process) : IIdentityFeed
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
@@ -13,11 +13,11 @@ internal sealed class SimFeed(SimManagement management, Wire wire, SimProcess pr
         IdentityReader reader, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var pages = await CallAsync(
-            "a snapshot", () => management.SnapshotAsync(reader.Id), Patience, cancellationToken);
+            "read snapshot", () => management.SnapshotAsync(reader.Id), Patience, cancellationToken);
         foreach (var page in pages)
         {
-            await Task.Delay(wire.Weather.Delay(), process.Time, cancellationToken);
-            if (wire.Weather.Loses()) throw new IdentityFeedException("It broke off.");
+            await Task.Delay(network.Weather.Delay(), process.Time, cancellationToken);
+            if (network.Weather.Loses()) throw new IdentityFeedException("The snapshot download was interrupted.");
             yield return page;
         }
     }
@@ -25,22 +25,22 @@ internal sealed class SimFeed(SimManagement management, Wire wire, SimProcess pr
     public async ValueTask<IdentityPage> GetChangesAsync(
         IdentityReader reader, FeedPosition after, TimeSpan wait, CancellationToken cancellationToken) =>
         await CallAsync(
-            "changes", () => management.ChangesAsync(reader.Id, after.Revision, wait), wait + Patience,
+            "get changes", () => management.ChangesAsync(reader.Id, after.Revision, wait), wait + Patience,
             cancellationToken);
 
     public async ValueTask<IReadOnlyList<IdentityEntry>> FindKeyAsync(
         IdentityReader reader, KeyHash hash, CancellationToken cancellationToken) =>
-        await CallAsync("a key", () => management.FindKeyAsync(hash), Patience, cancellationToken);
+        await CallAsync("find key", () => management.FindKeyAsync(hash), Patience, cancellationToken);
 
     public async ValueTask<IdentityDigest> GetDigestAsync(IdentityReader reader, CancellationToken cancellationToken) =>
-        await CallAsync("a digest", management.DigestAsync, Patience, cancellationToken);
+        await CallAsync("get digest", management.DigestAsync, Patience, cancellationToken);
 
     private async Task<T> CallAsync<T>(
-        string step, Func<Task<T>> serve, TimeSpan patience, CancellationToken cancellationToken)
+        string step, Func<Task<T>> serve, TimeSpan timeout, CancellationToken cancellationToken)
     {
         try
         {
-            return await wire.CallAsync(process, management.Process, step, serve, patience, cancellationToken);
+            return await network.CallAsync(process, management.Process, step, serve, timeout, cancellationToken);
         }
         catch (IOException exception)
         {

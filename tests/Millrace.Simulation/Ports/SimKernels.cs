@@ -7,9 +7,11 @@ using Millrace.Worker.Pool;
 
 namespace Millrace.Simulation.Ports;
 
-/// <summary>A worker's kernels: take their time, and die as the picture or the weather wants it.</summary>
+/// <summary>
+/// A worker's simulated kernels. Conversions take virtual time, and poison images or injected faults crash them.
+/// </summary>
 internal sealed class SimKernels(
-    SimProcess process, Weather weather, Pictures pictures, PoisonJudge judge, double slowness)
+    SimProcess process, Weather faults, Pictures images, PoisonJudge checker, double slowness)
     : IKernelProvider, IQuarantineKernel
 {
     private static readonly TimeSpan HangsFor = TimeSpan.FromSeconds(5);
@@ -26,39 +28,39 @@ internal sealed class SimKernels(
 
     public async Task<KernelCallResult> ConvertAsync(ConversionRequest request)
     {
-        var picture = pictures.Find(request.Source.Span);
-        process.Say($"a kernel gets {picture.Hash[..6]} ({picture.Kind})");
-        picture.Tries++;
-        var isSecond = picture.Tries % 2 == 0;
+        var image = images.Find(request.Source.Span);
+        process.Say($"a kernel starts {image.Hash[..6]} ({image.Kind})");
+        image.Tries++;
+        var isSecond = image.Tries % 2 == 0;
         await Task.Delay(process.Line.Between(15, 120) * slowness, process.Time);
-        switch (picture.Kind)
+        switch (image.Kind)
         {
             case PictureKind.Crashes:
-                Killed(picture);
+                Killed(image);
                 return Dead(KernelTerminationCause.Signal);
             case PictureKind.Hangs:
                 await Task.Delay(HangsFor, process.Time);
-                Killed(picture);
+                Killed(image);
                 return Dead(KernelTerminationCause.Deadline);
             case PictureKind.KillsWorkerByTurns when isSecond:
-                return new(Made(picture), null, Held: true);
+                return new(Made(image), null, Held: true);
             case PictureKind.KillsWorker or PictureKind.KillsWorkerByTurns:
-                Killed(picture);
-                process.Kill("its image killed it");
+                Killed(image);
+                process.Kill("crashed by a poison image");
                 return await new TaskCompletionSource<KernelCallResult>().Task;
         }
-        if (!weather.KillsKernel()) return new(Made(picture), null, Held: true);
-        process.Say($"a kernel with {picture.Hash[..6]} is killed by somebody");
-        picture.Blamed++;
+        if (!faults.KillsKernel()) return new(Made(image), null, Held: true);
+        process.Say($"the kernel converting {image.Hash[..6]} is killed externally");
+        image.Blamed++;
         return Dead(KernelTerminationCause.Signal);
     }
 
-    private void Killed(Picture picture) => judge.Killed(
-        picture.Hash, process, picture.InTurn, picture.Kind == PictureKind.KillsWorkerByTurns);
+    private void Killed(Picture image) => checker.Killed(
+        image.Hash, process, image.InTurn, image.Kind == PictureKind.KillsWorkerByTurns);
 
     private static KernelCallResult Dead(KernelTerminationCause cause) =>
         new(null, new KernelTermination(cause, null, ""), Held: true);
 
-    private static ConversionOutcome Made(Picture picture) => ConversionOutcome.From(
-        new ConvertedImage(picture.Made, ImageFormat.Webp, 300, 300, 1, Picture.Header, null), default);
+    private static ConversionOutcome Made(Picture image) => ConversionOutcome.From(
+        new ConvertedImage(image.Made, ImageFormat.Webp, 300, 300, 1, Picture.Header, null), default);
 }

@@ -5,8 +5,8 @@ using Millrace.Simulation.Judging;
 
 namespace Millrace.Simulation.Ports;
 
-/// <summary>The fleet's log of deaths: what is appended stays, and is told to all members in order.</summary>
-internal sealed class SimDeathLog(SimProcess broker, AcquittalJudge judge)
+/// <summary>The shared poison log. Appended events are durable, and every member reads them in order.</summary>
+internal sealed class SimDeathLog(SimProcess broker, AcquittalJudge checker)
 {
     private readonly List<byte[]> _events = [];
     private readonly List<SimLedger> _members = [];
@@ -15,7 +15,7 @@ internal sealed class SimDeathLog(SimProcess broker, AcquittalJudge judge)
 
     public SimProcess Process => broker;
 
-    /// <summary>Whether nobody is served.</summary>
+    /// <summary>Whether the log is unavailable.</summary>
     public bool IsAway { get; set; }
 
     public void Join(SimLedger member) => _members.Add(member);
@@ -23,35 +23,37 @@ internal sealed class SimDeathLog(SimProcess broker, AcquittalJudge judge)
     public void Leave(SimLedger member) => _members.Remove(member);
 
     /// <summary>Appends an event.</summary>
-    /// <exception cref="IOException">It is away.</exception>
+    /// <exception cref="IOException">The log is unavailable.</exception>
     public async Task<bool> AppendAsync(byte[] text)
     {
-        if (IsAway) throw new IOException("The ledger is away.");
+        if (IsAway) throw new IOException("The poison ledger is unavailable.");
         _events.Add(text);
-        judge.Stored(PoisonEventSerializer.Read(text).Event!);
+        checker.Stored(PoisonEventSerializer.Read(text).Event!);
         foreach (var member in _members) member.Call();
         await Task.Delay(broker.Line.Between(0.5, 5), broker.Time);
         return true;
     }
 }
 
-/// <summary>The poison ledger of one process: the product's own state, folded from the log's own text.</summary>
+/// <summary>
+/// The poison ledger of one process. It applies the serialized log events to the product's own state type.
+/// </summary>
 internal sealed class SimLedger : IPoisonLedger
 {
     private static readonly TimeSpan ConfirmTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Again = TimeSpan.FromMilliseconds(100);
 
     private readonly SimDeathLog _log;
-    private readonly Wire _wire;
+    private readonly Wire _network;
     private readonly SimProcess _process;
     private readonly PlantedBug _bug;
     private PoisonState _state;
     private int _read;
     private bool _reading;
 
-    public SimLedger(SimDeathLog log, Wire wire, SimProcess process, PlantedBug bug)
+    public SimLedger(SimDeathLog log, Wire network, SimProcess process, PlantedBug bug)
     {
-        (_log, _wire, _process, _bug) = (log, wire, process, bug);
+        (_log, _network, _process, _bug) = (log, network, process, bug);
         var strikes = bug == PlantedBug.FourStrikes ? 4 : new PoisonRules().StrikesToQuarantine;
         var acquittals = bug == PlantedBug.AcquitsForEver ? int.MaxValue : new PoisonRules().AcquittalsMax;
         _state = new PoisonState(new PoisonRules { StrikesToQuarantine = strikes, AcquittalsMax = acquittals });
@@ -60,13 +62,13 @@ internal sealed class SimLedger : IPoisonLedger
         Call();
     }
 
-    public string? LagReason => _read < _log.Events.Count ? "It reads." : null;
+    public string? LagReason => _read < _log.Events.Count ? "The log has unread events." : null;
 
     public int StrikesOf(Fingerprint fingerprint) => _state.CountStrikes(fingerprint, _process.Time.GetUtcNow());
 
     public async Task<PoisonVerdict> AddAsync(PoisonEvent happened, CancellationToken cancellationToken)
     {
-        _process.Say($"tells of {happened.Subject.ContentHash[..6]}: {Word(happened)}");
+        _process.Say($"reports {happened.Subject.ContentHash[..6]}: {Word(happened)}");
         var isLost = happened is PoisonEvent.Struck ? PlantedBug.StrikeLost : PlantedBug.AcquittalLost;
         if (_bug == isLost) return PoisonVerdict.Suspect;
         while (!await TryAppendAsync(happened, cancellationToken))
@@ -83,20 +85,20 @@ internal sealed class SimLedger : IPoisonLedger
     public IReadOnlyList<Strike> GetLiftableStrikes(Fingerprint image, Fingerprint request) =>
         _state.GetLiftableStrikes(image, request, _process.Time.GetUtcNow());
 
-    /// <summary>There is more to read.</summary>
+    /// <summary>Notifies this member that the log has new events.</summary>
     public void Call()
     {
         if (_reading || !_process.IsAlive) return;
         _reading = true;
-        _process.After(_wire.Weather.Delay(), Read);
+        _process.After(_network.Weather.Delay(), Read);
     }
 
     private async Task<bool> TryAppendAsync(PoisonEvent happened, CancellationToken cancellationToken)
     {
         try
         {
-            return await _wire.CallAsync(
-                _process, _log.Process, "tell",
+            return await _network.CallAsync(
+                _process, _log.Process, "append poison event",
                 () => _log.AppendAsync(PoisonEventSerializer.Write(happened)), ConfirmTimeout,
                 cancellationToken);
         }
@@ -107,12 +109,12 @@ internal sealed class SimLedger : IPoisonLedger
     }
 
     private static string Word(PoisonEvent happened) =>
-        happened is PoisonEvent.Struck { Strike: var strike } ? $"struck by {strike.Cause}" : "acquitted";
+        happened is PoisonEvent.Struck { Strike: var strike } ? $"strike ({strike.Cause})" : "acquittal";
 
     private void Read()
     {
         _reading = false;
-        if (_log.IsAway || _wire.Weather.IsCut(_process, _log.Process))
+        if (_log.IsAway || _network.Weather.IsCut(_process, _log.Process))
         {
             _reading = true;
             _process.After(Again, Read);

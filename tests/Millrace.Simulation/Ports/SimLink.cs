@@ -8,15 +8,15 @@ using Millrace.Worker.Edges;
 
 namespace Millrace.Simulation.Ports;
 
-/// <summary>An edge's side of the sessions, and where it is found.</summary>
+/// <summary>The parts of an edge that workers connect to.</summary>
 internal sealed record EdgeListener(SimProcess Process, Dispatcher Open, Fleet Fleet);
 
 /// <summary>
-/// A worker's line to the edges: a session with each, and calls for bytes and results beside it. The wire is simulated,
-/// the edge's conversions and fleet behind it are the product's.
+/// A worker's link to the edges: one session per edge, plus calls that fetch images and deliver results. Only the
+/// network is simulated; the dispatcher and the fleet are product code.
 /// </summary>
 internal sealed class SimLink(
-    SimProcess process, Wire wire, Func<string, EdgeListener?> find, WorkerIdentity identity, EdgeClocks clocks,
+    SimProcess process, Wire network, Func<string, EdgeListener?> find, WorkerIdentity identity, EdgeClocks clocks,
     PlantedBug bug, Action<Ticket, SimProcess> started) : IEdgeLink
 {
     private const int SessionTriesMax = 2;
@@ -30,13 +30,13 @@ internal sealed class SimLink(
         if (Listener(ticket) is not { } listener) return new ClaimResult(ClaimStatus.Gone);
         try
         {
-            return await InSessionAsync(ticket, listener, token => wire.CallAsync(
+            return await InSessionAsync(ticket, listener, token => network.CallAsync(
                 process, listener.Process, "fetch", () => Task.FromResult(Fetch(listener, ticket)), Patience, token),
                 cancellationToken);
         }
         catch (Exception exception) when (exception is IOException or OperationCanceledException)
         {
-            // The edge may think that this worker has it.
+            // The edge may have granted the claim, so release it.
             await ReleaseClaimAsync(ticket);
             throw;
         }
@@ -53,7 +53,7 @@ internal sealed class SimLink(
         Ticket ticket, ConversionOutcome outcome, CancellationToken cancellationToken)
     {
         if (Listener(ticket) is not { } listener) return false;
-        return await InSessionAsync(ticket, listener, async token => await wire.CallAsync(
+        return await InSessionAsync(ticket, listener, async token => await network.CallAsync(
             process, listener.Process, "deliver", () => Task.FromResult(Deliver(listener, ticket, outcome)), Patience,
             token),
             cancellationToken) == Taken.Yes;
@@ -64,7 +64,7 @@ internal sealed class SimLink(
         if (Listener(ticket) is not { } listener) return;
         try
         {
-            await wire.CallAsync(process, listener.Process, "give up", () =>
+            await network.CallAsync(process, listener.Process, "release claim", () =>
             {
                 listener.Open.GaveUp(ticket.Id, identity.Instance);
                 return Task.FromResult(true);
@@ -95,20 +95,20 @@ internal sealed class SimLink(
                 _sessions.Remove(ticket.Source);
             }
         }
-        throw new IOException("The edge does not know this worker's session, and did not know another.");
+        throw new IOException("The edge did not recognize the worker's session, even after reconnecting.");
     }
 
     private async Task<SimSession> SessionAsync(
         string source, EdgeListener listener, CancellationToken cancellationToken)
     {
         if (_sessions.TryGetValue(source, out var known) && known.IsOpen && known.Listener == listener) return known;
-        var opened = await wire.CallAsync(process, listener.Process, "open a session", () =>
+        var opened = await network.CallAsync(process, listener.Process, "open a session", () =>
         {
-            var session = new SimSession(process, wire, listener, identity, bug);
+            var session = new SimSession(process, network, listener, identity, bug);
             return Task.FromResult((session, listener.Process.Time.GetUtcNow()));
         }, Patience, cancellationToken);
         clocks.Update(source, opened.Item2);
-        if (!opened.session.IsOpen) throw new IOException("The session broke as it was opened.");
+        if (!opened.session.IsOpen) throw new IOException("The session closed while it was being opened.");
         return _sessions[source] = opened.session;
     }
 
@@ -133,5 +133,5 @@ internal sealed class SimLink(
         Yes,
     }
 
-    private sealed class NoSessionException() : IOException("The edge knows no session of this worker.");
+    private sealed class NoSessionException() : IOException("The edge has no session for this worker.");
 }

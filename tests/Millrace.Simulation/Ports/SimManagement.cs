@@ -5,7 +5,9 @@ using Millrace.Simulation.Judging;
 
 namespace Millrace.Simulation.Ports;
 
-/// <summary>Management: changes by revision, told in pages; it forgets old ones, and counts the edges.</summary>
+/// <summary>
+/// The simulated management service. It serves changes in pages by revision, prunes old changes, and counts live edges.
+/// </summary>
 internal sealed class SimManagement
 {
     private const int PageEntries = 3;
@@ -17,20 +19,20 @@ internal sealed class SimManagement
     private TaskCompletionSource _changed = new();
     private long _forgottenBelow;
 
-    public SimManagement(Timeline line, Judge judge, PlantedBug bug)
+    public SimManagement(Timeline line, Judge checker, PlantedBug bug)
     {
         _bug = bug;
-        Process = new SimProcess(line, "manage", TimeSpan.Zero) { Bug = fault => judge.Bug("manage", fault) };
+        Process = new SimProcess(line, "manage", TimeSpan.Zero) { Bug = fault => checker.Bug("manage", fault) };
     }
 
     public SimProcess Process { get; }
 
-    /// <summary>Whether nobody is served.</summary>
+    /// <summary>Whether the service is unavailable.</summary>
     public bool IsAway { get; set; }
 
     public long Revision { get; private set; }
 
-    /// <summary>Readers that were heard lately; at least 1.</summary>
+    /// <summary>The number of feed readers that were active recently. At least 1.</summary>
     public int LiveEdges => Math.Max(1, _readers.Values.Count(at => Process.Line.Now - at < LivesFor));
 
     /// <summary>All entries that are not removed.</summary>
@@ -39,7 +41,7 @@ internal sealed class SimManagement
     public IdentityDigest Digest => new(
         Revision, Live.LongCount(), Live.Aggregate(0UL, (sum, entry) => sum + IdentityDigest.ComputeHash(entry)));
 
-    /// <summary>Changes something.</summary>
+    /// <summary>Stores entries, each under a new revision.</summary>
     public void Put(params IEnumerable<IdentityEntry> entries)
     {
         foreach (var entry in entries)
@@ -52,10 +54,10 @@ internal sealed class SimManagement
         _changed = new TaskCompletionSource();
     }
 
-    /// <summary>What changed before is told to nobody any more.</summary>
+    /// <summary>Prunes the change history, so that lagging readers must load a snapshot.</summary>
     public void Forget() => _forgottenBelow = Revision;
 
-    /// <summary>A key as it is; null when there is none, or none any more.</summary>
+    /// <summary>Returns the current entry for a key, or null if the key is unknown.</summary>
     public KeyEntry? Key(KeyHash hash) => _entries.GetValueOrDefault("key/" + hash) as KeyEntry;
 
     public Task<IReadOnlyList<IdentityPage>> SnapshotAsync(string reader)
@@ -108,7 +110,7 @@ internal sealed class SimManagement
 
     private void Serve()
     {
-        if (IsAway) throw new IOException("Management is away.");
+        if (IsAway) throw new IOException("The management service is unavailable.");
     }
 
     private IdentityPage PageOf(IReadOnlyList<IdentityEntry> entries, long reaches) => new()

@@ -5,14 +5,16 @@ using Millrace.Simulation.Clockwork;
 
 namespace Millrace.Simulation.Ports;
 
-/// <summary>The queue as one process sees it: publishes until it is confirmed, and leases over connections.</summary>
+/// <summary>
+/// One process's queue client. It retries each publish until it is confirmed, and leases over one connection per cell.
+/// </summary>
 internal sealed class SimQueue : IJobQueue
 {
     private static readonly TimeSpan ConfirmTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan Again = TimeSpan.FromMilliseconds(100);
 
     private readonly SimBroker _broker;
-    private readonly Wire _wire;
+    private readonly Wire _network;
     private readonly PlantedBug _bug;
     private readonly bool[] _healthy;
     private readonly Queue<SimLease> _leases = new();
@@ -21,9 +23,9 @@ internal sealed class SimQueue : IJobQueue
     private LeaseCredit? _credit;
     private TaskCompletionSource? _waiting;
 
-    public SimQueue(SimBroker broker, Wire wire, SimProcess process, PlantedBug bug)
+    public SimQueue(SimBroker broker, Wire network, SimProcess process, PlantedBug bug)
     {
-        (_broker, _wire, _bug, Process) = (broker, wire, bug, process);
+        (_broker, _network, _bug, Process) = (broker, network, bug, process);
         _healthy = [.. broker.Cells.Select(cell => cell.HasLeader)];
         broker.Join(this);
         process.Died += () => broker.Leave(this);
@@ -36,9 +38,9 @@ internal sealed class SimQueue : IJobQueue
     public IReadOnlyList<CellHealth> Health =>
         [.. _healthy.Select((isHealthy, cell) => new CellHealth(cell, isHealthy && !Flaps(), "", []))];
 
-    public TimeSpan Delay() => _wire.Weather.Delay();
+    public TimeSpan Delay() => _network.Weather.Delay();
 
-    /// <summary>A cell has, or has no leader, as is heard here.</summary>
+    /// <summary>Updates this client's view of whether a cell has a leader.</summary>
     public void Hear(int cell, bool isHealthy) => _healthy[cell] = isHealthy;
 
     public async Task<EnqueueOutcome> EnqueueAsync(Ticket ticket, CancellationToken cancellationToken)
@@ -49,7 +51,7 @@ internal sealed class SimQueue : IJobQueue
         {
             try
             {
-                var outcome = await _wire.CallAsync(
+                var outcome = await _network.CallAsync(
                     Process, _broker.Process, $"enqueue {ticket.Lane}", () => cell.StoreAsync(ticket), ConfirmTimeout,
                     cancellationToken);
                 if (outcome == EnqueueOutcome.Stored) _broker.Order.Confirmed(ticket);
@@ -57,7 +59,7 @@ internal sealed class SimQueue : IJobQueue
             }
             catch (IOException)
             {
-                // Without a confirm it is published again: it may be stored twice.
+                // Publish again without a confirm. The ticket may then be stored twice.
                 await Task.Delay(Again, Process.Time, cancellationToken);
             }
         }
@@ -77,14 +79,14 @@ internal sealed class SimQueue : IJobQueue
         }
     }
 
-    /// <summary>A lease has come.</summary>
+    /// <summary>Receives a lease from the broker.</summary>
     public void Take(SimLease lease)
     {
         _leases.Enqueue(lease);
         _waiting?.TrySetResult();
     }
 
-    /// <summary>A connection is gone, and is made again.</summary>
+    /// <summary>Handles a lost connection by reconnecting.</summary>
     public void Lost(SimConnection connection)
     {
         _connections.Remove(connection);
@@ -96,7 +98,7 @@ internal sealed class SimQueue : IJobQueue
 
     private void Connect(SimCell cell)
     {
-        if (!cell.HasLeader || _wire.Weather.IsCut(Process, _broker.Process))
+        if (!cell.HasLeader || _network.Weather.IsCut(Process, _broker.Process))
         {
             Reconnect(cell);
             return;
@@ -111,7 +113,7 @@ internal sealed class SimQueue : IJobQueue
         else Process.After(Delay(), () => Reconnect(cell));
     }
 
-    /// <summary>Breaks what is connected.</summary>
+    /// <summary>Fails all open connections.</summary>
     public void BreakAll(string why)
     {
         foreach (var connection in _connections.ToArray()) connection.Break(why);

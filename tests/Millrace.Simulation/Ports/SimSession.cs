@@ -6,8 +6,8 @@ using Millrace.Simulation.Clockwork;
 namespace Millrace.Simulation.Ports;
 
 /// <summary>
-/// One session of a worker with an edge. What the worker said before it died is heard before its loss; what it said
-/// into a line that is cut is not.
+/// A session between a worker and an edge. Messages that the worker sent before a crash arrive before the edge detects
+/// the loss. Messages sent during a partition do not.
 /// </summary>
 internal sealed class SimSession
 {
@@ -16,20 +16,20 @@ internal sealed class SimSession
     private static readonly TimeSpan Resent = TimeSpan.FromMilliseconds(200);
 
     private readonly SimProcess _worker;
-    private readonly Wire _wire;
+    private readonly Wire _network;
     private readonly PlantedBug _bug;
     private readonly Membership _member;
     private readonly WorkerIdentity _identity;
     private TimeSpan _heardAt;
     private int _silent;
 
-    /// <summary>Opens one; on the edge's side.</summary>
-    public SimSession(SimProcess worker, Wire wire, EdgeListener listener, WorkerIdentity identity, PlantedBug bug)
+    /// <summary>Opens a session. Runs in the edge process.</summary>
+    public SimSession(SimProcess worker, Wire network, EdgeListener listener, WorkerIdentity identity, PlantedBug bug)
     {
-        (_worker, _wire, Listener, _identity, _bug) = (worker, wire, listener, identity, bug);
+        (_worker, _network, Listener, _identity, _bug) = (worker, network, listener, identity, bug);
         _member = listener.Fleet.Join(identity, () => IsOpen = false);
-        worker.Died += () => Later(() => Lose("it died"));
-        listener.Process.Died += () => worker.After(wire.Weather.Delay(), () => IsOpen = false);
+        worker.Died += () => Later(() => Lose("the worker crashed"));
+        listener.Process.Died += () => worker.After(network.Weather.Delay(), () => IsOpen = false);
         listener.Process.After(Ping, Look);
     }
 
@@ -37,44 +37,44 @@ internal sealed class SimSession
 
     public bool IsOpen { get; private set; } = true;
 
-    /// <summary>The worker ends it.</summary>
+    /// <summary>Closes the session from the worker side.</summary>
     public void End() => IsOpen = false;
 
-    /// <summary>A kernel gets the ticket's image.</summary>
+    /// <summary>Notifies the edge that a kernel has started the ticket's image.</summary>
     public void SayStarted(Guid ticket) => Say(() => Listener.Open.Started(ticket, _identity.Instance));
 
-    /// <summary>The worker has not the ticket any more.</summary>
+    /// <summary>Notifies the edge that the worker no longer holds the ticket.</summary>
     public void SayLeft(Guid ticket) => Say(() => Listener.Open.Left(ticket, _identity.Instance));
 
-    // Sent again for as long as the session lives, as TCP does.
+    // Like TCP, retransmits for as long as the session is open.
     private void Say(Action hears)
     {
         if (!IsOpen) return;
-        if (_wire.Weather.IsCut(_worker, Listener.Process)) _worker.After(Resent, () => Say(hears));
+        if (_network.Weather.IsCut(_worker, Listener.Process)) _worker.After(Resent, () => Say(hears));
         else Later(hears);
     }
 
-    // In order.
+    // Schedules a message after all earlier messages.
     private void Later(Action happens)
     {
-        var at = Listener.Process.Line.Now + _wire.Weather.Delay();
+        var at = Listener.Process.Line.Now + _network.Weather.Delay();
         _heardAt = at > _heardAt ? at : _heardAt + TimeSpan.FromTicks(1);
         Listener.Process.After(_heardAt - Listener.Process.Line.Now, happens);
     }
 
-    // In settled weather nothing falls silent any more; a death is seen at once.
+    // Pings stop after recovery, because no more partitions occur and crashes are detected directly.
     private void Look()
     {
-        _silent = _wire.Weather.IsCut(_worker, Listener.Process) || !_worker.IsAlive ? _silent + 1 : 0;
-        if (_silent >= SilentPings) Lose("it is silent");
-        else if (IsOpen && (_silent > 0 || !_wire.Weather.IsSettled)) Listener.Process.After(Ping, Look);
+        _silent = _network.Weather.IsCut(_worker, Listener.Process) || !_worker.IsAlive ? _silent + 1 : 0;
+        if (_silent >= SilentPings) Lose("pings timed out");
+        else if (IsOpen && (_silent > 0 || !_network.Weather.IsSettled)) Listener.Process.After(Ping, Look);
     }
 
     private void Lose(string why)
     {
         IsOpen = false;
         if (!Listener.Fleet.Leave(_member)) return;
-        Listener.Process.Say($"has lost {_worker.Name}: {why}");
+        Listener.Process.Say($"lost {_worker.Name}: {why}");
         if (_bug != PlantedBug.LossUnnoticed)
             Listener.Process.Watch(Listener.Open.WorkerLeftAsync(_identity, isOrderly: false));
     }

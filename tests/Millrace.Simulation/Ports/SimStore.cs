@@ -7,22 +7,22 @@ using Millrace.Simulation.Judging;
 
 namespace Millrace.Simulation.Ports;
 
-/// <summary>The region's object store: each object whole or absent, and creates that succeed for one.</summary>
+/// <summary>The simulated object store. Puts are atomic, and only one create succeeds per key.</summary>
 internal sealed class SimBucket
 {
     private readonly SortedDictionary<string, (byte[] Bytes, DateTimeOffset At)> _objects = new(StringComparer.Ordinal);
-    private readonly Judge _judge;
+    private readonly Judge _checker;
     private readonly PlantedBug _bug;
 
-    public SimBucket(Timeline line, Judge judge, PlantedBug bug)
+    public SimBucket(Timeline line, Judge checker, PlantedBug bug)
     {
-        (_judge, _bug) = (judge, bug);
-        Process = new SimProcess(line, "store", TimeSpan.Zero) { Bug = fault => judge.Bug("store", fault) };
+        (_checker, _bug) = (checker, bug);
+        Process = new SimProcess(line, "store", TimeSpan.Zero) { Bug = fault => checker.Bug("store", fault) };
     }
 
     public SimProcess Process { get; }
 
-    /// <summary>Whether nobody is served.</summary>
+    /// <summary>Whether the store is unavailable.</summary>
     public bool IsAway { get; set; }
 
     public byte[]? Read(ObjectKey key) => _objects.TryGetValue(key.ToString(), out var found) ? found.Bytes : null;
@@ -36,7 +36,7 @@ internal sealed class SimBucket
         var isBlind = _bug == PlantedBug.OutcomeOverwritten && IsOutcome(key);
         if (mode == PutMode.Create && !isCreated && !isBlind) return PutOutcome.Exists;
         if (!isCreated && IsOutcome(key) && !before.Bytes.AsSpan().SequenceEqual(bytes))
-            _judge.Broken("outcome", $"the outcome {key} was changed");
+            _checker.Broken("outcome", $"the outcome {key} was overwritten");
         _objects[key.ToString()] = (bytes, Process.Time.GetUtcNow());
         return PutOutcome.Stored;
     }
@@ -44,7 +44,7 @@ internal sealed class SimBucket
     public bool Delete(ObjectKey key)
     {
         if (IsOutcome(key) && _objects.ContainsKey(key.ToString()))
-            _judge.Broken("outcome", $"the outcome {key} was deleted before its time");
+            _checker.Broken("outcome", $"the outcome {key} was deleted before it expired");
         return _objects.Remove(key.ToString());
     }
 
@@ -56,8 +56,8 @@ internal sealed class SimBucket
     private static bool IsOutcome(ObjectKey key) => JobObject.Parse(key) is { Part: JobPart.Outcome };
 }
 
-/// <summary>The object store as one process sees it.</summary>
-internal sealed class SimStore(SimBucket bucket, Wire wire, SimProcess process) : IObjectStore
+/// <summary>One process's client for the simulated object store.</summary>
+internal sealed class SimStore(SimBucket bucket, Wire network, SimProcess process) : IObjectStore
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
@@ -98,13 +98,13 @@ internal sealed class SimStore(SimBucket bucket, Wire wire, SimProcess process) 
     {
         try
         {
-            return await wire.CallAsync(process, bucket.Process, step, ServeAsync, Patience, cancellationToken);
+            return await network.CallAsync(process, bucket.Process, step, ServeAsync, Patience, cancellationToken);
         }
         catch (IOException exception)
         {
             throw new ObjectStoreException(ObjectStoreFault.Unavailable, exception.Message, exception);
         }
 
-        Task<T> ServeAsync() => bucket.IsAway ? throw new IOException("The store is away.") : Task.FromResult(serve());
+        Task<T> ServeAsync() => bucket.IsAway ? throw new IOException("The store is down.") : Task.FromResult(serve());
     }
 }

@@ -14,7 +14,7 @@ using Millrace.Simulation.Ports;
 
 namespace Millrace.Simulation.Processes;
 
-/// <summary>A machine on which an edge runs, and is started again when it died.</summary>
+/// <summary>A simulated machine that runs an edge and restarts it after a crash.</summary>
 internal sealed class EdgeHost(Region region, int number)
 {
     private static readonly ImageLimits Limits = new();
@@ -32,13 +32,13 @@ internal sealed class EdgeHost(Region region, int number)
 
     private int _starts;
 
-    /// <summary>The one that runs; null while none does.</summary>
+    /// <summary>The running edge, or null while the edge is down.</summary>
     public EdgeProcess? Now { get; private set; }
 
-    /// <summary>Where the last one that ran was.</summary>
+    /// <summary>The listener of the most recently started edge.</summary>
     public EdgeListener? Last { get; private set; }
 
-    /// <summary>Starts one.</summary>
+    /// <summary>Starts a new edge process.</summary>
     public void Start()
     {
         var process = region.NewProcess($"edge{number}.{++_starts}");
@@ -79,9 +79,9 @@ internal sealed class EdgeHost(Region region, int number)
         var feed = new SimFeed(region.Management, region.Wire, process);
         var reader = new IdentityReader($"edge-{number}", IdentityRole.Edge);
         var metrics = new IdentityMetrics(region, known);
-        var patience = new FeedBackoff(new Jitter(new Random(region.Line.Chance.Next())), Identity, process.Time);
+        var backoff = new FeedBackoff(new Jitter(new Random(region.Line.Chance.Next())), Identity, process.Time);
         var follower = new IdentityFollower(
-            feed, known, Snapshots(process, feed, known), reader, patience, metrics, Identity,
+            feed, known, Snapshots(process, feed, known), reader, backoff, metrics, Identity,
             process.Time, new SimLog<IdentityFollower>(process));
         process.Watch(follower.RunAsync(CancellationToken.None));
         return new KeyLookup(feed, reader, known, metrics, Identity, process.Time);
@@ -108,7 +108,7 @@ internal sealed class EdgeHost(Region region, int number)
         return (dispatcher, sight);
     }
 
-    // A new edge knows too little to hedge; this one has seen some quick conversions.
+    // A new edge has too few latency samples to hedge, so add samples of fast conversions.
     private static HedgingPolicy Practised(HedgingPolicy hedges)
     {
         for (var conversion = 0; conversion < 100; conversion++)
@@ -120,7 +120,7 @@ internal sealed class EdgeHost(Region region, int number)
     }
 }
 
-/// <summary>What an edge is made of.</summary>
+/// <summary>The product components of a simulated edge.</summary>
 internal sealed record EdgeParts(
     IdentityCache Known, KeyLookup Inquiry, AdmissionGate Gate, Dispatcher Dispatcher, JobAcceptance Acceptance,
     JobSweep Sweep, FirstSightGate Sight, SimLedger Ledger);

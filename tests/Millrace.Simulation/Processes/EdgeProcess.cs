@@ -12,8 +12,8 @@ using Millrace.Simulation.Ports;
 namespace Millrace.Simulation.Processes;
 
 /// <summary>
-/// An edge that runs: what its endpoints do around the product's parts is done here, in their order: know, rate, place,
-/// work, give the place back.
+/// A running edge. It calls the product components in the same order as the real endpoints: authenticate, apply the
+/// rate limit, acquire a slot, do the work, and release the slot.
 /// </summary>
 internal sealed class EdgeProcess(Region region, SimProcess process, EdgeListener listener, EdgeParts parts)
 {
@@ -26,29 +26,28 @@ internal sealed class EdgeProcess(Region region, SimProcess process, EdgeListene
 
     public EdgeParts Parts => parts;
 
-    /// <summary>Requests that hold a place.</summary>
+    /// <summary>The number of requests that hold an admission slot.</summary>
     public int Places { get; private set; }
 
-    /// <summary>Serves a request.</summary>
-    /// <param name="request">What is asked for.</param>
-    /// <param name="hungUp">The client has gone.</param>
-    public async Task<SimAnswer> ServeAsync(SimRequest request, CancellationToken hungUp)
+    /// <summary>Handles a request.</summary>
+    /// <param name="aborted">Canceled when the client disconnects.</param>
+    public async Task<SimAnswer> ServeAsync(SimRequest request, CancellationToken aborted)
     {
         if (await CallerAsync(request.Key) is not { } caller) return SimAnswer.Refused("key");
         var step = parts.Gate.TakeToken(caller);
         region.Rates.Asked(process, caller.Tenant, step.IsTaken, parts.Known.LiveEdges);
         if (!step.IsTaken) return SimAnswer.Refused("rate");
         var place = parts.Gate.Enter(caller, Lane.Interactive, request.Picture.Bytes.Length, ConvertDeadline, out _);
-        if (place is null) return SimAnswer.Refused("place");
+        if (place is null) return SimAnswer.Refused("slot");
         Places++;
         try
         {
-            return request.IsJob ? await AcceptAsync(request) : await ConvertAsync(request, hungUp);
+            return request.IsJob ? await AcceptAsync(request) : await ConvertAsync(request, aborted);
         }
         finally
         {
             Places--;
-            if (region.Bug != PlantedBug.PlaceKept || !hungUp.IsCancellationRequested) place.Dispose();
+            if (region.Bug != PlantedBug.PlaceKept || !aborted.IsCancellationRequested) place.Dispose();
         }
     }
 
@@ -71,7 +70,7 @@ internal sealed class EdgeProcess(Region region, SimProcess process, EdgeListene
         return finding;
     }
 
-    private async Task<SimAnswer> ConvertAsync(SimRequest request, CancellationToken hungUp)
+    private async Task<SimAnswer> ConvertAsync(SimRequest request, CancellationToken aborted)
     {
         var order = new ConversionOrder
         {
@@ -83,8 +82,8 @@ internal sealed class EdgeProcess(Region region, SimProcess process, EdgeListene
             Remaining = ConvertDeadline,
         };
         if (region.Bug == PlantedBug.GateOpen) await OpenGateAsync(request);
-        var outcome = await parts.Dispatcher.ConvertAsync(order, hungUp);
-        return new SimAnswer(outcome.Failure?.ToString() ?? "made", outcome.Image?.Bytes.ToArray());
+        var outcome = await parts.Dispatcher.ConvertAsync(order, aborted);
+        return new SimAnswer(outcome.Failure?.ToString() ?? "converted", outcome.Image?.Bytes.ToArray());
     }
 
     private async Task<SimAnswer> AcceptAsync(SimRequest request)
@@ -104,7 +103,7 @@ internal sealed class EdgeProcess(Region region, SimProcess process, EdgeListene
             : new SimAnswer("accepted", null) { Job = accepted.Record!.Id };
     }
 
-    // A planted bug: the gate takes every image for one that was seen to be harmless.
+    // Planted bug: marks every image as already known to be harmless.
     private async Task OpenGateAsync(SimRequest request)
     {
         var seat = await parts.Sight.EnterAsync(request.Picture.Hash, process.NewId(), CancellationToken.None);
@@ -112,24 +111,22 @@ internal sealed class EdgeProcess(Region region, SimProcess process, EdgeListene
     }
 }
 
-/// <summary>What a client asks for.</summary>
-/// <param name="Id">Of the request or job.</param>
-/// <param name="Tenant">Whose.</param>
-/// <param name="Key">The key's hash.</param>
-/// <param name="Picture">The image.</param>
-/// <param name="IsJob">Whether it is a durable job.</param>
-/// <param name="IdempotencyKey">Of a job; null: none.</param>
+/// <summary>A simulated client request.</summary>
+/// <param name="Id">The request ID or job ID.</param>
+/// <param name="Key">The hash of the API key.</param>
+/// <param name="IsJob">Whether the request creates a durable job.</param>
+/// <param name="IdempotencyKey">The job's idempotency key, or null for none.</param>
 internal sealed record SimRequest(
     Guid Id, string Tenant, KeyHash Key, Picture Picture, bool IsJob, string? IdempotencyKey = null);
 
-/// <summary>What a client is told.</summary>
-/// <param name="Word">made, accepted, a failure, or what it was refused for.</param>
-/// <param name="Made">The result's bytes; null: none.</param>
+/// <summary>A simulated response.</summary>
+/// <param name="Word">"converted", "accepted", the name of a failure, or the reason for a rejection.</param>
+/// <param name="Made">The converted bytes, or null if there are none.</param>
 internal sealed record SimAnswer(string Word, byte[]? Made)
 {
     public bool IsRefused { get; private init; }
 
-    /// <summary>The job that was accepted.</summary>
+    /// <summary>The ID of the accepted job.</summary>
     public Guid Job { get; init; }
 
     public static SimAnswer Refused(string why) => new(why, null) { IsRefused = true };

@@ -2,18 +2,18 @@ using Millrace.Simulation.Clockwork;
 
 namespace Millrace.Simulation.Processes;
 
-/// <summary>Harms the region now and then, until it is over.</summary>
+/// <summary>Injects random faults into the region.</summary>
 internal sealed class Nemesis(Region region, Traffic traffic)
 {
     private readonly Timeline _line = region.Line;
 
-    /// <summary>One harm; or none, in some seeds.</summary>
+    /// <summary>Injects one randomly chosen fault.</summary>
     public void Strike()
     {
-        Action[] harms =
+        Action[] faults =
         [
             () => Worker?.Process.Kill("killed"),
-            () => Busiest?.Process.Kill("killed as it works"),
+            () => Busiest?.Process.Kill("killed while busy"),
             () => Edge?.Process.Kill("killed"),
             () => region.Broker.Depose(_line.Chance.Next(Region.CellCount), _line.Between(200, 4000)),
             () => Cut(Worker, Edge),
@@ -23,7 +23,7 @@ internal sealed class Nemesis(Region region, Traffic traffic)
             () => Away("management is", away => region.Management.IsAway = away),
             Forget,
         ];
-        harms[_line.Chance.Next(harms.Length)]();
+        faults[_line.Chance.Next(faults.Length)]();
     }
 
     private WorkerProcess? Worker => region.Workers[_line.Chance.Next(region.Workers.Count)].Now;
@@ -42,7 +42,7 @@ internal sealed class Nemesis(Region region, Traffic traffic)
     private void Cut(WorkerProcess? one, EdgeProcess? other)
     {
         if (one is null || other is null) return;
-        one.Process.Say($"is cut off from {other.Process.Name}");
+        one.Process.Say($"is partitioned from {other.Process.Name}");
         region.CutEver.Add(one.Process.Name);
         region.Weather.Cut(one.Process.Name, other.Process.Name, _line.Between(500, 6000));
     }
@@ -50,7 +50,7 @@ internal sealed class Nemesis(Region region, Traffic traffic)
     private void Away(string what, Action<bool> set)
     {
         var time = _line.Between(300, 6000);
-        _line.Trace?.Say(_line.Now, "NEMESIS", $"{what} away for {time.TotalSeconds:0.0} s");
+        _line.Trace?.Say(_line.Now, "NEMESIS", $"{what} down for {time.TotalSeconds:0.0} s");
         set(true);
         _line.After(time, null, () => set(false));
     }

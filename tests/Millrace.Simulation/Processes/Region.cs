@@ -7,7 +7,9 @@ using Millrace.Simulation.Ports;
 
 namespace Millrace.Simulation.Processes;
 
-/// <summary>Edges, workers, a broker, a store and management, on one timeline.</summary>
+/// <summary>
+/// A simulated region: edges, workers, a broker, an object store and the management service on one timeline.
+/// </summary>
 internal sealed class Region : IMeterFactory
 {
     public const int EdgeCount = 3;
@@ -74,52 +76,53 @@ internal sealed class Region : IMeterFactory
 
     public IReadOnlyList<WorkerHost> Workers { get; }
 
-    /// <summary>Which picture a ticket is about, by its job's id.</summary>
+    /// <summary>Maps each request ID or job ID to its image.</summary>
     public Dictionary<Guid, Picture> Tickets { get; } = [];
 
-    /// <summary>Connections between a worker and an edge that were cut ever.</summary>
+    /// <summary>The names of workers that were partitioned from an edge at any time.</summary>
     public HashSet<string> CutEver { get; } = [];
 
-    /// <summary>Nothing goes wrong from now on.</summary>
+    /// <summary>Stops fault injection and ends all outages.</summary>
     public void Clear()
     {
         Weather.Clear();
         (Deaths.IsAway, Bucket.IsAway, Management.IsAway) = (false, false, false);
     }
 
-    /// <summary>From now on nothing may fail.</summary>
+    /// <summary>Marks the end of recovery. Any later service failure is a violation.</summary>
     public void Settle()
     {
         Weather.Settle();
         Rates.Settled();
     }
 
-    /// <summary>A process of the region.</summary>
+    /// <summary>Creates a process with a random clock skew.</summary>
     public SimProcess NewProcess(string name)
     {
         var skew = Line.Between(-20_000, 20_000);
         return new SimProcess(Line, name, skew) { Bug = fault => Judge.Bug(name, fault), MayCrash = true };
     }
 
-    /// <summary>The edge whose bytes a ticket's source names.</summary>
+    /// <summary>Finds the edge that a ticket names as its source.</summary>
     public EdgeListener? Find(string source) =>
         Edges.Select(edge => edge.Now?.Listener).FirstOrDefault(listener => listener?.Process.Name == source)
         ?? Edges.Select(edge => edge.Last).FirstOrDefault(listener => listener?.Process.Name == source);
 
-    /// <summary>A worker has told that a kernel gets an image.</summary>
+    /// <summary>Records that a worker started a ticket's image on a kernel.</summary>
     public void Started(Ticket ticket, SimProcess worker)
     {
-        if (!Tickets.TryGetValue(ticket.Id, out var picture)) return;
-        if (ticket.Hedge || !_begun.Add((ticket.Id, worker))) Poison.Doubled(picture.Hash);
-        if (!_started.TryGetValue(picture, out var workers)) _started.Add(picture, workers = []);
+        if (!Tickets.TryGetValue(ticket.Id, out var image)) return;
+        if (ticket.Hedge || !_begun.Add((ticket.Id, worker))) Poison.Doubled(image.Hash);
+        if (!_started.TryGetValue(image, out var workers)) _started.Add(image, workers = []);
         workers.Add(worker);
     }
 
     /// <summary>
-    /// Whether anything ever spoke against a picture: a kernel killed from outside, or a worker lost that had begun it.
+    /// Returns whether an image may have received a strike through no fault of its own: its kernel was killed
+    /// externally, or a worker that had started it was lost.
     /// </summary>
-    public bool IsBlamed(Picture picture) => picture.Blamed > 0
-        || (_started.TryGetValue(picture, out var workers)
+    public bool IsBlamed(Picture image) => image.Blamed > 0
+        || (_started.TryGetValue(image, out var workers)
             && workers.Any(worker => !worker.IsAlive || CutEver.Contains(worker.Name)));
 
     /// <inheritdoc/>

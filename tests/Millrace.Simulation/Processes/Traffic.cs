@@ -7,22 +7,22 @@ using Millrace.Simulation.Ports;
 namespace Millrace.Simulation.Processes;
 
 /// <summary>
-/// The clients: outside of all faults, they send requests with keys that come and go, hang up now and then, and judge
-/// what they are told.
+/// The simulated clients. They send requests with changing API keys, occasionally disconnect, and check the responses.
+/// Faults are never injected into the clients.
 /// </summary>
 internal sealed class Traffic(Region region)
 {
-    /// <summary>Requests a second of a tenant.</summary>
+    /// <summary>The rate limit of each tenant, in requests per second.</summary>
     public const double PerSecond = 3;
 
-    /// <summary>Requests at once of a tenant.</summary>
+    /// <summary>The burst limit of each tenant, in requests.</summary>
     public const int Burst = 6;
 
     private const int TenantCount = 3;
     private const int ChangesMax = 7;
     private const int PillsInTurn = 4;
 
-    // Those that kill every second time need more: two die for each that is lifted.
+    // An image that crashes on every second attempt needs more copies, because acquittals remove some of its strikes.
     private const int PillsByTurns = 8;
     private const int BlamedMax = 2;
     private const string Plan = "free";
@@ -40,7 +40,7 @@ internal sealed class Traffic(Region region)
     };
 
     private readonly List<(string Tenant, KeyEntry Key, bool IsRevoked)> _keys = [];
-    private readonly List<Picture> _pictures = [];
+    private readonly List<Picture> _images = [];
     private readonly Dictionary<Guid, SimRequest> _jobs = [];
     private readonly Timeline _line = region.Line;
     private readonly SimProcess _client = new(region.Line, "client", TimeSpan.Zero)
@@ -51,19 +51,19 @@ internal sealed class Traffic(Region region)
     private int _keyNumber;
     private int _asked;
 
-    /// <summary>Requests that were sent and are neither answered nor lost with their edge.</summary>
+    /// <summary>The number of requests in flight. A request ends with a response or with a crash of its edge.</summary>
     public int Open { get; private set; }
 
-    /// <summary>Pictures of which the next copy is still to be sent.</summary>
+    /// <summary>The number of images that still have sequential copies to send.</summary>
     public int Turns { get; private set; }
 
-    /// <summary>Jobs that were accepted, by the job's id.</summary>
+    /// <summary>The accepted jobs, by job ID.</summary>
     public IReadOnlyDictionary<Guid, SimRequest> Accepted => _jobs;
 
-    /// <summary>Words that clients were told, and how often.</summary>
+    /// <summary>The number of responses with each outcome.</summary>
     public SortedDictionary<string, int> Words { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The accounts that stand at the start.</summary>
+    /// <summary>Creates the initial plan, tenants and keys.</summary>
     public void Found()
     {
         region.Management.Put(new PlanEntry { Revision = 0, Plan = Plan, Limits = Limits });
@@ -78,7 +78,7 @@ internal sealed class Traffic(Region region)
 
     private static IEnumerable<string> Tenants => Enumerable.Range(0, TenantCount).Select(number => $"tenant-{number}");
 
-    /// <summary>Changes at management: keys made, and revoked.</summary>
+    /// <summary>Creates and revokes a random number of keys.</summary>
     public void ChangeKeys()
     {
         for (var change = _line.Chance.Next(1, ChangesMax); change > 0; change--)
@@ -88,19 +88,19 @@ internal sealed class Traffic(Region region)
         }
     }
 
-    /// <summary>One tenant's requests, more than it may send, at every edge at once.</summary>
+    /// <summary>Sends more requests than one tenant's limit allows, to all edges concurrently.</summary>
     public void Flood()
     {
         var (tenant, key, _) = _keys[0];
-        var picture = region.Pictures.Add(PictureKind.Harmless);
+        var image = region.Pictures.Add(PictureKind.Harmless);
         foreach (var edge in region.Edges)
         {
             for (var request = 0; request < Burst; request++)
-                Send(new SimRequest(_client.NewId(), tenant, key.Hash, picture, IsJob: false), edge, hangsUp: false);
+                Send(new SimRequest(_client.NewId(), tenant, key.Hash, image, IsJob: false), edge, hangsUp: false);
         }
     }
 
-    /// <summary>One request, of whatever kind.</summary>
+    /// <summary>Sends one random request.</summary>
     public void SendAny()
     {
         var kind = _line.Chance.Next(20) switch
@@ -110,67 +110,68 @@ internal sealed class Traffic(Region region)
             2 => PictureKind.KillsWorker,
             _ => PictureKind.Harmless,
         };
-        var isCopy = _pictures.Count > 0 && _line.Hits(0.3);
-        var picture = isCopy ? _pictures[_line.Chance.Next(_pictures.Count)] : region.Pictures.Add(kind);
-        if (!isCopy) _pictures.Add(picture);
-        var request = Request(picture, isJob: _line.Hits(0.3), mayBeRevoked: true);
+        var isCopy = _images.Count > 0 && _line.Hits(0.3);
+        var image = isCopy ? _images[_line.Chance.Next(_images.Count)] : region.Pictures.Add(kind);
+        if (!isCopy) _images.Add(image);
+        var request = Request(image, isJob: _line.Hits(0.3), mayBeRevoked: true);
         Send(request, AnyEdge(), hangsUp: _line.Hits(0.1));
     }
 
-    /// <summary>A request that must be served, as nothing is amiss.</summary>
-    /// <param name="kind">Of its picture.</param>
-    /// <param name="isJob">Whether it is a durable job.</param>
+    /// <summary>
+    /// Sends a request with a new image and a valid key. The request must be served, because faults have stopped.
+    /// </summary>
     public void SendSure(PictureKind kind, bool isJob) =>
         Send(Request(region.Pictures.Add(kind), isJob, mayBeRevoked: false), AnyEdge(), hangsUp: false);
 
-    /// <summary>Copies of a pill, all at once, at every edge.</summary>
+    /// <summary>Sends copies of a poison image to all edges concurrently.</summary>
     public void SendPillsAtOnce(PictureKind kind)
     {
-        var pill = region.Pictures.Add(kind);
+        var poison = region.Pictures.Add(kind);
         foreach (var edge in region.Edges)
         {
-            for (var copy = 0; copy < 3; copy++) Send(Request(pill, false, mayBeRevoked: false), edge, hangsUp: false);
+            for (var copy = 0; copy < 3; copy++)
+                Send(Request(poison, false, mayBeRevoked: false), edge, hangsUp: false);
         }
     }
 
-    /// <summary>Copies of a pill, each after the answer to the one before and the news of it.</summary>
+    /// <summary>Sends copies of a poison image sequentially, leaving time for each strike to propagate.</summary>
     public void SendPillsInTurn(PictureKind kind) => SendInTurn(
-        region.Pictures.Add(kind, inTurn: true),
+        region.Pictures.Add(kind, isSequential: true),
         kind == PictureKind.KillsWorkerByTurns ? PillsByTurns : PillsInTurn);
 
-    /// <summary>Harmless pictures that a worker may have been lost with, twice each and in turn.</summary>
+    /// <summary>Resends harmless images that may have received a strike, twice each and sequentially.</summary>
     public void SendBlamedAgain()
     {
-        var blamed = _pictures.Where(picture => picture.Kind == PictureKind.Harmless && region.IsBlamed(picture));
-        foreach (var picture in blamed.Take(BlamedMax).ToArray()) SendInTurn(picture, 2);
+        var blamed = _images.Where(image => image.Kind == PictureKind.Harmless && region.IsBlamed(image));
+        foreach (var image in blamed.Take(BlamedMax).ToArray()) SendInTurn(image, 2);
     }
 
-    private void SendInTurn(Picture picture, int left)
+    private void SendInTurn(Picture image, int left)
     {
         Turns++;
-        SendNext(picture, left);
+        SendNext(image, left);
     }
 
-    private void SendNext(Picture picture, int left)
+    private void SendNext(Picture image, int left)
     {
         if (left == 0)
         {
             Turns--;
             return;
         }
-        Send(Request(picture, false, mayBeRevoked: false), AnyEdge(), hangsUp: false,
-            () => _client.After(TimeSpan.FromSeconds(2), () => SendNext(picture, left - 1)));
+        Send(Request(image, false, mayBeRevoked: false), AnyEdge(), hangsUp: false,
+            () => _client.After(TimeSpan.FromSeconds(2), () => SendNext(image, left - 1)));
     }
 
     private EdgeHost AnyEdge() => region.Edges[_line.Chance.Next(region.Edges.Count)];
 
-    private SimRequest Request(Picture picture, bool isJob, bool mayBeRevoked)
+    private SimRequest Request(Picture image, bool isJob, bool mayBeRevoked)
     {
         var usable = _keys.Where(key => mayBeRevoked || !key.IsRevoked).ToArray();
-        // Those that were made last are the least known.
+        // Prefer the newest key, because edges are least likely to know it yet.
         var (tenant, entry, _) = _line.Hits(0.5) ? usable[^1] : usable[_line.Chance.Next(usable.Length)];
         var idempotency = isJob && _line.Hits(0.5) ? $"key-{_asked++}" : null;
-        return new SimRequest(_client.NewId(), tenant, entry.Hash, picture, isJob, idempotency);
+        return new SimRequest(_client.NewId(), tenant, entry.Hash, image, isJob, idempotency);
     }
 
     private void Send(SimRequest request, EdgeHost post, bool hangsUp, Action? then = null)
@@ -182,9 +183,9 @@ internal sealed class Traffic(Region region)
         }
         var sentAt = _line.Now;
         region.Tickets[request.Id] = request.Picture;
-        var (picture, what) = (request.Picture, request.IsJob ? "job" : "request");
+        var (image, what) = (request.Picture, request.IsJob ? "job" : "request");
         var to = edge.Process.Name;
-        _client.Say($"{what} {request.Id} of {request.Tenant} to {to}: {picture.Hash[..6]} {picture.Kind}");
+        _client.Say($"{what} {request.Id} of {request.Tenant} to {to}: {image.Hash[..6]} {image.Kind}");
         Open++;
         var hangingUp = new CancellationTokenSource();
         var isOver = false;
@@ -204,7 +205,7 @@ internal sealed class Traffic(Region region)
             }
             catch (OperationCanceledException) when (hangingUp.IsCancellationRequested)
             {
-                _client.Say($"has hung up {request.Id}");
+                _client.Say($"disconnected from {request.Id}");
             }
             finally
             {
@@ -225,13 +226,13 @@ internal sealed class Traffic(Region region)
 
     private void Hear(SimRequest request, SimAnswer answer, TimeSpan sentAt)
     {
-        _client.Say($"is told of {request.Id}: {answer.Word}");
+        _client.Say($"response to {request.Id}: {answer.Word}");
         Words[answer.Word] = Words.GetValueOrDefault(answer.Word) + 1;
         if (answer.Job != Guid.Empty) Accept(request, answer.Job);
-        else if (answer.Word == "made") JudgeMade(request, answer.Made!, sentAt);
+        else if (answer.Word == "converted") JudgeMade(request, answer.Made!, sentAt);
         else if (!answer.IsRefused) JudgeFailure(request, answer.Word);
         else if (region.Weather.IsSettled && answer.Word is not "rate" and not "quarantined")
-            region.Judge.Broken("service", $"{request.Id:N} is refused in fair weather: {answer.Word}");
+            region.Judge.Broken("service", $"{request.Id:N} was rejected after recovery: {answer.Word}");
     }
 
     private void Accept(SimRequest request, Guid job)
@@ -244,9 +245,9 @@ internal sealed class Traffic(Region region)
     {
         region.Acquittals.Made(request.Picture.Hash, sentAt);
         if (request.Picture.Kind is not PictureKind.Harmless and not PictureKind.KillsWorkerByTurns)
-            region.Judge.Broken("result", $"{request.Id:N} was made of a picture that kills");
+            region.Judge.Broken("result", $"{request.Id:N} succeeded with a poison image");
         if (!made.AsSpan().SequenceEqual(request.Picture.Made))
-            region.Judge.Broken("result", $"{request.Id:N} got another picture's result");
+            region.Judge.Broken("result", $"{request.Id:N} received the result of another image");
     }
 
     private void JudgeFailure(SimRequest request, string word)
@@ -254,10 +255,11 @@ internal sealed class Traffic(Region region)
         if (request.Picture.Kind != PictureKind.Harmless) return;
         var isPoison = word is "KernelCrashed" or "KernelDeadline" or "KernelOutOfMemory" or "Quarantined";
         if (isPoison && !region.IsBlamed(request.Picture))
-            region.Judge.Broken("bystander", $"{request.Id:N} is harmless, unblamed, and told {word}");
-        // Three losses end a request; but whoever's time is over now had some of it in fair weather.
+            region.Judge.Broken("bystander", $"{request.Id:N} has a harmless image but failed with {word}");
+        // After recovery, the only acceptable failure is three worker losses. A request that times out now had part of
+        // its time without faults.
         if (!isPoison && region.Weather.IsSettled && (word != "WorkerLost" || !region.IsBlamed(request.Picture)))
-            region.Judge.Broken("service", $"{request.Id:N} is harmless, nothing is amiss, and it is told {word}");
+            region.Judge.Broken("service", $"{request.Id:N} has a harmless image but failed after recovery: {word}");
     }
 
     private void MakeKey(string tenant)
@@ -278,7 +280,7 @@ internal sealed class Traffic(Region region)
 
     private void RevokeKey()
     {
-        // The first of each tenant stays.
+        // The two initial keys of each tenant are never revoked.
         var number = (TenantCount * 2) + _line.Chance.Next(Math.Max(1, _keys.Count - (TenantCount * 2)));
         if (number >= _keys.Count || _keys[number].IsRevoked) return;
         var (tenant, key, _) = _keys[number];

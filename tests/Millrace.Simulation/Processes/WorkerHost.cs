@@ -13,7 +13,7 @@ using Millrace.Worker.Pool;
 
 namespace Millrace.Simulation.Processes;
 
-/// <summary>A machine on which a worker runs, and is started again when it died.</summary>
+/// <summary>A simulated machine that runs a worker and restarts it after a crash.</summary>
 internal sealed class WorkerHost(Region region, int number)
 {
     private static readonly IOptions<KernelPoolOptions> Pool = Options.Create(
@@ -24,10 +24,10 @@ internal sealed class WorkerHost(Region region, int number)
 
     private int _starts;
 
-    /// <summary>The one that runs; null while none does.</summary>
+    /// <summary>The running worker, or null while the worker is down.</summary>
     public WorkerProcess? Now { get; private set; }
 
-    /// <summary>Starts one.</summary>
+    /// <summary>Starts a new worker process.</summary>
     public void Start()
     {
         var process = region.NewProcess($"worker{number}.{++_starts}");
@@ -42,7 +42,7 @@ internal sealed class WorkerHost(Region region, int number)
 
     private WorkerProcess Compose(SimProcess process)
     {
-        var (time, wire, bug) = (process.Time, region.Wire, region.Bug);
+        var (time, network, bug) = (process.Time, region.Wire, region.Bug);
         var leases = Options.Create(new LeaseOptions { Name = process.Name });
         var workerMetrics = new WorkerMetrics(region);
         var metrics = new LeaseMetrics(region, new ResponseCounters(time));
@@ -51,9 +51,9 @@ internal sealed class WorkerHost(Region region, int number)
         var clocks = new EdgeClocks(time);
         var paces = new EdgePaces();
         var jitter = new Jitter(new Random(region.Line.Chance.Next()));
-        var ledger = new SimLedger(region.Deaths, wire, process, bug);
-        var queue = new SimQueue(region.Broker, wire, process, bug);
-        var link = new SimLink(process, wire, region.Find, self.Identity, clocks, bug, region.Started);
+        var ledger = new SimLedger(region.Deaths, network, process, bug);
+        var queue = new SimQueue(region.Broker, network, process, bug);
+        var link = new SimLink(process, network, region.Find, self.Identity, clocks, bug, region.Started);
         var slowness = region.Line.Hits(0.1) ? 4 : 1;
         var kernels = new SimKernels(process, region.Weather, region.Pictures, region.Poison, slowness);
 
@@ -64,10 +64,10 @@ internal sealed class WorkerHost(Region region, int number)
             ledger, pending, self, metrics, leases, time, process.NewId, new SimLog<PoisonDetector>(process));
         var turns = new KernelScheduler(pool, kernels, witness, link, workerMetrics, time);
         var calls = new RetryingEdgeClient(link, metrics, jitter, time, new SimLog<RetryingEdgeClient>(process));
-        var bytes = new JobImageStore(new SimStore(region.Bucket, wire, process), metrics, time);
+        var bytes = new JobImageStore(new SimStore(region.Bucket, network, process), metrics, time);
         var conversion = new JobConversion(turns, witness, places, self, bytes, health);
         var jobs = new JobHandler(
-            new JobRepository(new SimStore(region.Bucket, wire, process)), bytes, conversion, places,
+            new JobRepository(new SimStore(region.Bucket, network, process)), bytes, conversion, places,
             new JobFollowUps(queue, jitter, Jobs, time), self, region.Usage, Jobs, time, process.NewId,
             new SimLog<JobHandler>(process));
         var handler = new LeaseHandler(
@@ -80,5 +80,5 @@ internal sealed class WorkerHost(Region region, int number)
     }
 }
 
-/// <summary>A worker that runs.</summary>
+/// <summary>A running worker.</summary>
 internal sealed record WorkerProcess(SimProcess Process, LeaseHealth Health, SimQueue Queue);

@@ -11,8 +11,8 @@ using Millrace.Simulation.Ports;
 namespace Millrace.Simulation.Usage;
 
 /// <summary>
-/// A machine on which something records, with its disk. Its journal is a list here; what ships it is the product's own:
-/// the loops, the progress, the sums, the segments and their manifests.
+/// A simulated machine that records usage on its disk. The journal is an in-memory list. The shipping loops, progress
+/// tracking, sums, segments and manifests are product code.
 /// </summary>
 internal sealed class RecorderHost(UsageRegion region, int number)
 {
@@ -33,10 +33,10 @@ internal sealed class RecorderHost(UsageRegion region, int number)
     private SimProcess? _process;
     private bool _isAnnounced;
 
-    /// <summary>Kills what runs.</summary>
+    /// <summary>Kills the running process, if there is one.</summary>
     public void Kill() => _process?.Kill("killed");
 
-    /// <summary>Starts a process on what is on the disk.</summary>
+    /// <summary>Starts a new process with the existing disk contents.</summary>
     public void Start()
     {
         var process = region.NewProcess($"{_name}.{++_starts}");
@@ -53,8 +53,8 @@ internal sealed class RecorderHost(UsageRegion region, int number)
         Ship(process, earlier, epoch);
     }
 
-    /// <summary>Something is answered here, if anything is.</summary>
-    /// <param name="isJob">Whether it is a durable job, of an outcome that may be hours old.</param>
+    /// <summary>Records the usage of one request, if the process is running and its epoch is registered.</summary>
+    /// <param name="isJob">Whether the record is for a durable job, whose outcome can be hours old.</param>
     public void Record(bool isJob)
     {
         var isTaken = _isAnnounced || region.Bug == PlantedBug.RecordedUnannounced;
@@ -77,7 +77,7 @@ internal sealed class RecorderHost(UsageRegion region, int number)
             Duration = TimeSpan.FromMilliseconds(5),
             IsBillable = true,
         });
-        process.Say($"records {record.Mark.Sequence} of {record.Mark.Epoch}, of {record.Record.At.TimeOfDay}");
+        process.Say($"records {record.Mark.Sequence} in epoch {record.Mark.Epoch} at {record.Record.At.TimeOfDay}");
         region.Judge.Recorded(record);
     }
 
@@ -88,18 +88,18 @@ internal sealed class RecorderHost(UsageRegion region, int number)
         return _disk[^1];
     }
 
-    // So that a boot may go on for long before anybody knows of it.
+    // Lets a process run for a long time before any store knows its epoch.
     private void CutOff(SimProcess process)
     {
         var time = region.Line.Between(60_000, 7_200_000);
-        process.Say($"is cut off from both stores for {time}");
+        process.Say($"is partitioned from both stores for {time}");
         region.Weather.Cut(process.Name, region.Bucket.Process.Name, time);
         region.Weather.Cut(process.Name, region.Ledger.Process.Name, time);
     }
 
     private void Ship(SimProcess process, List<SimEpoch> earlier, SimEpoch current)
     {
-        // An operator may set other bounds between two boots.
+        // An operator can change the batch size between restarts.
         var options = Usual with { BatchRecordsMax = region.Line.Chance.Next(2, 8) };
         var metrics = new MeteringMetrics(region);
         IDelivery[] deliveries =
@@ -133,7 +133,7 @@ internal sealed class RecorderHost(UsageRegion region, int number)
         GetFlushedProgress = isCurrent ? () => epoch.Look(process.Time.GetUtcNow()) : null,
         MarkRegistered = () => _isAnnounced |= isCurrent && process == _process,
         Read = epoch.Read,
-        Write = progress => region.Effect(process, $"to {store}: {progress}", () => Write(epoch, store, progress)),
+        Write = progress => region.Effect(process, $"saves {store} {progress}", () => Write(epoch, store, progress)),
     };
 
     private void Write(SimEpoch epoch, string store, ShipProgress progress)

@@ -10,26 +10,27 @@ using Millrace.Simulation.Ports;
 namespace Millrace.Simulation.Usage;
 
 /// <summary>
-/// Knows all that was ever recorded, and holds the log of seals and the ledger against it: each record once, in its
-/// hour, all but late jobs in the hour's first seal, as nothing of the hour was sealed before it was complete.
+/// Compares the seal log and the usage ledger with all recorded usage. Each record must be sealed exactly once, in its
+/// own hour. Except for late jobs, each record must be in the hour's first seal, because an hour is sealed only when it
+/// is complete.
 /// </summary>
-internal sealed class SealJudge(Judge judge, SimBucket bucket, SimUsageRows ledger)
+internal sealed class SealJudge(Judge checker, SimBucket bucket, SimUsageRows ledger)
 {
     private readonly Dictionary<string, UsageRecord> _recorded = [];
     private readonly HashSet<string> _sealed = [];
     private readonly SortedDictionary<DateTimeOffset, int> _hours = [];
     private int _entries;
 
-    /// <summary>Records so far.</summary>
+    /// <summary>The number of records so far.</summary>
     public int Records => _recorded.Count;
 
-    /// <summary>Entries of the log that were looked at.</summary>
+    /// <summary>The number of seal log entries that were checked.</summary>
     public int Entries => _entries;
 
-    /// <summary>Entries that hold what came late.</summary>
+    /// <summary>The number of seal log entries for late records.</summary>
     public int LateEntries { get; private set; }
 
-    /// <summary>Something was recorded.</summary>
+    /// <summary>Adds a record to the expected usage.</summary>
     public void Recorded(MarkedUsage usage)
     {
         var (mark, record) = (usage.Mark, usage.Record);
@@ -39,7 +40,7 @@ internal sealed class SealJudge(Judge judge, SimBucket bucket, SimUsageRows ledg
         _recorded.Add(name, record);
     }
 
-    /// <summary>Looks at what was sealed since the last look.</summary>
+    /// <summary>Checks the seals that were written since the last call.</summary>
     public void Look()
     {
         while (bucket.Read(BillingKeys.Seal(_entries + 1)) is { } bytes)
@@ -49,30 +50,30 @@ internal sealed class SealJudge(Judge judge, SimBucket bucket, SimUsageRows ledg
         }
     }
 
-    /// <summary>Everything is over: all of it must be there.</summary>
+    /// <summary>Checks at the end of the run that all usage is sealed and in the ledger.</summary>
     /// <param name="from">The first hour.</param>
-    /// <param name="until">Hours that ended before this are sealed.</param>
+    /// <param name="until">All hours that ended by this time must be sealed.</param>
     public void End(DateTimeOffset from, DateTimeOffset until)
     {
         for (var hour = from; hour.AddHours(1) <= until; hour = hour.AddHours(1))
         {
-            if (!_hours.ContainsKey(hour)) judge.Broken("end", $"the hour {hour:HH} is not sealed");
+            if (!_hours.ContainsKey(hour)) checker.Broken("end", $"the hour {hour:HH} is not sealed");
         }
         foreach (var (name, record) in _recorded)
         {
-            if (record.At < until && !_sealed.Contains(name)) judge.Broken("seal", $"{name} was never sealed");
+            if (record.At < until && !_sealed.Contains(name)) checker.Broken("seal", $"{name} was never sealed");
         }
         var expected = Totals(_recorded.Values.Select(record =>
             (record.Tenant, record.At, record.Lane, 1L, record.BytesIn, record.BytesOut, record.Pixels)));
         var found = Totals(ledger.Sums.Select(sum =>
             (sum.Tenant, sum.Minute, sum.Lane, sum.Answers, sum.BytesIn, sum.BytesOut, sum.Pixels)));
-        if (expected != found) judge.Broken("ledger", $"it has\n{found}and recorded was\n{expected}");
+        if (expected != found) checker.Broken("ledger", $"the ledger contains\n{found}but expected\n{expected}");
     }
 
     private void Look(Seal seal)
     {
         var isFirst = _hours.TryAdd(seal.Hour, seal.IsLate ? 1 : 0);
-        if (isFirst == seal.IsLate) judge.Broken("seal", $"entry {seal.Number} says late: {seal.IsLate}");
+        if (isFirst == seal.IsLate) checker.Broken("seal", $"entry {seal.Number} has a wrong late flag: {seal.IsLate}");
         if (seal.IsLate) LateEntries++;
         var names = seal.Sums is { } hash ? SimSums.Read(bucket.Read(BillingKeys.Sums(hash))!) : [];
         foreach (var name in names) Look(seal, name);
@@ -84,15 +85,15 @@ internal sealed class SealJudge(Judge judge, SimBucket bucket, SimUsageRows ledg
         foreach (var (name, record) in _recorded)
         {
             if (record.Lane != Lane.Bulk && HourOf(record) == hour && !_sealed.Contains(name))
-                judge.Broken("seal", $"{hour:HH} was sealed without {name}");
+                checker.Broken("seal", $"{hour:HH} was sealed without {name}");
         }
     }
 
     private void Look(Seal seal, string name)
     {
-        if (!_recorded.TryGetValue(name, out var record)) judge.Broken("seal", $"{name} was never recorded");
-        else if (HourOf(record) != seal.Hour) judge.Broken("seal", $"{name} stands in the hour {seal.Hour:HH}");
-        if (!_sealed.Add(name)) judge.Broken("seal", $"{name} was sealed twice");
+        if (!_recorded.TryGetValue(name, out var record)) checker.Broken("seal", $"{name} was never recorded");
+        else if (HourOf(record) != seal.Hour) checker.Broken("seal", $"{name} is in the wrong hour, {seal.Hour:HH}");
+        if (!_sealed.Add(name)) checker.Broken("seal", $"{name} was sealed twice");
     }
 
     private static string Totals(

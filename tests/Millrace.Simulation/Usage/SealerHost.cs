@@ -10,19 +10,21 @@ using Millrace.Simulation.Ports;
 
 namespace Millrace.Simulation.Usage;
 
-/// <summary>A machine on which the product's sealer runs, round after round; another may run beside it.</summary>
+/// <summary>
+/// A simulated machine that runs the product's sealer periodically. Several sealers can run concurrently.
+/// </summary>
 internal sealed class SealerHost(UsageRegion region, int number)
 {
-    /// <summary>As an operator may set them.</summary>
+    /// <summary>The billing options, within the range that an operator can configure.</summary>
     public static readonly BillingOptions Options = new() { Interval = TimeSpan.FromMinutes(25), StoreParallelism = 4 };
 
     private int _starts;
     private SimProcess? _process;
 
-    /// <summary>Kills what runs.</summary>
+    /// <summary>Kills the running process, if there is one.</summary>
     public void Kill() => _process?.Kill("killed");
 
-    /// <summary>Starts a process.</summary>
+    /// <summary>Starts a new process.</summary>
     public void Start()
     {
         var process = region.NewProcess($"bill-{number}.{++_starts}");
@@ -52,8 +54,8 @@ internal sealed class SealerHost(UsageRegion region, int number)
         {
             var report = await sealer.RunAsync(null, CancellationToken.None);
             foreach (var seal in report.Seals)
-                process.Say($"sealed {seal.Hour.Hour} h as {seal.Number}: {seal.Answers}");
-            foreach (var (hour, blockers) in report.OpenHours) process.Say($"{hour.Hour} h waits: {blockers[0]}");
+                process.Say($"sealed hour {seal.Hour.Hour} as entry {seal.Number} with {seal.Answers} responses");
+            foreach (var (hour, blockers) in report.OpenHours) process.Say($"hour {hour.Hour} is open: {blockers[0]}");
         }
         catch (Exception exception) when (exception is IOException or UsageLedgerException)
         {
@@ -71,7 +73,7 @@ internal sealed class SealerHost(UsageRegion region, int number)
         }
     }
 
-    /// <summary>A planted bug: every epoch is taken to have delivered up to now.</summary>
+    /// <summary>Planted bug: reports that every epoch has delivered all records up to the current time.</summary>
     private sealed class HastyStore(IObjectStore inner, TimeProvider time) : IObjectStore
     {
         public Task<PutOutcome> PutAsync(

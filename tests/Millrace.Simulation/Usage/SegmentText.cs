@@ -5,10 +5,12 @@ using Millrace.Metering.Shipping;
 
 namespace Millrace.Simulation.Usage;
 
-/// <summary>A segment as text, in place of Parquet: a line a record, with its mark, name and time.</summary>
+/// <summary>
+/// A text format that replaces Parquet for segments. Each line has one record's position, name and time.
+/// </summary>
 internal static class SegmentText
 {
-    /// <summary>Writes one.</summary>
+    /// <summary>Serializes a segment.</summary>
     public static MemoryStream Write(SegmentBuilder segment)
     {
         var text = new StringBuilder();
@@ -22,7 +24,7 @@ internal static class SegmentText
         return new MemoryStream(bytes, 0, bytes.Length, false, publiclyVisible: true);
     }
 
-    /// <summary>Reads one.</summary>
+    /// <summary>Parses a segment.</summary>
     public static IEnumerable<SegmentLine> Read(byte[] bytes) =>
         Encoding.ASCII.GetString(bytes).Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line =>
         {
@@ -37,9 +39,7 @@ internal static class SegmentText
         string.Create(CultureInfo.InvariantCulture, $"{segment.Epoch.Recorder}.{segment.Epoch.Epoch}.{sequence}");
 }
 
-/// <summary>A record in a segment.</summary>
-/// <param name="Recorder">Who.</param>
-/// <param name="Epoch">Its boot.</param>
-/// <param name="Sequence">Within it.</param>
-/// <param name="Name">What it is counted by: its mark, or a job's id.</param>
+/// <summary>One record in a segment.</summary>
+/// <param name="Sequence">The sequence number within the epoch.</param>
+/// <param name="Name">The deduplication key: the job ID, or else the recorder, epoch and sequence number.</param>
 internal readonly record struct SegmentLine(string Recorder, long Epoch, long Sequence, string Name);

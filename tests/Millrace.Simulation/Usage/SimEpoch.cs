@@ -5,7 +5,9 @@ using Millrace.Metering.Shipping;
 
 namespace Millrace.Simulation.Usage;
 
-/// <summary>An epoch on a machine's disk, as a kill leaves it. Records stand in it as in a journal.</summary>
+/// <summary>
+/// The on-disk state of an epoch, which survives a process kill. Records use the real journal format.
+/// </summary>
 internal sealed class SimEpoch(EpochName name)
 {
     private readonly Dictionary<string, ShipProgress> _progress = [];
@@ -15,10 +17,10 @@ internal sealed class SimEpoch(EpochName name)
 
     public EpochName Name => name;
 
-    /// <summary>Whether all of it was removed.</summary>
+    /// <summary>Whether the whole epoch has been deleted.</summary>
     public bool IsGone { get; private set; }
 
-    /// <summary>Sequence of the last record.</summary>
+    /// <summary>The sequence number of the last record.</summary>
     public long Last => _payloads.Count;
 
     public ShipProgress ProgressOf(string store) =>
@@ -26,8 +28,10 @@ internal sealed class SimEpoch(EpochName name)
 
     public void Write(string store, ShipProgress progress) => _progress[store] = progress;
 
-    /// <summary>Appends a record, as the journal does: times of an epoch never go back, but for jobs.</summary>
-    /// <returns>It, with its time within the epoch.</returns>
+    /// <summary>
+    /// Appends a record. As in the real journal, timestamps within an epoch never decrease, except for jobs.
+    /// </summary>
+    /// <returns>The record with its sequence number and adjusted timestamp.</returns>
     public MarkedUsage Append(UsageRecord record)
     {
         var at = record.At.ToUnixTimeMilliseconds();
@@ -39,23 +43,23 @@ internal sealed class SimEpoch(EpochName name)
             new(name.Recorder, name.Epoch, Last), record with { At = DateTimeOffset.FromUnixTimeMilliseconds(at) });
     }
 
-    /// <summary>How far it is, and a time before which none of what comes later is.</summary>
+    /// <summary>Returns the last sequence number and a lower bound for the timestamps of future records.</summary>
     public (long Last, DateTimeOffset Reaches) Look(DateTimeOffset now)
     {
         _floor = Math.Max(_floor, now.ToUnixTimeMilliseconds());
         return (Last, DateTimeOffset.FromUnixTimeMilliseconds(_floor));
     }
 
-    /// <summary>Takes records; those that were removed are not there.</summary>
+    /// <summary>Passes a range of records to the handler, skipping deleted records.</summary>
     public void Read(long first, long last, JournalReader.RecordHandler take)
     {
         for (var sequence = Math.Max(first, _removed + 1); sequence <= last; sequence++)
             take(sequence, _payloads[(int)sequence - 1]);
     }
 
-    /// <summary>Removes records up to a sequence.</summary>
+    /// <summary>Deletes the records up to and including a sequence number.</summary>
     public void RemoveThrough(long sequence) => _removed = Math.Max(_removed, sequence);
 
-    /// <summary>Removes all of it.</summary>
+    /// <summary>Deletes the whole epoch.</summary>
     public void Remove() => IsGone = true;
 }

@@ -7,8 +7,8 @@ using Millrace.Core.Objects;
 namespace Millrace.Simulation.Usage;
 
 /// <summary>
-/// A sealer's disk and engine: files by their hash, and sums that are the names of the records which they count, so
-/// that a judge sees which.
+/// Simulates a sealer's disk and query engine. Files are stored by hash. A sums file lists the names of the records it
+/// counts, so that the checker can identify them.
 /// </summary>
 internal sealed class SimSums(IObjectStore store) : ISealStorage
 {
@@ -23,7 +23,7 @@ internal sealed class SimSums(IObjectStore store) : ISealStorage
     {
     }
 
-    /// <summary>The names in a file of sums.</summary>
+    /// <summary>Returns the record names in a sums file.</summary>
     public static string[] Read(byte[] sums) =>
         Encoding.ASCII.GetString(sums).Split('\n', StringSplitOptions.RemoveEmptyEntries);
 

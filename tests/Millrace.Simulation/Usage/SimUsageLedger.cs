@@ -7,8 +7,8 @@ using Millrace.Simulation.Judging;
 namespace Millrace.Simulation.Usage;
 
 /// <summary>
-/// The usage ledger, eventually consistent: a row is written over itself, the furthest word of an epoch holds, and a
-/// reader may be told what was true some time ago.
+/// The simulated usage ledger. It is eventually consistent: writing a row is idempotent, the most advanced checkpoint
+/// of an epoch wins, and reads can be stale.
 /// </summary>
 internal sealed class SimUsageRows
 {
@@ -17,21 +17,21 @@ internal sealed class SimUsageRows
     private readonly Dictionary<RowKey, UsageSum> _rows = [];
     private readonly Dictionary<Guid, UsageRecord> _jobs = [];
     private readonly Dictionary<(string, long), List<(TimeSpan At, UsageEpoch Word)>> _words = [];
-    private readonly Weather _weather;
+    private readonly Weather _faults;
     private readonly PlantedBug _bug;
 
-    public SimUsageRows(Timeline line, Weather weather, Judge judge, PlantedBug bug)
+    public SimUsageRows(Timeline line, Weather faults, Judge checker, PlantedBug bug)
     {
-        (_weather, _bug) = (weather, bug);
-        Process = new SimProcess(line, "ledger", TimeSpan.Zero) { Bug = fault => judge.Bug("ledger", fault) };
+        (_faults, _bug) = (faults, bug);
+        Process = new SimProcess(line, "ledger", TimeSpan.Zero) { Bug = fault => checker.Bug("ledger", fault) };
     }
 
     public SimProcess Process { get; }
 
-    /// <summary>Whether nobody is served.</summary>
+    /// <summary>Whether the ledger is unavailable.</summary>
     public bool IsAway { get; set; }
 
-    /// <summary>What a reader who waits long enough sees, jobs as sums too.</summary>
+    /// <summary>The sums that a reader eventually sees, including jobs.</summary>
     public IEnumerable<UsageSum> Sums => _rows.Values.Concat(_jobs.Values.Select(SumOf));
 
     public void Put(RowKey key, UsageSum sum)
@@ -49,10 +49,10 @@ internal sealed class SimUsageRows
         if (words.Count == 0 || word.IsAheadOf(words[^1].Word)) words.Add((Process.Line.Now, word));
     }
 
-    /// <summary>The words as they were a while ago.</summary>
+    /// <summary>Returns the epoch checkpoints, possibly stale.</summary>
     public IReadOnlyList<UsageEpoch> Words()
     {
-        var lag = _weather.IsFair ? TimeSpan.Zero : Process.Line.Between(0, LagMax.TotalMilliseconds);
+        var lag = _faults.IsFair ? TimeSpan.Zero : Process.Line.Between(0, LagMax.TotalMilliseconds);
         return
         [
             .. _words.Values.Select(words => words.LastOrDefault(word => word.At <= Process.Line.Now - lag).Word)
@@ -74,12 +74,14 @@ internal sealed class SimUsageRows
     };
 }
 
-/// <summary>What a row of sums is written over by.</summary>
+/// <summary>The primary key of a row of sums.</summary>
 internal readonly record struct RowKey(
     string Tenant, DateTimeOffset Minute, Lane Lane, UsageClass Class, string Recorder, long Epoch, long First);
 
-/// <summary>The ledger as one process sees it: a batch is written in pieces, of which some may be.</summary>
-internal sealed class SimUsageLedger(SimUsageRows rows, Wire wire, SimProcess process) : IUsageLedger
+/// <summary>
+/// One process's client for the usage ledger. A batch is written in chunks, so a failed write can be partial.
+/// </summary>
+internal sealed class SimUsageLedger(SimUsageRows rows, Wire network, SimProcess process) : IUsageLedger
 {
     private const int PieceRows = 2;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
@@ -107,10 +109,10 @@ internal sealed class SimUsageLedger(SimUsageRows rows, Wire wire, SimProcess pr
 
     public IAsyncEnumerable<UsageSum> ReadAsync(
         string tenant, DateTimeOffset from, DateTimeOffset until, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("Nobody here reads sums but the judge.");
+        throw new NotSupportedException("Simulated processes do not read sums.");
 
     public Task PutEpochAsync(UsageEpoch epoch, CancellationToken cancellationToken) => CallAsync(
-        "put word", () =>
+        "put checkpoint", () =>
         {
             rows.Put(epoch);
             return true;
@@ -120,7 +122,7 @@ internal sealed class SimUsageLedger(SimUsageRows rows, Wire wire, SimProcess pr
         DateTimeOffset endedAfter,
         [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        foreach (var word in await CallAsync("words", rows.Words, cancellationToken)) yield return word;
+        foreach (var word in await CallAsync("list epochs", rows.Words, cancellationToken)) yield return word;
     }
 
     private static RowKey KeyOf(UsageBatch batch, UsageSum sum) =>
@@ -130,13 +132,13 @@ internal sealed class SimUsageLedger(SimUsageRows rows, Wire wire, SimProcess pr
     {
         try
         {
-            return await wire.CallAsync(process, rows.Process, step, ServeAsync, Patience, cancellationToken);
+            return await network.CallAsync(process, rows.Process, step, ServeAsync, Patience, cancellationToken);
         }
         catch (IOException exception)
         {
             throw new UsageLedgerException(exception.Message, exception);
         }
 
-        Task<T> ServeAsync() => rows.IsAway ? throw new IOException("The ledger is away.") : Task.FromResult(serve());
+        Task<T> ServeAsync() => rows.IsAway ? throw new IOException("The ledger is down.") : Task.FromResult(serve());
     }
 }

@@ -6,7 +6,9 @@ using Millrace.Simulation.Ports;
 
 namespace Millrace.Simulation.Usage;
 
-/// <summary>Recorders, sealers, a store and a ledger, on one timeline, on which little happens in a minute.</summary>
+/// <summary>
+/// A simulated region for usage: recorders, sealers, an object store and a ledger on a timeline that spans hours.
+/// </summary>
 internal sealed class UsageRegion : IMeterFactory
 {
     private const int RecorderCount = 2;
@@ -47,26 +49,26 @@ internal sealed class UsageRegion : IMeterFactory
 
     public IReadOnlyList<SealerHost> Sealers { get; }
 
-    /// <summary>Nothing goes wrong from now on.</summary>
+    /// <summary>Stops fault injection and ends all outages.</summary>
     public void Clear()
     {
         Weather.Clear();
         (Bucket.IsAway, Ledger.IsAway) = (false, false);
     }
 
-    /// <summary>How long a machine is down.</summary>
+    /// <summary>Returns a random time for which a crashed machine stays down.</summary>
     public TimeSpan Downtime() => Weather.IsFair || Line.Hits(0.5)
         ? Line.Between(500, 5_000)
         : Line.Between(60_000, 4_000_000);
 
-    /// <summary>A process of the region.</summary>
+    /// <summary>Creates a process with a random clock skew.</summary>
     public SimProcess NewProcess(string name)
     {
         var skew = Line.Between(-20_000, 20_000);
         return new SimProcess(Line, name, skew) { Bug = fault => Verdict.Bug(name, fault), MayCrash = true };
     }
 
-    /// <summary>An effect on a machine's disk, before or after which its process may die.</summary>
+    /// <summary>Runs a disk write. The process may crash before or after the write.</summary>
     public void Effect(SimProcess process, string what, Action act)
     {
         if (Weather.Crashes(process, $"before {what}")) throw new SimDeathException();

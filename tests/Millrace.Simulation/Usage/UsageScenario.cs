@@ -4,8 +4,8 @@ using Millrace.Simulation.Clockwork;
 namespace Millrace.Simulation.Usage;
 
 /// <summary>
-/// A seed of usage: some hours in which records are made and shipped, hours sealed, and everything goes wrong; then
-/// fair weather, in which every hour is sealed with every record in it, once, and the ledger has them all.
+/// Runs one seed of the usage scenario. For a few hours, usage is recorded, shipped and sealed while faults are
+/// injected. After faults stop, every record must be sealed exactly once and appear in the ledger.
 /// </summary>
 internal sealed class UsageScenario : IDisposable
 {
@@ -18,7 +18,8 @@ internal sealed class UsageScenario : IDisposable
     private static readonly TimeSpan Fair = TimeSpan.FromHours(2.2);
     private static readonly TimeSpan Look = TimeSpan.FromMinutes(20);
 
-    // Told within an interval of its recorder and a look, and sealed in a round of the sealer after the delay.
+    // The maximum time until an hour is sealed: the recorder's shipping and polling intervals, the seal delay, and one
+    // sealer interval.
     private static readonly TimeSpan Lateness = TimeSpan.FromMinutes(31) + SealerHost.Options.SealDelay
         + SealerHost.Options.Interval + TimeSpan.FromMinutes(3);
 
@@ -32,9 +33,8 @@ internal sealed class UsageScenario : IDisposable
     }
 
     /// <summary>Runs a seed.</summary>
-    /// <param name="seed">Any.</param>
-    /// <param name="bug">What to do wrong.</param>
-    /// <param name="trace">Where it is told; null: nowhere.</param>
+    /// <param name="bug">The bug to plant.</param>
+    /// <param name="trace">The trace to write, or null for none.</param>
     public static Verdict Run(int seed, PlantedBug bug, SimTrace? trace)
     {
         var outside = SynchronizationContext.Current;
@@ -58,11 +58,11 @@ internal sealed class UsageScenario : IDisposable
         foreach (var sealer in _region.Sealers) sealer.Start();
         Plan();
         RunUntil(Rough);
-        _line.Trace?.Say(_line.Now, "WEATHER", "clears");
+        _line.Trace?.Say(_line.Now, "FAULTS", "stopped");
         _region.Clear();
         RunUntil(Rough + Fair);
         if (_region.Verdict.First is null) _region.Judge.End(Begin, Begin + _line.Now - Lateness);
-        if (_line.IsTorn) _region.Verdict.Broken("thread", "code has left its context for a thread of the pool");
+        if (_line.IsTorn) _region.Verdict.Broken("thread", "code escaped from its context to the thread pool");
         return new Verdict(
             seed, _region.Verdict.First, _line.Events, _line.Print, _line.Now, Words(), _line.Trace);
     }
@@ -70,10 +70,10 @@ internal sealed class UsageScenario : IDisposable
     private void Plan()
     {
         for (var burst = _line.Chance.Next(3, BurstsMax); burst > 0; burst--) InRough(Burst);
-        for (var harm = _line.Chance.Next(HarmsMax); harm > 0; harm--) InRough(Strike);
+        for (var fault = _line.Chance.Next(HarmsMax); fault > 0; fault--) InRough(Strike);
     }
 
-    // Several within some minutes, so that there is more to ship at once than goes at once.
+    // Records several requests within a few minutes, so that they need more than one batch.
     private void Burst()
     {
         var recorder = Any(_region.Recorders);
@@ -83,7 +83,7 @@ internal sealed class UsageScenario : IDisposable
 
     private void Strike()
     {
-        Action[] harms =
+        Action[] faults =
         [
             () => Any(_region.Recorders).Kill(),
             () => Any(_region.Recorders).Kill(),
@@ -91,13 +91,13 @@ internal sealed class UsageScenario : IDisposable
             () => Away("the store is", away => _region.Bucket.IsAway = away),
             () => Away("the ledger is", away => _region.Ledger.IsAway = away),
         ];
-        harms[_line.Chance.Next(harms.Length)]();
+        faults[_line.Chance.Next(faults.Length)]();
     }
 
     private void Away(string what, Action<bool> set)
     {
         var time = _line.Between(20_000, 3_000_000);
-        _line.Trace?.Say(_line.Now, "NEMESIS", $"{what} away for {time.TotalMinutes:0.0} min");
+        _line.Trace?.Say(_line.Now, "NEMESIS", $"{what} down for {time.TotalMinutes:0.0} min");
         set(true);
         _line.After(time, null, () => set(false));
     }
@@ -113,21 +113,21 @@ internal sealed class UsageScenario : IDisposable
             var look = _line.Now + Look < time ? _line.Now + Look : time;
             while (_line.Events < EventsMax && _line.Step(look))
             {
-                // Each step is one event.
+                // Each call to Step runs one event.
             }
-            if (_line.Events >= EventsMax) _region.Verdict.Broken("end", $"it took {EventsMax} events");
+            if (_line.Events >= EventsMax) _region.Verdict.Broken("end", $"reached the limit of {EventsMax} events");
             _region.Judge.Look();
         }
     }
 
     private Dictionary<string, int> Words()
     {
-        var judge = _region.Judge;
+        var checker = _region.Judge;
         return new()
         {
-            ["record"] = judge.Records,
-            ["seal"] = judge.Entries - judge.LateEntries,
-            ["late"] = judge.LateEntries,
+            ["record"] = checker.Records,
+            ["seal"] = checker.Entries - checker.LateEntries,
+            ["late"] = checker.LateEntries,
         };
     }
 }

@@ -11,7 +11,7 @@ public sealed class DiskThreadsTests
     private readonly FileObjectStoreOptions _options = new() { Threads = 1, WaitingMax = 1 };
 
     [Fact]
-    public async Task Run_WhenTheDiskHangs_IsUnavailableInTime()
+    public async Task Run_WhenDiskHangs_TimesOutAsUnavailable()
     {
         using var disk = new DiskThreads(_options, _time);
         using var hang = new ManualResetEventSlim();
@@ -28,7 +28,7 @@ public sealed class DiskThreadsTests
     }
 
     [Fact]
-    public async Task Run_WhenTooManyWait_IsUnavailableAtOnce()
+    public async Task Run_WhenQueueIsFull_FailsImmediatelyAsUnavailable()
     {
         using var disk = new DiskThreads(_options, _time);
         using var hang = new ManualResetEventSlim();
@@ -47,7 +47,7 @@ public sealed class DiskThreadsTests
     }
 
     [Fact]
-    public async Task Run_WhenTheDiskFails_SaysWhatThatMeans()
+    public async Task Run_WhenDiskIsFull_ThrowsFullFault()
     {
         using var disk = new DiskThreads(_options, _time);
 

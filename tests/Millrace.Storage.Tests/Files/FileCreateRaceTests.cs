@@ -4,13 +4,13 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Storage.Tests.Files;
 
-/// <summary>Races of contents that are files.</summary>
+/// <summary>Runs the race tests with content stored in files.</summary>
 public sealed class FilesRaceTests() : FileCreateRaceTests(rowBytesMax: 0);
 
-/// <summary>Races of contents that are rows.</summary>
+/// <summary>Runs the race tests with content stored in database rows.</summary>
 public sealed class RowsRaceTests() : FileCreateRaceTests(rowBytesMax: 64 << 10);
 
-/// <summary>Many writers, and processes, for the same object.</summary>
+/// <summary>Races threads and processes to create the same object in the local store.</summary>
 public abstract class FileCreateRaceTests(int rowBytesMax) : CreateRaceContract
 {
     private readonly StoreFolder _folder = new(rowBytesMax);

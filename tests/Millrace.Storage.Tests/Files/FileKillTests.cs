@@ -6,7 +6,9 @@ using Millrace.Storage.Files;
 
 namespace Millrace.Storage.Tests.Files;
 
-/// <summary>A process that uses the store is killed with -9 at random instants: nothing acknowledged is lost.</summary>
+/// <summary>
+/// Kills a process that uses the store at random times and verifies that no acknowledged object is lost.
+/// </summary>
 public sealed class FileKillTests
 {
     private const int Kills = 15;
@@ -14,7 +16,7 @@ public sealed class FileKillTests
     private const int NumbersEach = 10_000;
 
     [Fact]
-    public async Task Store_WhenItsProcessIsKilled_HasAllThatWasAcknowledgedAndNothingHalf()
+    public async Task Store_WhenProcessIsKilled_KeepsAcknowledgedAndNoPartialObjects()
     {
         using var folder = new StoreFolder();
         var store = folder.Open();
@@ -30,13 +32,13 @@ public sealed class FileKillTests
 
         Assert.InRange(acknowledged, Kills, int.MaxValue);
 
-        // What the killed have left behind goes, and nothing else.
+        // The sweep must delete only the orphaned files of the killed processes.
         folder.Time = new FakeTimeProvider(TimeProvider.System.GetUtcNow().AddDays(1));
         Assert.InRange(await folder.Open().SweepAsync(CancellationToken.None), 0, Kills * 4);
         await JudgeAsync(store, $"life-{Kills - 1}/", last);
     }
 
-    // The kill follows the line that was heard at some distance, as the victim goes on: it hits any instant.
+    // The process keeps running while the test reads its output, so the kill can land at any instruction.
     private static async Task<List<string>> LiveAndDieAsync(StoreFolder folder, int life, int lines)
     {
         using var victim = new StoreProcess(folder.Process());
@@ -45,7 +47,7 @@ public sealed class FileKillTests
         while (heard.Count < lines)
         {
             var line = await victim.HearAsync();
-            Assert.True(line is not null, "The victim has ended by itself; what it wrote to stderr is above.");
+            Assert.True(line is not null, "The child process exited unexpectedly; see its stderr above.");
             heard.Add(line);
         }
         victim.Kill();
@@ -60,13 +62,13 @@ public sealed class FileKillTests
         var found = keys.ToDictionary(key => key[(key.LastIndexOf('/') + 1)..]);
         foreach (var (number, key) in found)
         {
-            Assert.True(steps.Contains(number), $"Nobody has made {key}.");
-            Assert.False(steps[number].Contains('-'), $"{key} was deleted and is there.");
+            Assert.True(steps.Contains(number), $"{key} exists but was never created.");
+            Assert.False(steps[number].Contains('-'), $"{key} still exists after it was deleted.");
             Assert.StartsWith(key, await store.GetAsync(key), StringComparison.Ordinal);
             var length = int.Parse(number, CultureInfo.InvariantCulture) % 5 * 100_000 + key.Length;
             Assert.Equal(length, (await store.HeadAsync(ObjectKey.Parse(key), CancellationToken.None))!.Value.Length);
         }
         foreach (var number in steps.Where(one => one.Contains('+') && !one.Contains('b')))
-            Assert.True(found.ContainsKey(number.Key), $"{prefix}{number.Key} was acknowledged and is lost.");
+            Assert.True(found.ContainsKey(number.Key), $"Acknowledged object {prefix}{number.Key} was lost.");
     }
 }

@@ -3,13 +3,13 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Storage.Tests.Files;
 
-/// <summary>The contract where each content is a file.</summary>
+/// <summary>Runs the contract tests with all content stored in files.</summary>
 public sealed class FilesContractTests() : FileObjectStoreContractTests(rowBytesMax: 0);
 
-/// <summary>The contract where small contents are rows.</summary>
+/// <summary>Runs the contract tests with small content stored in database rows.</summary>
 public sealed class RowsContractTests() : FileObjectStoreContractTests(rowBytesMax: 64 << 10);
 
-/// <summary>The contract of the store of one machine.</summary>
+/// <summary>Runs the contract tests on the local object store.</summary>
 public abstract class FileObjectStoreContractTests(int rowBytesMax) : ObjectStoreContract
 {
     private readonly StoreFolder _folder = new(rowBytesMax);

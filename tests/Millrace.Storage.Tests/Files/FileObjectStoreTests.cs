@@ -14,7 +14,7 @@ public sealed class FileObjectStoreTests
     private static readonly string Long = new('l', (64 << 10) + 1);
 
     [Fact]
-    public async Task Put_OfAShortContent_MakesNoFile()
+    public async Task Put_SmallContent_CreatesNoFile()
     {
         using var folder = new StoreFolder();
         var store = folder.Open();
@@ -28,7 +28,7 @@ public sealed class FileObjectStoreTests
     }
 
     [Fact]
-    public async Task Put_OfAnotherLength_IsTheSameObject()
+    public async Task Put_AcrossRowSizeLimit_AddressesSameObject()
     {
         using var folder = new StoreFolder();
         var store = folder.Open();
@@ -50,7 +50,7 @@ public sealed class FileObjectStoreTests
     }
 
     [Fact]
-    public async Task Put_WhenTooLittleWouldStayFree_IsFull()
+    public async Task Put_BelowFreeSpaceReserve_ThrowsFullFault()
     {
         using var folder = new StoreFolder();
         folder.Options = folder.Options with { FreeBytesMin = 1L << 50 };
@@ -69,9 +69,9 @@ public sealed class FileObjectStoreTests
     [Theory]
     [InlineData(0)]
     [InlineData(1 << 20)]
-    public async Task Put_OnADiskThatIsFull_SaysSoAndGoesOnWhenThereIsRoom(int rowBytesMax)
+    public async Task Put_WhenDiskIsFull_FailsUntilSpaceIsFreed(int rowBytesMax)
     {
-        // A file system of 24 megabytes that only this process sees; root is not needed.
+        // Mount a 24 MB file system that only the child process sees. This does not require root.
         using var folder = new StoreFolder(rowBytesMax);
         const string mount = "mount -t tmpfs -o size=24m none \"$0\" && exec dotnet \"$@\"";
         var options = folder.Options with { FreeBytesMin = 10 << 20 };
@@ -87,12 +87,12 @@ public sealed class FileObjectStoreTests
         do Assert.Equal("Deleted", await victim.AskAsync($"delete {deleted++}"));
         while (await victim.AskAsync("fill a 900000") == "Full" && deleted < filled);
 
-        // The database's log takes its part of the room as well.
+        // The write-ahead log also uses disk space, so more than one delete may be needed.
         Assert.InRange(deleted, 1, filled - 1);
     }
 
     [Fact]
-    public async Task Calls_ThroughASymlinkThatSomebodyPlanted_AreRefused()
+    public async Task Operations_WhenContentFileIsSymlink_DoNotFollowIt()
     {
         using var folder = new StoreFolder();
         var store = folder.Open();
@@ -111,7 +111,7 @@ public sealed class FileObjectStoreTests
     }
 
     [Fact]
-    public async Task Get_OfAnObjectWhoseFileIsGone_SaysWhatToDo()
+    public async Task Get_WhenContentFileIsMissing_AdvisesRestore()
     {
         using var folder = new StoreFolder();
         var store = folder.Open();
@@ -125,7 +125,7 @@ public sealed class FileObjectStoreTests
     }
 
     [Fact]
-    public void Open_OfAFileThatIsNoDatabase_SaysWhatToDo()
+    public void Open_WhenDatabaseIsCorrupt_AdvisesRestore()
     {
         using var folder = new StoreFolder();
         Directory.CreateDirectory(folder.Options.Folder);
@@ -138,7 +138,7 @@ public sealed class FileObjectStoreTests
     }
 
     [Fact]
-    public async Task Calls_WhileAnotherProcessHoldsTheDatabase_FailInTimeAndReadOn()
+    public async Task Operations_WhileDatabaseIsLocked_WritesTimeOutAndReadsSucceed()
     {
         using var folder = new StoreFolder();
         folder.Options = folder.Options with { Timeout = TimeSpan.FromSeconds(1) };
@@ -162,7 +162,7 @@ public sealed class FileObjectStoreTests
     }
 
     [Fact]
-    public void Open_OfAFolderOfAnEarlierBuild_IsRefused()
+    public void Open_WithLegacyDirectoryLayout_Throws()
     {
         using var folder = new StoreFolder();
         Directory.CreateDirectory(Path.Combine(folder.Options.Folder, ".tmp"));
@@ -171,7 +171,7 @@ public sealed class FileObjectStoreTests
     }
 
     [Fact]
-    public async Task Open_OfTheFirstLayout_KeepsEveryObject()
+    public async Task Open_WithSchemaVersion1_MigratesEveryObject()
     {
         using var folder = new StoreFolder();
         using (var first = folder.OpenDatabase())
@@ -198,7 +198,7 @@ public sealed class FileObjectStoreTests
     }
 
     [Fact]
-    public void Open_OfALayoutToCome_IsRefused()
+    public void Open_WithNewerSchema_Throws()
     {
         using var folder = new StoreFolder();
         using (var later = folder.OpenDatabase()) later.Connection.Execute("PRAGMA user_version = 99");
@@ -206,15 +206,16 @@ public sealed class FileObjectStoreTests
         var refusal = Assert.Throws<ObjectStoreException>(() => folder.Open());
 
         Assert.Equal(ObjectStoreFault.Refused, refusal.Fault);
-        Assert.Contains("Start the newer build", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("schema version 99", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("Run a newer version", refusal.Message, StringComparison.Ordinal);
     }
 
     [Theory]
     [InlineData(0)]
     [InlineData(2)]
-    public async Task Sweep_WhileAPutIsUnderWay_LeavesItsFile(int hours)
+    public async Task Sweep_DuringPut_KeepsItsFile(int hours)
     {
-        // Whoever sweeps is two hours ahead: a clock that was set forward, or a sender that has fallen silent.
+        // A sweeper that is two hours ahead simulates a clock jump or a stalled upload.
         using var folder = new StoreFolder();
         var store = folder.Open();
         folder.Time = new FakeTimeProvider(TimeProvider.System.GetUtcNow().AddHours(hours));
@@ -224,7 +225,7 @@ public sealed class FileObjectStoreTests
             Path.Combine(folder.Options.Folder, FileObjectStore.DatabaseName), folder.Options.Timeout);
         using var held = other.Open();
 
-        // First while its content comes, then when that is whole and its row has to wait.
+        // Sweep once during the upload, and again when the file is complete but the row insert is blocked.
         var put = store.PutAsync(ObjectKey.Parse("a"), pipe.Reader.AsStream(), 2 * half.Length, PutMode.Create, Token);
         await pipe.Writer.WriteAsync(half, Token);
         await UntilAsync(() => LengthOf(folder) > 0);
@@ -241,7 +242,7 @@ public sealed class FileObjectStoreTests
     }
 
     [Fact]
-    public async Task Sweep_RemovesFilesThatNoObjectHasAndThatAreOld()
+    public async Task Sweep_DeletesOnlyOldOrphanedFiles()
     {
         var time = new FakeTimeProvider(TimeProvider.System.GetUtcNow());
         using var folder = new StoreFolder { Time = time };

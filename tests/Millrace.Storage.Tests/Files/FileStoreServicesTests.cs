@@ -13,7 +13,7 @@ namespace Millrace.Storage.Tests.Files;
 public sealed class FileStoreServicesTests
 {
     [Fact]
-    public async Task Host_WithTheStore_SweepsAtItsStartAndStores()
+    public async Task Host_WithFileStore_SweepsAtStartupAndStores()
     {
         using var folder = new StoreFolder();
         folder.Open();

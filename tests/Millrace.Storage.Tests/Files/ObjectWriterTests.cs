@@ -20,12 +20,12 @@ public sealed class ObjectWriterTests : IDisposable
     }
 
     /// <summary>
-    /// Behind a lock that another process keeps, each that was tried again by itself would wait for it once more.
+    /// A lock timeout fails the whole batch, because retrying each change separately would wait for the lock again.
     /// </summary>
     [Theory]
     [InlineData(SQLitePCL.raw.SQLITE_FULL, ObjectStoreFault.Full, false)]
     [InlineData(SQLitePCL.raw.SQLITE_BUSY, ObjectStoreFault.Unavailable, true)]
-    public async Task Do_BesideOneThatFails_FailsWithItUnlessThatLackedRoom(
+    public async Task Execute_WhenBatchedChangeFails_FailsTooUnlessDiskWasFull(
         int code, ObjectStoreFault fault, bool failsToo)
     {
         using var began = new ManualResetEventSlim();
@@ -36,7 +36,7 @@ public sealed class ObjectWriterTests : IDisposable
             return goOn.Wait(Deadline.Limit);
         });
         Assert.True(began.Wait(Deadline.Limit, TestContext.Current.CancellationToken));
-        var failing = DoAsync(() => throw new SqliteException("Of the test.", code));
+        var failing = DoAsync(() => throw new SqliteException("Injected test failure.", code));
         var beside = DoAsync(() => true);
         goOn.Set();
 

@@ -6,7 +6,9 @@ using Millrace.Storage.Files;
 
 namespace Millrace.Storage.Tests.Files;
 
-/// <summary>A folder with the stores of one test; removed with what is open in it.</summary>
+/// <summary>
+/// A temporary directory for one test's stores. Disposing closes the stores and deletes the directory.
+/// </summary>
 internal sealed class StoreFolder : IDisposable
 {
     private readonly List<FileObjectStore> _open = [];
@@ -21,18 +23,18 @@ internal sealed class StoreFolder : IDisposable
         };
     }
 
-    /// <summary>A folder that the store's lies in.</summary>
+    /// <summary>The parent of the store directory.</summary>
     public string Outside { get; } = Directory.CreateTempSubdirectory("millrace-objects-").FullName;
 
     public FileObjectStoreOptions Options { get; set; }
 
     public TimeProvider Time { get; set; } = TimeProvider.System;
 
-    /// <summary>Files of long contents.</summary>
+    /// <summary>The paths of the content files, which hold large objects.</summary>
     public IEnumerable<string> Contents => Directory.EnumerateFiles(
         Path.Combine(Options.Folder, "contents"), "*", SearchOption.AllDirectories);
 
-    /// <summary>A file that no object has, as a killed put leaves one.</summary>
+    /// <summary>Creates a content file that no object references, as a killed put would leave.</summary>
     public string MakeOrphan(string id, DateTimeOffset writtenAt)
     {
         var folder = Directory.CreateDirectory(Path.Combine(Options.Folder, "contents", id[..2]));
@@ -42,7 +44,7 @@ internal sealed class StoreFolder : IDisposable
         return path;
     }
 
-    /// <summary>The store's database, made by nobody yet.</summary>
+    /// <summary>Opens the database file directly, without creating the schema.</summary>
     public ObjectTable OpenDatabase()
     {
         Directory.CreateDirectory(Options.Folder);
@@ -61,7 +63,7 @@ internal sealed class StoreFolder : IDisposable
         return store;
     }
 
-    /// <summary>Another process on the same folder.</summary>
+    /// <summary>Returns the start info for a child process that uses the same directory.</summary>
     public ProcessStartInfo Process() => new("dotnet", VictimArguments(Options));
 
     public static string[] VictimArguments(FileObjectStoreOptions options) =>

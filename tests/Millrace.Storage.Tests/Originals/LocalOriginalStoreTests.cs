@@ -31,7 +31,7 @@ public sealed class LocalOriginalStoreTests : IDisposable
     [InlineData("a b.jpg", "one")]
     [InlineData("//deep//two.jpg", "two")]
     [InlineData("/deep/../a b.jpg", "one")]
-    public async Task Open_WhatStandsInTheFolder_GivesItsBytes(string path, string content)
+    public async Task Open_FileInsideDirectory_ReturnsContent(string path, string content)
     {
         await using var found = await _originals.OpenAsync(path, "", Cancel);
 
@@ -52,11 +52,11 @@ public sealed class LocalOriginalStoreTests : IDisposable
     [InlineData("/..\\secret.txt")]
     [InlineData("/a b.jpg\0.png")]
     [InlineData("/a b.jpg/")]
-    public async Task Open_WhatDoesNot_IsNotThere(string path) =>
+    public async Task Open_MissingOrOutsidePath_ReturnsNull(string path) =>
         Assert.Null(await _originals.OpenAsync(path, "", Cancel));
 
     [Fact]
-    public async Task IsUnchanged_OfAnyButTheVeryFile_IsFalse()
+    public async Task IsUnchanged_ForDifferentOrModifiedFile_ReturnsFalse()
     {
         const string path = "/deep/two.jpg";
         string version;
@@ -77,7 +77,7 @@ public sealed class LocalOriginalStoreTests : IDisposable
     }
 
     [Fact]
-    public async Task Open_WithinOneOfItsFolders_LeadsToNoOther()
+    public async Task Open_WithSubdirectoryScope_CannotEscapeIt()
     {
         Write("photos/anna/one.jpg", "one");
         Write("photos/anna-too/two.jpg", "two");
@@ -96,7 +96,7 @@ public sealed class LocalOriginalStoreTests : IDisposable
     }
 
     [Fact]
-    public async Task Open_ALink_StaysWithinTheFolder()
+    public async Task Open_Symlink_FollowsOnlyWithinDirectory()
     {
         File.CreateSymbolicLink(Path.Combine(_folder, "in.jpg"), "deep/two.jpg");
         File.CreateSymbolicLink(Path.Combine(_folder, "out.jpg"), "../secret.txt");
@@ -110,20 +110,20 @@ public sealed class LocalOriginalStoreTests : IDisposable
     }
 
     [Fact]
-    public async Task Open_APipeOrADevice_IsNotThereAndDoesNotWait()
+    public async Task Open_PipeOrDevice_ReturnsNullWithoutBlocking()
     {
         using var made = Process.Start("mkfifo", [Path.Combine(_folder, "pipe.jpg")]);
         await made.WaitForExitAsync(Cancel);
         File.CreateSymbolicLink(Path.Combine(_folder, "zero.jpg"), "/dev/zero");
 
-        // An opening that waits for the pipe's writer holds its thread for good.
+        // Use another thread, because a blocking open of the pipe would wait forever for a writer.
         var opened = Task.Run(() => _originals.OpenAsync("/pipe.jpg", "", Cancel), Cancel);
         Assert.Null(await opened.WaitAsync(TimeSpan.FromSeconds(30), TimeProvider.System, Cancel));
         Assert.Null(await _originals.OpenAsync("/zero.jpg", "", Cancel));
     }
 
     [Fact]
-    public async Task Open_AnotherFileOfTheSameName_HasAnotherVersion()
+    public async Task Open_AfterModificationTimeChanges_ReturnsNewVersion()
     {
         await using var before = await _originals.OpenAsync("/a b.jpg", "", Cancel);
         File.SetLastWriteTimeUtc(Path.Combine(_folder, "a b.jpg"), new DateTime(2020, 1, 1, 0, 0, 0, DateTimeKind.Utc));
@@ -134,7 +134,7 @@ public sealed class LocalOriginalStoreTests : IDisposable
     }
 
     [Fact]
-    public async Task Folder_ThatIsALink_IsWhereItLeads()
+    public async Task Open_WhenRootIsSymlink_UsesItsTarget()
     {
         var link = Path.Combine(_outside, "link");
         Directory.CreateSymbolicLink(link, _folder);
@@ -145,11 +145,11 @@ public sealed class LocalOriginalStoreTests : IDisposable
     }
 
     [Fact]
-    public void Folder_ThatIsNotThere_IsSaid()
+    public void Constructor_WhenDirectoryIsMissing_ExplainsFix()
     {
         var refusal = Assert.Throws<DirectoryNotFoundException>(() => new LocalOriginalStore(_folder + "-none"));
 
-        Assert.Contains("make it, or name another", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("does not exist. Create it", refusal.Message, StringComparison.Ordinal);
     }
 
     public void Dispose() => Directory.Delete(_outside, recursive: true);

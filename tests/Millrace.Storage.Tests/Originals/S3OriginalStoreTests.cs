@@ -13,7 +13,7 @@ public sealed class S3OriginalStoreTests(SharedSwift swift)
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Open_WhatTheBucketHas_GivesItsBytesAndVersion()
+    public async Task Open_ExistingObject_ReturnsContentAndVersion()
     {
         var endpoint = (await swift.ClusterAsync()).Endpoint;
         await PutAsync(endpoint, "photos/zwölf & mehr.jpg", "twelve");
@@ -37,7 +37,7 @@ public sealed class S3OriginalStoreTests(SharedSwift swift)
     [InlineData("millrace/")]
     [InlineData("/photo.jpg")]
     [InlineData("others/photo.jpg")]
-    public async Task Open_WhatIsNoneOfTheBuckets_AsksNobody(string path)
+    public async Task Open_PathOutsideAllowedBuckets_ReturnsNullWithoutRequest(string path)
     {
         using var deaf = new DeafServer();
         using var originals = Open(deaf.Endpoint, SharedSwift.Bucket);
@@ -46,7 +46,7 @@ public sealed class S3OriginalStoreTests(SharedSwift swift)
     }
 
     [Fact]
-    public async Task Open_WhenTheStoreIsAway_SaysSo()
+    public async Task Open_WhenStoreIsUnreachable_ThrowsUnavailable()
     {
         using var deaf = new DeafServer();
         using var originals = Open(deaf.Endpoint, "*");
@@ -60,7 +60,7 @@ public sealed class S3OriginalStoreTests(SharedSwift swift)
     private static S3OriginalStore Open(Uri endpoint, string bucket) =>
         new(new BucketOriginalsOptions { Endpoint = endpoint, Buckets = [bucket] }, SharedSwift.Credentials);
 
-    /// <summary>An address of this test's own at which nobody listens.</summary>
+    /// <summary>Reserves a loopback port without listening on it, so that connections are refused.</summary>
     private sealed class DeafServer : IDisposable
     {
         private readonly Socket _socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);

@@ -7,8 +7,8 @@ using Millrace.Storage.S3;
 namespace Millrace.Storage.Tests.S3;
 
 /// <summary>
-/// Many writers, and processes, for the same object, where creates are atomic: Swift behind a proxy that lets the puts
-/// of a name in one after the other.
+/// Races threads and processes to create the same object in an S3 store. Swift's creates are not atomic, so a proxy
+/// serializes the requests for each key.
 /// </summary>
 public sealed class S3CreateRaceTests(SharedSwift swift) : CreateRaceContract
 {
@@ -43,7 +43,7 @@ public sealed class S3CreateRaceTests(SharedSwift swift) : CreateRaceContract
             }
         });
 
-        // The probe races too, and finds nothing amiss.
+        // The startup probe also tests concurrent creates, and must pass.
         _options = options with { Endpoint = _proxy.Endpoint, AllowRacingCreates = false };
         _store = swift.Open(_options);
         await _store.CheckAsync(CancellationToken.None);

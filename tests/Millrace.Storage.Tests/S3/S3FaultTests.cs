@@ -6,13 +6,13 @@ using Millrace.Storage.S3;
 
 namespace Millrace.Storage.Tests.S3;
 
-/// <summary>What callers see of a store whose answers are lost, late, cut off or refusals.</summary>
+/// <summary>Tests the S3 store with lost, late, truncated and error responses.</summary>
 public sealed class S3FaultTests(SharedSwift swift)
 {
     private const int TriesMax = 3;
 
     [Fact]
-    public async Task Create_WhenTheAnswerOfItsFirstTryIsLost_KnowsItsOwnObject()
+    public async Task Create_WhenFirstResponseIsLost_RecognizesOwnObjectOnRetry()
     {
         var puts = 0;
         var options = await OptionsAsync();
@@ -36,7 +36,7 @@ public sealed class S3FaultTests(SharedSwift swift)
     }
 
     [Fact]
-    public async Task Calls_WhenTheStoreCannotForAMoment_AreTriedAgain()
+    public async Task Operations_WhenStoreIsBrieflyUnavailable_AreRetried()
     {
         var calls = 0;
         var options = await OptionsAsync();
@@ -62,7 +62,7 @@ public sealed class S3FaultTests(SharedSwift swift)
     [InlineData(StatusCodes.Status413PayloadTooLarge, ObjectStoreFault.Full, 1)]
     [InlineData(StatusCodes.Status403Forbidden, ObjectStoreFault.Refused, 1)]
     [InlineData(StatusCodes.Status301MovedPermanently, ObjectStoreFault.Refused, 1)]
-    public async Task Put_WhenTheStoreAnswersSo_FailsAfterSoManyTries(int status, ObjectStoreFault fault, int tries)
+    public async Task Put_WithErrorStatus_MapsFaultAndLimitsAttempts(int status, ObjectStoreFault fault, int tries)
     {
         var calls = 0;
         var options = await OptionsAsync();
@@ -83,7 +83,7 @@ public sealed class S3FaultTests(SharedSwift swift)
     }
 
     [Fact]
-    public async Task Put_OfLongContentThatCannotGoBack_IsTriedOnce()
+    public async Task Put_LargeNonSeekableContent_IsNotRetried()
     {
         var calls = 0;
         var options = await OptionsAsync() with { KeptBytesMax = 1_000 };
@@ -101,7 +101,7 @@ public sealed class S3FaultTests(SharedSwift swift)
     }
 
     [Fact]
-    public async Task Calls_WhenTheStoreIsSilent_FailInTime()
+    public async Task Operations_WhenStoreDoesNotRespond_TimeOut()
     {
         var options = await OptionsAsync() with { SilenceTimeout = TimeSpan.FromSeconds(0.5), TriesMax = 2 };
         await using var proxy = await S3Proxy.OpenAsync(options.Endpoint!, SilentAsync);
@@ -114,7 +114,7 @@ public sealed class S3FaultTests(SharedSwift swift)
         {
             var failure = await Assert.ThrowsAsync<ObjectStoreException>(call);
             Assert.Equal(ObjectStoreFault.Unavailable, failure.Fault);
-            Assert.Contains("silent for 0.5 s", failure.Message, StringComparison.Ordinal);
+            Assert.Contains("timed out after 0.5 s", failure.Message, StringComparison.Ordinal);
         }
 
         static Task SilentAsync(HttpContext context, S3Proxy proxy)
@@ -126,7 +126,7 @@ public sealed class S3FaultTests(SharedSwift swift)
     }
 
     [Fact]
-    public async Task Get_WhenTheContentBreaksOff_SaysSoWhileItIsRead()
+    public async Task Get_WhenDownloadIsTruncated_ThrowsDuringRead()
     {
         var isOpen = new TaskCompletionSource();
         var options = await OptionsAsync();

@@ -15,12 +15,12 @@ using Millrace.Storage.S3;
 namespace Millrace.Storage.Tests.S3;
 
 /// <summary>
-/// A bucket that is not fit is refused at the start, with a plain sentence; one that is down is waited for.
+/// Tests the startup check: an unsuitable bucket is rejected with a clear message, and an unavailable store is retried.
 /// </summary>
 public sealed class S3ProbeTests(SharedSwift swift)
 {
     [Fact]
-    public async Task Check_OfAStoreThatIgnoresIfNoneMatch_IsRefused()
+    public async Task Check_WhenStoreIgnoresIfNoneMatch_Throws()
     {
         var options = await swift.OptionsAsync();
         await using var proxy = await S3Proxy.OpenAsync(options.Endpoint!, IgnoreAsync);
@@ -36,13 +36,13 @@ public sealed class S3ProbeTests(SharedSwift swift)
     }
 
     [Fact]
-    public async Task Check_OfAStoreWhoseCreatesRace_IsRefused()
+    public async Task Check_WhenCreatesAreNotAtomic_Throws()
     {
         var options = await swift.OptionsAsync() with { AllowRacingCreates = false };
         var racers = 0;
         await using var proxy = await S3Proxy.OpenAsync(options.Endpoint!, (context, proxy) =>
         {
-            // The first two creates are those that come one after another.
+            // The probe's first two creates are sequential. The later ones are concurrent.
             var isCreate = context.Request.Headers.IfNoneMatch.Count > 0;
             return isCreate && Interlocked.Increment(ref racers) > 2
                 ? IgnoreAsync(context, proxy)
@@ -53,17 +53,18 @@ public sealed class S3ProbeTests(SharedSwift swift)
         var refusal = await Assert.ThrowsAsync<ObjectStoreException>(() => store.CheckAsync(CancellationToken.None));
 
         Assert.Equal(ObjectStoreFault.Refused, refusal.Fault);
-        Assert.Contains("when they come at once", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("concurrent create-only writes", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Check_OfAStoreThatTakesOnePutOfANameASecond_Succeeds()
+    public async Task Check_WhenStoreThrottlesPutsPerKey_Succeeds()
     {
         var options = await swift.OptionsAsync() with { AllowRacingCreates = false };
         var putAt = new ConcurrentDictionary<string, long>();
         await using var proxy = await S3Proxy.OpenAsync(options.Endpoint!, async (context, proxy) =>
         {
-            // As Cloudflare R2, whose second is 25 ms here: five times the longest first wait.
+            // Cloudflare R2 allows one put per key per second. The test scales that second to 25 ms, which is five
+            // times the maximum first retry delay.
             string name = context.Request.Path;
             var isPut = HttpMethods.IsPut(context.Request.Method);
             if (isPut && !putAt.TryAdd(name, long.MaxValue) && (putAt[name] == long.MaxValue
@@ -88,7 +89,7 @@ public sealed class S3ProbeTests(SharedSwift swift)
     [InlineData("InvalidRequest",
         "Content-MD5 OR x-amz-checksum- HTTP header is required for Put Object requests with Object Lock parameters")]
     [InlineData("MissingContentMD5", "Missing required header for this request: Content-Md5.")]
-    public async Task Put_IntoABucketWithObjectLock_HasAChecksum(string code, string refusal)
+    public async Task Put_WithObjectLock_SendsChecksum(string code, string refusal)
     {
         var options = await swift.OptionsAsync() with { KeptBytesMax = 1_000 };
         var checksums = new ConcurrentQueue<string>();
@@ -123,7 +124,7 @@ public sealed class S3ProbeTests(SharedSwift swift)
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Check_WithoutTheRightToDelete_SucceedsOnlyOfAnArchive(bool isArchive)
+    public async Task Check_WithoutDeletePermission_SucceedsOnlyForWriteOnceStore(bool isArchive)
     {
         var options = await swift.OptionsAsync() with { WriteOnce = isArchive };
         await using var proxy = await S3Proxy.OpenAsync(options.Endpoint!, (context, proxy) =>
@@ -145,7 +146,7 @@ public sealed class S3ProbeTests(SharedSwift swift)
     [InlineData("Enabled",
         "<NoncurrentVersionExpiration><NoncurrentDays>1</NoncurrentDays></NoncurrentVersionExpiration>", false)]
     [InlineData("Suspended", "", false)]
-    public async Task Advise_OfABucketThatKeepsVersions_HasTheRuleThatEndsThem(
+    public async Task GetWarnings_WithVersioningButNoExpiry_RecommendsLifecycleRule(
         string versions, string rule, bool isAdvised)
     {
         var options = await swift.OptionsAsync();
@@ -175,7 +176,7 @@ public sealed class S3ProbeTests(SharedSwift swift)
     }
 
     [Fact]
-    public async Task Advise_OfAStoreThatDoesNotTell_IsNone()
+    public async Task GetWarnings_WhenStoreReportsNoVersioning_IsEmpty()
     {
         using var store = swift.Open(await swift.OptionsAsync());
 
@@ -183,7 +184,7 @@ public sealed class S3ProbeTests(SharedSwift swift)
     }
 
     [Fact]
-    public async Task Check_OfAStoreThatDoesNotKnowCreates_IsRefused()
+    public async Task Check_WhenCreateOnlyPutIsUnsupported_Throws()
     {
         var options = await swift.OptionsAsync();
         await using var proxy = await S3Proxy.OpenAsync(options.Endpoint!, (context, proxy) =>
@@ -197,11 +198,11 @@ public sealed class S3ProbeTests(SharedSwift swift)
         var refusal = await Assert.ThrowsAsync<ObjectStoreException>(() => store.CheckAsync(CancellationToken.None));
 
         Assert.Equal(ObjectStoreFault.Refused, refusal.Fault);
-        Assert.Contains("does not know create-only puts", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("does not support create-only writes", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Check_OfABucketThatIsMissing_IsRefused()
+    public async Task Check_WhenBucketIsMissing_Throws()
     {
         using var store = swift.Open(await swift.OptionsAsync() with { Bucket = "missing" });
 
@@ -215,7 +216,7 @@ public sealed class S3ProbeTests(SharedSwift swift)
     [Theory]
     [InlineData(SwiftCluster.AccessKey, "wrong")]
     [InlineData("nobody", SwiftCluster.SecretKey)]
-    public async Task Calls_WithWrongCredentials_AreRefused(string access, string secret)
+    public async Task Operations_WithWrongCredentials_ThrowWithoutLeakingSecret(string access, string secret)
     {
         using var store = swift.Open(await swift.OptionsAsync(), new BasicAWSCredentials(access, secret));
 
@@ -232,7 +233,7 @@ public sealed class S3ProbeTests(SharedSwift swift)
     }
 
     [Fact]
-    public async Task Host_WhenTheBucketIsNotFit_DoesNotStart()
+    public async Task Host_WhenBucketIsUnsuitable_DoesNotStart()
     {
         var options = await swift.OptionsAsync();
         await using var proxy = await S3Proxy.OpenAsync(options.Endpoint!, IgnoreAsync);
@@ -245,7 +246,7 @@ public sealed class S3ProbeTests(SharedSwift swift)
     }
 
     [Fact]
-    public async Task Host_WhenTheStoreIsDown_StartsAndBecomesReadyOnceItIsThere()
+    public async Task Host_WhenStoreIsDown_StartsAndBecomesReadyLater()
     {
         var options = await swift.OptionsAsync();
         var isDown = true;
@@ -274,7 +275,8 @@ public sealed class S3ProbeTests(SharedSwift swift)
         context.Response.StatusCode = status;
     }
 
-    // As a store does that has never heard of the header: it is signed, and cannot be taken off on the way.
+    // Simulates a store that ignores If-None-Match. The header is signed and cannot be removed, so the proxy changes
+    // the response instead.
     private static Task IgnoreAsync(HttpContext context, S3Proxy proxy)
     {
         context.Response.OnStarting(() =>

@@ -8,8 +8,7 @@ using Microsoft.Extensions.Logging;
 namespace Millrace.Storage.Tests.S3;
 
 /// <summary>
-/// Stands between a client and a store, and does to the requests what a test wants: passes them on, changes them, or
-/// answers by itself.
+/// An HTTP proxy in front of an S3 store. A test decides whether to forward, modify or respond to each request.
 /// </summary>
 internal sealed class S3Proxy : IAsyncDisposable
 {
@@ -32,13 +31,13 @@ internal sealed class S3Proxy : IAsyncDisposable
         _app.Run(context => _rule(context, this));
     }
 
-    /// <summary>Where it listens.</summary>
+    /// <summary>The URL that the proxy listens on.</summary>
     public Uri Endpoint => new(_app.Urls.First());
 
-    /// <summary>Opens it.</summary>
-    /// <param name="target">What is behind it.</param>
-    /// <param name="rule">What becomes of each request.</param>
-    /// <param name="port">0 for a free one.</param>
+    /// <summary>Starts a proxy.</summary>
+    /// <param name="target">The endpoint of the real store.</param>
+    /// <param name="rule">The handler for each request.</param>
+    /// <param name="port">The port to listen on, or 0 for any free port.</param>
     public static async Task<S3Proxy> OpenAsync(Uri target, Func<HttpContext, S3Proxy, Task> rule, int port = 0)
     {
         var proxy = new S3Proxy(target, port, rule);
@@ -46,7 +45,7 @@ internal sealed class S3Proxy : IAsyncDisposable
         return proxy;
     }
 
-    /// <summary>Passes a request on, and its answer back.</summary>
+    /// <summary>Forwards a request and copies the response to the client.</summary>
     public async Task PassAsync(HttpContext context)
     {
         using var answer = await ForwardAsync(context);
@@ -60,7 +59,7 @@ internal sealed class S3Proxy : IAsyncDisposable
             await answer.Content.CopyToAsync(context.Response.Body, context.RequestAborted);
     }
 
-    /// <summary>Passes a request on, and keeps its answer.</summary>
+    /// <summary>Forwards a request and returns the response without sending it to the client.</summary>
     public async Task<HttpResponseMessage> ForwardAsync(HttpContext context)
     {
         var source = context.Request;
@@ -82,7 +81,7 @@ internal sealed class S3Proxy : IAsyncDisposable
         await _app.DisposeAsync();
     }
 
-    // As it came: the signature covers its escapes.
+    // Uses the raw request target, because the signature covers its percent-encoding.
     private static string RawTarget(HttpContext context) =>
         context.Features.Get<Microsoft.AspNetCore.Http.Features.IHttpRequestFeature>()!.RawTarget;
 }

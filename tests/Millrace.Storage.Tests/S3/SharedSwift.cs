@@ -12,7 +12,7 @@ using Millrace.Storage.S3;
 
 namespace Millrace.Storage.Tests.S3;
 
-/// <summary>The cluster of three nodes that all tests of this assembly share, started by the first that asks.</summary>
+/// <summary>The three-node cluster that all tests in this assembly share. It starts on first use.</summary>
 public sealed class SharedSwift : IAsyncDisposable
 {
     public const string Bucket = "millrace";
@@ -26,13 +26,15 @@ public sealed class SharedSwift : IAsyncDisposable
     public static AWSCredentials Credentials { get; } =
         new BasicAWSCredentials(SwiftCluster.AccessKey, SwiftCluster.SecretKey);
 
-    /// <summary>The cluster, all up and with the bucket in it: tests that harm it repair it.</summary>
+    /// <summary>
+    /// Returns the running cluster, with the bucket created. Tests that inject faults must recover the cluster.
+    /// </summary>
     public Task<SwiftCluster> ClusterAsync()
     {
         lock (_lock) return _cluster ??= StartAsync();
     }
 
-    /// <summary>Options of a store in a part of the bucket that nobody else uses.</summary>
+    /// <summary>Returns store options with a unique key prefix.</summary>
     public async Task<S3ObjectStoreOptions> OptionsAsync() => new()
     {
         Endpoint = (await ClusterAsync()).Endpoint,
@@ -40,7 +42,7 @@ public sealed class SharedSwift : IAsyncDisposable
         Prefix = $"tests/{Interlocked.Increment(ref _prefixes)}/",
         PageObjects = 20,
 
-        // Swift's are.
+        // Swift's creates are not atomic.
         AllowRacingCreates = true,
     };
 
@@ -48,7 +50,7 @@ public sealed class SharedSwift : IAsyncDisposable
         Options.Create(options), new StorageMetrics(_services.GetRequiredService<IMeterFactory>()),
         TimeProvider.System, () => new Guid(RandomNumberGenerator.GetBytes(16)), seed: 1, credentials ?? Credentials);
 
-    /// <summary>Another process on the same part of the bucket.</summary>
+    /// <summary>Returns the start info for a child process that uses the same bucket and prefix.</summary>
     public static ProcessStartInfo Process(S3ObjectStoreOptions options)
     {
         var victim = Path.Combine(

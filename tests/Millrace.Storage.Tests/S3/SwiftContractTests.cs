@@ -4,7 +4,7 @@ using Millrace.Storage.S3;
 
 namespace Millrace.Storage.Tests.S3;
 
-/// <summary>The contract of the store past one machine, on OpenStack Swift.</summary>
+/// <summary>Runs the contract tests on the S3 object store, using OpenStack Swift.</summary>
 public sealed class SwiftContractTests(SharedSwift swift) : ObjectStoreContract
 {
     private readonly List<S3ObjectStore> _open = [];

@@ -3,7 +3,9 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Storage.Tests.S3;
 
-/// <summary>A real store is harmed; what was acknowledged stays, and callers are told the truth.</summary>
+/// <summary>
+/// Injects faults into a real store. Acknowledged objects must survive, and failures must be reported.
+/// </summary>
 public sealed class SwiftFaultTests(SharedSwift swift) : IAsyncLifetime
 {
     private const int Objects = 4;
@@ -13,7 +15,7 @@ public sealed class SwiftFaultTests(SharedSwift swift) : IAsyncLifetime
     public async ValueTask DisposeAsync() => await (await swift.ClusterAsync()).MendAsync();
 
     [Fact]
-    public async Task Calls_WhileAStorageNodeIsKilled_Succeed()
+    public async Task Operations_WhileStorageNodeIsDown_Succeed()
     {
         var node = (await swift.ClusterAsync()).Nodes[1];
         using var store = swift.Open(await swift.OptionsAsync());
@@ -35,7 +37,7 @@ public sealed class SwiftFaultTests(SharedSwift swift) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Calls_WhileAStorageNodeHangs_Succeed()
+    public async Task Operations_WhileStorageNodeHangs_Succeed()
     {
         var node = (await swift.ClusterAsync()).Nodes[2];
         using var store = swift.Open(await swift.OptionsAsync());
@@ -57,7 +59,7 @@ public sealed class SwiftFaultTests(SharedSwift swift) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Calls_WhileTheProxyIsGone_FailAndGoOnOnceItIsBack()
+    public async Task Operations_WhileProxyIsDown_FailOrRetryUntilRestart()
     {
         var proxy = (await swift.ClusterAsync()).Proxy;
         var options = await swift.OptionsAsync();
@@ -81,7 +83,7 @@ public sealed class SwiftFaultTests(SharedSwift swift) : IAsyncLifetime
         Enumerable.Range(0, Objects).Select(async i =>
             Assert.Equal(PutOutcome.Stored, await store.PutAsync($"{name}/{i}", $"{name} {i}"))));
 
-    // Not its list: where a node was away, Swift's may lack what was stored meanwhile until it is replicated.
+    // Listings are not checked. After a node outage, Swift can omit new objects until replication catches up.
     private static Task CheckAllAsync(IObjectStore store, string name) => Task.WhenAll(
         Enumerable.Range(0, Objects).Select(async i =>
         {
