@@ -1,11 +1,11 @@
-"""Servers of a small OpenStack Swift, for tests: no root, no /etc/swift, no systemd.
+"""Runs a small OpenStack Swift cluster for tests, without root, /etc/swift or systemd.
 
-swift_server.py init ROOT PORT PROXY NODE...   writes rings and settings
-swift_server.py proxy ROOT             runs the proxy with the S3 API
-swift_server.py node ROOT N            runs node N: account, container and object server in one process
+swift_server.py init ROOT PORT PROXY NODE...   writes the rings and configuration files
+swift_server.py proxy ROOT                     runs the proxy with the S3 API
+swift_server.py node ROOT N                    runs the account, container and object servers of node N
 
-Ports: PORT the proxy, PORT+1 memcached, PORT+10*N+0..2 the servers of node N.
-The key is test:tester, its secret testing.
+The proxy listens on PORT, memcached on PORT+1, and the servers of node N on PORT+10*N to PORT+10*N+2.
+The access key is "test:tester" and the secret key is "testing".
 """
 import logging
 import os
@@ -51,7 +51,7 @@ use = egg:swift#listing_formats
 use = egg:swift#s3api
 location = us-east-1
 auth_pipeline_check = false
-# Billing is run as if a month were over.
+# Billing tests set the clock forward to the end of a month.
 allowable_clock_skew = 34560000
 [filter:tempauth]
 use = egg:swift#tempauth
@@ -81,7 +81,7 @@ log_custom_handlers = swift_to_stderr.handler
 pipeline = {server}-server
 [app:{server}-server]
 use = egg:swift#{server}
-# An update of the container that takes longer is made later, and lists lack the object until then.
+# A container update that times out is deferred, and listings omit the object until the update runs.
 conn_timeout = 1
 container_update_timeout = 10
 """
